@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { freePort } from '../../../test/support/free-port.js'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { loadSettings } from '#platform'
@@ -180,7 +181,7 @@ describe('a SQLite store, to the doctor', () => {
   it('given another process that has it, then it matters whether that is the service', async () => {
     const store = await openSqliteEventStore(path())
     onTestFinished(() => store.close())
-    const service = createServer((_, response) => void response.end('{}')).listen(0, '127.0.0.1')
+    const service = createServer((_, response) => void response.end('{}')).listen(await freePort(), '127.0.0.1')
     await once(service, 'listening')
     const running = settings({ PORT: String((service.address() as AddressInfo).port) })
     expect(await checkStore(running)).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/in use by the service/) }])

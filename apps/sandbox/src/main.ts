@@ -31,5 +31,6 @@ process.on('SIGTERM', end)
 process.on('SIGINT', end)
 // Started by another program and left alone by it, even by its crash: there is nobody to stand in for any more.
 process.on('disconnect', end)
+process.on('message', ({ callbackUrl }: { readonly callbackUrl: string }) => sandbox.setCallback(callbackUrl, read.settings.callbackToken))
 // The other program may have ended before this one was ready.
 process.send?.({ url }, (error: Error | null) => error && end())

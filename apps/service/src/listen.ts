@@ -1,7 +1,7 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify'
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
-import { namingPort } from '#platform/settings'
+import { assertFreePort } from '#platform/settings'
 
 /** Connections that wait to be accepted, for each listener: beyond that a client waits for seconds, or is refused. */
 const backlog = 4096
@@ -17,7 +17,7 @@ const listeners = 64
  */
 export const listen = async (app: NestFastifyApplication, port: number, host: string): Promise<() => Promise<void>> => {
   // With `reusePort` another program could share the port: make sure that none has it.
-  if (port !== 0) await assertFree(port, host).catch(namingPort('PORT', port))
+  await assertFreePort('PORT', host, port)
   const reusePort = await canShare(host)
   const options: ListenOptions & { readonly port: number } = { port, host, backlog, reusePort }
   await app.listen(options)
@@ -28,29 +28,22 @@ export const listen = async (app: NestFastifyApplication, port: number, host: st
     // As Node's HTTP server has it.
     createServer({ allowHalfOpen: true, noDelay: true }, (socket) => main.emit('connection', socket)),
   )
-  await Promise.all(others.map((other) => listenOn(other, bound, host, true)))
+  await Promise.all(others.map((other) => listenOn(other, bound, host)))
   return async () => {
     await Promise.all(others.map((other) => new Promise((resolve) => other.close(resolve))))
   }
 }
 
-const listenOn = async (server: Server, port: number, host: string, reusePort: boolean): Promise<void> => {
-  server.listen({ port, host, backlog, reusePort })
+const listenOn = async (server: Server, port: number, host: string): Promise<void> => {
+  server.listen({ port, host, backlog, reusePort: true })
   await once(server, 'listening')
-}
-
-const assertFree = async (port: number, host: string): Promise<void> => {
-  const probe = createServer()
-  await listenOn(probe, port, host, false)
-  probe.close()
-  await once(probe, 'close')
 }
 
 /** Not every system can. */
 const canShare = async (host: string): Promise<boolean> => {
   const probe = createServer()
   try {
-    await listenOn(probe, 0, host, true)
+    await listenOn(probe, 0, host)
     return true
   } catch {
     return false

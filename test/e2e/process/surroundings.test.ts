@@ -77,6 +77,13 @@ describe('what only the machine can tell of the settings', () => {
     expect(await readdir(folder())).toEqual(['file'])
   })
 
+  it('given any free ports, and others that take each port that is given back, then it starts, and callbacks reach it', async () => {
+    const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
+    const [, sandbox] = await program.shows(/Sandbox +(http\S+)/)
+    const { items } = (await (await fetch(`${sandbox}/_sandbox/callbacks`)).json()) as { items: unknown[] }
+    expect(items).toContainEqual(expect.objectContaining({ httpStatus: 200 }))
+  })
+
   it.each(['PORT', 'SANDBOX_PORT'])(
     'given the port of %s is in use, then one sentence names the variable, and nothing is written',
     async (variable) => {

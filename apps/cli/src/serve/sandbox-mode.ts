@@ -1,10 +1,9 @@
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { createServer, type AddressInfo } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
-import { addressHere, loadSettings, namesVendor, namingPort, SettingsError, type Environment, type Settings } from '#platform/settings'
+import { addressHere, assertFreePort, loadSettings, namesVendor, SettingsError, type Environment, type Settings } from '#platform/settings'
 import { makeTryingKey } from './demo.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
@@ -15,6 +14,8 @@ export interface SandboxMode {
   readonly ready: Promise<unknown>
   /** Undefined when the user brings an API_KEYS_FILE: its secrets are not ours to know. */
   readonly apiKey: string | undefined
+  /** Sends callbacks to the port at which the service listens: with `PORT=0` it is not known before. */
+  callBack(serviceUrl: string): void
 }
 
 /** Defaults for settings that are left open when no vendor is set. */
@@ -52,14 +53,13 @@ export const enterSandboxMode = async (env: Record<string, string | undefined>, 
   const host = env['HOST'] || '127.0.0.1'
   const settings = fillIn(env)
   await check(filledIn(env), env['API_KEYS_FILE'] ? [] : ['API_KEYS_FILE'])
-  // The stand-in must know where to call back before the service listens.
-  const port = await freePort('PORT', host, Number(env['PORT'] || 3000))
-  const wanted = Number(env['SANDBOX_PORT'] || (port === 3000 ? 3001 : 0))
-  if (!Number.isInteger(wanted) || wanted < 0 || wanted > 65535)
+  const port = Number(env['PORT'] || 3000)
+  await assertFreePort('PORT', host, port)
+  const sandboxPort = Number(env['SANDBOX_PORT'] || (port === 3000 ? 3001 : 0))
+  if (!Number.isInteger(sandboxPort) || sandboxPort < 0 || sandboxPort > 65535)
     throw new SettingsError([{ variable: 'SANDBOX_PORT', message: 'must be a port, from 0 to 65535' }])
-  const sandboxPort = await freePort('SANDBOX_PORT', '127.0.0.1', wanted)
-  const url = `http://127.0.0.1:${sandboxPort}`
-  Object.assign(env, settings, { PORT: String(port), LIVE_BASE_URL: url })
+  await assertFreePort('SANDBOX_PORT', '127.0.0.1', sandboxPort)
+  const callbackUrlAt = (bound: number): string => `${addressHere(host, bound)}/callbacks/live`
   const key = env['API_KEYS_FILE'] ? undefined : await makeTryingKey(dataDir)
   if (key) env['API_KEYS_FILE'] = key.file
   const child = fork(sandboxEntry, {
@@ -74,24 +74,28 @@ export const enterSandboxMode = async (env: Record<string, string | undefined>, 
       SANDBOX_ADMIN_ACCOUNTS: settings.LIVE_ADMIN_ACCOUNT,
       SANDBOX_SECRET_KEY: settings.LIVE_SECRET_KEY,
       SANDBOX_CALLBACK_TOKEN: settings.LIVE_CALLBACK_TOKEN,
-      SANDBOX_CALLBACK_URL: `${addressHere(host, port)}/callbacks/live`,
+      SANDBOX_CALLBACK_URL: callbackUrlAt(port),
       SANDBOX_STATE_FILE: env['SANDBOX_STATE_FILE'] || join(dataDir, 'sandbox.json'),
     },
   })
-  // The stand-in ends when this process does; it must not keep it alive.
-  child.unref()
-  child.channel?.unref()
   const ended = once(child, 'exit').then(() => {
     throw new Error('The sandbox ended before it was ready.')
   })
-  return { url, apiKey: key?.secret, ready: Promise.race([once(child, 'message'), ended]) }
-}
-
-/** @param port 0 = any free one @throws PortInUseError */
-const freePort = async (variable: string, host: string, port: number): Promise<number> => {
-  const server = createServer().listen(port, host)
-  await once(server, 'listening').catch(namingPort(variable, port))
-  const bound = server.address() as AddressInfo
-  server.close()
-  return bound.port
+  const ready = Promise.race([once(child, 'message'), ended]).then(([message]) => {
+    // The stand-in ends when this process does; it must not keep it alive.
+    child.unref()
+    child.channel?.unref()
+    return (message as { readonly url: string }).url
+  })
+  // Each program chooses its own free port by listening: one that is chosen for it may be taken before it listens.
+  const url = sandboxPort === 0 ? await ready : `http://127.0.0.1:${sandboxPort}`
+  Object.assign(env, settings, { LIVE_BASE_URL: url })
+  return {
+    url,
+    apiKey: key?.secret,
+    ready,
+    callBack: (serviceUrl) => {
+      if (port === 0) child.send({ callbackUrl: callbackUrlAt(Number(new URL(serviceUrl).port)) })
+    },
+  }
 }

@@ -35,6 +35,7 @@ const start = async (): Promise<void> => {
   const sandbox = namesVendor(env) ? undefined : await enterSandboxMode(env, checkedSettings)
   const [{ url }] = await Promise.all([run(env), sandbox?.ready])
   if (!sandbox) return
+  sandbox.callBack(url)
   const roomId = await seedDemo(url, sandbox.url, sandbox.apiKey)
   print(`${banner(url, sandbox, roomId)}\n`)
 }

@@ -1,3 +1,6 @@
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+
 export type EventStoreSettings =
   | { readonly kind: 'sqlite'; readonly path: string }
   /** The connection string holds a password: it goes to the driver and nowhere else. */
@@ -30,9 +33,16 @@ export class PortInUseError extends SettingsError {
   }
 }
 
-/** For the error of an attempt to listen. @throws PortInUseError, or the error itself if it has another reason */
-export const namingPort =
-  (variable: string, port: number) =>
-  (error: unknown): never => {
-    throw (error as NodeJS.ErrnoException).code === 'EADDRINUSE' ? new PortInUseError(variable, port) : error
-  }
+/**
+ * Checks that no other program listens at a port.
+ * @param port 0, any free one, needs no check
+ * @throws PortInUseError that names the variable; an Error if listening fails for another reason
+ */
+export const assertFreePort = async (variable: string, host: string, port: number): Promise<void> => {
+  if (port === 0) return
+  const probe = createServer().listen(port, host)
+  await once(probe, 'listening').catch((error: NodeJS.ErrnoException) => {
+    throw error.code === 'EADDRINUSE' ? new PortInUseError(variable, port) : error
+  })
+  await once(probe.close(), 'close')
+}
