@@ -56,13 +56,25 @@ export type Inspecting = ReturnType<typeof findFlawAside>
 
 /** The same after some milliseconds, in a thread of its own. `stayBehind`: from then on it does not keep the process from ending. */
 export const findFlawAside = (inspection: Inspection, afterMs = 0) => {
-  const worker = new Worker(new URL(import.meta.url), { workerData: { inspection, afterMs } })
-  const flaw = new Promise<string | undefined>((resolve, reject) => {
+  const { promise: flaw, resolve, reject } = Promise.withResolvers<string | undefined>()
+  let worker: Worker | undefined
+  // A thread takes time to start: a short command ends without one.
+  const timer = setTimeout(() => {
+    worker = new Worker(new URL(import.meta.url), { workerData: { inspection } })
     worker.once('message', resolve).once('error', reject)
     worker.once('exit', () => resolve(undefined))
-  })
-  return { flaw, stayBehind: () => worker.unref(), end: () => worker.terminate() }
+    if (!timer.hasRef()) worker.unref()
+  }, afterMs)
+  return {
+    flaw,
+    stayBehind: () => void (worker ?? timer).unref(),
+    end: async (): Promise<void> => {
+      clearTimeout(timer)
+      await worker?.terminate()
+      resolve(undefined)
+    },
+  }
 }
 
-const given = workerData as { readonly inspection?: Inspection; readonly afterMs: number } | null
-if (!isMainThread && given?.inspection) setTimeout(() => parentPort?.postMessage(findFlaw(given.inspection!)), given.afterMs)
+const given = workerData as { readonly inspection?: Inspection } | null
+if (!isMainThread && given?.inspection) parentPort?.postMessage(findFlaw(given.inspection))
