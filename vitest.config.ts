@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** Source is run as it is written: package imports (`#room`, …) resolve to TypeScript, not to the build. */
 export const conditions = ['source', 'node', 'import', 'default']
@@ -13,19 +14,24 @@ const sqlite = { env: { TEST_ENGINE: 'sqlite' } }
 
 /** What a store makes a difference to. The rest (HTTP, the vendor, a process, a file) runs on one. */
 const onBothStores = ['test/e2e/{audit,callbacks,commands,feed,operating,rooms,webhooks}/*.test.ts', 'test/chaos/*.test.ts']
-/** Of these, what shows in a minute that the second store works. */
-const onSecondStore = [
-  'test/e2e/{callbacks/callbacks,feed/feed,operating/erasures,rooms/main-job,webhooks/webhooks}.test.ts',
-  'test/e2e/eventstoredb/*.test.ts',
-  'test/chaos/eventstoredb/store-faults.test.ts',
+/** Of these, the one that `npm test` runs on both. */
+const mainJob = 'test/e2e/rooms/main-job.test.ts'
+const onEventStoreDbAlone = 'test/e2e/eventstoredb/*.test.ts'
+/** A real server neither refuses on demand nor takes its files back. */
+const onDoubleAlone = 'test/e2e/eventstoredb/{unusable-server,restored-copy}.test.ts'
+/** Mostly tests of other programs, which an ordinary change does not touch: the manual's examples, EventStoreDB's client and engine. */
+const otherPrograms = [
+  'test/e2e/documented/{back-up-and-restore,consume-the-feed,generate-a-client,load-a-warehouse,receive-webhooks}.test.ts',
+  'libs/store/test/eventstoredb/{defects/defects,projections/hostile}.test.ts',
+  'test/equality/texts.test.ts',
+  ...(real ? [] : ['test/e2e/eventstoredb/{subscribe-directly,unusable-server}.test.ts']),
 ]
 /** A service under more than it bears. */
 const sieges = ['test/chaos/sqlite/{feed-fanout,feed-never-reads,flood,fuzz,siege}.test.ts']
 /** What takes longest for the little that only it would find. */
 const long = [
-  'test/browser/analysts-day.test.ts',
   'test/architecture/site.test.ts',
-  'test/browser/{busy-feed,long-history}.test.ts',
+  'test/browser/{analysts-day,busy-feed,long-history,tasks}.test.ts',
   'test/chaos/sqlite/altered-export.test.ts',
   'test/deploy/{build,installed}.test.ts',
   'test/e2e/documented/warehouse-views.test.ts',
@@ -37,33 +43,20 @@ const long = [
  * which load the framework again: there are few.
  */
 const projects = [
-  { name: 'libs', include: ['libs/*/test/**/*.test.ts'] },
   {
-    name: 'programs',
-    include: [
-      'apps/*/test/**/*.test.ts',
-      'test/{architecture,deploy,double,equality,released,support}/**/*.test.ts',
-      ...onBothStores,
-      'test/e2e/{documented,http,process,sqlite,vendor}/*.test.ts',
-      'test/chaos/sqlite/*.test.ts',
-    ],
-    exclude: [...sieges, ...long],
-    ...sqlite,
-  },
-  {
-    name: 'pages in a browser',
-    include: ['test/browser/*.test.ts'],
-    exclude: long,
+    name: 'main',
+    include: ['{apps,libs}/*/test/**/*.test.ts', 'test/**/*.test.ts'],
+    exclude: [...sieges, ...long, ...otherPrograms, 'test/chaos/eventstoredb/*', ...(real ? [onEventStoreDbAlone] : [])],
     globalSetup: 'test/browser/build-console.ts',
     ...sqlite,
   },
   {
     name: 'service on EventStoreDB',
-    include: onSecondStore,
-    // A real server neither refuses on demand nor takes its files back, and it counts the erasures of all files.
-    exclude: real ? ['test/e2e/{eventstoredb/unusable-server,eventstoredb/restored-copy,operating/erasures}.test.ts'] : [],
+    include: real ? [mainJob, onEventStoreDbAlone] : [mainJob],
+    exclude: [onDoubleAlone],
     ...eventStoreDb,
   },
+  { name: 'more: other programs', include: otherPrograms, ...sqlite },
   { name: 'more: long', include: long, globalSetup: 'test/browser/build-console.ts', ...sqlite },
   { name: 'more: sieges and floods', include: sieges, ...sqlite },
   // npm fetches all that builds the package: a minute and a half of work.
@@ -71,11 +64,21 @@ const projects = [
   {
     name: 'more: service on EventStoreDB',
     include: [...onBothStores, 'test/chaos/eventstoredb/*.test.ts'],
-    // All files share the rooms of a real server: two files count them.
-    exclude: [...onSecondStore, ...(real ? ['test/e2e/{operating/drift-held,callbacks/missing-callbacks}.test.ts'] : [])],
+    // All files share the rooms and the erasures of a real server: three files count them.
+    exclude: [mainJob, ...(real ? ['test/e2e/{operating/drift-held,operating/erasures,callbacks/missing-callbacks}.test.ts'] : [])],
     ...eventStoreDb,
   },
 ].map((test) => ({ extends: true as const, test }))
+
+/** Vitest takes a small file for a quick one, and would end with the chaos suites while the other processes are idle. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => Number(!moduleId.startsWith(`${this.ctx.config.root}/test/`))
+    // oxlint-disable-next-line unicorn/no-array-sort -- not an array's
+    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project)
+    return [...byProject.values()].flatMap((some) => some.toSorted((a, b) => rank(a) - rank(b)))
+  }
+}
 
 export default defineConfig({
   resolve: { conditions },
@@ -84,7 +87,8 @@ export default defineConfig({
     projects,
     setupFiles: './test/support/each-file.ts',
     // Much of the time is spent waiting: for a disk, a process, a time-out under test.
-    maxWorkers: 4,
+    maxWorkers: 5,
+    sequence: { sequencer: LongestFirst },
     // Loading the framework for each file took half of the processor's time. What a file starts it ends; it changes nothing global.
     isolate: false,
     testTimeout: 300_000,

@@ -36,7 +36,8 @@ const axe = readFile('node_modules/axe-core/axe.min.js', 'utf8')
 
 /** No fault of any level, by all rules that axe has. */
 export const expectAccessible = async (page: Page): Promise<void> => {
-  await page.evaluate(await axe)
-  const { violations } = await page.evaluate<AxeResults>('axe.run()')
+  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(`${await axe}; undefined`)
+  // Describing and handing over all that passes takes longer than the checks.
+  const violations = await page.evaluate<AxeResults['violations']>("axe.run({ resultTypes: ['violations'] }).then((all) => all.violations)")
   expect(violations.map(({ id, nodes }) => [id, ...nodes.map(({ html }) => html)])).toEqual([])
 }

@@ -19,8 +19,9 @@ const most = 250
 export const keyboard = (page: Page): Hands => {
   const reach = async (target: Locator): Promise<void> => {
     await target.waitFor()
+    const focused = target.and(page.locator(':focus'))
     for (let passed = 0; passed < most; passed += 1) {
-      if (await target.evaluate((element) => element.matches(':focus'))) return
+      if ((await focused.count()) > 0) return
       await page.keyboard.press('Tab')
     }
     throw new Error(`Tab does not reach ${target}`)

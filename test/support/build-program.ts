@@ -4,7 +4,6 @@ import { mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { bundleProgram } from './bundle-program.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const sources = [
@@ -70,6 +69,8 @@ const buildOnce = async (built: string): Promise<void> => {
 const build = async (built: string): Promise<void> => {
   const folder = await mkdtemp(join(cache, 'building-'))
   try {
+    // Only the process that builds loads the bundler.
+    const { bundleProgram } = await import('./bundle-program.js')
     await bundleProgram(root, folder, built)
     for (const older of await readdir(cache)) await removeIfOld(join(cache, older))
     await rename(folder, built)

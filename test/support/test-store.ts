@@ -5,7 +5,7 @@ import { openEsdbEventStore } from '#store/eventstoredb'
 import { startDouble, type Double } from '../double/index.js'
 
 /** The store that the end-to-end tests run on: the project of vitest.config.ts chooses. */
-export const engineUnderTest = process.env['TEST_ENGINE'] === 'eventstoredb' ? 'eventstoredb' : 'sqlite'
+export const engineUnderTest: 'eventstoredb' | 'sqlite' = process.env['TEST_ENGINE'] === 'eventstoredb' ? 'eventstoredb' : 'sqlite'
 
 /** A real EventStoreDB, empty when the run begins. Without it a double of its protocol takes its place. */
 export const realServer = process.env['TEST_EVENTSTORE_URL']
@@ -34,9 +34,9 @@ export interface TestStore {
 }
 
 /** @param folder where files may lie; its owner removes it. */
-export const openTestStore = async (folder: string): Promise<TestStore> => {
+export const openTestStore = async (folder: string, engine = engineUnderTest): Promise<TestStore> => {
   const env = (url: string) => ({ EVENT_STORE_URL: url })
-  if (engineUnderTest === 'sqlite') {
+  if (engine === 'sqlite') {
     const file = join(folder, 'room-ledger.db')
     const url = `sqlite:${file}`
     return { url, env: env(url), events: async (prefix) => readFile(file, prefix), close: async () => undefined }

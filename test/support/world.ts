@@ -10,7 +10,7 @@ import { registry } from '../../libs/platform/src/observability/instruments.js'
 import { requestAsDescribed } from './as-described.js'
 import { allScopes, keyEntry } from './keys-file.js'
 import { adminAccount, sdkAppId, secretKey, settingsFor, token } from './settings-for.js'
-import { openTestStore, type TestStore } from './test-store.js'
+import { engineUnderTest, openTestStore, type TestStore } from './test-store.js'
 
 export { eventually } from './eventually.js'
 export { adminAccount, sdkAppId, secretKey, token } from './settings-for.js'
@@ -46,7 +46,11 @@ export interface CallbackOptions {
 }
 
 /** Starts the real service on a real store, with the vendor's stand-in beside it. */
-export const createWorld = async (more: Record<string, string> = {}, sandboxOptions: SandboxOptions = {}): Promise<World> => {
+export const createWorld = async (
+  more: Record<string, string> = {},
+  sandboxOptions: SandboxOptions = {},
+  engine = engineUnderTest,
+): Promise<World> => {
   // Files of tests share a process, and its counters.
   registry.resetMetrics()
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-'))
@@ -55,7 +59,7 @@ export const createWorld = async (more: Record<string, string> = {}, sandboxOpti
   const keys = [{ ...keyEntry(secret, allScopes, 'all'), mayActFor: true }, keyEntry(weak, ['rooms:read'], 'reader')]
   await writeFile(join(folder, 'keys.json'), JSON.stringify(keys))
   const startedAt = new Date().toISOString()
-  const store = await openTestStore(folder)
+  const store = await openTestStore(folder, engine)
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0, ...sandboxOptions })
   await sandbox.listen(0)
   let service: RunningService

@@ -29,7 +29,6 @@ describe('an Idempotency-Key', () => {
     world = await createWorld({
       LIVE_BASE_URL: line.url,
       CONFIRMATION_TIMEOUT_MS: '300',
-      LIVE_TIMEOUT_MS: '300',
     })
     steps = stepsIn(world)
     const file = join(world.folder, 'keys.json')
@@ -54,6 +53,8 @@ describe('an Idempotency-Key', () => {
     async (name, faults) => {
       const rooms = commandKinds.map((kind) => ({ kind, roomId: room(`${name.length}-${kind}`) }))
       for (const { kind, roomId } of rooms) await steps.prepare(kind, roomId)
+      // Only where no answer comes: on a busy machine any other call may take as long.
+      if ('timeout' in faults || 'acceptThenTimeout' in faults) await world.restart({ LIVE_TIMEOUT_MS: '500' })
       await steps.faults({ ...faults, commands: Object.values(vendorApi) })
       const send = async () => {
         const answers = await Promise.all(rooms.map(({ kind, roomId }) => steps.command(kind, roomId).set('Idempotency-Key', roomId)))

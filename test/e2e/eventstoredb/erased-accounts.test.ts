@@ -45,7 +45,7 @@ describe('an account that is erased from a store that several instances share', 
     )
 
   beforeAll(async () => {
-    world = await createWorld()
+    world = await createWorld({}, {}, 'eventstoredb')
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-other-'))
     for (const account of [ann, bea]) {
       await own(`live_${account}`, account)

@@ -9,7 +9,7 @@ describe("the operators' hands in the server", () => {
   let admin: EventStoreDBClient
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
-    world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' })
+    world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' }, {}, 'eventstoredb')
     admin = EventStoreDBClient.connectionString(world.store.url)
     steps = stepsIn(world)
   })

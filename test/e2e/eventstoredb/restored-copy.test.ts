@@ -4,7 +4,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 describe('an EventStoreDB that comes back with an older copy of its files, while the service runs', () => {
   let world: World
-  beforeAll(async () => void (world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100' })))
+  beforeAll(async () => void (world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100' }, {}, 'eventstoredb')))
   afterAll(() => world.close())
 
   it('then lists, rooms and histories show what is left, no checkpoint is signed over it, and new callbacks are recorded', async () => {

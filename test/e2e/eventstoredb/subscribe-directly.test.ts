@@ -5,7 +5,7 @@ import { createWorld, type World } from '../../support/world.js'
 describe('the page on subscribing to EventStoreDB', () => {
   let world: World
   beforeAll(async () => {
-    world = await createWorld()
+    world = await createWorld({}, {}, 'eventstoredb')
   })
   afterAll(() => world.close())
 
