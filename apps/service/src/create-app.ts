@@ -79,6 +79,8 @@ export const createApp = async ({ settings, service, apiKeys, log, tracing }: Ht
     // An account of the vendor may be of any length: the limit of the headers is its limit.
     routerOptions: { maxParamLength: fastifyOptions.http.maxHeaderSize },
     forceCloseConnections: 'idle',
+    // There is no middleware.
+    skipMiddie: true,
     trustProxy: trustedProxies ? (address: string) => isWithin(trustedProxies, address) : false,
   })
   const module = AppModule.with({ settings, service, signingIn })

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { setImmediate as nextRound } from 'node:timers/promises'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createFairRounds, createRequestsInWork, type Authenticated, type Problem } from '../src/index.js'
 
 const from = (ip: string, id?: string) => ({ ip, ...(id && { identified: { kind: 'apiKey', id } }) }) as unknown as Authenticated
@@ -49,13 +49,27 @@ describe('turns', () => {
     await nextRound()
     expect(begun.length).toBeLessThan(all.length)
     await Promise.all(all)
-    expect(begun).toEqual(['greedy', 'greedy', 'a', 'b', 'greedy', 'a', 'greedy', 'greedy'])
+    expect(begun).toEqual(['greedy', 'a', 'b', 'greedy', 'a', 'greedy', 'greedy', 'greedy'])
   })
 
-  it('given so little to do that all fits into a round, then none waits', async () => {
-    const turn = createFairRounds(Infinity)
-    expect([turn('a'), turn('b')]).toEqual([undefined, undefined])
-    await nextRound()
-    expect(turn('a')).toBeUndefined()
+  it('given quick requests, then more begin in each round, up to a limit; when they get slow, then one begins at a time', async () => {
+    let now = 0
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now)
+    onTestFinished(() => clock.mockRestore())
+    const turn = createFairRounds(2)
+    let begun = 0
+    const all = Array.from({ length: 98 }, async (_, index) => {
+      await turn('a')
+      begun += 1
+      now += index < 90 ? 0.01 : 50
+    })
+    const rounds: number[] = []
+    while (rounds.length < 10) {
+      await nextRound()
+      rounds.push(begun)
+      begun = 0
+    }
+    await Promise.all(all)
+    expect(rounds).toEqual([1, 2, 4, 8, 16, 32, 32, 1, 1, 1])
   })
 })

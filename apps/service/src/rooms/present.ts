@@ -11,7 +11,8 @@ const presented = new WeakMap<RoomState, PresentedRoom>()
  */
 export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly Uncertain[] = []): PresentedRoom | undefined => {
   if (uncertain.length > 0) return present(roomId, state, uncertain)
-  const room = presented.get(state) ?? present(roomId, state, uncertain)
+  if (presented.has(state)) return presented.get(state)
+  const room = present(roomId, state, uncertain)
   // Frozen: its text is held too.
   if (room) presented.set(state, Object.freeze<PresentedRoom>(room))
   return room

@@ -36,7 +36,8 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
     reload: (): void => void (keys = readKeysFile(file, options)),
     /** Compares hashes in constant time, and all of them: neither secret nor place in the file shows. */
     verify: (secret: string): Credential | undefined => {
-      const shown = hash('sha256', secret, 'buffer')
+      // From Node's pool: a buffer with memory of its own costs more than the hash.
+      const shown = Buffer.from(hash('sha256', secret, 'binary'), 'binary')
       const found = keys.reduce<Key | undefined>((match, key) => (timingSafeEqual(shown, key.sha256) ? key : match), undefined)
       if (found) lastUsed.set(found.credential.id, Date.now())
       return found?.credential

@@ -25,13 +25,11 @@ export interface Requester {
   readonly onBehalfOf?: string
 }
 
-/** Beside the requester, not in it: that is written into events as it is. */
-const granted = new WeakMap<Requester, readonly Scope[]>()
+/** Hidden from JSON and from copies: a requester is written into events as it is. */
+const granted = Symbol('scopes')
 
-export const grant = (requester: Requester, its: readonly Scope[]): Requester => {
-  granted.set(requester, its)
-  return requester
-}
+export const grant = (requester: Requester, its: readonly Scope[]): Requester => Object.defineProperty(requester, granted, { value: its })
 
 /** Whether the credential of a requester, as `CurrentRequester` gives it, has a scope beyond those that the route asks for. */
-export const holdsScope = (requester: Requester, scope: Scope): boolean => granted.get(requester)?.includes(scope) ?? false
+export const holdsScope = (requester: Requester & { readonly [granted]?: readonly Scope[] }, scope: Scope): boolean =>
+  requester[granted]?.includes(scope) ?? false

@@ -33,6 +33,7 @@ export interface RouteRules {
  * request will reach, not by how its address is spelled.
  */
 export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticator, rules: RouteRules = {}): void => {
+  for (const name of ['identified', 'requester', 'authenticateAgain']) fastify.decorateRequest(name)
   const isDescription = (url = ''): boolean => isApiPage(url) || /^\/(asyncapi\.yaml|schemas)/.test(url)
   fastify.addHook('onRoute', (route) => {
     const scope = route.url === '/metrics' ? rules.metrics : isDescription(route.url) ? rules.docs : undefined
@@ -41,9 +42,15 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
   const identify = async (request: Authenticated, access: Needed, isKeyInQuery = false): Promise<Problem | undefined> => {
     const { authorization, 'on-behalf-of': onBehalfOf } = request.headers
     const keyInQuery = isKeyInQuery ? keyIn(request.query) : undefined
-    const claim = { authorization, keyInQuery, onBehalfOf, client: request.ip, session: () => rules.session?.(request) }
-    const onIdentified: Parameters<Authenticator>[0]['onIdentified'] = (who) => (request.identified = who)
-    request.authenticateAgain = () => authenticate({ ...claim, onIdentified }, access)
+    const claim: Claim = {
+      authorization,
+      keyInQuery,
+      onBehalfOf,
+      client: request.ip,
+      session: () => rules.session?.(request),
+      onIdentified: (who) => (request.identified = who),
+    }
+    request.authenticateAgain = () => authenticate(claim, access)
     try {
       request.requester = await request.authenticateAgain()
       return undefined

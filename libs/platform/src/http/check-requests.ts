@@ -34,7 +34,7 @@ export const checkRequests = (fastify: FastifyInstance, onUnknown: onRequestHook
     // Before anything asks for the client's address: Fastify expects plain ones.
     const forwardedFor = headers['x-forwarded-for']
     if (forwardedFor !== undefined) headers['x-forwarded-for'] = cleanForwardedFor(String(forwardedFor))
-    void reply.headers(request.routeOptions.config.headers ?? headersFor()).header('X-Request-Id', request.id)
+    void reply.headers(request.routeOptions.config.headers ?? headersFor()).header('x-request-id', request.id)
     if (request.protocol === 'https') hsts(request.raw, reply.raw, () => undefined)
     // Fastify's own answer would be no problem, so it is off (`fastifyOptions`).
     if (isClosing) throw new Problem({ type: 'not-ready', detail: 'The service is stopping.' })
@@ -61,10 +61,16 @@ const answerForNode = ({ server }: FastifyInstance): void => {
   )
 }
 
-const checkHost = ({ raw: { rawHeaders, httpVersion } }: FastifyRequest): void => {
-  let hosts = 0
+/** @param name in lower case */
+const countHeaders = (rawHeaders: readonly string[], name: string): number => {
+  let count = 0
   for (let index = 0; index < rawHeaders.length; index += 2)
-    if (rawHeaders[index]!.length === 4 && rawHeaders[index]!.toLowerCase() === 'host') hosts += 1
+    if (rawHeaders[index]!.length === name.length && rawHeaders[index]!.toLowerCase() === name) count += 1
+  return count
+}
+
+const checkHost = ({ raw: { rawHeaders, httpVersion } }: FastifyRequest): void => {
+  const hosts = countHeaders(rawHeaders, 'host')
   if (hosts === 1 || (hosts === 0 && httpVersion !== '1.1')) return
   throw new Problem({
     type: 'invalid-request',
@@ -84,8 +90,7 @@ const checkDoubled = ({ raw, query }: FastifyRequest): void => {
   for (const parameter in given)
     if (Array.isArray(given[parameter])) throw invalid(parameter, 'comes twice', `The query parameter ${parameter} comes twice.`)
   for (const [key, name] of singleHeaders)
-    if (raw.headers[key] !== undefined && raw.headersDistinct[key]!.length > 1)
-      throw invalid(name, 'comes twice', `The header ${name} comes twice.`)
+    if (countHeaders(raw.rawHeaders, key) > 1) throw invalid(name, 'comes twice', `The header ${name} comes twice.`)
 }
 
 /** Answers 405 with `Allow` where an address is known and the method is not. */

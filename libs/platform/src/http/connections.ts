@@ -43,8 +43,8 @@ export const createConnections = (limits: UnreadLimits = {}) => {
       if (!connection) return
       connection.request = request
       connection.bodyLeft = Number(request.headers['content-length'] ?? 0)
-      response.once('prefinish', () => boundUnread(socket, response))
-      response.once('close', () => {
+      response.on('prefinish', () => boundUnread(socket, response))
+      response.on('close', () => {
         connection.request = undefined
         // In the next round of the event loop, so that other connections have theirs in between.
         if (socket.isPaused()) setImmediate(() => socket.resume())
@@ -120,13 +120,13 @@ const parseOneAtATime = (socket: Socket, connection: Connection): void => {
   })
 }
 
-const endOfHeaders = '\r\n\r\n'
+const endOfHeaders = Buffer.from('\r\n\r\n')
+const lineFeed = 0x0a
 
 /** Headers end with an empty line, and so does a body in chunks. */
 const endOfPiece = (chunk: Buffer, from: number): number => {
   // The empty line may have begun in the chunk before.
-  const early = chunk.subarray(0, 3).indexOf('\n', from)
-  if (early !== -1) return early + 1
+  for (let at = from; at < 3; at += 1) if (chunk[at] === lineFeed) return at + 1
   const end = chunk.indexOf(endOfHeaders, from)
   return end === -1 ? chunk.length : end + endOfHeaders.length
 }

@@ -31,43 +31,47 @@ export const createPlaces = ({ most, maxEach }: PlaceLimits) => {
   }
 }
 
-/** Milliseconds of a round of the event loop in which requests begin. */
+/** Milliseconds of a round of the event loop that are meant for requests. */
 const usualRoundMs = 2
+const maxTogether = 32
 
 /**
- * Lets requests begin for a short time in each round of the event loop, clients in turn, and the others in the rounds that follow: a
- * client that asks for a thousand things at once waits for itself, and what takes no turn (callbacks, health) comes in between.
- * @returns a promise for a client that has to wait
+ * Lets a few requests begin in each round of the event loop, clients in turn: a client that asks for a thousand things at once waits for
+ * itself, and callbacks and health checks come in between. As many begin as would have fitted into the round before. They begin
+ * together, which takes a third less time than one after another.
+ * @returns resolves when it is the client's turn
  */
-export const createFairRounds = (roundMs = usualRoundMs): ((client: string) => Promise<void> | void) => {
+export const createFairRounds = (roundMs = usualRoundMs): ((client: string) => Promise<void>) => {
   const waiting = new Map<string, (() => void)[]>()
-  /** 0: none has begun in this round. */
-  let endsAt = 0
-  const mayBegin = (): boolean => {
-    if (endsAt > 0) return performance.now() < endsAt
-    endsAt = performance.now() + roundMs
-    setImmediate(() => (endsAt = 0))
-    return true
-  }
-  /** Node calls this once for each that waits, when the one before has done all that it does at once. */
+  let together = 1
   const beginNext = (): void => {
-    if (!mayBegin()) return void setImmediate(beginNext)
     const [client, queue] = waiting.entries().next().value!
-    const begin = queue.shift()!
+    queue.shift()!()
     // Behind all others.
     waiting.delete(client)
     if (queue.length > 0) waiting.set(client, queue)
-    begin()
   }
-  return (client) => {
-    if (waiting.size === 0 && mayBegin()) return
-    setImmediate(beginNext)
-    return new Promise((resolve) => {
+  const planRound = (): void => {
+    let begun = 0
+    let begunAt = 0
+    setImmediate(() => {
+      begunAt = performance.now()
+      for (; begun < together && waiting.size > 0; begun += 1) beginNext()
+      if (waiting.size > 0) planRound()
+    })
+    // Node calls this in the same round, when they have done all that they do without waiting.
+    setImmediate(() => {
+      const fitting = Math.floor((begun * roundMs) / (performance.now() - begunAt))
+      together = Math.min(fitting || 1, Math.max(together, 2 * begun), maxTogether)
+    })
+  }
+  return (client) =>
+    new Promise((resolve) => {
+      if (waiting.size === 0) planRound()
       const queue = waiting.get(client)
       if (queue) queue.push(resolve)
       else waiting.set(client, [resolve])
     })
-  }
 }
 
 export interface WorkLimits {
@@ -86,7 +90,7 @@ export const createRequestsInWork = ({ perClient = 2_000, all = 8_000 }: WorkLim
   const places = { known: createPlaces(limits), unknown: createPlaces(limits) }
   const turn = createFairRounds()
 
-  return ({ identified, ip }: Authenticated, { raw: answer }: { readonly raw: NodeJS.EventEmitter }): Promise<void> | void => {
+  return ({ identified, ip }: Authenticated, { raw: answer }: { readonly raw: NodeJS.EventEmitter }): Promise<void> => {
     const client = identified ? `${identified.kind} ${identified.id}` : networkOf(ip)
     const { full, take } = places[identified ? 'known' : 'unknown']
     const limit = full(client)

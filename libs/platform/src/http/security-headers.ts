@@ -40,16 +40,17 @@ const headersWith = (directives: typeof nothing): Readonly<Record<string, string
     strictTransportSecurity: false,
     xPoweredBy: false,
   })
-  const answer = { setHeader: (name: string, value: string) => void (headers[name] = value) }
+  // In lower case, as Fastify keeps them: it would make each name anew for each answer.
+  const answer = { setHeader: (name: string, value: string) => void (headers[name.toLowerCase()] = value) }
   set({} as IncomingMessage, answer as unknown as ServerResponse, () => undefined)
   // Most answers are for one credential alone and change by the second. A route whose answer may be kept says so itself.
-  return { ...headers, 'Cache-Control': 'no-store' }
+  return { ...headers, 'cache-control': 'no-store' }
 }
 
 const usual = headersWith(nothing)
 const onApiPage = headersWith(apiPage)
 /** For the files of the console, in the place of the usual headers. */
-export const consoleHeaders = { ...headersWith(consolePage), 'Referrer-Policy': 'same-origin' }
+export const consoleHeaders = { ...headersWith(consolePage), 'referrer-policy': 'same-origin' }
 
 /** Of the answers of a route; without one, of what Fastify answers before any route is found. */
 export const headersFor = (route?: string): Readonly<Record<string, string>> => (isApiPage(route) ? onApiPage : usual)

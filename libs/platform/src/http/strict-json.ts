@@ -27,9 +27,8 @@ const texts = new WeakMap<object, string>()
 const toText = (answer: unknown): string => {
   // As a rule one that is not frozen is sent once.
   if (typeof answer !== 'object' || answer === null || !Object.isFrozen(answer)) return JSON.stringify(answer)
-  const text = texts.get(answer) ?? JSON.stringify(answer)
-  texts.set(answer, text)
-  return text
+  if (!texts.has(answer)) texts.set(answer, JSON.stringify(answer))
+  return texts.get(answer)!
 }
 
 interface BodyHeaders {

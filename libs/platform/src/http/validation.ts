@@ -22,9 +22,11 @@ class StrictValidationPipe extends ValidationPipe {
 
   override async transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
     const { type, metatype } = metadata
+    // Text already, and checked by a pipe of its own.
+    if (type === 'param' && metatype === String) return value
     if (type !== 'query' || !metatype || !this.toValidate(metadata)) return this.check(value, metadata)
-    const known = this.valid.get(metatype) ?? new LRUCache<string, object>({ max: maxQueries })
-    this.valid.set(metatype, known)
+    if (!this.valid.has(metatype)) this.valid.set(metatype, new LRUCache({ max: maxQueries }))
+    const known = this.valid.get(metatype)!
     const text = JSON.stringify(value)
     const before = known.get(text)
     if (before) return before
