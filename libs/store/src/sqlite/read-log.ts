@@ -25,8 +25,8 @@ export type LogReader = ReturnType<typeof createLogReader>
 
 export const createLogReader = (db: DatabaseSync) => {
   const head = db.prepare('SELECT max(position) AS head FROM events')
-  const forwards = db.prepare(`${columns} WHERE stream = ? AND revision >= ? ORDER BY revision LIMIT ?`)
-  const backwards = db.prepare(`${columns} WHERE stream = ? AND revision <= ? ORDER BY revision DESC LIMIT ?`)
+  const forwards = selectEvents(db, 'stream = ? AND revision >= ?', 'revision')
+  const backwards = selectEvents(db, 'stream = ? AND revision <= ?', 'revision DESC')
   const last = db.prepare('SELECT max(revision) AS revision FROM events WHERE stream = ?')
   const one = db.prepare('SELECT 1 FROM events WHERE stream = ? AND id = ?')
   const log = logStatements(db)
@@ -46,8 +46,8 @@ export const createLogReader = (db: DatabaseSync) => {
     revisionOf: (stream: string): number => Number(last.get(stream)?.['revision'] ?? -1),
     holds: (stream: string, id: string): boolean => one.get(stream, id) !== undefined,
     lastOf: (prefixes: readonly string[]): RecordedEvent | undefined => {
-      const newest = db.prepare(`${columns} WHERE ${anyOf(prefixes.length)} ORDER BY position DESC LIMIT 1`)
-      return takePage(newest.iterate(...prefixes), () => true).events[0]
+      const newest = selectEvents(db, anyOf(prefixes.length), 'position DESC')
+      return takePage(newest.iterate(...prefixes, 1), () => true).events[0]
     },
     /** Looks through the log from `after` (exclusive) to `end` (inclusive), or a part of the way. */
     logPage: (after: number, end: number, prefixes: readonly string[] | undefined, limit: number): LogPage => {
@@ -64,7 +64,13 @@ export const createLogReader = (db: DatabaseSync) => {
 /** `instr` compares characters, not patterns: a prefix may hold any. */
 const anyOf = (prefixes: number): string => Array.from({ length: prefixes }, () => 'instr(stream, ?) = 1').join(' OR ') || 'false'
 
-const columns = 'SELECT position, stream, revision, id, type, data, metadata, checksum FROM events'
+/** Its last parameter is the limit. SQLite would plan the statement anew for each value of a bare `LIMIT ?`. */
+const selectEvents = (db: DatabaseSync, where: string, order: string): StatementSync => {
+  const columns = 'position, stream, revision, id, type, data, metadata, checksum'
+  const statement = db.prepare(`SELECT ${columns} FROM events WHERE ${where} ORDER BY ${order} LIMIT +?`)
+  statement.setReturnArrays(true)
+  return statement
+}
 
 const logStatements = (db: DatabaseSync): ((prefixes: number | undefined) => StatementSync) => {
   const prepared = new Map<number | undefined, StatementSync>()
@@ -72,13 +78,22 @@ const logStatements = (db: DatabaseSync): ((prefixes: number | undefined) => Sta
     const known = prepared.get(prefixes)
     if (known) return known
     const wanted = prefixes === undefined ? 'true' : anyOf(prefixes)
-    const statement = db.prepare(`${columns} WHERE position > ? AND position <= ? AND (${wanted}) ORDER BY position LIMIT ?`)
+    const statement = selectEvents(db, `position > ? AND position <= ? AND (${wanted})`, 'position')
     prepared.set(prefixes, statement)
     return statement
   }
 }
 
-type Row = StoredRow & { readonly checksum: number }
+type Row = readonly [
+  position: number,
+  stream: string,
+  revision: number,
+  id: string,
+  type: string,
+  data: string,
+  metadata: string,
+  checksum: number,
+]
 
 /** The file does not hold what was written: no answer is better than a wrong one. */
 export class DamageFound extends StoreUnavailable {}
@@ -86,21 +101,28 @@ export class DamageFound extends StoreUnavailable {}
 const takePage = (rows: Iterable<unknown>, follows: (event: RecordedEvent, before: RecordedEvent | undefined) => boolean): StreamPage => {
   const events: RecordedEvent[] = []
   let characters = 0
-  for (const row of rows as Iterable<Row>) {
-    const event = toEvent(row)
+  for (const [position, stream, revision, id, type, data, metadata, checksum] of rows as Iterable<Row>) {
+    const event = toEvent({ position, stream, revision, id, type, data, metadata }, checksum)
     if (!follows(event, events.at(-1))) throw new DamageFound(`SQLite store: events are missing before position ${event.position}`)
     events.push(event)
-    characters += row.data.length + row.metadata.length
+    characters += data.length + metadata.length
     if (characters > charactersAPage) return { events, more: true }
   }
   return { events, more: events.length === rowsAPage }
 }
 
-const toEvent = (row: Row): RecordedEvent => {
+const toEvent = (row: StoredRow, checksum: number): RecordedEvent => {
   const { id, type, stream, revision, position, data, metadata } = row
-  if (checksumOf(row) !== row.checksum) throw new DamageFound(`SQLite store: the event at position ${position} is not as it was written`)
-  const parsed = { data: JSON.parse(data) as JsonObject, metadata: JSON.parse(metadata) as JsonObject }
-  return { id, type, stream, revision, position: BigInt(position), ...parsed }
+  if (checksumOf(row) !== checksum) throw new DamageFound(`SQLite store: the event at position ${position} is not as it was written`)
+  return {
+    id,
+    type,
+    stream,
+    revision,
+    position: BigInt(position),
+    data: JSON.parse(data) as JsonObject,
+    metadata: JSON.parse(metadata) as JsonObject,
+  }
 }
 
 /** Every read: not after closing, and with the port's errors. @param reader another one after the file was replaced */
