@@ -79,8 +79,8 @@ var textOf$1 = (bytes) => isUtf8(bytes) ? viewOf(bytes).toString() : void 0;
 var toBase64 = (bytes) => viewOf(bytes).toString("base64");
 /** Takes more than one spelling of the same bytes. @returns undefined, or some other bytes, for a text that is not base64 */
 var decodeBase64 = (text) => Buffer.from(text, "base64");
-/** SHA-256; a text counts as UTF-8. */
-var sha256 = (data) => hash("sha256", data, "buffer");
+/** SHA-256; a text counts as UTF-8. The bytes lie in Node's pool: memory of their own would cost more than the hash. */
+var sha256 = (data) => Buffer.from(hash("sha256", data, "binary"), "binary");
 var createSum = () => createHash("sha256");
 /** @param raw 32 bytes */
 var publicKeyOf = (raw) => createPublicKey({
@@ -729,10 +729,12 @@ var leafOf = ({ id, stream, revision, type, data, metadata }) => {
 		metadata: salt === void 0 ? metadata : rest
 	});
 	const erasure = given === void 0 ? readErasure(rest["erasure"]) : void 0;
+	const commitment = erasure?.commitment ?? toBase64(sha256(joined([saltBytes ?? bytesOf$1(""), bytesOf$1(content)])));
+	const recordedAt = typeof rest["recordedAt"] === "string" ? rest["recordedAt"] : null;
 	return {
-		leaf: canonicalJson({
-			commitment: erasure?.commitment ?? toBase64(sha256(joined([saltBytes ?? bytesOf$1(""), bytesOf$1(content)]))),
-			recordedAt: typeof rest["recordedAt"] === "string" ? rest["recordedAt"] : null,
+		leaf: JSON.stringify({
+			commitment,
+			recordedAt,
 			v: 1
 		}),
 		salt: salt ?? "",

@@ -38,7 +38,8 @@ export const leafOf = ({ id, stream, revision, type, data, metadata }: Omit<Reco
   const erasure = given === undefined ? readErasure(rest['erasure']) : undefined
   const commitment = erasure?.commitment ?? toBase64(sha256(joined([saltBytes ?? bytesOf(''), bytesOf(content)])))
   const recordedAt = typeof rest['recordedAt'] === 'string' ? rest['recordedAt'] : null
-  return { leaf: canonicalJson({ commitment, recordedAt, v: 1 }), salt: salt ?? '', content, ...(erasure && { erasure: erasure.id }) }
+  // Canonical as it stands: its names are in order.
+  return { leaf: JSON.stringify({ commitment, recordedAt, v: 1 }), salt: salt ?? '', content, ...(erasure && { erasure: erasure.id }) }
 }
 
 /** `metadata.erasure`, when it has the form of one; others may write anything there. */

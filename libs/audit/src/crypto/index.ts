@@ -22,8 +22,8 @@ export const toBase64 = (bytes: Uint8Array): string => viewOf(bytes).toString('b
 /** Takes more than one spelling of the same bytes. @returns undefined, or some other bytes, for a text that is not base64 */
 export const decodeBase64 = (text: string): Bytes | undefined => Buffer.from(text, 'base64')
 
-/** SHA-256; a text counts as UTF-8. */
-export const sha256 = (data: string | Uint8Array): Bytes => hash('sha256', data, 'buffer')
+/** SHA-256; a text counts as UTF-8. The bytes lie in Node's pool: memory of their own would cost more than the hash. */
+export const sha256 = (data: string | Uint8Array): Bytes => Buffer.from(hash('sha256', data, 'binary'), 'binary')
 
 /** SHA-256 of what comes in pieces. */
 export interface Sum {

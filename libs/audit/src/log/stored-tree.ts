@@ -24,8 +24,16 @@ export const readStoredTree = (db: DatabaseSync) => {
   const findSize = db.prepare('SELECT size FROM tree')
   const findRow = db.prepare('SELECT hashes FROM nodes WHERE chunk = ?')
   const findPlace = db.prepare('SELECT place FROM places WHERE event_id = ?')
-  const size = (): number => Number(findSize.get()?.['size'])
-  const readRow = (row: number): Buffer => Buffer.from((findRow.get(row)?.['hashes'] ?? []) as Uint8Array)
+  let lastSize = 0
+  const size = (): number => (lastSize = Number(findSize.get()?.['size']))
+  /** The last full row that was read: an export reads the leaves in their order. */
+  let held: { readonly row: number; readonly hashes: Buffer } | undefined
+  const readRow = (row: number): Buffer => {
+    if (held?.row === row) return held.hashes
+    const hashes = Buffer.from((findRow.get(row)?.['hashes'] ?? []) as Uint8Array)
+    if (hashes.length === nodesPerRow * hashSize) held = { row, hashes }
+    return hashes
+  }
   return {
     size,
     readRow,
@@ -34,7 +42,7 @@ export const readStoredTree = (db: DatabaseSync) => {
      * @throws RangeError
      */
     within: (wanted: number): number => {
-      if (!isCount(wanted) || wanted > size()) throw new RangeError(`the tree has ${size()} leaves, not ${wanted}`)
+      if (!isCount(wanted) || (wanted > lastSize && wanted > size())) throw new RangeError(`the tree has ${size()} leaves, not ${wanted}`)
       return wanted
     },
     /** @throws RangeError when there is no such node */
