@@ -6,27 +6,22 @@ import { broadcastsOf, certainEndOf, certainTimesOf, longestOwnerOf, tellsOfBroa
  * last looked.
  */
 export const createBroadcastsWriter = (db: DatabaseSync) => {
-  const put = db.prepare(
-    `INSERT INTO broadcasts VALUES (NULL, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET change = excluded.change, view = excluded.view RETURNING id`,
-  )
-  const find = db.prepare('SELECT change FROM broadcasts WHERE room_id = ? AND life = ?')
+  const add = db.prepare('INSERT INTO broadcasts VALUES (NULL, ?, ?, ?, ?)')
+  const update = db.prepare('UPDATE broadcasts SET change = ?, view = ? WHERE id = ?')
+  const find = db.prepare('SELECT id, change, view FROM broadcasts WHERE room_id = ? AND life = ?')
   const drop = db.prepare('DELETE FROM broadcasts WHERE room_id = ? AND life > ? RETURNING id, change')
   const putFigures = db.prepare('INSERT INTO broadcast_figures VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
   const putNothing = db.prepare('INSERT INTO broadcast_figures (change, broadcast, life) VALUES (?, ?, 0)')
   const dropFigures = db.prepare('DELETE FROM broadcast_figures WHERE change = ?')
   let lastChange = Number(db.prepare('SELECT max(change) AS change FROM broadcast_figures').get()?.['change'])
-  /** Of the states that are held in memory; they are the previous ones of the next batch. */
-  const known = new WeakMap<RoomState, readonly Broadcast[]>()
-  const rowsOf = (roomId: string, state: RoomState): readonly Broadcast[] => {
-    const rows = known.get(state) ?? broadcastsOf(roomId, state)
-    known.set(state, rows)
-    return rows
-  }
 
   const write = (broadcast: Broadcast): void => {
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
     const before = find.get(roomId, life)
+    const view = JSON.stringify(broadcast)
+    if (before?.['view'] === view) return
     const change = (lastChange += 1)
+    if (before) update.run(change, view, before['id']!)
     const from = Date.parse(startedAt ?? startedWithin!.by)
     const to = certainEndOf(broadcast)
     const times = certainTimesOf(broadcast)
@@ -34,7 +29,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     // In the order of the columns: to bind them by name takes four times as long.
     const figures = {
       change,
-      broadcast: put.get(roomId, life, change, JSON.stringify(broadcast))!['id']!,
+      broadcast: before?.['id'] ?? add.run(roomId, life, change, view).lastInsertRowid,
       owners: isOneOwners ? null : JSON.stringify(times),
       roomId,
       life,
@@ -72,10 +67,10 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     /** @param previous the room as the rows show it so far; undefined when there are none */
     write: (roomId: string, state: RoomState, previous: RoomState | undefined): void => {
       if (previous && !mayChangeBroadcasts(previous, state)) return
-      const before = previous ? rowsOf(roomId, previous) : []
-      const rows = rowsOf(roomId, state)
-      for (const [index, row] of rows.entries()) if (JSON.stringify(row) !== JSON.stringify(before[index])) write(row)
-      if (rows.length < before.length) dropAfter(roomId, rows.at(-1)?.life ?? 0)
+      const rows = broadcastsOf(roomId, state)
+      for (const row of rows) write(row)
+      const lives = rows.at(-1)?.life ?? 0
+      if (lives < (previous?.life?.life ?? 0)) dropAfter(roomId, lives)
     },
   }
 }

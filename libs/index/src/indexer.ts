@@ -41,7 +41,8 @@ export const createIndexer = (db: DatabaseSync, store: EventLog, options: Folder
       for (const [stream, recordedAt] of behind) writer.raiseRecordedAt(roomIdOf(stream), recordedAt)
       if (checkpoint) writer.writeCheckpoint(checkpoint)
     })
-    folder.keep(reduced)
+    // Rooms that are written whole, as in a rebuild, are mostly old: they would only fill the memory.
+    if (checkpoint) folder.keep(reduced)
   }
   /**
    * Writes each room whole when its first event comes: in the order of the log it would be read and written again for most of its
@@ -50,7 +51,8 @@ export const createIndexer = (db: DatabaseSync, store: EventLog, options: Folder
   const build = async (events: readonly RecordedEvent[], end: bigint): Promise<void> => {
     const first = new Map(events.toReversed().map(({ stream, revision }) => [stream, revision]))
     // Of a stream that was truncated at the store, the first event is gone.
-    const streams = [...first].filter(([stream, revision]) => revision === 0 || !writer.hasRoom(roomIdOf(stream))).map(([stream]) => stream)
+    const absent = new Set(writer.absentAmong([...first.keys()].map(roomIdOf)))
+    const streams = [...first].filter(([stream, revision]) => revision === 0 || absent.has(roomIdOf(stream))).map(([stream]) => stream)
     await writeWhole(streams, end)
     const last = events.at(-1)!
     write([], behindOthers(events), last.position === end ? last : undefined)

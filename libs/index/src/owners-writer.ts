@@ -22,18 +22,11 @@ export const createOwnersWriter = (db: DatabaseSync) => {
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),
        until = CASE WHEN excluded.since IS NULL THEN until ELSE excluded.until END`,
   )
-  /** Of the states that are held in memory; they are the previous ones of the next batch. */
-  const known = new WeakMap<RoomState, Rows>()
-  const rowsOf = (roomId: string, state: RoomState): Rows => {
-    const rows = known.get(state) ?? toRows(roomId, state)
-    known.set(state, rows)
-    return rows
-  }
   return {
     /** @param previous the room as the rows show it so far; undefined when there are none */
     write: (roomId: string, state: RoomState, previous: RoomState | undefined): void => {
-      const before = previous && rowsOf(roomId, previous)
-      const { ownerships, named } = rowsOf(roomId, state)
+      const before = previous && toRows(roomId, previous)
+      const { ownerships, named } = toRows(roomId, state)
       for (const [key, [account, since, , eventId]] of before?.ownerships ?? [])
         if (!ownerships.has(key)) dropOwnership.run(account, since, roomId, eventId)
       for (const [key, row] of ownerships) if (before?.ownerships.get(key)?.[4] !== row[4]) putOwnership.run(...row)

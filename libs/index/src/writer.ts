@@ -21,7 +21,7 @@ export const createWriter = (db: DatabaseSync) => {
   const newest = db.prepare(newestRecordedAtSql)
   const raise = db.prepare('UPDATE room_views SET recorded_at = :recordedAt WHERE room_id = :roomId AND recorded_at < :recordedAt')
   const putOperation = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?)')
-  const find = db.prepare('SELECT 1 FROM room_views WHERE room_id = ?')
+  const findAbsent = db.prepare('SELECT value FROM json_each(?) WHERE NOT EXISTS (SELECT 1 FROM room_views WHERE room_id = value)')
   const drops = tablesOfRooms.map((table) => db.prepare(`DELETE FROM ${table} WHERE room_id = ?`))
   const owners = createOwnersWriter(db)
   const unreported = createUnreportedWriter(db)
@@ -71,7 +71,9 @@ export const createWriter = (db: DatabaseSync) => {
       anomalies.write(roomId, state, previous)
       cuts.write(roomId, state, previous)
     },
-    hasRoom: (roomId: string): boolean => find.get(roomId) !== undefined,
+    /** Those of the rooms that have no row. */
+    absentAmong: (roomIds: readonly string[]): readonly string[] =>
+      findAbsent.all(JSON.stringify(roomIds)).map(({ value }) => String(value)),
     /** Forgets a room. */
     removeRoom: (roomId: string): void => {
       for (const drop of drops) drop.run(roomId)

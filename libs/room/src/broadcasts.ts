@@ -46,7 +46,8 @@ export const broadcastsOf = (
     for (const { fact } of [...own, ...(next ? [next] : [])])
       if (mayMatter.has(fact) && fact.metadata.recordedAt > recordedAt) recordedAt = fact.metadata.recordedAt
     const begun = past?.life?.life === span.life ? past : undefined
-    const { info, destroyCause, ...life } = foldLife(own, begun)!
+    const life = foldLife(own, begun)!
+    const { info, destroyCause } = life
     const start = startOf(span)
     const end = endOf(span)
     const owners = ownerTimes(span, begun)
@@ -60,7 +61,7 @@ export const broadcastsOf = (
       seconds: secondsBetween(start.startedAt, end.endedAt),
       cause: span.end && life.status === 'active' ? 'Superseded' : destroyCause,
       owners,
-      ...statisticsOf({ info, destroyCause, ...life }, operations),
+      ...statisticsOf(life, operations),
       uncertain:
         'startedWithin' in start || 'endedWithin' in end || owners.some(({ account, since }) => account === null || since === null),
       recordedAt,

@@ -78,7 +78,8 @@ export const infoIn = ({ data }: Fact): RoomInfo => {
 
 export const momentOf = (fact: RecordedFact): Moment => {
   const { occurredAt, timeSource, source } = fact.metadata
-  return { eventId: fact.id, type: fact.type, occurredAt, timeSource, source, ...ownersIn(fact) }
+  const { from, to, exists } = ownersIn(fact)
+  return { eventId: fact.id, type: fact.type, occurredAt, timeSource, source, from, to, exists }
 }
 
 /** Within one millisecond: a create before what it made possible, a destroy after all it ended. */

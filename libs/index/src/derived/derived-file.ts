@@ -111,10 +111,7 @@ export const createDerivedFile = (file: string, { formatVersion, tables, applica
   }
 }
 
-/**
- * Disposable: a power cut may cost the last rows together with their checkpoint, which are then read from the log again. Pages go from
- * the WAL into the file in small portions, since reads that wait for the index wait for the disk too.
- */
+/** Disposable: a power cut may cost the last rows together with their checkpoint, which are then read from the log again. */
 const settings = `
   PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
-  PRAGMA journal_size_limit = ${64 * 1024 * 1024}; PRAGMA wal_autocheckpoint = 1000; PRAGMA cache_size = ${-16 * 1024};`
+  PRAGMA journal_size_limit = ${64 * 1024 * 1024}; PRAGMA cache_size = ${-16 * 1024};`

@@ -13,6 +13,12 @@ import { createProgress } from './progress.js'
 /** Milliseconds that the removal of old content waits for the end of the log. */
 const maxWaitMs = 10_000
 
+/**
+ * Pages that go from the write-ahead log into the file together. Reads that wait for the file wait for this too, so the portions are small;
+ * in large ones, a page that changes again and again is copied once.
+ */
+const walPages = { following: 1_000, catchingUp: 15_000 }
+
 export interface KeepOptions<Writer> extends DerivedFileOptions, Pick<FollowerParts, 'prefixes' | 'batchSize'> {
   /** Prepares what writes into the file. Called again whenever the file was replaced. */
   readonly open: (db: DatabaseSync) => Writer
@@ -53,7 +59,10 @@ export const keepDerivedFile = async <Writer>(options: KeepOptions<Writer>): Pro
     ...options,
     progress,
     prepare: () => void (isUnusable && replace()),
-    take: (events) => take(writer, events),
+    take: (events) => {
+      file.db.exec(`PRAGMA wal_autocheckpoint = ${progress.caughtUp ? walPages.following : walPages.catchingUp}`)
+      return take(writer, events)
+    },
     remove: remove && ((streams) => remove(writer, streams)),
     rewrite: async (change) => {
       // Half of it would be wrong for good, and so would rows without a checkpoint: of those nobody knows what they hold.
