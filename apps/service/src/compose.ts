@@ -97,7 +97,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     directory,
     projections,
     fresh: createFreshness({ store, ledger, directory }),
-    pages: createPageMemory(ledger),
+    pages: createPageMemory(),
     indexLag: createIndexLag({ store, ledger, directory }),
   }
   const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible })

@@ -23,11 +23,13 @@ export class ReadHistoryHandler implements IQueryHandler<ReadHistory> {
   constructor(private readonly rooms: Rooms) {}
 
   async execute({ given: { roomId, query } }: ReadHistory): Promise<HistoryPage> {
-    const { fresh, pages } = this.rooms
+    const { fresh, ledger, pages } = this.rooms
     const { minPosition, ...asked } = query
     return (
       (await fresh('ledger', minPosition)) ??
-      pages<Exclude<HistoryPage, { readonly refused: string }>>(roomId, ['history', asked], () => this.read(roomId, asked))
+      pages<Exclude<HistoryPage, { readonly refused: string }>>(['history', roomId, asked], await ledger.revisionOf(roomId), () =>
+        this.read(roomId, asked),
+      )
     )
   }
 

@@ -25,9 +25,12 @@ export class ReadOwnersHandler implements IQueryHandler<ReadOwners> {
   constructor(private readonly rooms: Rooms) {}
 
   async execute({ given: { roomId, query } }: ReadOwners): Promise<OwnersPage | Refusal> {
-    const { fresh, pages } = this.rooms
+    const { fresh, ledger, pages } = this.rooms
     const { minPosition, ...asked } = query
-    return (await fresh('ledger', minPosition)) ?? pages(roomId, ['owners', asked], () => this.read(roomId, asked))
+    return (
+      (await fresh('ledger', minPosition)) ??
+      pages(['owners', roomId, asked], await ledger.revisionOf(roomId), () => this.read(roomId, asked))
+    )
   }
 
   private async read(roomId: string, query: PageAsOfQuery): Promise<OwnersPage | Refusal> {

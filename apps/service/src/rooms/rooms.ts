@@ -50,13 +50,23 @@ export class ListRoomsHandler implements IQueryHandler<ListRooms> {
   async execute({ given: { minPosition, limit = usualLimit, ...filter } }: ListRooms): Promise<RoomsPage | Refusal> {
     const behind = await this.rooms.fresh('directory', minPosition)
     if (behind) return behind
-    const { directory, indexLag } = this.rooms
-    const recordedUntil = await readRecordedUntil(this.rooms, filter.recordedSince)
-    if (isRefusal(recordedUntil)) return recordedUntil
-    const page = directory.listRooms({ limit, ...filter })
+    const { directory, indexLag, pages } = this.rooms
+    const read = async (): Promise<RoomsPage | Refusal> => {
+      const recordedUntil = await readRecordedUntil(this.rooms, filter.recordedSince)
+      if (isRefusal(recordedUntil)) return recordedUntil
+      const page = directory.listRooms({ limit, ...filter })
+      if (isRefusal(page)) return page
+      const items = page.items.map((room) => ({ ...room, position: positionIn(room.roomId, room.revision) }))
+      return { ...page, items, ...recordedUntil }
+    }
+    // A client that polls waits for the end of the log each time.
+    const page = await (filter.recordedSince === undefined
+      ? pages(['rooms', limit, filter], `${directory.fileId()} ${directory.status().position}`, read)
+      : read())
     if (isRefusal(page)) return page
-    const items = page.items.map((room) => ({ ...room, position: positionIn(room.roomId, room.revision) }))
-    return { ...page, items, ...recordedUntil, ...(await indexLag()) }
+    const lag = await indexLag()
+    // The text of a page that is held is held with it.
+    return lag.indexLag === undefined ? page : { ...page, ...lag }
   }
 }
 

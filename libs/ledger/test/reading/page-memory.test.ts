@@ -4,9 +4,9 @@ import { createPageMemory } from '../../src/reading/page-memory.js'
 describe('pages of a room that were read', () => {
   const open = (revision = 3) => {
     const room = { revision, read: 0 }
-    const pages = createPageMemory({ revisionOf: async () => room.revision })
+    const pages = createPageMemory()
     const ask = (query: object = {}) =>
-      pages('r', ['history', query], async () => {
+      pages(['history', query], room.revision, async () => {
         room.read += 1
         return { items: [room.revision, query] }
       })
@@ -29,8 +29,8 @@ describe('pages of a room that were read', () => {
   })
 
   it('given a refusal, then the next one who asks may get an answer', async () => {
-    const pages = createPageMemory({ revisionOf: async () => 1 })
-    expect(await pages('r', [], async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
-    expect(await pages('r', [], async () => ({ items: [1] }))).toEqual({ items: [1] })
+    const pages = createPageMemory()
+    expect(await pages([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
+    expect(await pages([], 1, async () => ({ items: [1] }))).toEqual({ items: [1] })
   })
 })
