@@ -25,7 +25,12 @@ export interface Program {
 export const serve = (cwd: string, env: Readonly<Record<string, string>>): Program => runProgram(['serve'], env, cwd)
 
 /** As `npm start` and the image have it. */
-const asStarted = ['--max-old-space-size=1536', '--max-semi-space-size=8', '--disable-warning=ExperimentalWarning']
+const asStarted = [
+  '--max-old-space-size=1536',
+  '--max-semi-space-size=8',
+  '--no-allocation-site-pretenuring',
+  '--disable-warning=ExperimentalWarning',
+]
 const loadedBefore = [
   fileURLToPath(new URL('end-with-parent.mjs', import.meta.url)),
   // Bundled, since Node takes as long to strip its types as to start.
