@@ -19,8 +19,13 @@ const mainJob = 'test/e2e/rooms/main-job.test.ts'
 const onEventStoreDbAlone = 'test/e2e/eventstoredb/*.test.ts'
 /** A real server neither refuses on demand nor takes its files back. */
 const onDoubleAlone = 'test/e2e/eventstoredb/{unusable-server,restored-copy}.test.ts'
-/** Mostly tests of other programs, which an ordinary change does not touch: the manual's examples, EventStoreDB's client and engine. */
-const otherPrograms = [
+/** nestjs-pino keeps the first logger of a process: tests that read the log must not share one with a service. */
+const readingTheLog = 'libs/platform/test/{key-in-query,observability,problems}.test.ts'
+/** Slow, and seldom the first to find a fault: `.ci/run` runs them after `npm test`. */
+const atEachPush = [
+  'test/browser/{screens,tasks}.test.ts',
+  'test/chaos/{consumers-killed,feed-reconnect,forwards-killed,webhooks-killed}.test.ts',
+  // Mostly of other programs: the manual's examples, EventStoreDB's client and engine.
   'test/e2e/documented/{back-up-and-restore,consume-the-feed,generate-a-client,load-a-warehouse,receive-webhooks}.test.ts',
   'libs/store/test/eventstoredb/{defects/defects,projections/hostile}.test.ts',
   'test/equality/texts.test.ts',
@@ -31,7 +36,7 @@ const sieges = ['test/chaos/sqlite/{feed-fanout,feed-never-reads,flood,fuzz,sieg
 /** What takes longest for the little that only it would find. */
 const long = [
   'test/architecture/site.test.ts',
-  'test/browser/{analysts-day,busy-feed,long-history,tasks}.test.ts',
+  'test/browser/{analysts-day,busy-feed,long-history}.test.ts',
   'test/chaos/sqlite/altered-export.test.ts',
   'test/deploy/{build,installed}.test.ts',
   'test/e2e/documented/warehouse-views.test.ts',
@@ -46,7 +51,7 @@ const projects = [
   {
     name: 'main',
     include: ['{apps,libs}/*/test/**/*.test.ts', 'test/**/*.test.ts'],
-    exclude: [...sieges, ...long, ...otherPrograms, 'test/chaos/eventstoredb/*', ...(real ? [onEventStoreDbAlone] : [])],
+    exclude: [...sieges, ...long, ...atEachPush, readingTheLog, 'test/chaos/eventstoredb/*', ...(real ? [onEventStoreDbAlone] : [])],
     globalSetup: 'test/browser/build-console.ts',
     ...sqlite,
   },
@@ -56,7 +61,8 @@ const projects = [
     exclude: [onDoubleAlone],
     ...eventStoreDb,
   },
-  { name: 'more: other programs', include: otherPrograms, ...sqlite },
+  { name: 'the log', include: [readingTheLog] },
+  { name: 'more: at each push', include: atEachPush, globalSetup: 'test/browser/build-console.ts', ...sqlite },
   { name: 'more: long', include: long, globalSetup: 'test/browser/build-console.ts', ...sqlite },
   { name: 'more: sieges and floods', include: sieges, ...sqlite },
   // npm fetches all that builds the package: a minute and a half of work.

@@ -1,6 +1,5 @@
 import { configureGlobal } from 'fast-check'
 import { afterEach } from 'vitest'
-import { resetRootLogger } from '../../node_modules/nestjs-pino/dist/esm/rootLogger.js'
 import { isAll } from './random-cases.js'
 
 if (!isAll) configureGlobal({ seed: 1 })
@@ -11,9 +10,6 @@ shared.foreignAddresses ??= (await import('./own-addresses.js')).foreignAddresse
 // On one that stands still a test would wait for ever. Vitest restores each spy at the end of its file, even on a fake clock that is gone.
 shared.clock ??= setTimeout
 if (setTimeout !== shared.clock) throw new Error('a file of tests that ran before this one has left its own setTimeout')
-
-// nestjs-pino keeps the first logger of a process, and exports no way to get another.
-resetRootLogger()
 
 afterEach(() => {
   const reached = shared.foreignAddresses!.splice(0)

@@ -190,7 +190,7 @@ describe('a session of a browser', () => {
     expect([answer.status, answer.headers.get('content-type')]).toEqual([200, expect.stringContaining('text/event-stream')])
     const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader()
     let read = ''
-    while (!read.includes('\n\n')) read += (await reader.read()).value ?? ''
+    while (!/^data: .*\n/m.test(read)) read += (await reader.read()).value ?? ''
     expect(read).toContain('followed')
     await reader.cancel()
   })
