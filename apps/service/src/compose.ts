@@ -69,6 +69,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const ledger = createRoomLedger(store, { sdkAppId, now }, measureWritten, {
     heldFor: directory.fileId,
     stored: directory.storedRoom,
+    onWrong: directory.repairRoom,
     onTruncated: (stream, revision) =>
       log(
         'error',

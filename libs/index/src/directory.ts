@@ -91,7 +91,7 @@ export interface Reader extends AnomalyReader, BroadcastReader {
   /** Rooms that facts are known of. */
   listRooms(query: RoomFilter & PageRequest): Listed<IndexedRoom>
   /** A long room without its past, as it was at a revision: the events after it make it the room of today. */
-  storedRoom(roomId: string): Folded<RoomState> | undefined
+  storedRoom(roomId: string, onDamaged?: () => void): Folded<RoomState> | undefined
   /** The shortest part of a room that holds what is asked for. */
   roomPart(roomId: string, request: PartRequest): RoomPart
   /** Revision of the newest fact that the index has of a room; -1: none. */
@@ -138,5 +138,7 @@ export type Directory = Omit<Reader, 'loadBroadcasts' | 'sumBroadcasts'> &
   Omit<ReadsFile<unknown>, 'ask'> & {
     /** Brings the figures of all broadcasts into memory, bit by bit: otherwise the first list or sum does it at once, and all else waits. */
     loadBroadcasts(): Promise<void>
+    /** Has all rows of a room computed again from its events, in the background. */
+    repairRoom(roomId: string): void
     sumBroadcasts(...query: Parameters<Reader['sumBroadcasts']>): Promise<readonly BroadcastSum[]>
   }

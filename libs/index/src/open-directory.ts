@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import type { EventLog } from '#store'
 import { keepDerivedFile, readDerivedFile, type FollowsLog } from '#index/derived'
-import { roomPrefix, type Held, type VendorAnswer } from '#room'
+import { roomPrefix, roomStreamOf, type Held, type VendorAnswer } from '#room'
 import type { Directory, Reader } from './directory.js'
 import { createIndexer } from './indexer.js'
 import { createReader } from './reader.js'
@@ -64,6 +64,16 @@ export const openIndexReader = (
       return undefined
     }
   }
+  const repairing = new Set<string>()
+  const repairRoom = (roomId: string): void => {
+    if (repairing.has(roomId)) return
+    repairing.add(roomId)
+    log('the summary of a room does not agree with its events; it is rebuilt from the log')
+    void keeper
+      .rewrite({ streams: [roomStreamOf(roomId)], ids: [] })
+      .catch((error: Error) => log(`rebuilding the summary failed (${error.message})`))
+      .finally(() => repairing.delete(roomId))
+  }
   return {
     ...following,
     listAnomalies: (query) => ask((reader) => reader.listAnomalies(query)),
@@ -78,7 +88,8 @@ export const openIndexReader = (
       return sums.end()
     },
     listRooms: (query) => ask((reader) => reader.listRooms(query)),
-    storedRoom: (roomId) => ifReady((reader) => reader.storedRoom(roomId)),
+    storedRoom: (roomId) => ifReady((reader) => reader.storedRoom(roomId, () => repairRoom(roomId))),
+    repairRoom,
     roomPart: (roomId, request) => ifReady((reader) => reader.roomPart(roomId, request)) ?? {},
     newestFactOf: (roomId) => ifReady((reader) => reader.newestFactOf(roomId)) ?? -1,
     doubtfulLives: (roomId) => ask((reader) => reader.doubtfulLives(roomId)),

@@ -15,11 +15,12 @@ export const createRoomStates = (db: DatabaseSync) => {
       const text = JSON.stringify(state)
       put.run(roomId, revision, position, text, checksumOf(roomId, revision, text))
     },
-    read: (roomId: string): Folded<RoomState> | undefined => {
+    /** @param onDamaged called for one that is not as it was written */
+    read: (roomId: string, onDamaged?: () => void): Folded<RoomState> | undefined => {
       const row = find.get(roomId)
       if (!row) return undefined
       const [revision, text] = [Number(row['revision']), String(row['state'])]
-      if (checksumOf(roomId, revision, text) !== row['sha256']) return undefined
+      if (checksumOf(roomId, revision, text) !== row['sha256']) return void onDamaged?.()
       return { state: JSON.parse(text) as RoomState, revision, position: BigInt(Number(row['position'])) }
     },
   }

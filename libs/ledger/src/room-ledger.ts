@@ -1,4 +1,5 @@
 import { EventEmitter, once } from 'node:events'
+import { stringify } from 'safe-stable-stringify'
 import { createStreamHandler, type EventStore, type Folded, type HandleOptions, type StreamHandlerOptions } from '#store'
 import { deniesRoom } from '#live-engine'
 import {
@@ -32,6 +33,8 @@ export type OnWritten = (written: readonly NewEvent[], room: RoomState) => void
 interface HeldRooms extends Pick<StreamHandlerOptions<RoomState>, 'heldFor' | 'onTruncated'> {
   /** A room as it was stored at a revision, without its past. */
   readonly stored?: (roomId: string) => Folded<RoomState> | undefined
+  /** Called for a room that says something else without its past than with it. */
+  readonly onWrong?: (roomId: string) => void
 }
 
 /**
@@ -41,7 +44,7 @@ export const createRoomLedger = (
   store: EventStore,
   stamp: Stamp,
   onWritten: OnWritten = () => undefined,
-  { stored, ...held }: HeldRooms = {},
+  { stored, onWrong, ...held }: HeldRooms = {},
 ) => {
   const changes = new EventEmitter().setMaxListeners(0)
   const rooms = createStreamHandler<RoomState>({
@@ -54,6 +57,10 @@ export const createRoomLedger = (
       reduce: reduceRoom,
       isReduced: ({ past }) => past !== undefined,
       needsWhole: (error) => error instanceof PastNeeded,
+      compare: (stream, reduced, whole) => {
+        // Of a stream that was truncated since, the summary rightly knows more.
+        if (reduced.firstRevision === whole.firstRevision && stringify(reduced.life) !== stringify(whole.life)) onWrong?.(roomIdOf(stream))
+      },
       ...(stored && { stored: (stream) => stored(roomIdOf(stream)) }),
     },
     ...held,

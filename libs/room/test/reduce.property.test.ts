@@ -60,6 +60,9 @@ describe('a room of which only the newest facts are held', () => {
           if (room.past && room !== after) reduced += 1
           for (const state of [after, room]) {
             expect(viewOfRoom('r', state)).toEqual(viewOfRoom('r', whole))
+            // A difference would be taken for damage, and each broadcast is written as it is found.
+            expect(state.life).toEqual(whole.life)
+            expect(broadcastsOf('r', whole)).toEqual(expect.arrayContaining([...broadcastsOf('r', state)]))
             expect(isUnexplained(state)).toBe(isUnexplained(whole))
             expect(flagsOf(state)).toEqual(flagsOf(whole))
           }

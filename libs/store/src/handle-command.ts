@@ -52,6 +52,8 @@ export interface ReducedStates<State> {
   readonly isReduced: (state: State) => boolean
   /** True if `evolve` or a decision threw this because it needs the part that was left out. It is called again with the whole state. */
   readonly needsWhole: (error: unknown) => boolean
+  /** Called with both forms of one revision when a reader has asked for the whole. */
+  readonly compare?: (stream: string, reduced: State, whole: State) => void
   /** A reduced state that was stored, to read on from. */
   readonly stored?: (stream: string) => Folded<State> | undefined
 }
@@ -290,8 +292,11 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
     load: refresh,
     loadWhole: async (stream) => {
       const current = await refresh(stream)
+      if (!isReduced(current.state)) return current
       // A whole state for one reader is not kept: decisions hardly ever need it.
-      return isReduced(current.state) ? wholes.inTurn('', () => readFrom(stream, nothing)) : current
+      const whole = await wholes.inTurn('', () => readFrom(stream, nothing))
+      if (whole.revision === current.revision) options.reduced?.compare?.(stream, current.state, whole.state)
+      return whole
     },
     handle: (stream, decide, how = {}) =>
       writers.inTurn(stream, async () => {
