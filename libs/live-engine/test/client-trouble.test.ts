@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createLiveEngine } from '#live-engine'
 import { freePort } from '../../../test/support/free-port.js'
 import { clientOf, settings } from './support/client.js'
@@ -221,6 +221,18 @@ describe('what the vendor turned away undone', () => {
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'throttled' })
     expect(performance.now() - started).toBeLessThan(timeoutMs)
     expect(vendor.calls).toHaveLength(1)
+  })
+
+  it('given little of the deadline is left, when a write is repeated, then its answer is waited for all the same', async () => {
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
+    onTestFinished(() => clock.mockRestore())
+    const late: Behaviour = (response) => {
+      clock.mockReturnValue(59_700)
+      response.end(JSON.stringify(fail(60007)))
+    }
+    const slow: Behaviour = (response) => setTimeout(() => response.end(JSON.stringify(ok())), 400)
+    const { live } = await clientOf([late, slow], { timeoutMs: 60_000 })
+    expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
   })
 
   it('becomes unknown when the repetition gets no answer', async () => {

@@ -42,7 +42,7 @@ export interface LiveEngineSettings {
   readonly sdkAppId: number
   readonly adminAccount: string
   readonly secretKey: string
-  /** For one call with all its repetitions, once its turn has come; the vendor itself takes up to 3000. */
+  /** For one answer, and until the last repetition of a call begins; the vendor itself takes up to 3000. */
   readonly timeoutMs: number
   /** Calls a second that may be made of each API; 200 by default, as the vendor allows an application (trtc 63398). */
   readonly rateLimit?: number
@@ -127,7 +127,8 @@ export const createCaller = (settings: LiveEngineSettings) => {
     const deadline = performance.now() + timeoutMs
     const remaining = (): number => deadline - performance.now()
     for (;;) {
-      const answer = await attempt(command, text, remaining())
+      // A write that is cut off by the deadline has an unknown outcome, where the vendor would have said it a moment later.
+      const answer = await attempt(command, text, options.isRead ? remaining() : timeoutMs)
       const next = nextTry(answer, patience)
       if (!next || !(await mayRepeat(command, next.waitMs, remaining(), options)) || remaining() <= 0) return answer
       if (next.renew) userSigs.renew()

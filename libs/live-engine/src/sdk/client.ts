@@ -9,7 +9,7 @@ export interface ClientOptions {
   readonly adminAccount: string
   /** Signs the UserSig of each call. It is never sent. */
   readonly secretKey: string
-  /** For one call with its retries. Default 5000. */
+  /** For an answer; no retry begins later. Default 5000. */
   readonly timeoutMs?: number
   /** Calls a second of each API. Default 200, which the vendor allows an application. */
   readonly rateLimit?: number
