@@ -1,3 +1,4 @@
+import { relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
@@ -76,10 +77,13 @@ const projects = [
   },
 ].map((test) => ({ extends: true as const, test }))
 
+/** Files that start services, programs or servers. */
+const slow = /^(test|apps\/cli|libs\/store\/test\/eventstoredb)\//
+
 /** Vitest takes a small file for a quick one, and would end with the chaos suites while the other processes are idle. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => Number(!moduleId.startsWith(`${this.ctx.config.root}/test/`))
+    const rank = ({ moduleId }: TestSpecification): number => Number(!slow.test(relative(this.ctx.config.root, moduleId)))
     // oxlint-disable-next-line unicorn/no-array-sort -- not an array's
     const byProject = Map.groupBy(await super.sort(files), ({ project }) => project)
     return [...byProject.values()].flatMap((some) => some.toSorted((a, b) => rank(a) - rank(b)))
@@ -93,7 +97,7 @@ export default defineConfig({
     projects,
     setupFiles: './test/support/each-file.ts',
     // Much of the time is spent waiting: for a disk, a process, a time-out under test.
-    maxWorkers: 5,
+    maxWorkers: 7,
     sequence: { sequencer: LongestFirst },
     // Loading the framework for each file took half of the processor's time. What a file starts it ends; it changes nothing global.
     isolate: false,

@@ -132,7 +132,7 @@ export const createApp = async ({ settings, service, apiKeys, log, tracing }: Ht
     connections,
     listen: () => listen(app, settings.port, settings.host),
     mountRoutes: async () => {
-      // What stands before every route is there by then, also for the callbacks, which need nothing else of Nest.
+      // The shared hooks are registered by then. The callbacks need nothing else of Nest.
       await app.init()
       await fastify.register(callbacks)
       await fastify.register(consolePages(consoleFolder, basePath))

@@ -67,9 +67,9 @@ export interface CloudEvent {
   readonly origin: Source
   /** Where `time` is from: the vendor's clock, its time of creation in whole seconds, the receipt, or a look at the vendor. */
   readonly timesource: TimeSource
-  /** What `authid` is: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known. */
+  /** The kind of `authid`: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known. */
   readonly authtype: 'app_user' | 'api_key' | 'system' | 'unknown'
-  /** Who did it. */
+  /** The actor. */
   readonly authid: string
   /** The room id: all that is of one room keeps its order where this is the key of a partition. */
   readonly partitionkey: string

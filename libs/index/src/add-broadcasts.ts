@@ -2,7 +2,7 @@ import type { BroadcastColumns } from './broadcast-columns.js'
 
 export type SumBy = 'owner' | 'room' | 'day'
 
-/** What is summed of each key, side by side in memory, where a key is found at once. `last`: the broadcast counted last, from 1. */
+/** The sums of one key, side by side in memory. `last`: the broadcast counted last, from 1. */
 export const at = {
   ms: 0,
   broadcasts: 1,
@@ -19,7 +19,7 @@ export const at = {
 export const width = 11
 const totals = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
 
-/** What is summed by what. Texts are given by their numbers. */
+/** The grouping and the filters of a sum. Texts are given by their numbers. */
 export interface Question {
   readonly by: SumBy
   readonly owner: number | undefined

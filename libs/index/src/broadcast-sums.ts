@@ -9,12 +9,12 @@ export interface Stretch {
   readonly to: number
 }
 
-/** What broadcasts came to together. */
+/** The totals of some broadcasts. */
 export interface BroadcastSum {
   /** The account, the room id or the day; `null`: time of which nobody knows the owner. */
   readonly key: string | null
   readonly broadcasts: number
-  /** What is certain of their time. @fraction */
+  /** The certain part of their time. @fraction */
   readonly seconds: number
   readonly viewers: number
   readonly giftsSent: number

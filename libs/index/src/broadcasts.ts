@@ -26,7 +26,7 @@ export interface BroadcastFilter {
   readonly sort?: BroadcastSort | undefined
 }
 
-/** What orders a list. */
+/** The column of each order. */
 const orders = { startedAt: 'from', seconds: 'seconds', viewers: 'viewers', coins: 'giftCoins' } as const
 
 /** Lists and sums what the lives of rooms came to. */
@@ -45,7 +45,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     load()
     const { room, life, [orders[sort.replace('-', '') as keyof typeof orders]]: column } = figures.columns
     const isDescending = sort.startsWith('-')
-    // What is not known comes after all that is, the highest first.
+    // Unknown values come after all known ones, the highest first.
     const valueOf = (broadcast: number): number => (Number.isNaN(column[broadcast]) ? -1 : column[broadcast]!)
     const roomIdOf = (broadcast: number): string => figures.texts[room[broadcast]!]!
     const inOrder = (difference: number): number => (isDescending ? -difference : difference)

@@ -54,7 +54,7 @@ export interface IndexedRoom extends RoomView {
 /** Changes that looks at the vendor found, and no callback has reported. Times are RFC 3339; null: none. */
 export interface Unreported {
   readonly changes: number
-  /** Those among them that gave a room another owner, and that no command explains. */
+  /** The changes among them that gave a room another owner, and that no command explains. */
   readonly unexplainedOwners: number
   /** When the last one was found, however long ago. */
   readonly foundAt: string | null
@@ -86,7 +86,7 @@ export interface UnreportedChange {
   readonly foundAt: string
 }
 
-/** What the index answers. */
+/** The queries of the index. */
 export interface Reader extends AnomalyReader, BroadcastReader {
   /** Rooms that facts are known of. */
   listRooms(query: RoomFilter & PageRequest): Listed<IndexedRoom>

@@ -16,7 +16,7 @@ export const createOwnersWriter = (db: DatabaseSync) => {
   const dropOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
   const putOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?)')
   const putNamed = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
-  // What is held of a long room begins late: an account may have been named, and have owned it, before. Its last time ends last.
+  // A long room is held without its past, in which the account may have owned it too. Its last time ends last.
   const widenNamed = db.prepare(
     `INSERT INTO named_owners VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),

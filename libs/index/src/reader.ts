@@ -19,7 +19,7 @@ export const roomIdsSql = `
 
 export const activeRoomsSql = `SELECT room_id FROM rooms WHERE status = 'active' AND room_id > ? ORDER BY room_id LIMIT ?`
 
-/** What is not known yet may be the very fact that bounds an ownership: its bounds say something only with all that is known. */
+/** An ownership may be bounded by a fact that was recorded after `knownAt`, so the bounds only count without `knownAt`. */
 export const roomsNamingSql = `
   SELECT room_id FROM named_owners
   WHERE account = :account AND room_id >= :from

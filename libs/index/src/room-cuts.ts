@@ -15,7 +15,7 @@ export interface RoomPart {
 }
 
 export interface PartRequest {
-  /** What the part must hold: events, or lives, by the number of those before them. */
+  /** The events or lives that the part must hold, by the number of those before them. */
   readonly by: 'revision' | 'life'
   readonly first: number
   readonly last: number

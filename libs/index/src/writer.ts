@@ -71,7 +71,7 @@ export const createWriter = (db: DatabaseSync) => {
       anomalies.write(roomId, state, previous)
       cuts.write(roomId, state, previous)
     },
-    /** Those of the rooms that have no row. */
+    /** The rooms among these that have no row. */
     absentAmong: (roomIds: readonly string[]): readonly string[] =>
       findAbsent.all(JSON.stringify(roomIds)).map(({ value }) => String(value)),
     /** Forgets a room. */

@@ -30,7 +30,7 @@ export interface Statistics {
   readonly totalLikesReceived?: Integer
 }
 
-/** What the vendor said of a call. Absent fields were not in its answer (or there was none). */
+/** The vendor's answer to a call. Absent fields were not in it (or there was none). */
 export interface VendorAnswer {
   readonly requestId?: string
   readonly errorCode?: Integer
@@ -39,14 +39,14 @@ export interface VendorAnswer {
 
 export type OperationKind = 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
 
-/** Who asked for a command: a credential, and the person it says it acts for. */
+/** The requester of a command: a credential, and the person it says it acts for. */
 export interface Requester {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
   readonly onBehalfOf?: string
 }
 
-/** What a command asks for: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
+/** The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
 export interface OperationParameters extends RoomInfo {
   readonly owner?: string
   readonly newOwner?: string
@@ -161,12 +161,12 @@ export type Outcome =
       readonly data: {
         readonly operationId: string
         readonly cause: string
-        /** What the vendor said, where it said something. */
+        /** The vendor's answer, if there was one. */
         readonly vendor?: VendorAnswer
       }
     }
 
-/** What concerns the record, not the room. */
+/** Events about the record, not about the room. */
 export type Notice = {
   /** Events of the room named an account that was erased: copies of them are to be deleted. */
   readonly type: 'SubjectErased'
@@ -199,11 +199,11 @@ export interface CallbackEvidence {
   readonly request?: CallbackRequest
 }
 
-/** What of a callback's request is no body. */
+/** A callback's request without its body. */
 export interface CallbackRequest {
   /** Behind the `?`, as it was sent. */
   readonly query: string
-  /** Those that are about the callback, not about the connection. */
+  /** The headers of the callback, without those of the connection. */
   readonly headers: { readonly [name: string]: string }
   /** The body as it was sent, in base64, where that was packed (`Content-Encoding`). */
   readonly packed?: string
@@ -232,7 +232,7 @@ export interface RoomEventMetadata {
   readonly salt?: string
   /** Of an event that named an account which was erased: by which erasure, and what its leaf commits to. */
   readonly erasure?: { readonly id: string; readonly commitment: string; readonly nonce: string }
-  /** Who did it: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
+  /** The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
   readonly actor: Actor
   /** The vendor's application. */
   readonly sdkAppId: Integer

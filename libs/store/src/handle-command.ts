@@ -193,7 +193,7 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
       return readWhole(stream)
     }
   }
-  /** What is held, where the store knows without being read that this is all. */
+  /** The held state, if the store knows without a read that it is current. */
   const current = (stream: string): Folded<State> | undefined => {
     const { confirmed } = cache.get(stream) ?? {}
     return confirmed && store.revisionOf?.(stream) === confirmed.revision ? confirmed : undefined

@@ -10,7 +10,7 @@ import { PublicKeysController } from './public-keys.controller.js'
 import { ReportController, ReportOwnersHandler } from './report/report.controller.js'
 import { VerifyProgramController } from './verify-program.controller.js'
 
-/** What compliance teams need: the proofs, the record to take along, and who looked. */
+/** Routes for compliance teams: proofs, exports and the access log. */
 @Module({
   controllers: [
     CheckpointsController,

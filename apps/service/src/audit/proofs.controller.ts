@@ -106,7 +106,7 @@ const outOfRange = (
 
 const base64 = (bytes: Buffer): string => bytes.toString('base64')
 
-/** What shows, with nothing but SHA-256, that an event is in the log, and that the log has only grown (RFC 6962). */
+/** Proofs (RFC 6962) that an event is in the log, and that the log has only grown. SHA-256 alone checks them. */
 @ApiTags('audit')
 @RequireScopes('audit:read')
 @Controller('v1/audit/proofs')

@@ -4,7 +4,7 @@ import type { FastifyReply } from 'fastify'
 import { readVerifyPage, readVerifyProgram } from '#audit/export'
 import { Public } from '#platform'
 
-/** What an auditor verifies an export with, away from the service. */
+/** The offline verifiers of exports. */
 @ApiTags('audit')
 @Public()
 @Controller()

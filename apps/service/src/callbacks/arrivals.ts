@@ -12,7 +12,7 @@ interface Arrival {
   readonly delayMs: number | null
 }
 
-/** What arrived within a minute. */
+/** The callbacks of one minute. */
 interface Minute {
   /** Its begin. */
   readonly at: string

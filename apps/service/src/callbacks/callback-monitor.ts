@@ -38,7 +38,7 @@ const maxCommand = 100
 
 export type CallbackMonitor = ReturnType<typeof createCallbackMonitor>
 
-/** What became of a callback, and when its fact happened, as far as the vendor says. */
+/** The result of a callback, and the vendor's time of its fact. */
 interface Received {
   readonly kind: string
   readonly occurredAt?: string | undefined

@@ -6,7 +6,7 @@ import { RequireScopes } from '#platform'
 import { Callbacks } from '../parts.js'
 import { ImportBody, ImportCallbacks } from './import-callbacks.js'
 
-/** What the vendor has sent, and what is missing. */
+/** Received and missing callbacks. */
 @ApiTags('operating')
 @RequireScopes('admin')
 @Controller('v1/callbacks')

@@ -11,7 +11,7 @@ class SignInBody {
   @OptionalText(16_000, 'An access token, in the place of an API key.') token?: string
 }
 
-/** Who uses the console. `oidc`: signing in with an account of the issuer is possible. `service`: null unless signed in. */
+/** The user of the console. `oidc`: signing in with an account of the issuer is possible. `service`: null unless signed in. */
 interface SessionState {
   readonly sandbox: boolean
   readonly oidc: boolean

@@ -11,7 +11,7 @@ import { orProblem, type Refused } from '../refusals.js'
 import { pageOf, ShortListQuery } from '../short-list.js'
 
 interface Remaining {
-  /** What a person still has to do. */
+  /** The steps that are left to a person. */
   readonly remaining: readonly string[]
 }
 

@@ -58,7 +58,7 @@ interface Reconciliation {
   readonly outcome: 'adopted' | 'changed' | 'unchanged'
   /** Whether the vendor has the room. */
   readonly exists: boolean
-  /** What is new in the ledger. */
+  /** Recent changes in the ledger. */
   readonly facts: readonly Readonly<Record<'eventId' | 'type' | 'occurredAt', string>>[]
 }
 class ReconcileRoom extends CommandWith<{ roomId: string }, ReconciledRoom | Refused> {}

@@ -142,7 +142,7 @@ export const createStatus = (parts: Parts) => {
       /** Rooms that ended longer ago are emptied; null: never. */
       retention: retention.status(),
       callbacks: { lastReceived: monitor.lastReceived(), unreportedChanges: monitor.unreportedChanges() },
-      /** What a service for real rooms should have. */
+      /** The checklist for production. */
       checklist,
     }
   }

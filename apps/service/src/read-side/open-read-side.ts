@@ -6,7 +6,7 @@ import { derivedFile, serveFollowers, startFollowers, type ServeTools, type Thre
 import { readAuditLog, type AuditLog } from '#audit'
 import { openReadSide, type ReadSideSettings } from './thread.js'
 
-/** What is computed from the log, as the main thread sees it: it only reads the files that the other thread keeps. */
+/** The derived files, as the main thread sees them: it only reads, and the other thread writes. */
 export interface ReadSide {
   readonly directory: Directory
   readonly auditLog: AuditLog
@@ -39,7 +39,7 @@ const spawn = (readSide: ReadSideSettings): Thread => (import.meta.url.endsWith(
 const inThread = (readSide: ReadSideSettings): Thread => {
   const worker = new Worker(new URL('./thread.js', import.meta.url), {
     workerData: { readSide },
-    // What a batch leaves is garbage at once: a larger share would only be memory.
+    // A batch leaves only garbage, so a larger young generation would only take memory.
     resourceLimits: { maxYoungGenerationSizeMb: 16 },
   })
   let failure: Error | undefined

@@ -7,7 +7,7 @@ import { derivedFile, serveFollowers, type Served, type ServeTools } from '#inde
 import { openEventLog } from '#ledger/open'
 import { keepAuditLog } from '#audit'
 
-/** What the thread is given. */
+/** The settings that the thread needs. */
 export type ReadSideSettings = Pick<Settings, 'eventStore' | 'dataDir'>
 
 /** Opens all that follows the log: the search index and the tree. */

@@ -1,6 +1,6 @@
 import type { EventLog } from '#store'
 
-/** What a file that is computed from the log holds, beside its checkpoint. */
+/** The tables of a derived file, beside its checkpoint. */
 export interface DerivedTables {
   /** Grows with every change of the tables, or of what belongs into them: a file of another version is rebuilt. */
   readonly formatVersion: number

@@ -2,7 +2,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { StoreUnavailable } from '#store'
 
 export interface FileReader<Reader> {
-  /** What reads the file that stands there now. @throws StoreUnavailable after closing */
+  /** The reader of the current file. @throws StoreUnavailable after closing */
   today(): Reader
   close(): void
 }

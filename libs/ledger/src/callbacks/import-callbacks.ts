@@ -3,7 +3,7 @@ import { readImportLine } from './import-line.js'
 import type { ImportMark } from './import-mark.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
 
-/** What became of a line. */
+/** The result of a line. */
 export type ImportResult =
   | { readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' }
   /** Why the callback is not recognised, or why the line cannot be imported. */

@@ -136,7 +136,7 @@ const recordFacts = async ({ ledger, store, askAbout }: CallbackParts, facts: re
 /** Events that are read back to find callbacks that have come before. */
 const maxReadBack = 2000
 
-/** Those that come again, as far as they are found without their room's whole past. */
+/** Finds the duplicates that can be found without their room's whole past. */
 const recordedBefore = async (store: EventStore, stream: string, facts: readonly CallbackFact[]): Promise<ReadonlySet<CallbackFact>> => {
   const { holds } = store
   if (holds) return new Set(facts.filter(({ id }) => holds(stream, id)))

@@ -2,7 +2,7 @@ import { membersOf, tryParse } from '#formats'
 import { toUnixMs } from '#live-engine'
 import { earliest } from '#room'
 
-/** What a line of a log says of a callback. */
+/** A callback as a line of a log has it. */
 export interface Logged {
   /** As it was received. */
   readonly body: string
@@ -11,7 +11,7 @@ export interface Logged {
   readonly optPlatform?: string | undefined
   /** Unix milliseconds. */
   readonly receivedAt?: number | undefined
-  /** What the vendor's request was answered with. */
+  /** The answer to the vendor's request. */
   readonly status?: number | undefined
 }
 

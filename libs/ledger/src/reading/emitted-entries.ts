@@ -58,7 +58,7 @@ export const readEntriesOf = async <Kind extends Entry>(
     const all = events
       ? await projections.readEmittedFor(stream, events)
       : await Array.fromAsync(projections.readEmitted(stream), ({ data }) => data)
-    // What was emitted since the room was read is shown from the next reading on.
+    // Entries that were emitted since the room was read are shown from the next reading on.
     const entries = (all as unknown as readonly Kind[]).filter(
       ({ revision, eventId }) => revision <= room.factRevision && counted.has(eventId),
     )

@@ -5,7 +5,7 @@ export interface RequestOf {
   readonly reason?: string
 }
 
-/** Who asked for what a fact or an outcome answers, and why; nothing where it was not a request of ours. */
+/** The requester and the reason of the request that a fact or an outcome answers; nothing if it was not ours. */
 export const findRequest = ({ operations }: RoomState): ((operationId: string | undefined) => RequestOf) => {
   const byId = new Map(operations.map((operation) => [operation.operationId, operation]))
   return (operationId) => {

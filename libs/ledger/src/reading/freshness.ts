@@ -12,7 +12,7 @@ export interface FreshnessParts {
   readonly directory: Pick<Directory, 'status' | 'waitFor'>
 }
 
-/** What a read is answered from: the rooms themselves, which are never behind, or the directory. */
+/** The source of an answer: the rooms themselves, which are never behind, or the directory. */
 type ReadModel = 'ledger' | 'directory'
 
 /** Milliseconds that a read waits for what it may not do without. */

@@ -123,7 +123,7 @@ const toPage = (roomId: string, trails: readonly Trail[], left: readonly Item[],
 const placeOf = (all: readonly OwnerTrailItem[], room: RoomState, cursor: string): number | undefined => {
   const place = decodeCursor(cursor, ['count', 'text'])
   if (place) return all.findIndex(({ revision, link }) => revision === place[0] && link === place[1]) + 1 || undefined
-  // Those of release 965de60 hold the id of the event, those of 9db1f1e that alone.
+  // Cursors of release 965de60 hold the id of the event and its link, those of 9db1f1e the id alone.
   const [eventId, link]: readonly (string | undefined)[] = decodeCursor(cursor, ['text', 'text']) ?? decodeCursor(cursor, ['text']) ?? []
   const found = all.findIndex((item) => item.eventId === eventId && (link === undefined || item.link === link)) + 1
   const isErased = eventId !== undefined && room.sorted.some(({ metadata }) => 'erasure' in metadata)

@@ -25,7 +25,7 @@ export const createPageMemory = () => {
     const key = JSON.stringify(asked)
     const held = pages.get(key)
     if (held?.version === version) return held.page as Page
-    // Those who ask for the same page meanwhile get the same one.
+    // Requests for the same page meanwhile share this reading.
     const known = underWay.get(`${version} ${key}`)
     if (known) return known as Promise<Page | Refusal>
     const reading = read()

@@ -20,7 +20,7 @@ export interface HistoryQuery extends Standpoint, PageRequest {
 /** A page of a room's history, in the order of recording. Reads as much of the room as the page needs. */
 export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: string, query: HistoryQuery) => {
   const { order, limit, cursor } = query
-  // Those of release 9db1f1e hold a second number.
+  // Cursors of release 9db1f1e hold a second number.
   const place = cursor === undefined ? undefined : (decodeCursor(cursor, ['count']) ?? decodeCursor(cursor, ['count', 'count']))
   if (cursor !== undefined && !place) return { refused: 'bad-cursor' } satisfies Refusal
   const isAscending = order === 'asc'

@@ -48,7 +48,7 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
       if (found) lastUsed.set(id, Date.now())
       return found
     },
-    /** What is said of the keys; nothing of their secrets. */
+    /** Describes the keys, without their secrets. */
     list: (): readonly KnownKey[] =>
       keys.map(({ credential: { id, scopes: granted, mayActFor } }) => {
         const usedAt = lastUsed.get(id)
@@ -90,7 +90,7 @@ const readJson = (file: string): unknown => {
   }
 }
 
-/** Who can write the file has every scope. */
+/** Write access to the file gives every scope. */
 const assertNobodyElseWrites = (file: string): void => {
   if (process.platform === 'win32') return
   if (statSync(file).mode & 0o022) throw new KeysFileError(`${file} can be written by others than its owner: chmod go-w ${file}`)

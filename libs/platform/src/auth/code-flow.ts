@@ -19,7 +19,7 @@ export interface CodeFlowOptions {
   readonly client: { readonly id: string; readonly secret: string | undefined; readonly scope: string }
 }
 
-/** What only the browser that was sent to the issuer can bring back. */
+/** A secret of the browser that was sent to the issuer. */
 export interface FlowSecrets {
   readonly state: string
   readonly nonce: string

@@ -4,10 +4,10 @@ export type Scope = (typeof scopes)[number]
 
 /** All of these scopes, or any one of them. */
 export type Needed = readonly Scope[] | { readonly oneOf: readonly [Scope, ...Scope[]] }
-/** Who may use a route: any client, or one that has the scopes. */
+/** Access to a route: for any client, or for one that has the scopes. */
 export type Access = 'public' | Needed
 
-/** Who a secret or a token stands for, and what it may do. */
+/** The owner of a secret or a token, and its scopes. */
 export interface Credential {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
@@ -18,7 +18,7 @@ export interface Credential {
   readonly expiresAt?: number
 }
 
-/** Who asked, and for whom they say they act. */
+/** The requester, and the person that it says it acts for. */
 export interface Requester {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string

@@ -25,7 +25,7 @@ export interface Authenticated extends FastifyRequest {
   recordAnswer?: (status: number) => Promise<void>
 }
 
-/** Who asked, as was found out before the body was read; only on routes that require scopes. */
+/** The requester, identified before the body was read; only on routes that require scopes. */
 export const CurrentRequester = createParamDecorator((_: unknown, context: ExecutionContext): Requester => {
   const { requester } = context.switchToHttp().getRequest<Authenticated>()
   if (!requester) throw new Error('CurrentRequester stands on a route that requires no scope')

@@ -20,7 +20,7 @@ export interface RouteRules {
   readonly metrics?: Scope | undefined
   /** For `/docs` and all of its files, and for the descriptions of the API, the feed and the events; default: open. */
   readonly docs?: Scope | undefined
-  /** Who has signed in, for a request without another credential. What it throws is answered. */
+  /** The session of a request without another credential. An error that it throws is the answer. */
   readonly session?: (request: Authenticated) => Credential | undefined
   /** Waited for before anything more is done for a request, even to refuse it, but on unbounded routes. What it throws is answered. */
   readonly admit?: (request: Authenticated, reply: FastifyReply) => Promise<void> | void

@@ -5,14 +5,14 @@ import { createFailedAttempts, type FailedAttempts } from './failed-attempts.js'
 import { queryParameter } from './key-in-query.js'
 import type { Oidc } from './oidc.js'
 
-/** What a request shows to say whose it is. */
+/** The credentials in a request. */
 export interface Shown {
   /** The address it comes from. */
   readonly client: string
   readonly authorization?: string | undefined
-  /** What a route marked `@KeyInQuery()` was sent in the query. */
+  /** The key in the query, on a route marked `@KeyInQuery()`. */
   readonly keyInQuery?: string | undefined
-  /** Who has signed in, for a request that shows nothing else. What it throws is the answer. */
+  /** The session of a request without another credential. An error that it throws is the answer. */
   readonly session?: (() => Credential | undefined) | undefined
 }
 
@@ -52,7 +52,7 @@ export const createIdentify = (
       const signedIn = authorization === undefined ? session?.() : undefined
       if (signedIn) return signedIn
       const missing = new Problem({ type: 'unauthorized', detail: 'Send Authorization: Bearer with an API key or a token.' })
-      // Who shows nothing has tried nothing: a page before its log-in, a probe.
+      // A request without a credential is no failed attempt: a page before its log-in, a probe.
       throw authorization === undefined ? missing : failedAttempts.count(client, missing)
     }
     const key = apiKeys?.verify(token)

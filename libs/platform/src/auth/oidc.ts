@@ -64,7 +64,7 @@ export const createOidc = (issuer: string, audience: string) => {
           if (error instanceof errors.JWSSignatureVerificationFailed && (await renewKeys())) return jwtVerify(token, getKey, rules)
           throw error
         })
-        // What jose allows a beginning it allows the end too.
+        // jose applies its tolerance to the expiry as well as to the beginning.
         if (payload.exp! * 1000 <= Date.now()) return refuse('The token has expired (exp).')
         return readAccessToken(protectedHeader.typ, payload)
       } catch (error) {

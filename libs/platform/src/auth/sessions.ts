@@ -18,7 +18,7 @@ type Holder =
   | { readonly kind: 'apiKey'; readonly id: string; readonly proof: string }
   | { readonly kind: 'oidc'; readonly id: string; readonly scopes: readonly Scope[]; readonly issuer: string }
 
-/** What the cookie holds. */
+/** The content of the cookie. */
 type Kept = Holder & { readonly session: string }
 
 export interface Session extends Credential {

@@ -8,7 +8,7 @@ import { headersFor, hsts } from './security-headers.js'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** What every answer of the route has. */
+    /** The headers of every answer of the route. */
     headers?: Readonly<Record<string, string>>
   }
 }
@@ -107,7 +107,7 @@ const createMethodFinder = (fastify: FastifyInstance): ((path: string) => readon
   const router = createRouter({ maxParamLength: Infinity })
   const methods = new Set<HTTPMethod>()
   fastify.addHook('onRoute', ({ method, url }) => {
-    // What is there for all addresses, as the answer to preflights, makes none of them known.
+    // A route for all addresses, such as the answer to preflights, makes none of them known.
     if (url === '*' || url === '/*') return
     for (const one of [method].flat() as HTTPMethod[]) {
       methods.add(one)

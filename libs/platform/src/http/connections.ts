@@ -34,7 +34,7 @@ export const createConnections = (limits: UnreadLimits = {}) => {
       connections.set(socket, connection)
       parseOneAtATime(socket, connection)
       socket.once('close', () => connections.delete(socket))
-      // What Node does after an answer with `Connection: close`; it would cut off a client that is still sending.
+      // Node calls this after an answer with `Connection: close`. Its own would cut off a client that is still sending.
       socket.destroySoon = () => endConnection(socket)
     })
     server.prependListener('request', (request, response) => {

@@ -9,7 +9,7 @@ import { endConnection } from './connections.js'
 import { publicPath } from './public-path.js'
 import { headersFor } from './security-headers.js'
 
-/** What a client may take its time with, in milliseconds; a pace of 26 KB/s suffices for the largest body. */
+/** A client's time limits, in milliseconds; a pace of 26 KB/s suffices for the largest body. */
 const longest = { headers: 5_000, request: 10_000, silence: 120_000 }
 
 /**
@@ -21,7 +21,7 @@ export const fastifyOptions = {
   routerOptions: { maxParamLength: 512 },
   // Its own answer is no problem; see `checkRequests`.
   return503OnClosing: false,
-  // Who sends a request a byte at a time holds a connection: not for long. Node looks each second, by default it would be 30.
+  // Ends connections that send a byte at a time. Node checks each second; its default is 30.
   http: {
     maxHeaderSize: 16 * 1024,
     headersTimeout: longest.headers,

@@ -2,7 +2,7 @@ import { isSafeNumber } from 'lossless-json'
 import { scanJson } from '#formats'
 import { isNaturalKey } from './natural-keys.js'
 
-/** What is wrong with a JSON text that parses, and where, e.g. `category[2]`. */
+/** A flaw in a JSON text that parses, and its place, e.g. `category[2]`. */
 export interface JsonFlaw {
   readonly place: string
   readonly message: string

@@ -34,7 +34,7 @@ export const asUriReference = (path: string): string =>
       char <= '\xff' ? `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}` : encodeURIComponent(char),
     )
 
-/** What the log says of a request. */
+/** Describes a request for the log. */
 export const describeRequest = ({ id, method, url }: Pick<FastifyRequest, 'id' | 'method' | 'url'>) => ({
   id,
   method,

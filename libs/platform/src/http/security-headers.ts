@@ -30,7 +30,7 @@ const consolePage = {
   formAction: ["'self'"],
 }
 
-/** What helmet sets, asked once: asking for every request costs more than most requests do. */
+/** The headers of helmet, computed once: computing them costs more than most requests do. */
 const headersWith = (directives: typeof nothing): Readonly<Record<string, string>> => {
   const headers: Record<string, string> = {}
   const set = helmet({

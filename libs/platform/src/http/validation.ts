@@ -70,7 +70,7 @@ type FieldMessages = readonly [field: string, messages: readonly string[]]
 
 const flatten = ({ property, value, constraints, children = [] }: ValidationError, above: string): readonly FieldMessages[] => {
   const field = above + (property || 'body')
-  // What is not there breaks every rule of its field at once: none of them says what is wrong.
+  // A missing field breaks all its rules at once, and none of them says that it is missing.
   if (property && value === undefined && constraints) return [[field, [`${field} is required`]]]
   const below = children.flatMap((child) => flatten(child, `${field}.`))
   const own = Object.values(constraints ?? {}).map((message) =>

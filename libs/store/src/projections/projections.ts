@@ -50,7 +50,7 @@ export interface Projections {
   stop(): Promise<void>
   /** Reads an emitted stream; a missing one gives nothing. Only the current epoch is shown. */
   readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>
-  /** What was emitted for some events that follow each other in the source, in their order. */
+  /** The entries for consecutive events of the source, in their order. */
   readEmittedFor(stream: string, events: readonly RecordedEvent[]): Promise<readonly Json[]>
   status(): Promise<ProjectionStatus[]>
   /**

@@ -16,7 +16,7 @@ export interface GroupCommit {
 
 /** One commit stops the process for about as long as these take to write; what waits beyond comes in the next round of the event loop. */
 const commitLimit = { events: 500, characters: 4 * 1024 * 1024 }
-/** What may wait for the disk; beyond that an append is refused at once. One alone is always taken. */
+/** Limits of the queue for the disk; beyond them an append is refused at once. One alone is always taken. */
 const queueLimit = { appends: 10_000, characters: 32 * 1024 * 1024 }
 
 /**

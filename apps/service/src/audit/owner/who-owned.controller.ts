@@ -21,18 +21,18 @@ class WhoOwnedQuery extends TwoTimes {
 interface KnownThen {
   /** `null`: not known, or the room had none. */
   readonly owner: string | null
-  /** Who it may have been. Never complete: where one change was not reported, there may have been several. */
+  /** Possible owners. Never complete: where one change was not reported, there may have been several. */
   readonly candidates?: readonly string[]
   readonly sentence: string
 }
 
-/** Who owned a room at a time. `since` and `until` are those of the owner's whole time, as known now. */
+/** The owner of a room at a time. `since` and `until` are those of the owner's whole time, as known now. */
 interface OwnerAtTime extends KnownThen, Interval {
   readonly roomId: string
   readonly at: string
   /** Ids of the events that the answer rests on. */
   readonly evidence: readonly string[]
-  /** What the ledger would have answered at that time, or at `knownAt`. */
+  /** The answer that the ledger would have given at that time, or at `knownAt`. */
   readonly knownThen: KnownThen
 }
 

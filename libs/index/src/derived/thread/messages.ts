@@ -1,7 +1,7 @@
 import type { Rewriting } from '#store'
 import type { FollowerStatus, FollowsLog } from '../follows-log.js'
 
-// What passes between the thread that follows the log and the one that asks.
+// Messages between the thread that follows the log and the main thread.
 
 export type Level = 'debug' | 'info' | 'warn' | 'error'
 
@@ -24,7 +24,7 @@ export type FromThread =
   | { readonly kind: 'answer'; readonly id: number; readonly error?: string | undefined }
   | { readonly kind: 'log'; readonly level: Level; readonly message: string }
 
-/** What a `Worker` and a `MessagePort` have in common. */
+/** The common part of a `Worker` and a `MessagePort`. */
 export interface Port<Sent, Received> {
   postMessage(message: Sent): void
   on(event: 'message', listener: (message: Received) => void): unknown

@@ -2,7 +2,7 @@ import type { FollowsLog } from '../follows-log.js'
 import { messageOf } from '../message-of.js'
 import type { FromThread, Level, Port, Request } from './messages.js'
 
-/** What runs in the thread. */
+/** The followers in the thread. */
 export interface Served {
   readonly followers: Readonly<Record<string, FollowsLog>>
   /** Closes what the followers read from. */

@@ -50,7 +50,7 @@ export const readEmittedFor = async (
   let [low, high] = [0, last && sourceOf(last) >= from ? last.revision : -1]
   while (low < high) {
     const middle = (low + high) >> 1
-    // What an earlier epoch emitted is passed over.
+    // Entries of an earlier epoch are skipped.
     const [entry] = await Array.fromAsync(read(stream, { from: middle, limit: 1 }))
     if (entry && sourceOf(entry) < from) low = entry.revision + 1
     else high = middle
