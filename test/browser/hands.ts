@@ -13,14 +13,14 @@ export const mouse: Hands = {
 }
 
 /** Elements that Tab may pass before the one that is wanted. */
-const most = 250
+const max = 250
 
 /** Nothing but keys: what Tab does not reach cannot be used. */
 export const keyboard = (page: Page): Hands => {
   const reach = async (target: Locator): Promise<void> => {
     await target.waitFor()
     const focused = target.and(page.locator(':focus'))
-    for (let passed = 0; passed < most; passed += 1) {
+    for (let passed = 0; passed < max; passed += 1) {
       if ((await focused.count()) > 0) return
       await page.keyboard.press('Tab')
     }

@@ -9,13 +9,13 @@ export interface BatchLimits<Item> {
 
 export async function* inBatches<Item>(
   items: AsyncIterable<Item>,
-  { count, size: most, sizeOf, follows = () => true }: BatchLimits<Item>,
+  { count, size: max, sizeOf, follows = () => true }: BatchLimits<Item>,
 ): AsyncGenerator<readonly Item[]> {
   let batch: Item[] = []
   let size = 0
   for await (const item of items) {
     const added = sizeOf(item)
-    if (batch.length > 0 && (batch.length === count || size + added > most || !follows(item, batch.at(-1)!))) {
+    if (batch.length > 0 && (batch.length === count || size + added > max || !follows(item, batch.at(-1)!))) {
       yield batch
       batch = []
       size = 0

@@ -52,15 +52,15 @@ describe('export and verify', () => {
     await api('/v1/rooms/one/owner', 'PUT', { newOwner: 'ben' })
     relay = createServer((asked, answer) => {
       request(`${url}${asked.url}`, { headers: asked.headers }, (given) => {
-        const most = given.statusCode === 200 ? (cuts.shift() ?? Infinity) : Infinity
+        const max = given.statusCode === 200 ? (cuts.shift() ?? Infinity) : Infinity
         answer.writeHead(given.statusCode!, given.headers)
         let sent = 0
         given.on('data', (piece: Buffer) => {
-          if (sent + piece.length <= most) answer.write(piece)
-          else answer.write(piece.subarray(0, most - sent), () => answer.destroy())
+          if (sent + piece.length <= max) answer.write(piece)
+          else answer.write(piece.subarray(0, max - sent), () => answer.destroy())
           sent += piece.length
         })
-        given.on('end', () => void (sent <= most && answer.end()))
+        given.on('end', () => void (sent <= max && answer.end()))
       }).end()
     }).listen(0, '127.0.0.1')
     await once(relay, 'listening')

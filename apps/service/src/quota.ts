@@ -8,8 +8,8 @@ export interface QuotaOptions extends PlaceLimits {
 }
 
 /** Places for answers that last. */
-export const createQuota = ({ what, most, maxEach, retryAfter }: QuotaOptions) => {
-  const places = createPlaces({ most, maxEach })
+export const createQuota = ({ what, max, maxEach, retryAfter }: QuotaOptions) => {
+  const places = createPlaces({ max, maxEach })
   return {
     open: places.open,
     /**
@@ -21,7 +21,7 @@ export const createQuota = ({ what, most, maxEach, retryAfter }: QuotaOptions) =
       const limit = places.full(holder)
       if (limit === 'each')
         throw new Problem({ type: 'too-many-requests', detail: `One credential may have ${maxEach} ${what}.`, retryAfter })
-      if (limit === 'all') throw new Problem({ type: 'overloaded', detail: `There are ${most} ${what}: no more are taken.`, retryAfter })
+      if (limit === 'all') throw new Problem({ type: 'overloaded', detail: `There are ${max} ${what}: no more are taken.`, retryAfter })
       return places.take(holder)
     },
   }

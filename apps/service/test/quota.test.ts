@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { createQuota } from '../src/quota.js'
 
 it('given a credential that has its share, then 429, and others go on until all places are taken', () => {
-  const quota = createQuota({ what: 'streams open', most: 3, maxEach: 2, retryAfter: 10 })
+  const quota = createQuota({ what: 'streams open', max: 3, maxEach: 2, retryAfter: 10 })
   const [ann, ben] = (['ann', 'ben'] as const).map((id) => ({ kind: 'apiKey' as const, id }))
   const leave = quota.take(ann)
   quota.take({ ...ann!, onBehalfOf: 'eve' })

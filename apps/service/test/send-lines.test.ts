@@ -85,7 +85,7 @@ describe('sending lines', () => {
   })
 
   it.each([
-    [{ most: 1 }, 503],
+    [{ max: 1 }, 503],
     [{ maxEach: 1 }, 429],
   ])('given more than are allowed at a time (%o), then the next one is refused', async (bounds, status) => {
     const { url, port, open } = await serve(1_000_000, bounds)

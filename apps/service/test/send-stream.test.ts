@@ -94,7 +94,7 @@ describe('sending a stream', () => {
   })
 
   it.each([
-    [{ most: 1 }, 503],
+    [{ max: 1 }, 503],
     [{ maxEach: 1 }, 429],
   ])('given as many as are taken (%o), then one more is told to come again', async (bounds, status) => {
     const { url } = await serve({ ...bounds, pieces: 1 })

@@ -58,9 +58,9 @@ export const createWaitingCount = (store: EventStore, tail: Tail) => {
   }
 
   /** Counts by the room's own stream, so events of other rooms are not read. */
-  const countInRoom = async (reader: Behind, most: number) => {
+  const countInRoom = async (reader: Behind, max: number) => {
     const { from, types = eventTypes } = reader
-    const limit = Math.min(most, maxCounted + 1)
+    const limit = Math.min(max, maxCounted + 1)
     let looked = 0
     let count = 0
     let oldest: string | undefined

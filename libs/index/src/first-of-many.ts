@@ -1,6 +1,6 @@
 /** Finds those that come first among many. So few are sorted at a time that most need only be compared with the last one that counts. */
-export const createFirstOfMany = (most: number, compare: (a: number, b: number) => number) => {
-  const sortedAtOnce = Math.max(2_000, 4 * most)
+export const createFirstOfMany = (max: number, compare: (a: number, b: number) => number) => {
+  const sortedAtOnce = Math.max(2_000, 4 * max)
   let found: number[] = []
   let last: number | undefined
   return {
@@ -8,12 +8,12 @@ export const createFirstOfMany = (most: number, compare: (a: number, b: number) 
     add: (one: number): number | undefined => {
       found.push(one)
       if (found.length >= sortedAtOnce) {
-        found = found.toSorted(compare).slice(0, most)
+        found = found.toSorted(compare).slice(0, max)
         last = found.at(-1)
       }
       return last
     },
     /** In their order. */
-    end: (): readonly number[] => found.toSorted(compare).slice(0, most),
+    end: (): readonly number[] => found.toSorted(compare).slice(0, max),
   }
 }

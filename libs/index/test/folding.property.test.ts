@@ -194,7 +194,7 @@ describe('the index of any log', () => {
         fc.array(step, { maxLength: 40 }),
         fc.integer({ min: 1, max: 6 }),
         fc.constantFrom(1, 6, 1000),
-        fc.constantFrom(undefined, { least: 1, most: 2 }),
+        fc.constantFrom(undefined, { min: 1, max: 2 }),
         async (steps, batchSize, cacheSize, held) => {
           const store = createMemoryStore()
           const problems: string[] = []

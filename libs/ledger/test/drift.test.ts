@@ -142,7 +142,7 @@ describe('the walk for drift', () => {
   })
 
   it('given a vendor that is away, then it asks ever less often, and is back when the vendor is', async () => {
-    const { drift, vendor, asked, ledger } = await given(names(4), { rate: 1000, pauses: { first: 50, longest: 100, round: 0 } })
+    const { drift, vendor, asked, ledger } = await given(names(4), { rate: 1000, pauses: { first: 50, max: 100, round: 0 } })
     vendor.says = away
     drift.start()
     const began = performance.now()
@@ -156,7 +156,7 @@ describe('the walk for drift', () => {
   })
 
   it('given one room that the vendor refuses to show, then the others are looked at at the same pace', async () => {
-    const { drift, vendor, asked } = await given(names(3), { pauses: { first: 60_000, longest: 60_000, round: 0 } })
+    const { drift, vendor, asked } = await given(names(3), { pauses: { first: 60_000, max: 60_000, round: 0 } })
     vendor.says = (roomId) => (roomId === 'room-001' ? refused(100006)() : ownedBy('anna')(roomId))
     drift.start()
     await eventually(() => asked.length >= 9)

@@ -37,7 +37,7 @@ export const given = async (roomIds: readonly string[], more: Partial<DriftParts
     now,
     inTurn: createTurns().inTurn,
     rate: 200,
-    pauses: { first: 20, longest: 40, round: 0, held: 20 },
+    pauses: { first: 20, max: 40, round: 0, held: 20 },
     live: {
       getRoomInfo: async ({ roomId }: { roomId: string }) => {
         asked.push(roomId)

@@ -7,7 +7,7 @@ const refusal = new Problem({ type: 'unauthorized', detail: 'No.' })
 const given = () => {
   let now = 0
   const told: string[] = []
-  const attempts = createFailedAttempts({ most: 3, maxClients: 2, now: () => now, onTooMany: (client) => void told.push(client) })
+  const attempts = createFailedAttempts({ max: 3, maxClients: 2, now: () => now, onTooMany: (client) => void told.push(client) })
   const fail = (client = '192.0.2.1', times = 1) => Array.from({ length: times }, () => attempts.count(client, refusal)).at(-1)!
   return { fail, told, pass: (ms: number) => void (now += ms) }
 }

@@ -23,9 +23,9 @@ describe('the page of settings', () => {
   it('given a number with limits, then its row tells default and limits', () => {
     const numbers = [...code.matchAll(/(?:integer|decimal)\('([A-Z_]+)', ([\d_]+), ([\d_]+), ([\d_]+)\)/g)]
     expect(numbers.length).toBeGreaterThan(5)
-    for (const [, name, standard, least, most] of numbers.map((match) => match.map((part) => part.replaceAll(/(\d)_/g, '$1')))) {
+    for (const [, name, standard, min, max] of numbers.map((match) => match.map((part) => part.replaceAll(/(\d)_/g, '$1')))) {
       expect(rowOf(name!)).toContain(standard)
-      expect(rowOf(name!)).toContain(`${least}–${most}`)
+      expect(rowOf(name!)).toContain(`${min}–${max}`)
     }
   })
 

@@ -15,11 +15,11 @@ import type { RoomState } from './room-state.js'
 /** How many facts a room in memory holds. */
 export interface Held {
   /** So many of the newest stay: most of what comes late is newer than they are. */
-  readonly least: number
+  readonly min: number
   /** The others go when there are so many. */
-  readonly most: number
+  readonly max: number
 }
-const usual: Held = { least: 16, most: 64 }
+const usual: Held = { min: 16, max: 64 }
 
 /**
  * Leaves out of a room the facts that newer ones do not depend on. What it says now stays the same, and whatever comes in next is
@@ -28,11 +28,11 @@ const usual: Held = { least: 16, most: 64 }
  * Time is cut between two seconds, since a create that is known to the second may belong to any place in it. Nothing is left out
  * while a look at the vendor is due, or shortly after one that found a change: a callback may still explain it.
  */
-export const reduceRoom = (state: RoomState, { least, most } = usual): RoomState => {
+export const reduceRoom = (state: RoomState, { min, max } = usual): RoomState => {
   const { sorted, past, operations, calls } = state
   const first = past ? sorted.findIndex(({ metadata }) => metadata.occurredAt > past.until) : 0
-  if (first < 0 || sorted.length - first < most || isUnexplained(state)) return state
-  const end = findCut(sorted, first, sorted.length - least)
+  if (first < 0 || sorted.length - first < max || isUnexplained(state)) return state
+  const end = findCut(sorted, first, sorted.length - min)
   if (end === undefined) return state
   const until = `${secondOf(sorted[end - 1]!)}.999Z`
   const before = { ...state, sorted: sorted.slice(0, end), calls: calls.filter(({ metadata }) => metadata.occurredAt <= until) }

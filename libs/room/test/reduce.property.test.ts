@@ -20,7 +20,7 @@ import { created, fact, updated } from './given.js'
 import { longRooms } from './recorded-rooms.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-const held = { least: 1, most: 2 }
+const held = { min: 1, max: 2 }
 
 /** What a list has of a room, by keys. */
 const rowsOf = (state: RoomState): ReadonlyMap<string, string> =>

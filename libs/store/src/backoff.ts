@@ -7,13 +7,13 @@ export interface Backoff {
 }
 
 /** The pause after another failure: twice the one before, within bounds. @param before 0 after a success */
-export const nextPause = (before: number, first: number, longest: number): number => Math.min(longest, Math.max(first, before * 2))
+export const nextPause = (before: number, first: number, max: number): number => Math.min(max, Math.max(first, before * 2))
 
-/** @param first @param longest milliseconds */
-export const createBackoff = (first: number, longest: number): Backoff => {
+/** @param first @param max milliseconds */
+export const createBackoff = (first: number, max: number): Backoff => {
   let wait = 0
   return {
-    next: () => (wait = nextPause(wait, first, longest)),
+    next: () => (wait = nextPause(wait, first, max)),
     reset: () => void (wait = 0),
   }
 }

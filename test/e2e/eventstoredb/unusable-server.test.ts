@@ -11,7 +11,7 @@ import { writeKey } from '../../support/settings-for.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
 
 /** Milliseconds from the start of the program to its end, loading included. */
-const longest = 60_000
+const max = 60_000
 const secret = 'hidden-password'
 const users = {
   admin: { password: 'changeit', groups: ['$admins'] },
@@ -196,7 +196,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
       expect(program.output()).not.toContain(secret)
       expect(program.output()).not.toMatch(/^\s+at |\\n\s+at /m)
       expect(program.stdout()).not.toMatch(/listening|started/)
-      expect(afterMs).toBeLessThanOrEqual(longest)
+      expect(afterMs).toBeLessThanOrEqual(max)
     },
   )
 

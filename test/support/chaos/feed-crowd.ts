@@ -17,7 +17,7 @@ export interface Measured {
   readonly wrong: readonly string[]
   readonly p50: number
   readonly p99: number
-  readonly longest: number
+  readonly max: number
 }
 export type Order = Connect | Measure | { readonly disconnect: true }
 
@@ -82,7 +82,7 @@ const measure = async ({ sentAt, startedAt, patienceMs }: Measure['measure']): P
     subscriber.came.length = 0
     if (subscriber.times) subscriber.times.length = 0
   }
-  return { order, wrong, p50: share(0.5), p99: share(0.99), longest: share(1) }
+  return { order, wrong, p50: share(0.5), p99: share(0.99), max: share(1) }
 }
 
 const obey = async (order: Order): Promise<Measured | 'done'> => {

@@ -102,7 +102,7 @@ export const feedFanOut = async ({ subscribers, rate, seconds, rounds, warmSecon
         'callbacks a second': rate,
         'delivery p50 ms': beside.map(({ delivered }) => ms(delivered.p50)),
         'delivery p99 ms': beside.map(({ delivered }) => ms(delivered.p99)),
-        'delivery longest ms': ms(Math.max(...beside.map(({ delivered }) => delivered.longest))),
+        'delivery longest ms': ms(Math.max(...beside.map(({ delivered }) => delivered.max))),
         'memory MB': Math.round(memoryMb),
         'callbacks p50 ms': [alone.map(({ p50 }) => ms(p50)), beside.map(({ callbacks }) => ms(callbacks.p50))],
         'callbacks p99 ms': [alone.map(({ p99 }) => ms(p99)), beside.map(({ callbacks }) => ms(callbacks.p99))],

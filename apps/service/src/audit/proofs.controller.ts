@@ -96,12 +96,12 @@ const outOfRange = (
   { log }: Audit,
   field: string,
   size: number,
-  least: number,
+  min: number,
   why = 'the tree has no more events',
 ): Refused | undefined => {
-  const { size: most } = log.status()
-  if (size >= least && size <= most) return undefined
-  return { refused: 'out-of-range', field, message: `must be from ${least} to ${most}${size < least ? `: ${why}` : ''}` }
+  const { size: max } = log.status()
+  if (size >= min && size <= max) return undefined
+  return { refused: 'out-of-range', field, message: `must be from ${min} to ${max}${size < min ? `: ${why}` : ''}` }
 }
 
 const base64 = (bytes: Buffer): string => bytes.toString('base64')

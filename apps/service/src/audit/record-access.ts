@@ -83,7 +83,7 @@ export const recordAnswers = (fastify: FastifyInstance): void =>
   })
 
 /** In characters. Who asks for what the API offers stays far below; who sends more is recorded as far as this goes. */
-const longest = { path: 1_000, name: 100, value: 500 }
+const max = { path: 1_000, name: 100, value: 500 }
 const maxParameters = 30
 
 const redacted = '[redacted]'
@@ -100,16 +100,16 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
     return text.slice(0, length).toWellFormed()
   }
   const shown = (name: string, value: string): string =>
-    secretName.test(name) || (credential !== undefined && value.includes(credential)) ? redacted : cut(value, longest.value)
+    secretName.test(name) || (credential !== undefined && value.includes(credential)) ? redacted : cut(value, max.value)
   const parameters = Object.entries(query as Readonly<Record<string, unknown>>)
   if (parameters.length > maxParameters) isCut = true
   const [path = ''] = url.split(/[?#]/)
   const described = {
     method,
     route: (routeOptions.url ?? '').replaceAll(/:(\w+)/g, '{$1}'),
-    path: cut(path, longest.path),
+    path: cut(path, max.path),
     query: Object.fromEntries(
-      parameters.slice(0, maxParameters).map(([name, value]) => [cut(name, longest.name), shown(name, String(value))]),
+      parameters.slice(0, maxParameters).map(([name, value]) => [cut(name, max.name), shown(name, String(value))]),
     ),
   }
   return isCut ? { ...described, cut: true } : described

@@ -9,7 +9,7 @@ export interface StreamOptions {
   /** A stream ends at most so many milliseconds after its credential was revoked or has expired. Default 15,000. */
   readonly looksAgainMs?: number
   /** Subscribers at a time: each costs a connection, some buffers and a share of every round. Default 5,000. */
-  readonly most?: number
+  readonly max?: number
   /** Of one credential: a dashboard may have one for all who look at it. Default 2,000. */
   readonly maxEach?: number
   /** Called with the reason when a stream that had begun was broken off. */
@@ -21,11 +21,11 @@ const ended = counter('room_ledger_feed_streams_total', 'Event streams by how th
 export const createStreams = ({
   patienceMs = 30_000,
   looksAgainMs = 15_000,
-  most = 5_000,
+  max = 5_000,
   maxEach = 2_000,
   onBroken,
 }: StreamOptions = {}) => {
-  const quota = createQuota({ what: 'event streams open', most, maxEach, retryAfter: 10 })
+  const quota = createQuota({ what: 'event streams open', max, maxEach, retryAfter: 10 })
   const answers = new Set<FastifyReply['raw']>()
   return {
     open: quota.open,

@@ -24,7 +24,7 @@ export interface ForwardTarget {
   readonly url: string
 }
 
-const patience = { first: 1_000, longest: 60_000 }
+const patience = { first: 1_000, max: 60_000 }
 /** Milliseconds that the vendor may wait for the answer to a before-hook. */
 const hookPatience = 1_500
 /** Bytes of that answer. */

@@ -4,7 +4,7 @@ import { Agent, buildConnector, request } from 'undici'
 import { type Allowed, checkHost, lookupAllowed } from './allowed.js'
 
 /** Milliseconds. A target that asks for more is tried after an hour. */
-const longest = 3_600_000
+const maxMs = 3_600_000
 
 /**
  * How long a target wants to be left alone: `Retry-After` with 429 or 503, in seconds or as a date (RFC 9110, section 10.2.3;
@@ -16,7 +16,7 @@ const readRetryAfter = (status: number, headers: IncomingHttpHeaders): number | 
   if (value === undefined || (status !== 429 && status !== 503)) return undefined
   // Compared with the time of the answer, so that the clock there may be wrong.
   const ms = /^\d+$/.test(value) ? Number(value) * 1000 : readDate(value) - (readDate(headers.date ?? '') || Date.now())
-  return ms > 0 ? Math.min(ms, longest) : undefined
+  return ms > 0 ? Math.min(ms, maxMs) : undefined
 }
 
 /** Of the three forms of an HTTP date, one does not name its zone, which is GMT (RFC 9110, section 5.6.7). */
@@ -127,12 +127,12 @@ const aboutBody = (headers: IncomingHttpHeaders): Readonly<Record<string, string
 })
 
 /** @throws Error when there is more */
-const firstOf = async (answer: AsyncIterable<Buffer>, most: number): Promise<Buffer> => {
+const firstOf = async (answer: AsyncIterable<Buffer>, max: number): Promise<Buffer> => {
   const parts: Buffer[] = []
   let size = 0
   for await (const part of answer) {
     size += part.length
-    if (size > most) throw new Error('the answer is too long')
+    if (size > max) throw new Error('the answer is too long')
     parts.push(part)
   }
   return Buffer.concat(parts)

@@ -4,7 +4,7 @@ import { createHmac, randomBytes } from 'node:crypto'
 
 const prefix = 'whsec_'
 /** Bytes that the specification allows. */
-const sizes = { least: 24, most: 64 }
+const sizes = { min: 24, max: 64 }
 
 /** A new secret, in the format that Standard Webhooks libraries accept. */
 export const newSecret = (): string => prefix + randomBytes(32).toString('base64')
@@ -14,7 +14,7 @@ export const secretProblem = (secret: string): string | undefined => {
   const size = Buffer.from(secret.slice(prefix.length), 'base64').length
   const isWellFormed = secret.startsWith(prefix) && /^[A-Za-z0-9+/]+={0,2}$/.test(secret.slice(prefix.length))
   if (!isWellFormed) return `must be ${prefix} and base64`
-  return size < sizes.least || size > sizes.most ? `must hold ${sizes.least} to ${sizes.most} bytes` : undefined
+  return size < sizes.min || size > sizes.max ? `must hold ${sizes.min} to ${sizes.max} bytes` : undefined
 }
 
 /**

@@ -36,12 +36,12 @@ export const skip = async (standing: Standing, skipped: Skipped, options: SkipOp
   const isAhead = position > place
   const lanes = new Map(Object.entries(passedLanes(standing)))
   if (isAhead) {
-    const most = lanes.size + maxPassed + 1
+    const max = lanes.size + maxPassed + 1
     for await (const event of after(place)) {
       if (event.position > position) break
       const lane = lanes.get(event.stream) ?? { ...afresh, after: standing.place, upTo: -1, waiting: 0 }
       if (event.revision > lane.upTo) lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
-      if (lanes.size > most) return 'too-far'
+      if (lanes.size > max) return 'too-far'
     }
   }
   const lane = lanes.get(stream)

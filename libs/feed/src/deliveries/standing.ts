@@ -82,7 +82,7 @@ export const failingLanes = ({ lanes }: Standing): readonly (Waiting & { readonl
 /** Gaps between attempts, in milliseconds. They double up to the longest, and are shortened at random. */
 export interface Patience {
   readonly first: number
-  readonly longest: number
+  readonly max: number
 }
 
 /**
@@ -100,7 +100,7 @@ export const failedAgain = (
   retryAfter?: number,
 ): Failing => {
   const failures = before.failures + 1
-  const usual = Math.min(patience.longest, patience.first * 2 ** Math.min(failures - 1, 30)) * (1 - chance / 4)
+  const usual = Math.min(patience.max, patience.first * 2 ** Math.min(failures - 1, 30)) * (1 - chance / 4)
   const gap = retryAfter === undefined ? usual : Math.max(retryAfter, patience.first)
   return { failures, since: failures > 1 ? before.since : new Date(now).toISOString(), retryAt: new Date(now + gap).toISOString(), why }
 }

@@ -51,7 +51,7 @@ export interface WebhooksOptions {
 
 const minute = 60_000
 const hour = 60 * minute
-const usualPatience: Patience = { first: 5_000, longest: hour }
+const usualPatience: Patience = { first: 5_000, max: hour }
 const threeDays = 72 * hour
 /** Milliseconds between checks of the list of webhooks. */
 const lookEvery = 1_000

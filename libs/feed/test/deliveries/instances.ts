@@ -63,7 +63,7 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
       silentSince = Date.now()
       return true
     }
-    const patience = { first: 1_000, longest: 8_000 }
+    const patience = { first: 1_000, max: 8_000 }
     const done = push(kept, { source: log.source, send, keep, onEnd: () => undefined, batch, patience }, stopping.signal)
     done.catch((error: Error) => ending === 'storeless' || broken.add(error.message))
     return async (how: Ending): Promise<void> => {

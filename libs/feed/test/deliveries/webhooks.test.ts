@@ -22,7 +22,7 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
     },
     me: undefined,
     log: () => undefined,
-    patience: { first: 5, longest: 20 },
+    patience: { first: 5, max: 20 },
     giveUpMs: 200,
   })
   const push = { secrets: [{ secret: newSecret(), until: null }], state: 'active' }

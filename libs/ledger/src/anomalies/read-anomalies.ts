@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from '../refusal.js'
 import { searchRoom, type SoughtAnomalies } from './search-room.js'
 
 /** Limits of one answer; a room is searched whole, however long it is. On a server each takes some milliseconds. */
-const most = { events: 20_000, rooms: 200 }
+const max = { events: 20_000, rooms: 200 }
 const roomsAPage = 100
 
 /** Behind a room, or behind an anomaly in it. */
@@ -44,7 +44,7 @@ const walkRooms = async (
   const looked = { rooms: 0, events: 0 }
   let behind: string | undefined
   for (const room of rooms) {
-    if (items.length > limit || looked.rooms >= most.rooms || looked.events >= most.events) return page(behind)
+    if (items.length > limit || looked.rooms >= max.rooms || looked.events >= max.events) return page(behind)
     const { anomalies, events } = await searchRoom(store, room, sought)
     const key = from?.roomId === room ? from.key : undefined
     const left = key ? anomalies.filter((anomaly) => compareKeys(keyOf(anomaly), key) > 0) : anomalies

@@ -39,7 +39,7 @@ export type LookResult = 'same' | 'different' | 'missing' | 'skipped' | 'refused
 const defaultPauses = {
   /** While the vendor (or the store) is unavailable: so long at first, then twice as long each time. */
   first: 1_000,
-  longest: 60_000,
+  max: 60_000,
   /** A round over few rooms is not begun again sooner. */
   round: 1_000,
   /** Between two questions whether the walk is held still. */
@@ -82,7 +82,7 @@ export const createDrift = (parts: DriftParts) => {
   const backOff = (lookBegan: number): void => {
     // Looks that were under way together fail together, and count as one.
     if (lookBegan < waitedSince) return
-    waitMs = nextPause(waitMs, pauses.first, pauses.longest)
+    waitMs = nextPause(waitMs, pauses.first, pauses.max)
     waitedSince = performance.now()
     nextAt = waitedSince + waitMs
   }

@@ -12,11 +12,11 @@ const maxWaiting = 100
 const retryAfterMs = 1000
 
 /** Turns that only so many may wait for; beyond that the answer is a refusal. */
-export const boundTurns = (inTurn: Turns['inTurn'], most = maxWaiting) => {
+export const boundTurns = (inTurn: Turns['inTurn'], max = maxWaiting) => {
   const waiting = new Map<string, number>()
   return async <Answer>(roomId: string, work: () => Promise<Answer>): Promise<Answer | Refusal> => {
     const before = waiting.get(roomId) ?? 0
-    if (before >= most) return { refused: 'by-vendor', failure: { outcome: 'held', cause: 'busy', retryAfterMs } }
+    if (before >= max) return { refused: 'by-vendor', failure: { outcome: 'held', cause: 'busy', retryAfterMs } }
     waiting.set(roomId, before + 1)
     try {
       return await inTurn(roomId, work)

@@ -6,7 +6,7 @@ const windowMs = 60_000
 
 export interface FailedAttemptsOptions {
   /** Per client and minute; default: 100. */
-  readonly most?: number
+  readonly max?: number
   /** Clients that are kept in mind; past that those that failed longest ago are forgotten. Default: 10,000, about 2 MB. */
   readonly maxClients?: number
   /** Milliseconds on whatever clock; default: the monotonic one. */
@@ -21,7 +21,7 @@ export interface FailedAttemptsOptions {
  * no guard against guessing a key, which its 192 random bits are; it makes a client stop, and informs the operator.
  */
 export const createFailedAttempts = ({
-  most = 100,
+  max = 100,
   maxClients = 10_000,
   now = () => performance.now(),
   onTooMany,
@@ -41,8 +41,8 @@ export const createFailedAttempts = ({
       const window = known && known.endsAt > now() ? known : { endsAt: now() + windowMs, failed: 0 }
       windows.set(client, window)
       window.failed += 1
-      if (window.failed <= most) return refusal
-      if (window.failed === most + 1) onTooMany?.(client)
+      if (window.failed <= max) return refusal
+      if (window.failed === max + 1) onTooMany?.(client)
       return new Problem({
         type: 'too-many-requests',
         detail: 'Too many credentials from this address were not valid. One that is valid is taken at any time.',

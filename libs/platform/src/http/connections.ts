@@ -152,10 +152,10 @@ const createUnreadBound = ({ bytes: maxBytes = 64 * 1024 * 1024, patienceMs = 60
     unread.set(socket, { bytes, timer: setTimeout(() => socket.destroy(), patienceMs).unref() })
     total += bytes
     response.once('close', () => forget(socket))
-    for (const [longest] of unread) {
+    for (const [oldest] of unread) {
       if (total <= maxBytes) break
-      forget(longest)
-      longest.destroy()
+      forget(oldest)
+      oldest.destroy()
     }
   }
 }

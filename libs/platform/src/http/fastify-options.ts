@@ -10,7 +10,7 @@ import { publicPath } from './public-path.js'
 import { headersFor } from './security-headers.js'
 
 /** A client's time limits, in milliseconds; a pace of 26 KB/s suffices for the largest body. */
-const longest = { headers: 5_000, request: 10_000, silence: 120_000 }
+const maxMs = { headers: 5_000, request: 10_000, silence: 120_000 }
 
 /**
  * For `new FastifyAdapter({ ...fastifyOptions })`: what Fastify and Node answer before any filter of Nest's is reached (an
@@ -24,14 +24,14 @@ export const fastifyOptions = {
   // Ends connections that send a byte at a time. Node checks each second; its default is 30.
   http: {
     maxHeaderSize: 16 * 1024,
-    headersTimeout: longest.headers,
+    headersTimeout: maxMs.headers,
     connectionsCheckingInterval: 1_000,
     // `checkRequests` asks for it: Node's own answer is no problem.
     requireHostHeader: false,
   },
-  requestTimeout: longest.request,
+  requestTimeout: maxMs.request,
   // A connection on which nothing at all goes to and fro; longer than any answer may be held back.
-  connectionTimeout: longest.silence,
+  connectionTimeout: maxMs.silence,
   frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply): void => {
     void reply.headers(headersFor())
     void sendProblem(reply, toProblem(error), publicPath(request.url))

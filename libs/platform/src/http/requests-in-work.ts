@@ -4,19 +4,19 @@ import { networkOf } from './addresses.js'
 
 export interface PlaceLimits {
   /** Of all together. */
-  readonly most: number
+  readonly max: number
   /** Of one holder: fewer, so that none can keep the others out. */
   readonly maxEach: number
 }
 
 /** Counts what lasts, such as requests in work, for each holder and for all. */
-export const createPlaces = ({ most, maxEach }: PlaceLimits) => {
+export const createPlaces = ({ max, maxEach }: PlaceLimits) => {
   const taken = new Map<string, number>()
   let open = 0
   return {
     open: (): number => open,
     /** Which limit a holder has reached; undefined: there is a place. */
-    full: (holder: string): 'each' | 'all' | undefined => ((taken.get(holder) ?? 0) >= maxEach ? 'each' : open >= most ? 'all' : undefined),
+    full: (holder: string): 'each' | 'all' | undefined => ((taken.get(holder) ?? 0) >= maxEach ? 'each' : open >= max ? 'all' : undefined),
     /** Takes a place. @returns gives it back; to be called once. */
     take: (holder: string): (() => void) => {
       open += 1
@@ -86,7 +86,7 @@ export interface WorkLimits {
  * @returns to be waited for before a request is begun. @throws Problem 429 or 503
  */
 export const createRequestsInWork = ({ perClient = 2_000, all = 8_000 }: WorkLimits = {}) => {
-  const limits = { most: all, maxEach: perClient }
+  const limits = { max: all, maxEach: perClient }
   const places = { known: createPlaces(limits), unknown: createPlaces(limits) }
   const turn = createFairRounds()
 

@@ -6,9 +6,9 @@ export const readRanges = (ranges: readonly string[]): BlockList | undefined => 
   for (const range of ranges) {
     const [address = '', bits, ...rest] = range.split('/')
     const version = isIP(address)
-    const longest = version === 6 ? 128 : 32
-    const length = bits === undefined ? longest : /^\d{1,3}$/.test(bits) ? Number(bits) : Infinity
-    if (version === 0 || rest.length > 0 || length > longest) return undefined
+    const max = version === 6 ? 128 : 32
+    const length = bits === undefined ? max : /^\d{1,3}$/.test(bits) ? Number(bits) : Infinity
+    if (version === 0 || rest.length > 0 || length > max) return undefined
     list.addSubnet(address, length, version === 6 ? 'ipv6' : 'ipv4')
   }
   return list
@@ -20,15 +20,15 @@ const mappedBits = 96
 /**
  * True if a range fixes enough bits.
  * @param range well formed
- * @param least bits, for each version; a range of IPv6 that holds IPv4 addresses is measured as one of IPv4
+ * @param min bits, for each version; a range of IPv6 that holds IPv4 addresses is measured as one of IPv4
  */
-export const isNarrow = (range: string, least: { readonly ipv4: number; readonly ipv6: number }): boolean => {
+export const isNarrow = (range: string, min: { readonly ipv4: number; readonly ipv6: number }): boolean => {
   const [address = '', length] = range.split('/')
   if (length === undefined) return true
   const bits = Number(length)
-  if (isIP(address) === 4) return bits >= least.ipv4
+  if (isIP(address) === 4) return bits >= min.ipv4
   const inRange = new BlockList()
   inRange.addSubnet(address, bits, 'ipv6')
   const isMapped = new URL(`http://[${address}]`).hostname.startsWith('[::ffff:')
-  return bits >= (isMapped || inRange.check('::ffff:0:0', 'ipv6') ? mappedBits + least.ipv4 : least.ipv6)
+  return bits >= (isMapped || inRange.check('::ffff:0:0', 'ipv6') ? mappedBits + min.ipv4 : min.ipv6)
 }

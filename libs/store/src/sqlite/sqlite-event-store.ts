@@ -56,7 +56,7 @@ const provenForMs = 2_000
 const maxRevisions = 10_000
 
 /** Milliseconds in which new events gather for the other threads, which so write a few large transactions under load and not many small ones. */
-const gatherMs = { first: 20, longest: 100 }
+const gatherMs = { first: 20, max: 100 }
 
 /** Events that one transaction rewrites, and more only where they are of one stream: each waits for the disk, and others for it. */
 const rewrittenAtOnce = 200
@@ -73,7 +73,7 @@ export const keepStore = (
   const commits = commitsOf(path)
   const othersTold = createGatheredCalls(
     () => closing.signal.aborted || commits.postMessage(null),
-    createBackoff(gatherMs.first, gatherMs.longest),
+    createBackoff(gatherMs.first, gatherMs.max),
   )
   const open = () => ({
     assertInPlace: watchPlace(resolve(named), `${path}-wal`, log),

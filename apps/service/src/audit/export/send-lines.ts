@@ -9,7 +9,7 @@ export interface SendLinesOptions {
   /** A reader that takes nothing for so long counts as gone. Milliseconds, default 60,000. */
   readonly patienceMs?: number
   /** At a time: each reads the whole log. Default 12. */
-  readonly most?: number
+  readonly max?: number
   /** Of one credential. Default 3. */
   readonly maxEach?: number
   /** Called with the reason when an answer that had begun was broken off. */
@@ -19,10 +19,10 @@ export interface SendLinesOptions {
 /** Characters that are sent together. */
 const pieceLength = 64 * 1024
 
-export const createLineSender = ({ stopping, patienceMs = 60_000, most = 12, maxEach = 3, onBroken }: SendLinesOptions) => {
+export const createLineSender = ({ stopping, patienceMs = 60_000, max = 12, maxEach = 3, onBroken }: SendLinesOptions) => {
   // However many there are, one piece is made in a round of the event loop: others wait no longer than for one.
   const turn = createFairRounds(0)
-  const quota = createQuota({ what: 'exports under way', most, maxEach, retryAfter: 10 })
+  const quota = createQuota({ what: 'exports under way', max, maxEach, retryAfter: 10 })
 
   async function* inPieces(lines: AsyncGenerator<string>, client: string): AsyncGenerator<string> {
     let held = ''

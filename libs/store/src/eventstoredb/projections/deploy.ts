@@ -6,7 +6,7 @@ import { isRefusal, ProjectionsRefused, type Answer } from './refusal.js'
 import type { ProjectionServer } from './server.js'
 
 /** Milliseconds for one projection to be as it is wanted. */
-const longest = 10_000
+const maxMs = 10_000
 
 /** Answers that only say that another instance was faster, or that the server is still at it. */
 const passing: readonly Answer[] = ['Conflict', 'NotFound', 'OperationFailed']
@@ -54,5 +54,5 @@ export const deploy = async (
       refused = undefined
     }
   }
-  await insist(connection, longest, go, passes)
+  await insist(connection, maxMs, go, passes)
 }

@@ -6,7 +6,7 @@ import { statusOf } from './status.js'
 
 const byCategory = '$by_category'
 /** Milliseconds. A server that was just started makes its own projections first. */
-const longest = 8_000
+const maxMs = 8_000
 
 /**
  * Makes sure that the server sorts events by category: our projections read nothing else, and would silently stand still.
@@ -19,9 +19,9 @@ export const requireByCategory = async (server: ProjectionServer, connection: Co
   for (let enabled = false; ; await pauses.next()) {
     const status = await statusOfSystem(server)
     if (status === 'Running') return
-    if (performance.now() - since > longest)
+    if (performance.now() - since > maxMs)
       throw projectionsOff(status ? `the projection ${byCategory} is ${status}` : `the server has no projection ${byCategory}`)
-    if (status && !enabled) await insist(connection, longest, () => server.enable(byCategory))
+    if (status && !enabled) await insist(connection, maxMs, () => server.enable(byCategory))
     enabled ||= status !== undefined
   }
 }
