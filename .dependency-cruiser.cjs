@@ -21,7 +21,7 @@ module.exports = {
       to: { pathNot: lib('room') },
     },
     only('formats', []),
-    only('store', []),
+    only('store', ['formats']),
     only('index', ['room', 'store']),
     only('audit', ['room', 'store', 'index', 'formats']),
     only('live-engine', ['room', 'formats']),

@@ -1,4 +1,5 @@
-import { decodeCursor, encodeCursor, type Page } from '#ledger'
+import { decodeCursor, encodeCursor } from '#store'
+import { type Page } from '#ledger'
 import { OptionalNumber, OptionalText, usualLimit } from './fields.js'
 import type { Refused } from './refusals.js'
 

@@ -4,7 +4,7 @@ import { createBroadcastColumns, type BroadcastColumns } from './broadcast-colum
 import type { SumBy } from './add-broadcasts.js'
 import { createSums, type GrowingSums, type Stretch, type SumFilter } from './broadcast-sums.js'
 import { createFirstOfMany } from './first-of-many.js'
-import { decodeCursor, encodeCursor, type Listed, type PageRequest } from './paging.js'
+import { cursorAfter, keyIn, type Listed, type PageRequest } from './paging.js'
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
@@ -40,7 +40,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
 
   const listBroadcasts = ({ limit, cursor, sort = '-startedAt', ...filter }: BroadcastFilter & PageRequest): Listed<Broadcast> => {
     const list = `broadcasts:${sort}`
-    const after = cursor === undefined ? undefined : decodeCursor(cursor, list, 3)
+    const after = cursor === undefined ? undefined : keyIn(cursor, list, 3)
     if (cursor !== undefined && !after) return { refused: 'bad-cursor' }
     load()
     const { room, life, [orders[sort.replace('-', '') as keyof typeof orders]]: column } = figures.columns
@@ -75,7 +75,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const end = page.at(-1)
     return {
       items: page.map((broadcast) => JSON.parse(String(view.get(broadcast)?.['view'])) as Broadcast),
-      nextCursor: end !== undefined && found.length > limit ? encodeCursor(list, [valueOf(end), roomIdOf(end), life[end]]) : null,
+      nextCursor: end !== undefined && found.length > limit ? cursorAfter(list, [valueOf(end), roomIdOf(end), life[end]]) : null,
     }
   }
   return {

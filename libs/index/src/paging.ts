@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
-import { fromOpaque, toOpaque } from '#store'
+import { decodeCursor, encodeCursor } from '#store'
 
 export interface PageRequest {
   readonly limit: number
@@ -40,21 +40,15 @@ export interface PagedQuery<T> {
 export const readPage = <T>(query: PagedQuery<T>): Listed<T> => {
   const { db, table, order, descending, toItem, limit, cursor } = query
   const list = `${table}:${descending ? '-' : ''}${order.join()}`
-  const after = cursor === undefined ? undefined : decodeCursor(cursor, list, order.length)
+  const after = cursor === undefined ? undefined : keyIn(cursor, list, order.length)
   if (cursor !== undefined && !after) return { refused: 'bad-cursor' }
   const { sql, values } = pageSql(query, after)
   // One more than asked for shows whether there is another page.
   const found = db.prepare(sql).all(...values, limit + 1)
   const rows = found.slice(0, limit)
   const last = rows.at(-1)
-  const nextCursor =
-    last && found.length > limit
-      ? encodeCursor(
-          list,
-          order.map((column) => last[column]),
-        )
-      : null
-  return { items: rows.map(toItem), nextCursor }
+  const key = last && found.length > limit && order.map((column) => last[column])
+  return { items: rows.map(toItem), nextCursor: key ? cursorAfter(list, key) : null }
 }
 
 /** The values are those of all question marks but the last, the limit. */
@@ -73,15 +67,11 @@ export const pageSql = (
   return { sql, values: conditions.flatMap(([, ...values]) => values) }
 }
 
-export const encodeCursor = (list: string, key: readonly unknown[]): string => toOpaque(JSON.stringify([list, ...key.map(String)]))
+/** The cursor behind a row: the name of the list and its order, and the row's key. */
+export const cursorAfter = (list: string, key: readonly unknown[]): string => encodeCursor(list, ...key.map(String))
 
 /** @returns the key to go on from; undefined for what is no cursor of this list in this order. */
-export const decodeCursor = (cursor: string, list: string, length: number): readonly string[] | undefined => {
-  try {
-    const parts: unknown = JSON.parse(fromOpaque(cursor) ?? '')
-    if (!Array.isArray(parts) || !parts.every((part) => typeof part === 'string')) return undefined
-    return parts.length === length + 1 && parts[0] === list ? parts.slice(1) : undefined
-  } catch {
-    return undefined
-  }
+export const keyIn = (cursor: string, list: string, length: number): readonly string[] | undefined => {
+  const [name, ...key] = decodeCursor(cursor, Array<'text'>(1 + length).fill('text')) ?? []
+  return name === list ? key : undefined
 }

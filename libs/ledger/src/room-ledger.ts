@@ -16,7 +16,7 @@ import {
   type Operation,
   type RoomState,
 } from '#room'
-import { positionIn } from './cursor.js'
+import { positionIn } from './position.js'
 import { toAppend, type Stamp } from './envelope.js'
 import type { Refusal } from './refusal.js'
 

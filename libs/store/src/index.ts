@@ -15,5 +15,16 @@ export { inAppends } from './in-appends.js'
 export { createTurns, type Turns } from './in-turn.js'
 export { lastingPartOf } from './lasting-part.js'
 export { createClock, type Clock } from './monotonic-clock.js'
-export { beginningStream, fromOpaque, isSealedPlace, openSeal, rewordOpaque, toOpaque, withoutIds, type Seal } from './opaque.js'
+export {
+  beginningStream,
+  decodeCursor,
+  encodeCursor,
+  fromOpaque,
+  isSealedPlace,
+  openSeal,
+  rewordOpaque,
+  toOpaque,
+  withoutIds,
+  type Seal,
+} from './opaque.js'
 export { severalAtOnce } from './several-at-once.js'

@@ -1,4 +1,5 @@
 import { createCipheriv, createDecipheriv, createSecretKey, hash } from 'node:crypto'
+import { tryParse } from '#formats'
 import type { EventLog } from './event-store.js'
 
 /** Closes texts that clients carry back and are not to read, such as cursors. */
@@ -78,6 +79,22 @@ export const toOpaque = (text: string): string => newest?.seal(text) ?? toPlain(
 
 /** @returns undefined for anything that `toOpaque`, here or in an earlier release, did not make */
 export const fromOpaque = (opaque: string): string | undefined => openAny(opaque)?.text ?? fromPlain(opaque)
+
+/** `count`: a whole number from 0 on. */
+type Kind = 'text' | 'count'
+type Parts<Kinds extends readonly Kind[]> = { readonly [Place in keyof Kinds]: Kinds[Place] extends 'text' ? string : number }
+
+/** The cursor of a list: a few values that only this service reads. */
+export const encodeCursor = (...parts: readonly (string | number)[]): string => toOpaque(JSON.stringify(parts))
+
+/** @returns undefined for a cursor that does not hold such values */
+export const decodeCursor = <const Kinds extends readonly Kind[]>(cursor: string, kinds: Kinds): Parts<Kinds> | undefined => {
+  const parts = tryParse(fromOpaque(cursor) ?? '')
+  if (!Array.isArray(parts) || parts.length !== kinds.length) return undefined
+  const fits = (part: unknown, place: number): boolean =>
+    kinds[place] === 'text' ? typeof part === 'string' : Number.isSafeInteger(part) && (part as number) >= 0
+  return parts.every(fits) ? (parts as unknown as Parts<Kinds>) : undefined
+}
 
 /** True if it looks like a sealed place in a stream, of whichever ledger. */
 export const isSealedPlace = (text: string): boolean => /^[\d_]+-s[\w-]{22,}$/.test(text)

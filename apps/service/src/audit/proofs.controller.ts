@@ -92,13 +92,7 @@ const sizeBeyond = async ({ checkpoints, auditor }: Audit, index: number): Promi
   return isRefusal(checkpoint) ? checkpoint : checkpoint.size
 }
 
-const outOfRange = (
-  { log }: Audit,
-  field: string,
-  size: number,
-  min: number,
-  why = 'the tree has no more events',
-): Refused | undefined => {
+const outOfRange = ({ log }: Audit, field: string, size: number, min: number, why = 'the tree has no more events'): Refused | undefined => {
   const { size: max } = log.status()
   if (size >= min && size <= max) return undefined
   return { refused: 'out-of-range', field, message: `must be from ${min} to ${max}${size < min ? `: ${why}` : ''}` }

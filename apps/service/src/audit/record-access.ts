@@ -108,9 +108,7 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
     method,
     route: (routeOptions.url ?? '').replaceAll(/:(\w+)/g, '{$1}'),
     path: cut(path, max.path),
-    query: Object.fromEntries(
-      parameters.slice(0, maxParameters).map(([name, value]) => [cut(name, max.name), shown(name, String(value))]),
-    ),
+    query: Object.fromEntries(parameters.slice(0, maxParameters).map(([name, value]) => [cut(name, max.name), shown(name, String(value))])),
   }
   return isCut ? { ...described, cut: true } : described
 }

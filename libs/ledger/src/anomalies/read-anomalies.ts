@@ -1,7 +1,6 @@
 import type { AnomaliesPage, AnomalyFilter, Directory, Page, PageRequest } from '#index'
 import { type Anomaly, anomalyKey, compareKeys, earlierKinds, isFact, roomStreamOf, usualLateMs } from '#room'
-import type { EventStore } from '#store'
-import { decodeCursor, encodeCursor } from '../cursor.js'
+import { decodeCursor, encodeCursor, type EventStore } from '#store'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { searchRoom, type SoughtAnomalies } from './search-room.js'
 

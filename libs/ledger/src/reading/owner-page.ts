@@ -1,3 +1,4 @@
+import { decodeCursor, encodeCursor } from '#store'
 import type { Page, PartRequest, RoomPart } from '#index'
 import {
   notesOnOwners,
@@ -9,7 +10,7 @@ import {
   type RoomState,
   type Standpoint,
 } from '#room'
-import { decodeCursor, encodeCursor, positionIn } from '../cursor.js'
+import { positionIn } from '../position.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { findRequest, type RequestOf } from './find-request.js'
 import type { PartRead, RoomReader } from './room-parts.js'

@@ -1,6 +1,6 @@
+import { decodeCursor, encodeCursor } from '#store'
 import type { Directory, Page, PageRequest } from '#index'
 import { ownedAt, ownershipsOf, type Ownership, type Standpoint } from '#room'
-import { decodeCursor, encodeCursor } from '../cursor.js'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
 
