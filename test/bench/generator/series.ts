@@ -42,6 +42,12 @@ const reused = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   return callback(happening, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
+/** Rooms that are older than the ledger: it hears of nothing but their changes of owner. */
+const handedOn = ({ run, rooms, startedAt }: Series, n: number): Callback => {
+  const slot = n % rooms
+  return callback('give', { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: Math.floor(n / rooms) + 1 })
+}
+
 const minute = 60_000
 
 /** Broadcasts of five minutes to an hour, each reported as a whole, and no two alike; twenty begin in a minute. */
@@ -64,6 +70,7 @@ const broadcasts = ({ run, rooms, startedAt }: Series, n: number): Callback => {
 
 const shapes = {
   lives,
+  handedOn,
   broadcasts,
   reused,
   endless,

@@ -43,7 +43,7 @@ export const eventStore = async (bench: Bench): Promise<readonly Figure[]> => {
       client: () => service.paused(() => byClient(connections)),
     })
     const what = `EventStoreDB, ${connections} connection${connections === 1 ? '' : 's'}`
-    const targets = connections === 1 ? { p50: { atMost: 1.5 } } : { rate: { atLeast: 0.7 } }
+    const targets = connections === 1 ? { p50: { atMost: 1.5 } } : { rate: { atLeast: 0.75 } }
     const floor = { name: 'Fastify + bare client', loads: loads.fastify as readonly CallbackLoad[] }
     figures.push(...compareCallbacks(what, loads.service as readonly CallbackLoad[], floor, targets))
     const rates = {

@@ -9,18 +9,18 @@ import { alternate } from '../rounds.js'
 const connections = 32
 const startedAt = Date.now() - 6 * 3_600_000
 
-/** Rooms and the facts of each. */
-const pasts = (isQuick: boolean): readonly (readonly [rooms: number, facts: number])[] =>
+/** Rooms, the facts of each, and whether these are of many broadcasts or of one. */
+const pasts = (isQuick: boolean): readonly (readonly [rooms: number, facts: number, shape: 'reused' | 'endless'])[] =>
   isQuick
     ? [
-        [10, 1_000],
-        [100, 200],
+        [1, 1_000, 'endless'],
+        [100, 200, 'reused'],
       ]
     : [
-        [10, 1_000],
-        [300, 1_000],
-        [10, 10_000],
-        [10, 100_000],
+        [1, 1_000, 'endless'],
+        [300, 1_000, 'reused'],
+        [10, 10_000, 'reused'],
+        [10, 100_000, 'reused'],
       ]
 
 const pages: Readonly<Record<string, { readonly path: (room: string) => string; readonly atLeast: number }>> = {
@@ -30,39 +30,62 @@ const pages: Readonly<Record<string, { readonly path: (room: string) => string; 
   'page of its owners': { path: (room) => `/v1/rooms/${room}/owners?limit=50`, atLeast: 0.2 },
 }
 
-/** What one callback costs as its room grows. */
+/** The cost of one callback, and of a page that is not held in memory, as their room grows. */
 const growth = async (bench: Bench): Promise<readonly Figure[]> => {
   const folder = await bench.folder('growth')
-  const lengths = bench.isQuick ? [10, 1_000] : [10, 100, 1_000, 10_000, 100_000]
+  const lengths = bench.isQuick ? [10, 100, 1_000] : [10, 100, 1_000, 10_000, 100_000]
   // Of short rooms there are many: otherwise the measurement itself would make them long.
   const seriesOf = (facts: number): Series => ({ run: `of-${facts}`, shape: 'reused', rooms: Math.ceil(10_000 / facts), startedAt })
   for (const facts of lengths) await importCallbacks(folder, seriesOf(facts), facts * seriesOf(facts).rooms)
   const service = await bench.service(folder)
   await service.caughtUp()
   await untilIdle(service.pid)
+  const generator = bench.generator()
+  let asked = 0
+  const readers = lengths.slice(1).map((facts) => {
+    // Each has a filter of its own, which leaves nothing out.
+    const path = () => `/v1/rooms/of-${facts}-0/history?limit=50&order=desc&from=${new Date((asked += 1)).toISOString()}`
+    const read = (): Promise<Load> =>
+      generator.run({
+        url: service.url,
+        secret: service.secret,
+        paths: Array.from({ length: 50 }, path),
+        connections: 1,
+        count: 50,
+        seconds: 60,
+      })
+    return [`${facts}`, read] as const
+  })
+  const reads = await alternate(bench.rounds, Object.fromEntries(readers))
   const senders = lengths.map((facts) => {
     const send = callbackSender(bench, service, seriesOf(facts), facts * seriesOf(facts).rooms)
     return [`${facts}`, (): Promise<CallbackLoad> => send({ connections: 1, count: 500 })] as const
   })
   const loads = await alternate(bench.rounds, Object.fromEntries(senders))
   await service.stop()
-  const valuesOf = (facts: number): readonly number[] => loads[`${facts}`]!.map(({ cpuMs }) => cpuMs)
-  return lengths.map((facts) => ({
-    what: `a room of ${facts.toLocaleString('en')} facts: processor time of a callback`,
-    unit: 'ms',
-    values: valuesOf(facts),
-    floor: { name: `of ${lengths[0]} facts`, values: valuesOf(lengths[0]!) },
-    target: { atMost: 1.5 },
-  }))
+  const curve = <Measured>(what: string, byFacts: Record<string, readonly Measured[]>, valueOf: (one: Measured) => number): Figure[] => {
+    const [shortest, floor] = Object.entries(byFacts)[0]!
+    return Object.entries(byFacts).map(([facts, measured]) => ({
+      what: `a room of ${Number(facts).toLocaleString('en')} facts: ${what}`,
+      unit: 'ms',
+      values: measured.map(valueOf),
+      floor: { name: `of ${shortest} facts`, values: floor.map(valueOf) },
+      target: { atMost: 1.5 },
+    }))
+  }
+  return [
+    ...curve('processor time of a callback', loads, ({ cpuMs }) => cpuMs),
+    ...curve('first reading of a page', reads, ({ p50 }) => p50),
+  ]
 }
 
 /** What rooms with a long past cost, beside as many rooms without one in the same service. */
 export const longPasts = async (bench: Bench): Promise<readonly Figure[]> => {
   const figures = [...(await growth(bench))]
   const { url: bareUrl } = await bench.floor()
-  for (const [rooms, facts] of pasts(bench.isQuick)) {
+  for (const [rooms, facts, shape] of pasts(bench.isQuick)) {
     const folder = await bench.folder('past')
-    const old: Series = { run: 'old', shape: 'reused', rooms, startedAt }
+    const old: Series = { run: 'old', shape, rooms, startedAt }
     await importCallbacks(folder, old, rooms * facts)
     const service = await bench.service(folder)
     await service.caughtUp()
@@ -76,7 +99,7 @@ export const longPasts = async (bench: Bench): Promise<readonly Figure[]> => {
       old: sender(old, rooms * facts),
       fresh: sender({ run: 'fresh', shape: 'lives', rooms, startedAt }),
     })
-    const of = `${rooms} rooms of ${facts.toLocaleString('en')} facts`
+    const of = rooms === 1 ? 'one hot room' : `${rooms} rooms of ${facts.toLocaleString('en')} facts`
     const compare = (what: string, unit: Figure['unit'], valueOf: (load: CallbackLoad) => number, target?: Figure['target']): Figure => ({
       what: `${of}: ${what}`,
       unit,

@@ -16,6 +16,9 @@ const pages: Readonly<Record<string, (room: string, account: string) => string>>
   'ownerships of an account': (_, account) => `/v1/accounts/${account}/ownerships`,
 }
 
+/** Targets: of the rate of bare Fastify. */
+const shareOfBare = { room: 0.5, 'page of the history': 0.3, 'owner trail': 0.3, 'list of rooms': 0.4 }
+
 interface Creation {
   readonly RoomInfo: { readonly RoomId: string; readonly Owner_Account: string }
 }
@@ -44,17 +47,13 @@ export const reads = async (bench: Bench): Promise<readonly Figure[]> => {
   const { url } = await bench.floor()
   const bare = () => generator.run({ url, secret: '', paths: ['/v1/rooms/a-room'], connections: 32, seconds })
 
-  const room = await alternate(bench.rounds, { service: fromLarge('room', 32), bare })
-  const [values, floor] = [room.service, room.bare].map((loads) => loads.map(({ rate }) => rate))
-  const figures: Figure[] = [
-    {
-      what: 'GET of a room, 32 connections',
-      unit: '/s',
-      values: values!,
-      floor: { name: 'bare Fastify', values: floor! },
-      target: { atLeast: 0.5 },
-    },
-  ]
+  const figures: Figure[] = []
+  for (const [page, atLeast] of Object.entries(shareOfBare)) {
+    const loads = await alternate(bench.rounds, { service: fromLarge(page, 32), bare })
+    const [values, floor] = [loads.service, loads.bare].map((each) => each.map(({ rate }) => rate))
+    const what = `${page}, 32 connections`
+    figures.push({ what, unit: '/s', values: values!, floor: { name: 'bare Fastify', values: floor! }, target: { atLeast } })
+  }
   for (const page of Object.keys(pages)) {
     const loads = await alternate(bench.rounds, { large: fromLarge(page, 4), small: fromSmall(page, 4) })
     const [values, floor] = [loads.large, loads.small].map((each) => each.map(({ p99 }) => p99))

@@ -12,7 +12,7 @@ export const rebuild = async (bench: Bench): Promise<readonly Figure[]> => {
   const large = await bench.ledger('large')
   return [
     { what: `import of ${large.events.toLocaleString('en')} callbacks`, unit: '/s', values: [large.importRate] },
-    ...(await rebuildOf(bench, middle, bench.rounds, 30)),
+    ...(await rebuildOf(bench, middle, bench.rounds, 15)),
     ...(await rebuildOf(bench, large, 1, 150)),
   ]
 }
