@@ -28,6 +28,7 @@ export const serve = (cwd: string, env: Readonly<Record<string, string>>): Progr
 const asStarted = [
   '--max-old-space-size=1536',
   '--max-semi-space-size=8',
+  '--heap-growing-percent=40',
   '--no-allocation-site-pretenuring',
   '--disable-warning=ExperimentalWarning',
 ]
