@@ -458,11 +458,11 @@ components:
             - api_key
             - system
             - unknown
-          description: "What `authid` is: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform
-            itself, or not known."
+          description: "The kind of `authid`: an account of the vendor's, a credential of this service or of the vendor's REST API, the
+            platform itself, or not known."
         authid:
           type: string
-          description: Who did it.
+          description: The actor.
         partitionkey:
           type: string
           description: 'The room id: all that is of one room keeps its order where this is the key of a partition.'
@@ -1000,7 +1000,7 @@ components:
           type: string
         vendor:
           $ref: '#/components/schemas/VendorAnswer'
-          description: What the vendor said, where it said something.
+          description: The vendor's answer, if there was one.
       required:
         - operationId
         - cause
@@ -1119,7 +1119,7 @@ components:
         newOwner:
           type: string
       additionalProperties: false
-      description: 'What a command asks for: `owner` on create, `newOwner` on change-owner, info fields on create and update.'
+      description: 'The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update.'
     Requester:
       title: Requester
       type: object
@@ -1137,7 +1137,7 @@ components:
         - kind
         - id
       additionalProperties: false
-      description: 'Who asked for a command: a credential, and the person it says it acts for.'
+      description: 'The requester of a command: a credential, and the person it says it acts for.'
     VendorAnswer:
       title: VendorAnswer
       type: object
@@ -1149,7 +1149,7 @@ components:
         errorInfo:
           type: string
       additionalProperties: false
-      description: What the vendor said of a call. Absent fields were not in its answer (or there was none).
+      description: The vendor's answer to a call. Absent fields were not in it (or there was none).
     Page:
       title: EventsPage
       type: object

@@ -66,6 +66,7 @@ export const readAnswers = (roots: readonly string[], written: Readonly<Record<s
   }
   const schemaOf = (type: ts.Type): JsonSchema => {
     if (type.aliasSymbol?.name === 'Json') return {}
+    if (type.symbol?.name === 'JsonText') return schemaOf(checker.getTypeArguments(type as ts.TypeReference)[0]!)
     if (type.flags & TypeFlags.BooleanLike) return { type: 'boolean' }
     if (type.isUnion()) return unionOf(type.types.filter(({ flags }) => !(flags & TypeFlags.Undefined)).map(schemaOf))
     if (type.isLiteral()) return { type: typeof type.value, enum: [type.value] }

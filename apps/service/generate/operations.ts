@@ -16,7 +16,11 @@ interface Details {
 
 const text = { type: 'string' }
 export const headers = {
-  ETag: { description: "The revision of the room's newest fact, with a suffix while operations are open.", schema: text, example: '"4"' },
+  ETag: {
+    description: "The revision of the room's newest fact, with a suffix while operations are open; of a list, a hash of it.",
+    schema: text,
+    example: '"4"',
+  },
   Location: {
     required: true,
     description: 'Where it is found.',
@@ -102,6 +106,7 @@ export const operations: { readonly [operationId: string]: Details } = {
   updateRoom: command,
   changeOwner: command,
   destroyRoom: command,
+  listRooms: { answers: { 200: ['ETag'], 304: ['ETag'] }, takes: ['If-None-Match'] },
   getRoom: { ...asOf, answers: { 200: ['ETag', 'Ledger-Position'], 304: ['ETag', 'Ledger-Position'] }, takes: ['If-None-Match'] },
   getRoomHistory: asOf,
   getRoomOwners: asOf,

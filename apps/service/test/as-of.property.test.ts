@@ -10,7 +10,8 @@ import type { EventStore, JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { createEmbeddedProjections, projectionDefinitions, type Projections } from '#store/projections'
 import { isFact, type RecordedFact, type Standpoint } from '#room'
-import { createRoomLedger, isRefusal, type Refusal, type RoomLedger } from '#ledger'
+import { JsonText } from '#formats'
+import { createPageMemory, createRoomLedger, isRefusal, type Refusal, type RoomLedger } from '#ledger'
 import type { Rooms } from '../src/parts.js'
 import { ReadHistory, ReadHistoryHandler } from '../src/rooms/history.js'
 import { ListOwnerships, ListOwnershipsHandler, ReadOwners, ReadOwnersHandler } from '../src/rooms/owners.js'
@@ -60,7 +61,8 @@ describe('what is seen from another time', () => {
     const given = await answer
     return isRefusal(given) ? given.refused : (given as Exclude<T, Refusal>)
   }
-  const parts = (): Rooms => ({ ledger, directory, projections, fresh, pages: (_, __, read) => read(), indexLag: async () => ({}) })
+  const parsed = <T>(answer: JsonText<T> | Refusal): T | Refusal => (answer instanceof JsonText ? answer.parse() : answer)
+  const parts = (): Rooms => ({ ledger, directory, projections, fresh, pages: createPageMemory(), indexLag: async () => ({}) })
   /** The facts known from there. */
   const known = ({ events, standpoint: { knownAt } }: Ledger): RecordedFact[] =>
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
@@ -93,7 +95,7 @@ describe('what is seen from another time', () => {
   it('given 1,000 ledgers, when the owners are asked for, then the trail is what the contract says of what was known', async () => {
     const owners = new ReadOwnersHandler(parts())
     await check(async (one) => {
-      const answer = await asked(owners.execute(new ReadOwners({ roomId: one.roomId, query: one.standpoint })))
+      const answer = await asked(owners.execute(new ReadOwners({ roomId: one.roomId, query: one.standpoint })).then(parsed))
       const { items, gaps } = referenceTrail(known(one), one.standpoint.at)
       expect({ answer }).toMatchObject({ answer: nothing(one) ?? { items, gaps, continuous: gaps.length === 0 } })
     })
@@ -108,8 +110,8 @@ describe('what is seen from another time', () => {
         const query = { limit: 4, include: 'operations', ...params, ...(cursor !== null && { cursor }) } as const
         const page = await histories.execute(new ReadHistory({ roomId, query }))
         if (isRefusal(page)) return page
-        items.push(...page.items)
-        cursor = page.nextCursor
+        items.push(...page.parse().items)
+        cursor = page.parse().nextCursor
       } while (cursor !== null)
       return items as { eventId: string; changes: object[] }[]
     }

@@ -22,6 +22,27 @@ describe('conditions and preferences of a request', () => {
   }
   const etagOf = async (roomId: string): Promise<string> => (await read(roomId).expect(200)).headers['etag']!
 
+  it('given the ETag of a list, then the answer is 304 until a room in it changes, and If-Match does not take it', async () => {
+    await steps.prepare('change-owner', 'listed')
+    const list = async (known = '') =>
+      world.api('get', `/v1/rooms?q=listed&minPosition=${(await read('listed')).body.position}`).set('If-None-Match', known)
+    await steps.giveTo('listed', 'ben').set('Prefer', 'wait=30').expect(200)
+    const settled = await eventually(list, ({ body }) => body.indexLag === undefined && body.items[0].pendingOperations.length === 0)
+    const etag = settled.headers['etag']!
+
+    await steps.prepare('change-owner', 'another')
+    expect(
+      await eventually(
+        () => list(etag),
+        ({ body }) => body.indexLag === undefined,
+      ),
+    ).toMatchObject({ status: 304, headers: { etag } })
+    await steps.giveTo('listed', 'carla').set('If-Match', etag).expect(412)
+
+    await steps.giveTo('listed', 'carla').set('Prefer', 'wait=30').expect(200)
+    expect(await list(etag)).toMatchObject({ status: 200, body: { items: [{ owner: 'carla' }] } })
+  })
+
   it('given open operations, then the ETag has a suffix that changes with them, and a 304 never hides them', async () => {
     await steps.prepare('change-owner', 'open')
     const idle = await etagOf('open')

@@ -1517,7 +1517,7 @@ export interface components {
       /** @description An access token, in the place of an API key. */
       token?: string
     }
-    /** @description Who asked for a command: a credential, and the person it says it acts for. */
+    /** @description The requester of a command: a credential, and the person it says it acts for. */
     Requester: {
       /** @enum {string} */
       kind: 'apiKey' | 'oidc'
@@ -1815,11 +1815,11 @@ export interface components {
     JsonObject: {
       [key: string]: unknown
     }
-    /** @description What of a callback's request is no body. */
+    /** @description A callback's request without its body. */
     CallbackRequest: {
       /** @description Behind the `?`, as it was sent. */
       query: string
-      /** @description Those that are about the callback, not about the connection. */
+      /** @description The headers of the callback, without those of the connection. */
       headers: {
         [key: string]: string
       }
@@ -1865,22 +1865,22 @@ export interface components {
     KnownThen: {
       /** @description `null`: not known, or the room had none. */
       owner: string | null
-      /** @description Who it may have been. Never complete: where one change was not reported, there may have been several. */
+      /** @description Possible owners. Never complete: where one change was not reported, there may have been several. */
       candidates?: string[]
       sentence: string
     }
-    /** @description Who owned a room at a time. `since` and `until` are those of the owner's whole time, as known now. */
+    /** @description The owner of a room at a time. `since` and `until` are those of the owner's whole time, as known now. */
     OwnerAtTime: {
       roomId: string
       /** Format: date-time */
       at: string
       /** @description Ids of the events that the answer rests on. */
       evidence: string[]
-      /** @description What the ledger would have answered at that time, or at `knownAt`. */
+      /** @description The answer that the ledger would have given at that time, or at `knownAt`. */
       knownThen: components['schemas']['KnownThen']
       /** @description `null`: not known, or the room had none. */
       owner: string | null
-      /** @description Who it may have been. Never complete: where one change was not reported, there may have been several. */
+      /** @description Possible owners. Never complete: where one change was not reported, there may have been several. */
       candidates?: string[]
       sentence: string
       /** Format: date-time */
@@ -1918,7 +1918,7 @@ export interface components {
       current: boolean
       statement: string | null
     }
-    /** @description What arrived within a minute. */
+    /** @description The callbacks of one minute. */
     Minute: {
       /**
        * Format: date-time
@@ -2013,7 +2013,7 @@ export interface components {
       /** @enum {string} */
       result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
     }
-    /** @description What a command asks for: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
+    /** @description The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
     OperationParameters: {
       owner?: string
       newOwner?: string
@@ -2082,7 +2082,7 @@ export interface components {
       confirmation: null | components['schemas']['Confirmation']
       cause: string | null
     }
-    /** @description Who uses the console. `oidc`: signing in with an account of the issuer is possible. `service`: null unless signed in. */
+    /** @description The user of the console. `oidc`: signing in with an account of the issuer is possible. `service`: null unless signed in. */
     SessionState: {
       sandbox: boolean
       oidc: boolean
@@ -2143,7 +2143,7 @@ export interface components {
       reason?: string
       requestedBy: components['schemas']['Requester']
     }
-    /** @description What the vendor said of a call. Absent fields were not in its answer (or there was none). */
+    /** @description The vendor's answer to a call. Absent fields were not in it (or there was none). */
     VendorAnswer: {
       requestId?: string
       errorCode?: number
@@ -2203,11 +2203,11 @@ export interface components {
        */
       timesource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /**
-       * @description What `authid` is: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known.
+       * @description The kind of `authid`: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known.
        * @enum {string}
        */
       authtype: 'system' | 'app_user' | 'api_key' | 'unknown'
-      /** @description Who did it. */
+      /** @description The actor. */
       authid: string
       /** @description The room id: all that is of one room keeps its order where this is the key of a partition. */
       partitionkey: string
@@ -2304,7 +2304,7 @@ export interface components {
         | {
             operationId: string
             cause: string
-            /** @description What the vendor said, where it said something. */
+            /** @description The vendor's answer, if there was one. */
             vendor?: components['schemas']['VendorAnswer']
           }
         | {
@@ -2414,7 +2414,7 @@ export interface components {
     ErasureAnswer: {
       rooms: number
       events: number
-      /** @description What a person still has to do. */
+      /** @description The steps that are left to a person. */
       remaining: string[]
       erasureId?: string
       /** @enum {string} */
@@ -2566,7 +2566,7 @@ export interface components {
         lastReceived: null | components['schemas']['ReceivedCallback']
         unreportedChanges: components['schemas']['UnreportedChanges']
       }
-      /** @description What a service for real rooms should have. */
+      /** @description The checklist for production. */
       checklist: components['schemas']['ChecklistItem'][]
     }
     /** @description An API key as administrators see it. */
@@ -2638,7 +2638,7 @@ export interface components {
       outcome: 'adopted' | 'changed' | 'unchanged'
       /** @description Whether the vendor has the room. */
       exists: boolean
-      /** @description What is new in the ledger. */
+      /** @description Recent changes in the ledger. */
       facts: {
         /** Format: date-time */
         occurredAt: string
@@ -2751,12 +2751,12 @@ export interface components {
       /** @description With `recordedSince`: what to ask with next time. Take it from the first page; whatever is recorded later is found with it. */
       recordedUntil?: string
     }
-    /** @description What broadcasts came to together. */
+    /** @description The totals of some broadcasts. */
     BroadcastSum: {
       /** @description The account, the room id or the day; `null`: time of which nobody knows the owner. */
       key: string | null
       broadcasts: number
-      /** @description What is certain of their time. */
+      /** @description The certain part of their time. */
       seconds: number
       viewers: number
       giftsSent: number
@@ -2983,7 +2983,7 @@ export interface components {
            * @description The vendor's time for it where that was not believed; one past the year 9999 is shown as its last millisecond.
            */
           claimedAt?: string
-          /** @description Who did it: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
+          /** @description The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
           actor: components['schemas']['Actor']
           /** @description The operation that a fact confirms, inferred; see `attribution`. */
           operationId?: string
@@ -3077,7 +3077,7 @@ export interface components {
        * @description The vendor's time for it where that was not believed; one past the year 9999 is shown as its last millisecond.
        */
       claimedAt?: string
-      /** @description Who did it: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
+      /** @description The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
       actor: components['schemas']['Actor']
       /** @description The operation that a fact confirms, inferred; see `attribution`. */
       operationId?: string
@@ -3602,7 +3602,7 @@ export interface components {
   requestBodies: never
   headers: {
     /**
-     * @description The revision of the room's newest fact, with a suffix while operations are open.
+     * @description The revision of the room's newest fact, with a suffix while operations are open; of a list, a hash of it.
      * @example "4"
      */
     ETag: string
@@ -3671,6 +3671,11 @@ export interface operations {
       }
       header?: {
         /**
+         * @description An `ETag`, or several: 304 when the answer would be the same.
+         * @example "4"
+         */
+        'If-None-Match'?: string
+        /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
          * @example nadia@example.org
          */
@@ -3684,6 +3689,7 @@ export interface operations {
       /** @description Done */
       200: {
         headers: {
+          ETag: components['headers']['ETag']
           [name: string]: unknown
         }
         content: {
@@ -3727,6 +3733,14 @@ export interface operations {
            */
           'application/json': components['schemas']['RoomsPage']
         }
+      }
+      /** @description Not changed */
+      304: {
+        headers: {
+          ETag: components['headers']['ETag']
+          [name: string]: unknown
+        }
+        content?: never
       }
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']

@@ -1,6 +1,7 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { IntersectionType } from '@nestjs/swagger'
-import { isRefusal, openRoom, readHistoryPage } from '#ledger'
+import type { JsonText } from '#formats'
+import { isRefusal, openRoom, readHistoryPage, type Refusal } from '#ledger'
 import { eventTypes, type HistoryFact } from '#room'
 import { OptionalChoice, OptionalChoices, OptionalTime, PageQuery, usualLimit } from '../fields.js'
 import { QueryWith } from '../messages.js'
@@ -15,25 +16,23 @@ class HistoryFilters {
   @OptionalChoice(['operations'], 'operations: requests and outcomes too.') include?: 'operations'
 }
 export class HistoryQuery extends IntersectionType(PageQuery, TwoTimes, HistoryFilters) {}
-type HistoryPage = Awaited<ReturnType<typeof readHistoryPage>>
-export class ReadHistory extends QueryWith<{ roomId: string; query: HistoryQuery }, HistoryPage> {}
+type HistoryPage = Exclude<Awaited<ReturnType<typeof readHistoryPage>>, Refusal>
+export class ReadHistory extends QueryWith<{ roomId: string; query: HistoryQuery }, JsonText<HistoryPage> | Refusal> {}
 
 @QueryHandler(ReadHistory)
 export class ReadHistoryHandler implements IQueryHandler<ReadHistory> {
   constructor(private readonly rooms: Rooms) {}
 
-  async execute({ given: { roomId, query } }: ReadHistory): Promise<HistoryPage> {
+  async execute({ given: { roomId, query } }: ReadHistory): Promise<JsonText<HistoryPage> | Refusal> {
     const { fresh, ledger, pages } = this.rooms
     const { minPosition, ...asked } = query
     return (
       (await fresh('ledger', minPosition)) ??
-      pages<Exclude<HistoryPage, { readonly refused: string }>>(['history', roomId, asked], await ledger.revisionOf(roomId), () =>
-        this.read(roomId, asked),
-      )
+      pages(['history', roomId, asked], await ledger.revisionOf(roomId), () => this.read(roomId, asked))
     )
   }
 
-  private async read(roomId: string, query: HistoryQuery): Promise<HistoryPage> {
+  private async read(roomId: string, query: HistoryQuery): Promise<HistoryPage | Refusal> {
     const room = await openRoom<HistoryFact>(this.rooms, { emitted: 'roomHistory', roomId }, query)
     if (isRefusal(room)) return room
     const { limit = usualLimit, order = 'asc', include, ...filter } = query

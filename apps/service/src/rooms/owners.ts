@@ -1,5 +1,6 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { IntersectionType } from '@nestjs/swagger'
+import type { JsonText } from '#formats'
 import {
   isRefusal,
   openRoom,
@@ -18,13 +19,13 @@ import { Rooms } from '../parts.js'
 import { TwoTimes } from './rooms.js'
 
 export class PageAsOfQuery extends IntersectionType(PageQuery, TwoTimes) {}
-export class ReadOwners extends QueryWith<{ roomId: string; query: PageAsOfQuery }, OwnersPage | Refusal> {}
+export class ReadOwners extends QueryWith<{ roomId: string; query: PageAsOfQuery }, JsonText<OwnersPage> | Refusal> {}
 
 @QueryHandler(ReadOwners)
 export class ReadOwnersHandler implements IQueryHandler<ReadOwners> {
   constructor(private readonly rooms: Rooms) {}
 
-  async execute({ given: { roomId, query } }: ReadOwners): Promise<OwnersPage | Refusal> {
+  async execute({ given: { roomId, query } }: ReadOwners): Promise<JsonText<OwnersPage> | Refusal> {
     const { fresh, ledger, pages } = this.rooms
     const { minPosition, ...asked } = query
     return (

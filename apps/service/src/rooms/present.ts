@@ -1,4 +1,5 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
+import { JsonText } from '#formats'
 import { positionIn } from '#ledger'
 import { viewOfRoom, type Operation, type RoomInfo, type RoomState, type RoomView, type Uncertain } from '#room'
 
@@ -13,9 +14,16 @@ export const presentRoom = (roomId: string, state: RoomState, uncertain: readonl
   if (uncertain.length > 0) return present(roomId, state, uncertain)
   if (presented.has(state)) return presented.get(state)
   const room = present(roomId, state, uncertain)
-  // Frozen: its text is held too.
-  if (room) presented.set(state, Object.freeze<PresentedRoom>(room))
+  if (room) presented.set(state, room)
   return room
+}
+
+const texts = new WeakMap<PresentedRoom, JsonText<PresentedRoom>>()
+
+/** The same as it is sent; held with it. */
+export const textOf = (room: PresentedRoom): JsonText<PresentedRoom> => {
+  if (!texts.has(room)) texts.set(room, new JsonText(room))
+  return texts.get(room)!
 }
 
 const present = (roomId: string, state: RoomState, uncertain: readonly Uncertain[]) => {
@@ -58,8 +66,15 @@ export interface PresentedOperation extends ReturnType<typeof presentOperation> 
 export const etagOf = ({ revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom): string => {
   const ofCommand = statisticsSource === 'command' ? statistics : null
   if (pendingOperations.length === 0 && !ofCommand && erasures === undefined) return `"${revision}"`
-  const sha256 = createHash('sha256').update(JSON.stringify([pendingOperations, ofCommand, erasures]))
-  return `"${revision}.p${sha256.digest('hex').slice(0, 8)}"`
+  return `"${revision}.p${hash('sha256', JSON.stringify([pendingOperations, ofCommand, erasures])).slice(0, 8)}"`
+}
+
+const tagsOfLists = new WeakMap<JsonText<unknown>, string>()
+
+/** The `ETag` of a list: a hash of its text, so that it stays while other rooms change. `If-Match` takes none of these for a room's. */
+export const etagOfList = (page: JsonText<unknown>): string => {
+  if (!tagsOfLists.has(page)) tagsOfLists.set(page, `"list.${hash('sha256', page.text).slice(0, 24)}"`)
+  return tagsOfLists.get(page)!
 }
 
 /** The revision in the value of an entity tag; undefined where it is no tag of a room. */

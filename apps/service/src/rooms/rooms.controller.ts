@@ -8,7 +8,7 @@ import { RoomId } from '../path-parameter.js'
 import { HistoryQuery, ReadHistory } from './history.js'
 import { ListOperations, OperationsQuery } from './operations.js'
 import { PageAsOfQuery, ReadOwners } from './owners.js'
-import { etagOf } from './present.js'
+import { etagOf, etagOfList, textOf } from './present.js'
 import { FindRoom, ListRooms, RoomQuery, RoomsQuery } from './rooms.js'
 
 @ApiTags('queries')
@@ -19,8 +19,13 @@ export class RoomsController {
 
   @Get()
   @ApiOperation({ summary: 'Search rooms' })
-  async listRooms(@Query() query: RoomsQuery) {
-    return orProblem(await this.queries.execute(new ListRooms(query)))
+  async listRooms(
+    @Query() query: RoomsQuery,
+    @Headers('if-none-match') known: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ) {
+    const page = orProblem(await this.queries.execute(new ListRooms(query)))
+    return unlessKnown(reply, known, etagOfList(page), page)
   }
 
   @Get(':roomId')
@@ -38,11 +43,8 @@ export class RoomsController {
     const room = orProblem(await this.queries.execute(new FindRoom({ roomId, query })))
     void reply.header('Ledger-Position', room.position)
     // Its revision may be today's though the view is not: as an If-Match it would let a command pass that it should not.
-    if (query.at !== undefined || query.knownAt !== undefined) return room
-    const etag = etagOf(room)
-    void reply.header('ETag', etag)
-    if (known !== undefined && isKnown(known, etag)) return void reply.status(304)
-    return room
+    if (query.at !== undefined || query.knownAt !== undefined) return textOf(room)
+    return unlessKnown(reply, known, etagOf(room), textOf(room))
   }
 
   @Get(':roomId/history')
@@ -62,4 +64,10 @@ export class RoomsController {
   async listRoomOperations(@RoomId() roomId: string, @Query() query: OperationsQuery) {
     return orProblem(await this.queries.execute(new ListOperations({ ...query, roomId })))
   }
+}
+
+/** Sets the `ETag`, and answers 304 where the client has this answer already. @param known `If-None-Match` */
+const unlessKnown = <Answer>(reply: FastifyReply, known: string | undefined, etag: string, answer: Answer): Answer | undefined => {
+  void reply.header('ETag', etag)
+  return known !== undefined && isKnown(known, etag) ? void reply.status(304) : answer
 }

@@ -1,5 +1,6 @@
 import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { IntersectionType } from '@nestjs/swagger'
+import { JsonText } from '#formats'
 import type { IndexedRoom, RoomSort } from '#index'
 import { isRefusal, maxWaitMs, positionIn, type Page, type Refusal } from '#ledger'
 import { asOf, type RoomState, type Standpoint } from '#room'
@@ -41,32 +42,28 @@ export interface RecordedUntil {
   readonly recordedUntil?: string
 }
 type RoomsPage = Page<ListedRoom> & IndexLag & RecordedUntil
-export class ListRooms extends QueryWith<RoomsQuery, RoomsPage | Refusal> {}
+export class ListRooms extends QueryWith<RoomsQuery, JsonText<RoomsPage> | Refusal> {}
 
 @QueryHandler(ListRooms)
 export class ListRoomsHandler implements IQueryHandler<ListRooms> {
   constructor(private readonly rooms: Rooms) {}
 
-  async execute({ given: { minPosition, limit = usualLimit, ...filter } }: ListRooms): Promise<RoomsPage | Refusal> {
+  async execute({ given: { minPosition, limit = usualLimit, ...filter } }: ListRooms): Promise<JsonText<RoomsPage> | Refusal> {
     const behind = await this.rooms.fresh('directory', minPosition)
     if (behind) return behind
     const { directory, indexLag, pages } = this.rooms
+    const recordedUntil = await readRecordedUntil(this.rooms, filter.recordedSince)
+    if (isRefusal(recordedUntil)) return recordedUntil
     const read = async (): Promise<RoomsPage | Refusal> => {
-      const recordedUntil = await readRecordedUntil(this.rooms, filter.recordedSince)
-      if (isRefusal(recordedUntil)) return recordedUntil
       const page = directory.listRooms({ limit, ...filter })
       if (isRefusal(page)) return page
       const items = page.items.map((room) => ({ ...room, position: positionIn(room.roomId, room.revision) }))
       return { ...page, items, ...recordedUntil }
     }
-    // A client that polls waits for the end of the log each time.
-    const page = await (filter.recordedSince === undefined
-      ? pages(['rooms', limit, filter], `${directory.fileId()} ${directory.status().position}`, read)
-      : read())
+    const page = await pages(['rooms', limit, filter, recordedUntil], `${directory.fileId()} ${directory.status().position}`, read)
     if (isRefusal(page)) return page
     const lag = await indexLag()
-    // The text of a page that is held is held with it.
-    return lag.indexLag === undefined ? page : { ...page, ...lag }
+    return lag.indexLag === undefined ? page : new JsonText({ ...page.parse(), ...lag })
   }
 }
 

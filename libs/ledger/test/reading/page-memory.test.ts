@@ -15,11 +15,11 @@ describe('pages of a room that were read', () => {
 
   it('given the same question, then it is answered again until something is recorded of the room', async () => {
     const { room, ask } = open()
-    expect([await ask(), await ask(), room.read]).toEqual([{ items: [3, {}] }, { items: [3, {}] }, 1])
+    expect([await ask(), await ask(), room.read]).toEqual([{ text: '{"items":[3,{}]}' }, { text: '{"items":[3,{}]}' }, 1])
     await ask({ limit: 1 })
     expect(room.read).toBe(2)
     room.revision = 4
-    expect(await ask()).toEqual({ items: [4, {}] })
+    expect(await ask()).toEqual({ text: '{"items":[4,{}]}' })
   })
 
   it.each([3, 50_000])('given a room of %i events, when several ask at once, then the page is worked out once', async (revision) => {
@@ -31,6 +31,6 @@ describe('pages of a room that were read', () => {
   it('given a refusal, then the next one who asks may get an answer', async () => {
     const pages = createPageMemory()
     expect(await pages([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
-    expect(await pages([], 1, async () => ({ items: [1] }))).toEqual({ items: [1] })
+    expect(await pages([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })
   })
 })

@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify'
+import { JsonText } from '#formats'
 import { invalid, Problem } from '../problems/problem.js'
 import { bodyLimit } from './body-limit.js'
 import { findJsonFlaw } from './json-flaw.js'
@@ -8,10 +9,10 @@ import { findJsonFlaw } from './json-flaw.js'
  * has by nature. Anything else is 400, 413 or 415. No body at all is undefined: whether a route needs one is for the route. At an
  * unknown address any body will do: the answer is 404.
  *
- * Writes answers, and holds the text of frozen ones: they are sent again as they are.
+ * Writes answers; a `JsonText` is sent as it is.
  */
 export const registerStrictJson = (fastify: FastifyInstance): void => {
-  fastify.setReplySerializer(toText)
+  fastify.setReplySerializer((answer) => (answer instanceof JsonText ? answer.text : JSON.stringify(answer)))
   fastify.removeAllContentTypeParsers()
   fastify.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit }, (request, body, done) => {
     try {
@@ -20,15 +21,6 @@ export const registerStrictJson = (fastify: FastifyInstance): void => {
       done(error as Error)
     }
   })
-}
-
-const texts = new WeakMap<object, string>()
-
-const toText = (answer: unknown): string => {
-  // As a rule one that is not frozen is sent once.
-  if (typeof answer !== 'object' || answer === null || !Object.isFrozen(answer)) return JSON.stringify(answer)
-  if (!texts.has(answer)) texts.set(answer, JSON.stringify(answer))
-  return texts.get(answer)!
 }
 
 interface BodyHeaders {
