@@ -13,7 +13,7 @@ describe('the check of answers against the description', () => {
   it.each([
     ['a status', { status: 201, headers: json, body: page }],
     ['a type', { status: 200, headers: { 'content-type': 'text/html' }, body: {} }],
-    ['a header', { status: 200, headers: { ...json, etag: '"1"' }, body: page }],
+    ['a header', { status: 200, headers: { ...json, 'ledger-position': '1' }, body: page }],
     ['a field too many', { status: 200, headers: json, body: { ...page, more: 1 } }],
     ['a field too few', { status: 200, headers: json, body: { items: [] } }],
     ['a problem', { status: 404, headers: { 'content-type': 'application/problem+json' }, body: { type: '/problems/not-found' } }],
