@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import type { EventStore } from '#store'
 import { readSettings } from '#platform/settings'
 import { projectionDefinitions, type ProjectionLogLine, type Projections, type ProjectionStatus } from '#store/projections'
@@ -14,22 +13,9 @@ export const listProjections = (): void => print(`${names.join('\n')}\n`)
 
 /** Exit code 0 when all run, 1 when one is faulted or stopped. */
 export const showStatus = async ({ json = false }: { readonly json?: boolean }): Promise<number> => {
-  const states = await withProjections(caughtUp)
+  const states = await withProjections((projections) => projections.status())
   print(json ? jsonOf(states) : tableOf(headings, states.map(cellsOf)))
   return states.every(({ status }) => status === 'Running') ? 0 : 1
-}
-
-/** Milliseconds in which a status waits for what is still to be read. */
-const catchUpWithin = 5_000
-
-/** On SQLite the projections read on first: no service runs them at this moment. */
-const caughtUp = async (projections: Projections, store: EventStore): Promise<readonly ProjectionStatus[]> => {
-  const head = store.engine === 'sqlite' ? await store.head() : -1n
-  for (const deadline = performance.now() + catchUpWithin; ; await pause(50)) {
-    const states = await projections.status()
-    const isDone = states.every(({ position, status }) => status !== 'Running' || position >= head)
-    if (isDone || performance.now() > deadline) return states
-  }
 }
 
 /** Resolves when the projection has read the log from the beginning, however long that takes. */
