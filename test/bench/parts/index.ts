@@ -13,7 +13,7 @@ import { longPasts } from './past.js'
 import { reads } from './reads.js'
 import { rebuild } from './rebuild.js'
 import { callbackShapes } from './shapes.js'
-import { soak } from './soak.js'
+import { soak, soakOfRooms } from './soak.js'
 import { start } from './start.js'
 
 export type Part = (bench: Bench) => Promise<readonly Figure[]>
@@ -34,7 +34,8 @@ export const parts: Readonly<Record<string, Part>> = {
   console: consoleInBrowser,
   forwards,
   deliveries,
+  'soak-of-rooms': soakOfRooms,
   soak,
 }
 
-export const onlyWhenNamed: readonly string[] = ['soak']
+export const onlyWhenNamed: readonly string[] = ['soak-of-rooms', 'soak']

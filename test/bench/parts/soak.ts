@@ -10,12 +10,49 @@ import type { Service } from '../service.js'
 const rooms = 300
 const subscribers = 200
 
-/**
- * Ten minutes of everything at once, about rooms with a long past, at a pace that the service can keep. What grows with time alone shows
- * here.
- */
+/** Ten minutes, and the facts of each room. */
+const sizeOf = ({ isQuick }: Bench) => (isQuick ? { minutes: 4, seconds: 5, facts: 20 } : { minutes: 10, seconds: 60, facts: 1_000 })
+
+const pagesOfRooms = Array.from({ length: rooms }, (_, slot) =>
+  ['', '/history', '/owners?limit=50'].map((page) => `/v1/rooms/soak-${slot}${page}`),
+).flat()
+
+/** @param memory of each minute */
+const flatness = (what: string, memory: readonly number[]): readonly Figure[] => [
+  {
+    what: `${what}: resident memory, second half`,
+    unit: 'MB',
+    values: memory.slice(memory.length / 2),
+    floor: { name: 'first half', values: memory.slice(0, memory.length / 2) },
+    target: { atMost: 1.1 },
+  },
+  { what: `${what}: resident memory, at the most`, unit: 'MB', values: [Math.max(...memory)], target: { atMost: 400 } },
+]
+
+/** Ten minutes of callbacks and reads about rooms with a long past, and nothing else. */
+export const soakOfRooms = async (bench: Bench): Promise<readonly Figure[]> => {
+  const { minutes, seconds, facts } = sizeOf(bench)
+  const folder = await bench.folder('soak')
+  const series: Series = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
+  let from = rooms * facts
+  await importCallbacks(folder, series, from)
+  const { url, secret, memoryMb } = await bench.service(folder)
+  const [vendor, readers] = [bench.generator(), bench.generator()]
+  const memory: number[] = []
+  for (let minute = 0; minute < minutes; minute += 1) {
+    const [callbacks] = await Promise.all([
+      vendor.run({ url, series, from, connections: 32, seconds, perSecond: 100 }),
+      readers.run({ url, secret, paths: pagesOfRooms, connections: 4, seconds, perSecond: 50 }),
+    ])
+    from += callbacks.count
+    memory.push(memoryMb())
+  }
+  return flatness('soak of 300 long rooms', memory)
+}
+
+/** The same beside commands, 200 subscribers and an export of everything each minute. It shows what grows with time alone. */
 export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
-  const [minutes, seconds, facts] = bench.isQuick ? [4, 5, 20] : [10, 60, 1_000]
+  const { minutes, seconds, facts } = sizeOf(bench)
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
   await using afterwards = new AsyncDisposableStack()
   afterwards.defer(sandbox.close)
@@ -31,8 +68,7 @@ export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
   await bench.child('../support/chaos/feed-crowd.ts').ask({ connect: listeners })
 
   const [vendor, dashboard, readers] = [bench.generator(), bench.generator(), bench.generator()]
-  const ofRooms = Array.from({ length: rooms }, (_, slot) => [`/v1/rooms/soak-${slot}/history`, `/v1/rooms/soak-${slot}/owners?limit=50`])
-  const pages = ['/v1/rooms?limit=50', '/v1/operations?limit=50', ...ofRooms.flat()]
+  const pages = ['/v1/rooms?limit=50', '/v1/operations?limit=50', ...pagesOfRooms]
 
   const minute = async (index: number) => {
     const [callbacks, commands, reads, lag] = await Promise.all([
@@ -52,8 +88,6 @@ export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
     { what: `soak: ${what}`, unit: '/s', values: measured.map((one) => loadOf(one).rate) },
     { what: `soak: ${what}, p99`, unit: 'ms', values: measured.map((one) => loadOf(one).p99) },
   ]
-  const memory = measured.map(({ memoryMb }) => memoryMb)
-  const half = minutes / 2
   return [
     ...loads('callbacks', ({ callbacks }) => callbacks),
     ...loads('commands', ({ commands }) => commands),
@@ -64,14 +98,10 @@ export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
       values: measured.map(({ lag }) => lag),
       target: { atMost: 1000 },
     },
-    {
-      what: 'soak: resident memory, second half',
-      unit: 'MB',
-      values: memory.slice(half),
-      floor: { name: 'first half', values: memory.slice(0, half) },
-      target: { atMost: 1.1 },
-    },
-    { what: 'soak: resident memory at the end', unit: 'MB', values: memory.slice(-1), target: { atMost: 400 } },
+    ...flatness(
+      'soak',
+      measured.map(({ memoryMb }) => memoryMb),
+    ),
   ]
 }
 
