@@ -30,6 +30,17 @@ describe('a migration', () => {
     expect(await contentOf(target)).toEqual([])
   })
 
+  it('given steps whose size is known, then the progress of each reaches it', async () => {
+    const steps: Record<string, readonly [done: number, of: number]> = {}
+    await migrateLog(source, target, async (name, total, work) => {
+      let done = 0
+      const result = await work((count = 1) => void (done += count))
+      if (total !== undefined) steps[name] = [done, total]
+      return result
+    })
+    expect(steps).toEqual({ Copying: [7, 7], Verifying: [14, 14] })
+  })
+
   it('given it is done, when it runs again, then nothing is written and it is verified again', async () => {
     const first = await migrateLog(source, target, silent)
     const head = await target.head()

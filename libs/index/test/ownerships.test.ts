@@ -95,6 +95,14 @@ describe('what an account owns or owned', () => {
     expect(of('anna')).toEqual([['r1', 2, at(10), null]])
   })
 
+  it('given an account that a late fact names too, then the room names it since the fact that was recorded first', async () => {
+    const { directory } = await given({
+      r1: [roomEvent(ownerChanged('r1', 'anna', 'berta'), 10), roomEvent(created('r1', 'anna'), 0, { recordedAt: at(30) })],
+    })
+    const rooms = (second: number) => directory.roomsNaming('anna', { knownAt: at(second), from: '', limit: 9 })
+    expect([rooms(9), rooms(10)]).toEqual([[], ['r1']])
+  })
+
   it('given an account that a fact names, when asked for rooms to look at from another time, then those are left out that it cannot have owned', async () => {
     const { directory } = await given({
       ended: [roomEvent(created('ended', 'anna'), 0), roomEvent(destroyed('ended'), 5), roomEvent(ownerChanged('ended', 'anna', 'zoe'), 6)],

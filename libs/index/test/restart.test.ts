@@ -27,6 +27,25 @@ const given = async () => {
 }
 
 describe('an index that is opened again', () => {
+  it('given a long room with events behind its summary, when it goes on, then it reads on from the summary, and misses none', async () => {
+    const store = await storeForTest()
+    const options = { file: join(folderForTest(), 'directory.db'), held: { min: 2, max: 8 } }
+    const first = await following(store, options)
+    const renames = Array.from({ length: 8 }, (_, n) => roomEvent(updated('r1', { roomName: `name ${n}` }), n + 1))
+    await record(store, 'r1', roomEvent(created('r1', 'anna'), 0), ...renames)
+    await caughtUp(first)
+    const infos = [{ notice: 'soon' }, { maxMemberCount: 7 }, { activityStatus: 3 }]
+    await record(store, 'r1', ...infos.map((info, n) => roomEvent(updated('r1', info), 10 + n)))
+    await caughtUp(first)
+    expect(first.storedRoom('r1')?.revision).toBe(8)
+    await first.stop()
+
+    const second = await following(store, options)
+    await record(store, 'r1', roomEvent(updated('r1', { roomName: 'last' }), 20))
+    await caughtUp(second)
+    expect(itemsOf(second.listRooms({ limit: 1 }))).toMatchObject([{ info: Object.assign({ roomName: 'last' }, ...infos) }])
+  })
+
   it('given one that stopped, when opened, then it answers before it follows, and reads on from its checkpoint only', async () => {
     const { store, file } = await given()
     const asked: (bigint | undefined)[] = []

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, type EventStore, type JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { leafOf } from '#audit'
@@ -42,11 +42,11 @@ const fill = async (store: EventStore): Promise<void> => {
   }
 }
 
-const erasuresOf = (store: EventStore) =>
+const erasuresOf = (store: EventStore, derived: Parameters<typeof createErasures>[0]['derived'] = []) =>
   createErasures({
     store,
     stamp,
-    derived: [],
+    derived,
     cursors: async () => (event) => `${event.revision}`,
     onRewritten: () => undefined,
     log: () => undefined,
@@ -67,6 +67,17 @@ const endingBefore = (store: EventStore, change: number): EventStore => {
 }
 
 const contentsOf = async (store: EventStore) => (await Array.fromAsync(store.readAll())).map((event) => ({ event, ...leafOf(event) }))
+
+it('given an erasure that is not cut off, then derived files work out its rooms anew, and are not rebuilt', async () => {
+  const store = await openStore()
+  await fill(store)
+  const derived = { rewrite: vi.fn<() => Promise<void>>(), rebuild: vi.fn<() => Promise<void>>(), compact: async () => undefined }
+  const erasures = erasuresOf(store, [derived])
+  await erasures.erase({ account: 'ann', reason: 'asked for', by })
+  await erasures.settled()
+  expect(derived.rewrite).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ streams: expect.arrayContaining(['room-shared']) }))
+  expect(derived.rebuild).not.toHaveBeenCalled()
+})
 
 it('given an erasure that ends anywhere on its way, when it goes on, then the account is gone, and a record proves each event', async () => {
   for (let change = 0, isWhole = false; !isWhole; change += 1) {

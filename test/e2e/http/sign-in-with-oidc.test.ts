@@ -48,6 +48,8 @@ describe('signing in with an account of the issuer', () => {
     expect(back.text).toContain(`<meta http-equiv="refresh" content="0; url=${world.url}/rooms?status=active&amp;q=a">`)
     const cookie = cookiesOf(back)
     expect(back.headers['set-cookie']).toEqual(expect.arrayContaining([expect.stringMatching(/^room-ledger-session=.*SameSite=Strict$/)]))
+    // The secrets of this attempt have served.
+    expect(back.headers['set-cookie']).toContainEqual(expect.stringMatching(/^[\w-]+=; .*Max-Age=0; .*SameSite=Lax$/))
     expect(JSON.stringify([back.text, back.headers])).not.toContain(token)
     const { body } = await world.anonymous.get('/session').set('Cookie', cookie).expect(200)
     expect(body.user).toMatchObject({ kind: 'oidc', id: 'ann', scopes: ['rooms:read'] })

@@ -149,6 +149,18 @@ describe('broadcasts', () => {
     await world.api('get', '/v1/broadcasts/summary?by=day&zone=Mars').expect(400)
   })
 
+  it('given lives of one room that are equally long, then they stand in the order of their numbers, on whatever page', async () => {
+    for (const [sort, lives] of [
+      ['seconds', [1, 2]],
+      ['-seconds', [2, 1]],
+    ] as const) {
+      const query = { roomId: 'b-maya', sort, limit: 1 }
+      const first = await get('', query)
+      const second = await get('', { ...query, cursor: first.nextCursor })
+      expect([...first.items, ...second.items]).toMatchObject(lives.map((life) => ({ life, seconds: 9000 })))
+    }
+  })
+
   it('given a broadcast that is still live, then it has no end, and its time so far is in the sums', async () => {
     const from = new Date(Date.now() - hour).toISOString()
     await broadcast({ roomId: 'b-live', from, owners: [['zoe']] })
