@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { broadcastsOf, foldRoom } from '../src/index.js'
+import { at, created } from './given.js'
 import { ledgers, withTotals } from './ledgers.js'
 import { referenceBroadcasts } from './reference/broadcasts.js'
 import { vendorHistories } from './vendor-history.js'
@@ -18,6 +19,11 @@ describe('what the lives of a room came to', () => {
       }),
       { numRuns: casesOf(2000) },
     )
+  })
+
+  it('given a life whose destroy was lost, then its row is as new as the create that ended it', () => {
+    const rows = broadcastsOf('r', foldRoom([created('anna').at(0), created('ben').at(5_000)]))
+    expect(rows[0]).toMatchObject({ cause: 'Superseded', recordedAt: at(5_000) })
   })
 
   it('given a room at the vendor, then the times of its owners add up to each broadcast that is known whole', () => {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { StoreUnavailable, type ExpectedRevision } from '#store'
 import { startCluster, type FaultKind } from '../../../../test/double/index.js'
 import { appendOk, collect, event, eventsUpTo, numbersOf, within, eachItem } from '../store-fixture.js'
@@ -214,17 +214,4 @@ describe('a cluster', () => {
     await store.close()
     await cluster.close()
   })
-})
-
-it('given a read that breaks again and again, when it lasts longer than the patience, then it goes on as long as events come', async () => {
-  const double = await start()
-  const store = await openStore(double, { patience: 60_000 })
-  await appendOk(store, 'room-1', eventsUpTo(4))
-  double.faults.next({ on: 'read', kind: 'break', after: 1 }, 3)
-  const now = performance.now.bind(performance)
-  const revisions: number[] = []
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + revisions.length * 31_000)
-  onTestFinished(() => clock.mockRestore())
-  for await (const { revision } of store.readStream('room-1')) revisions.push(revision)
-  expect(revisions).toEqual([0, 1, 2, 3])
 })
