@@ -26,6 +26,8 @@ export const daysBetween = (from: number, to: number, zone: string, max: number)
 
 /** The first millisecond that is of another day. */
 const endOfDay = (begin: number, isSameDay: (time: number) => boolean): number => {
+  // Most days begin at midnight and have 24 hours.
+  if (isSameDay(begin + dayMs - 1) && !isSameDay(begin + dayMs)) return begin + dayMs
   let [low, high] = [begin, begin + dayMs + changeMs]
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2)
