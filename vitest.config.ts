@@ -1,6 +1,7 @@
 import { relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { isAll } from './test/support/random-cases.js'
 
 /** Source is run as it is written: package imports (`#room`, …) resolve to TypeScript, not to the build. */
 export const conditions = ['source', 'node', 'import', 'default']
@@ -96,8 +97,8 @@ export default defineConfig({
   test: {
     projects,
     setupFiles: './test/support/each-file.ts',
-    // Much of the time is spent waiting: for a disk, a process, a time-out under test.
-    maxWorkers: 7,
+    // Much of the time is spent waiting: for a disk, a process, a time-out under test. With all random cases, little is.
+    maxWorkers: isAll ? 4 : 7,
     sequence: { sequencer: LongestFirst },
     // Loading the framework for each file took half of the processor's time. What a file starts it ends; it changes nothing global.
     isolate: false,
