@@ -223,10 +223,14 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     // In the views, what lies within one millisecond is exact.
     const momentIn = (within?: Within): number =>
       Date.parse(within?.by ?? '') - Date.parse(within?.after ?? '') <= 1 ? Date.parse(within!.by) : NaN
-    const wrong = broadcasts.flatMap(({ roomId, life, owners, startedWithin, endedWithin }) =>
+    // The first owner of a life may be named later than the life is first heard of.
+    const firstOwnerWithin = (roomId: string, life: number) =>
+      trails.find((trail) => trail.roomId === roomId)!.items.find((item) => item.life === life)?.sinceWithin
+    const wrong = broadcasts.flatMap(({ roomId, life, owners, endedWithin }) =>
       [...Map.groupBy(owners, ({ account }) => account)].flatMap(([account, times]) => {
         const secondsOf = ({ since, until }: (typeof times)[number]) =>
-          ((until === null ? momentIn(endedWithin) : Date.parse(until)) - (since === null ? momentIn(startedWithin) : Date.parse(since))) /
+          ((until === null ? momentIn(endedWithin) : Date.parse(until)) -
+            (since === null ? momentIn(firstOwnerWithin(roomId, life)) : Date.parse(since))) /
             1000 || 0
         const seconds = times.reduce((sum, one) => sum + (one.seconds ?? secondsOf(one)), 0)
         const found = shown.get(line(roomId, life, account)) ?? 0

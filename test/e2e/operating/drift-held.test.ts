@@ -31,7 +31,7 @@ describe('many rooms that are missing at the vendor', () => {
       expect((await drift()).hold.roomIds.toSorted()).toEqual(many.slice(4))
       const ready = await world.anonymous.get('/health/ready').expect(200)
       expect(ready.body).toMatchObject({ status: 'ok', drift: 'held', details: { drift: { state: 'held' } } })
-      expect((await world.anonymous.get('/metrics')).text).toMatch(/^room_ledger_drift_held 1$/m)
+      await expect.poll(async () => (await world.anonymous.get('/metrics')).text).toMatch(/^room_ledger_drift_held 1$/m)
       expect(await active()).toHaveLength(many.length)
     }
   })

@@ -198,14 +198,14 @@ describe('the calls of webhooks', () => {
       (deliveries) => deliveries.failing > 0,
     )
     expect([failing, failed]).toEqual([1, 0])
-    // On a busy machine a check may not answer in time, and says nothing then.
+    // On a busy machine a check or a gauge may not answer in time, and says nothing then.
     const ready = async () => (await world().anonymous.get('/health/ready').expect(200)).body.details.deliveries
     expect(await eventually(ready, (deliveries) => deliveries.failing > 0)).toMatchObject({ failing: 1, status: 'up' })
-    const { text } = await world().anonymous.get('/metrics').expect(200)
-    expect(text).toMatch(/^room_ledger_webhook_attempts_total\{webhook="fails",result="failed"\} \d/m)
-    expect(text).toMatch(/^room_ledger_webhook_lag\{webhook="fails"\} 1$/m)
-    expect(text).toMatch(/^room_ledger_webhook_waiting_seconds\{webhook="fails"\} \d/m)
-    expect(text).toMatch(/^room_ledger_webhooks\{state="failing"\} 1$/m)
+    const metrics = async () => (await world().anonymous.get('/metrics').expect(200)).text
+    await expect.poll(metrics).toMatch(/^room_ledger_webhook_attempts_total\{webhook="fails",result="failed"\} \d/m)
+    await expect.poll(metrics).toMatch(/^room_ledger_webhook_lag\{webhook="fails"\} 1$/m)
+    await expect.poll(metrics).toMatch(/^room_ledger_webhook_waiting_seconds\{webhook="fails"\} \d/m)
+    await expect.poll(metrics).toMatch(/^room_ledger_webhooks\{state="failing"\} 1$/m)
     await as('analytics', 'delete', '/fails').expect(204)
   })
 

@@ -81,9 +81,15 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): Row[] => {
 }
 
 const quarter = 900_000
+/** By zone and quarter of an hour: working out a date takes longer than all the rest. */
+const dates = new Map<string, string>()
 const dateIn = (zone: string) => {
   const format = new Intl.DateTimeFormat('en-CA', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
-  return (time: number): string => format.format(time)
+  return (time: number): string => {
+    const key = `${zone} ${Math.floor(time / quarter)}`
+    if (!dates.has(key)) dates.set(key, format.format(time))
+    return dates.get(key)!
+  }
 }
 
 /**
