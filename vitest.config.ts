@@ -98,7 +98,7 @@ export default defineConfig({
     projects,
     setupFiles: './test/support/each-file.ts',
     // Much of the time is spent waiting: for a disk, a process, a time-out under test. With all random cases, little is.
-    maxWorkers: isAll ? 4 : 7,
+    maxWorkers: isAll ? 4 : 5,
     sequence: { sequencer: LongestFirst },
     // Loading the framework for each file took half of the processor's time. What a file starts it ends; it changes nothing global.
     isolate: false,

@@ -108,10 +108,14 @@ describe("the operators' hands in the server", () => {
   it.each(['$by_category', 'owner-trail'])(
     'given the projection %s that somebody stopped, then it is said, and it runs again',
     async (name) => {
-      await admin.disableProjection(name)
       const states = async () => (await world.api('get', '/v1/projections').expect(200)).body.items
       const trail = (items: readonly { name: string }[]) => items.find((one) => one.name === 'owner-trail')
-      expect(trail(await states())).toMatchObject({ status: 'Stopped', stateReason: expect.any(String) as string })
+      // The service may be faster than the question: one that it has just enabled, it enables again at once.
+      const stopped = async () => {
+        await admin.disableProjection(name)
+        return trail(await states())
+      }
+      await expect.poll(stopped).toMatchObject({ status: 'Stopped', stateReason: expect.any(String) as string })
       await steps
         .giveTo('other', name === 'owner-trail' ? 'dora' : 'eve')
         .set('Prefer', 'wait=10')
