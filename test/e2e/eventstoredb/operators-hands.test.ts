@@ -108,7 +108,15 @@ describe("the operators' hands in the server", () => {
   it.each(['$by_category', 'owner-trail'])(
     'given the projection %s that somebody stopped, then it is said, and it runs again',
     async (name) => {
-      const states = async () => (await world.api('get', '/v1/projections').expect(200)).body.items
+      // A server that is slow to give the status, or to catch up, is answered with 503.
+      const answered = async (path: string) =>
+        (
+          await eventually(
+            () => world.api('get', path),
+            ({ status }) => status !== 503,
+          )
+        ).body.items
+      const states = () => answered('/v1/projections')
       const trail = (items: readonly { name: string }[]) => items.find((one) => one.name === 'owner-trail')
       // The service may be faster than the question: one that it has just enabled, it enables again at once.
       const stopped = async () => {
@@ -123,7 +131,7 @@ describe("the operators' hands in the server", () => {
       await eventually(states, (items) =>
         items.every(({ status, lag }: { status: string; lag: number }) => status === 'Running' && lag === 0),
       )
-      expect((await steps.owners('other')).items.at(-1).to).toBe(name === 'owner-trail' ? 'dora' : 'eve')
+      expect((await answered('/v1/rooms/other/owners')).at(-1).to).toBe(name === 'owner-trail' ? 'dora' : 'eve')
     },
   )
 })
