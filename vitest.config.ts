@@ -25,13 +25,15 @@ const onDoubleAlone = 'test/e2e/eventstoredb/{unusable-server,restored-copy}.tes
 const readingTheLog = 'libs/platform/test/{key-in-query,observability,problems}.test.ts'
 /** Slow, and seldom the first to find a fault: `.ci/run` runs them after `npm test`. */
 const atEachPush = [
-  'test/browser/{screens,tasks}.test.ts',
-  'test/chaos/{consumers-killed,feed-reconnect,forwards-killed,webhooks-killed}.test.ts',
+  'test/browser/{access,auditors-day,below-a-path,dialogs,hostile-names,missing-rooms,screens,tasks,webhooks}.test.ts',
+  'test/chaos/{consumers-killed,feed-reconnect,forwards-killed,migrate,sqlite/disk-full,webhooks-killed}.test.ts',
+  // A process for each case. Their rules are also tested in the libs.
+  'test/e2e/{process/whose-ledger,process/with-a-vendor,sqlite/restored-backup}.test.ts',
   // Mostly of other programs: the manual's examples, EventStoreDB's client and engine.
   'test/e2e/documented/{back-up-and-restore,consume-the-feed,generate-a-client,load-a-warehouse,receive-webhooks}.test.ts',
   'libs/store/test/eventstoredb/{defects/defects,projections/hostile}.test.ts',
   'test/equality/texts.test.ts',
-  ...(real ? [] : ['test/e2e/eventstoredb/{subscribe-directly,unusable-server}.test.ts']),
+  ...(real ? [] : ['test/e2e/eventstoredb/{erased-accounts,operators-hands,subscribe-directly,unusable-server}.test.ts']),
 ]
 /** A service under more than it bears. */
 const sieges = ['test/chaos/sqlite/{feed-fanout,feed-never-reads,flood,fuzz,siege}.test.ts']
