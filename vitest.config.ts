@@ -23,14 +23,13 @@ const onEventStoreDbAlone = 'test/e2e/eventstoredb/*.test.ts'
 const onDoubleAlone = 'test/e2e/eventstoredb/{unusable-server,restored-copy}.test.ts'
 /** nestjs-pino keeps the first logger of a process: tests that read the log must not share one with a service. */
 const readingTheLog = 'libs/platform/test/{key-in-query,observability,problems}.test.ts'
-/** Slow, and seldom the first to find a fault: `.ci/run` runs them after `npm test`. */
+/** Slow, since they start a browser, other programs or many processes: `.ci/run` runs them after `npm test`. */
 const atEachPush = [
-  'test/browser/{access,auditors-day,below-a-path,dialogs,hostile-names,missing-rooms,screens,tasks,webhooks}.test.ts',
-  'test/chaos/{consumers-killed,feed-reconnect,forwards-killed,migrate,sqlite/disk-full,webhooks-killed}.test.ts',
-  // A process for each case. Their rules are also tested in the libs.
-  'test/e2e/{process/whose-ledger,process/with-a-vendor,sqlite/restored-backup}.test.ts',
-  // Mostly of other programs: the manual's examples, EventStoreDB's client and engine.
-  'test/e2e/documented/{back-up-and-restore,consume-the-feed,generate-a-client,load-a-warehouse,receive-webhooks}.test.ts',
+  'test/{browser,deploy,e2e/documented}/*.test.ts',
+  'test/chaos/*.test.ts',
+  'test/chaos/sqlite/{damaged-files,disk-full,read-side-thread,torn-file}.test.ts',
+  'test/e2e/process/{as-built,program,whose-ledger,with-a-vendor}.test.ts',
+  'test/e2e/{sqlite/restored-backup,vendor/hanging,vendor/missing-callbacks}.test.ts',
   'libs/store/test/eventstoredb/{defects/defects,projections/hostile}.test.ts',
   'test/equality/texts.test.ts',
   ...(real ? [] : ['test/e2e/eventstoredb/{erased-accounts,operators-hands,subscribe-directly,unusable-server}.test.ts']),
@@ -66,7 +65,7 @@ const projects = [
     ...eventStoreDb,
   },
   { name: 'the log', include: [readingTheLog] },
-  { name: 'more: at each push', include: atEachPush, globalSetup: 'test/browser/build-console.ts', ...sqlite },
+  { name: 'more: at each push', include: atEachPush, exclude: long, globalSetup: 'test/browser/build-console.ts', ...sqlite },
   { name: 'more: long', include: long, globalSetup: 'test/browser/build-console.ts', ...sqlite },
   { name: 'more: sieges and floods', include: sieges, ...sqlite },
   // npm fetches all that builds the package: a minute and a half of work.
