@@ -1,9 +1,8 @@
 import type { EventStore } from './event-store.js'
 import type { EventToAppend } from './event.js'
-import { createGathering } from './gathering.js'
+import { createGathering, severalAtOnce } from './turns.js'
 import { createStreamHandler } from './handle-command.js'
-import { inAppends } from './in-appends.js'
-import { severalAtOnce } from './several-at-once.js'
+import { inAppends } from './append-rules.js'
 
 /**
  * Appends events to a stream that many write to; each stands in it once. Resolves when all of them are durable.

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { LRUCache } from 'lru-cache'
 import { StoreUnavailable, type EventStore } from './event-store.js'
 import type { EventToAppend, RecordedEvent } from './event.js'
-import { createTurns } from './in-turn.js'
+import { createTurns } from './turns.js'
 
 /** Too many others wrote to the stream in between. The outward answer is 503, as for a store that is unavailable. */
 export class ConcurrencyExhausted extends StoreUnavailable {
@@ -110,13 +110,6 @@ const eventsAFold = 2000
 /** After so many events that were folded without confirmation, the stream is read again. */
 const maxUnconfirmed = 50
 
-const neverReduced = {
-  reduce: <State>(state: State): State => state,
-  isReduced: () => false,
-  needsWhole: () => false,
-  stored: () => undefined,
-}
-
 /** Handles commands on streams that all fold to the same kind of state; those used last are held in memory, as far as they are durable. */
 export const createStreamHandler = <State>(options: StreamHandlerOptions<State>): StreamHandler<State> => {
   const {
@@ -128,8 +121,9 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
     maxAttempts = 20,
     heldFor = () => undefined,
     onTruncated,
-    reduced: { reduce, isReduced, needsWhole, stored = neverReduced.stored } = neverReduced,
+    reduced = { reduce: (state) => state, isReduced: () => false, needsWhole: () => false },
   } = options
+  const { reduce, isReduced, needsWhole, stored, compare } = reduced
   const cache = new LRUCache<string, Held<State>>({
     maxSize: maxWeight,
     sizeCalculation: ({ folded: { state } }) => Math.max(1, Math.ceil(weigh(state))),
@@ -156,8 +150,7 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
   }
   /** Holds what was read, without what is hardly ever needed. */
   const hold = (stream: string, folded: Folded<State>, confirmed = folded, wholeUntil = cache.get(stream)?.wholeUntil ?? -1): void => {
-    const reducedOf = (one: Folded<State>): Folded<State> => (one.revision < wholeUntil ? one : { ...one, state: reduce(one.state) })
-    const held = reducedOf(folded)
+    const held = folded.revision < wholeUntil ? folded : { ...folded, state: reduce(folded.state) }
     cache.set(stream, { folded: held, confirmed: confirmed === folded ? held : confirmed, wholeUntil })
   }
   const readFrom = async (stream: string, start: Folded<State>): Promise<Folded<State>> => {
@@ -185,7 +178,7 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
   const readOn = async (stream: string): Promise<Folded<State>> => {
     try {
       const start = cache.get(stream)?.confirmed
-      const folded = await readFrom(stream, start ?? stored(stream) ?? nothing)
+      const folded = await readFrom(stream, start ?? stored?.(stream) ?? nothing)
       if (folded.revision >= 0 && folded !== start) hold(stream, folded)
       return folded
     } catch (error) {
@@ -193,21 +186,15 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
       return readWhole(stream)
     }
   }
-  /** The held state, if the store knows without a read that it is current. */
-  const current = (stream: string): Folded<State> | undefined => {
-    const { confirmed } = cache.get(stream) ?? {}
-    return confirmed && store.revisionOf?.(stream) === confirmed.revision ? confirmed : undefined
-  }
-  /** Reads only what came after the state that is held. */
+  /** Reads only what came after the state that is held, and nothing where the store knows that nothing came. */
   const refresh = async (stream: string): Promise<Folded<State>> => {
     dropOutdated()
-    return (
-      current(stream) ??
-      readers.inTurn(stream, () => {
-        dropOutdated()
-        return readOn(stream)
-      })
-    )
+    const { confirmed } = cache.get(stream) ?? {}
+    if (confirmed && store.revisionOf?.(stream) === confirmed.revision) return confirmed
+    return readers.inTurn(stream, () => {
+      dropOutdated()
+      return readOn(stream)
+    })
   }
   const refreshWhole = (stream: string): Promise<Folded<State>> =>
     readers.inTurn(stream, async () => {
@@ -244,10 +231,11 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
   }
 
   /** The state in memory may be behind: the store checks an append; any other decision is not taken on it. */
-  const held = (stream: string, isNew: boolean): Folded<State> | undefined => {
-    const { folded, confirmed } = cache.get(stream) ?? {}
-    if (!folded || !confirmed) return isNew ? nothing : undefined
-    return folded.revision - confirmed.revision <= maxUnconfirmed ? folded : undefined
+  const decideOnHeld = <Result>(stream: string, decide: Decide<State, Result>, isNew: boolean) => {
+    const { folded: current = isNew ? nothing : undefined, confirmed = nothing } = cache.get(stream) ?? {}
+    if (!current || current.revision - confirmed.revision > maxUnconfirmed) return undefined
+    const decision = attempt(() => decide(current.state, current.revision))
+    return decision?.events.length ? { current, decision } : undefined
   }
 
   /** Decides on what was read just now, and on the whole stream where that is needed. */
@@ -268,24 +256,19 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
   }
 
   const handle = async <Result>(stream: string, decide: Decide<State, Result>, { certain = true, isNew = false, learn }: HandleOptions) => {
-    const known = held(stream, isNew)
-    const early = known && attempt(() => decide(known.state, known.revision))
-    let tried = early && early.events.length > 0 ? known.revision : -1
-    let met = early && early.events.length > 0 ? await write(stream, known, early, certain) : -1
-    for (let tries = 0; tries < maxAttempts; tries += 1) {
+    let { current, decision } = decideOnHeld(stream, decide, isNew) ?? (await decideOn(stream, await refresh(stream), decide, learn))
+    for (let attempts = 1; decision.events.length > 0; attempts += 1) {
+      const met = await write(stream, current, decision, certain)
       if (typeof met === 'object') return met
+      if (attempts === maxAttempts) throw new ConcurrencyExhausted(`${maxAttempts} attempts to append to ${stream} met other writers`)
       // The store has less than what is held: an older copy was restored.
-      if (met < tried) cache.delete(stream)
-      const read = await (met < tried ? refreshWhole(stream) : refresh(stream))
+      if (met < current.revision) cache.delete(stream)
+      const read = await (met < current.revision ? refreshWhole(stream) : refresh(stream))
       // All events up to there were truncated at the store: it goes on from where the stream is.
       if (read.revision < met) noteTruncated(stream, met + 1)
-      const { current, decision } = await decideOn(stream, read.revision < met ? { ...read, revision: met } : read, decide, learn)
-      if (decision.events.length === 0) return { ...current, result: decision.result, appended: [] }
-      tried = current.revision
-      met = await write(stream, current, decision, certain)
+      ;({ current, decision } = await decideOn(stream, read.revision < met ? { ...read, revision: met } : read, decide, learn))
     }
-    if (typeof met === 'object') return met
-    throw new ConcurrencyExhausted(`${maxAttempts} attempts to append to ${stream} met other writers`)
+    return { ...current, result: decision.result, appended: [] }
   }
 
   return {
@@ -295,18 +278,16 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
       if (!isReduced(current.state)) return current
       // A whole state for one reader is not kept: decisions hardly ever need it.
       const whole = await wholes.inTurn('', () => readFrom(stream, nothing))
-      if (whole.revision === current.revision) options.reduced?.compare?.(stream, current.state, whole.state)
+      if (whole.revision === current.revision) compare?.(stream, current.state, whole.state)
       return whole
     },
     handle: (stream, decide, how = {}) =>
-      writers.inTurn(stream, async () => {
-        try {
-          return await handle(stream, decide, how)
-        } catch (error) {
+      writers.inTurn(stream, () =>
+        handle(stream, decide, how).catch((error: unknown) => {
           cache.delete(stream)
           throw error
-        }
-      }),
+        }),
+      ),
   }
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createGathering } from '../src/gathering.js'
+import { createGathering } from '../src/turns.js'
 
 /** Work that ends when it is told to, and what it was given. */
 const slowWork = () => {

@@ -4,7 +4,7 @@ import { setImmediate as nextRound, setTimeout as pause } from 'node:timers/prom
 import { LRUCache } from 'lru-cache'
 import {
   createBackoff,
-  createGatheredCalls,
+  createThrottle,
   createGrowthSignal,
   createTurns,
   StoreUnavailable,
@@ -13,14 +13,14 @@ import {
 } from '#store'
 import type { Patience } from './assert-sound.js'
 import { copyContent } from './copy-file.js'
-import { createGroupCommit } from './group-commit.js'
-import { trySpace, watchPlace } from './in-place.js'
+import { createGroupCommit, createLogWriter, prepareAppend } from './write-log.js'
+import { watchPlace } from './detect-loss.js'
+import { trySpace } from './try-space.js'
 import { openFile, type StoreFile } from './open-file.js'
 import { commitsOf, rewritten } from './open-log.js'
 import { createLogReader, guarded } from './read-log.js'
 import { createEventLog } from './read-pages.js'
 import { asPortError } from './errors.js'
-import { createLogWriter, prepareAppend } from './write-log.js'
 
 export interface SqliteEventStoreOptions {
   /** Where the file is, or shall be; its directory is made when it is missing. */
@@ -71,10 +71,7 @@ export const keepStore = (
   const closing = new AbortController()
   const growth = createGrowthSignal()
   const commits = commitsOf(path)
-  const othersTold = createGatheredCalls(
-    () => closing.signal.aborted || commits.postMessage(null),
-    createBackoff(gatherMs.first, gatherMs.max),
-  )
+  const othersTold = createThrottle(() => closing.signal.aborted || commits.postMessage(null), createBackoff(gatherMs.first, gatherMs.max))
   const open = () => ({
     assertInPlace: watchPlace(resolve(named), `${path}-wal`, log),
     writer: createLogWriter(file.db),
@@ -88,7 +85,7 @@ export const keepStore = (
   const group = createGroupCommit((appends) => {
     opened.assertInPlace()
     const { results, last } = opened.writer.write(appends)
-    appends.forEach(({ stream }) => revisions.delete(stream))
+    for (const { stream } of appends) revisions.delete(stream)
     if (last) {
       head.write(last)
       writtenAt = performance.now()

@@ -1,25 +1,38 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { assertAppendable, checkAppend, type AppendResult, type EventToAppend, type ExpectedRevision, type RecordedEvent } from '#store'
+import {
+  assertAppendable,
+  checkAppend,
+  StoreUnavailable,
+  type AppendResult,
+  type EventToAppend,
+  type ExpectedRevision,
+  type RecordedEvent,
+} from '#store'
 import { inTransaction } from '#store/sqlite-file'
-import type { Head } from './head-file.js'
+import type { Head } from './detect-loss.js'
 import { formatVersion } from './schema.js'
 import { checksumOf } from './soundness.js'
+import { asPortError } from './errors.js'
 
 /** An append with its JSON made, so that what cannot be written fails before it shares a transaction with others. */
 export interface PreparedAppend {
   readonly stream: string
   readonly expected: ExpectedRevision
   readonly rows: readonly { readonly id: string; readonly type: string; readonly data: string; readonly metadata: string }[]
+  /** Of data and metadata. */
+  readonly characters: number
 }
 
 /** @throws TypeError for what no store could return as it was */
 export const prepareAppend = (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): PreparedAppend => {
   assertAppendable(stream, events, expected)
-  return {
-    stream,
-    expected,
-    rows: events.map(({ id, type, data, metadata }) => ({ id, type, data: JSON.stringify(data), metadata: JSON.stringify(metadata) })),
-  }
+  let characters = 0
+  const rows = events.map(({ id, type, data, metadata }) => {
+    const row = { id, type, data: JSON.stringify(data), metadata: JSON.stringify(metadata) }
+    characters += row.data.length + row.metadata.length
+    return row
+  })
+  return { stream, expected, rows, characters }
 }
 
 export interface Written {
@@ -52,16 +65,16 @@ export const createLogWriter = (db: DatabaseSync): LogWriter => {
   )
 
   const writeAll = (appends: readonly PreparedAppend[]): Written => {
-    let position = asNumber(lastPosition.get()?.['position']) ?? 0
+    let position = Number(lastPosition.get()!['position'])
     let written: Head | undefined
     const write = ({ stream, expected, rows }: PreparedAppend): AppendResult => {
       const last = headOf.get(stream)
-      const head = asNumber(last?.['revision']) ?? -1
-      const known = rows.map(({ id }) => (head < 0 ? undefined : asNumber(revisionOf.get(stream, id)?.['revision'])))
+      const head = Number(last?.['revision'] ?? -1)
+      const known = rows.map(({ id }) => (head < 0 ? undefined : (revisionOf.get(stream, id)?.['revision'] as number | undefined)))
       const check = checkAppend(expected, head, known)
       if (check.kind === 'conflict') return { ok: false, expected, actual: head }
       if (check.kind === 'idempotent') {
-        const position = BigInt(asNumber(positionOf.get(stream, check.revision)?.['position'])!)
+        const position = BigInt(Number(positionOf.get(stream, check.revision)!['position']))
         return { ok: true, revision: check.revision, position, idempotent: true }
       }
       for (const [index, { id, type, data, metadata }] of rows.entries()) {
@@ -71,7 +84,7 @@ export const createLogWriter = (db: DatabaseSync): LogWriter => {
         insert.run(position, stream, revision, id, type, data, metadata, checksum)
         written = { position, checksum }
       }
-      const reached = rows.length > 0 ? position : (asNumber(last?.['position']) ?? -1)
+      const reached = rows.length > 0 ? position : Number(last?.['position'] ?? -1)
       return { ok: true, revision: head + rows.length, position: BigInt(reached), idempotent: false }
     }
     const results = appends.map(write)
@@ -93,4 +106,67 @@ export const createLogWriter = (db: DatabaseSync): LogWriter => {
   }
 }
 
-const asNumber = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined)
+interface Waiting extends Omit<PromiseWithResolvers<AppendResult>, 'promise'> {
+  readonly append: PreparedAppend
+}
+
+export interface GroupCommit {
+  append(append: PreparedAppend): Promise<AppendResult>
+  /** Commits what waits, now. */
+  flush(): void
+}
+
+/** One commit stops the process for about as long as these take to write; what waits beyond comes in the next round of the event loop. */
+const commitLimit = { events: 500, characters: 4 * 1024 * 1024 }
+/** Limits of the queue for the disk; beyond them an append is refused at once. One alone is always taken. */
+const queueLimit = { appends: 10_000, characters: 32 * 1024 * 1024 }
+
+/**
+ * Writes all appends that were asked for in one round of the event loop in one transaction, with one fsync. Each has its own
+ * outcome, and none is answered before the commit is on disk.
+ *
+ * @param write writes them all, or throws and has written nothing
+ */
+export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) => readonly AppendResult[]): GroupCommit => {
+  const queue: Waiting[] = []
+  let characters = 0
+
+  const settle = (group: readonly Waiting[]): void => {
+    try {
+      for (const [index, result] of write(group.map(({ append }) => append)).entries()) group[index]!.resolve(result)
+    } catch (error) {
+      const known = asPortError(error)
+      // Trouble with the disk is everyone's. Otherwise one of them is at fault, and the others must not pay for it.
+      if (known instanceof StoreUnavailable || group.length === 1) for (const { reject } of group) reject(known)
+      else for (const one of group) settle([one])
+    }
+  }
+
+  /** As many as one commit takes; the one that exceeds its limits is still among them. */
+  const commitNext = (): void => {
+    const left = characters - commitLimit.characters
+    let count = 0
+    for (let events = 0; count < queue.length && events <= commitLimit.events && characters >= left; count += 1) {
+      events += queue[count]!.append.rows.length
+      characters -= queue[count]!.append.characters
+    }
+    const group = queue.splice(0, count)
+    if (queue.length > 0) setImmediate(commitNext)
+    if (group.length > 0) settle(group)
+  }
+
+  return {
+    append: (append) => {
+      if (queue.length >= queueLimit.appends || (queue.length > 0 && characters + append.characters > queueLimit.characters))
+        return Promise.reject(new StoreUnavailable('SQLite store: more waits to be written than the disk takes'))
+      const { promise, resolve, reject } = Promise.withResolvers<AppendResult>()
+      if (queue.length === 0) setImmediate(commitNext)
+      characters += append.characters
+      queue.push({ append, resolve, reject })
+      return promise
+    },
+    flush: () => {
+      while (queue.length > 0) commitNext()
+    },
+  }
+}

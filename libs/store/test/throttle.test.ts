@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { createBackoff, createGatheredCalls } from '../src/index.js'
+import { createBackoff, createThrottle } from '../src/index.js'
 
 /** @returns when calls were made, in milliseconds, and what asks for them */
 const start = () => {
@@ -7,7 +7,7 @@ const start = () => {
   onTestFinished(() => void vi.useRealTimers())
   const begun = performance.now()
   const made: number[] = []
-  const calls = createGatheredCalls(() => made.push(performance.now() - begun), createBackoff(20, 50))
+  const calls = createThrottle(() => made.push(performance.now() - begun), createBackoff(20, 50))
   const askFor = (ms: number): void => {
     for (; ms > 0; ms -= 1, vi.advanceTimersByTime(1)) calls.ask()
   }
