@@ -1,7 +1,13 @@
 /** The vendor's Live engine: calling it, and understanding what it calls back. */
 export * from './callback-needs.js'
-export { imported, type SentCallback } from './callbacks/identity.js'
-export { createCallbackReader, type CallbackFact, type CallbackReader, type ReadCallback } from './callbacks/read-callback.js'
+export {
+  createCallbackReader,
+  imported,
+  type CallbackFact,
+  type CallbackReader,
+  type ReadCallback,
+  type SentCallback,
+} from './callbacks/read-callback.js'
 export { maxQueueMs } from './client/admission.js'
 export type { VendorFailure, VendorResult } from './client/answer.js'
 export type { LiveEngineSettings } from './client/call.js'
@@ -10,5 +16,5 @@ export { createLiveEngine, type LiveEngine, type VendorCallResult, type WriteCom
 export type { Admission, Permit } from './client/rate-limiter.js'
 export type { SettableInfo, VendorRoom } from './room-info.js'
 export { deniesRoom, hasRoomAlready, problemForVendorCode, remedyForVendorCode, type VendorProblemType } from './vendor-codes.js'
-export { toRfc3339, toUnixMs } from './translate/unix-time.js'
+export { toRfc3339, toUnixMs } from './translate/time.js'
 export * from './wire/index.js'

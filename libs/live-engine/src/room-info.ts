@@ -1,7 +1,6 @@
 import type { RoomInfo, Statistics } from '#room'
 import type { FieldReader } from './translate/field-reader.js'
-import { readCreateTime } from './translate/moment.js'
-import { toRfc3339 } from './translate/unix-time.js'
+import { readCreateTime, toRfc3339 } from './translate/time.js'
 import type { VendorRoomInfo, VendorStatistic } from './wire/requests.js'
 
 type Kind = 'text' | 'flag' | 'integer' | 'integers'

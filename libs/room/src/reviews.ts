@@ -24,10 +24,9 @@ export interface RecordedReview extends Pick<ReviewData, 'eventId' | 'kinds'> {
   readonly review: Review
 }
 
-export const reviewsIn = (events: readonly RoomEvent[]): readonly RecordedReview[] =>
-  events
-    .filter(({ type }) => (type as string) === reviewType)
-    .map(({ data, metadata }) => {
-      const { eventId, kinds, note, requestedBy } = data as unknown as ReviewData
-      return { eventId, kinds, review: { at: metadata.recordedAt, by: requestedBy, note } }
-    })
+/** The review that an event holds, if it is one. */
+export const reviewIn = ({ type, data, metadata }: RoomEvent): readonly RecordedReview[] => {
+  if ((type as string) !== reviewType) return []
+  const { eventId, kinds, note, requestedBy } = data as unknown as ReviewData
+  return [{ eventId, kinds, review: { at: metadata.recordedAt, by: requestedBy, note } }]
+}

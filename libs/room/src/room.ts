@@ -1,6 +1,6 @@
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
 import { evolveOperations, isCall, isOpen, isRequest, operationIdOf, operationsOf, type Operation } from './operations.js'
-import { reviewsIn } from './reviews.js'
+import { reviewIn } from './reviews.js'
 import {
   believed,
   compareMoments,
@@ -24,9 +24,10 @@ import { initialRoom, type Life, type Past, PastNeeded, type RoomState } from '.
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
   const facts = events.filter(isFact).map(toFolded)
-  const calls = events.filter(isCall)
-  const reviews = reviewsIn(events)
-  const erasures = events.filter(({ type }) => type === 'SubjectErased').length
+  const others = facts.length === events.length ? [] : events
+  const calls = others.filter(isCall)
+  const reviews = others.flatMap(reviewIn)
+  const erasures = others.filter(({ type }) => type === 'SubjectErased').length
   if (state.past && (reviews.length > 0 || reachesPast(state, events, facts))) throw new PastNeeded()
   return {
     ...state,
