@@ -37,11 +37,10 @@ import { checkpointStream, createAuditor, openCheckpointStream } from '#audit'
 import type { Adapters, Log } from './adapters.js'
 import { auditCheck, measureAudit } from './audit/audit-health.js'
 import { createLineSender } from './audit/export/send-lines.js'
-import { openArrivals } from './callbacks/arrivals.js'
-import { createCallbackMonitor } from './callbacks/callback-monitor.js'
+import { createCallbackMonitor, openArrivals } from './callbacks/callback-monitor.js'
 import { createCallbackConfigCheck } from './callbacks/config-check.js'
 import { createConsumerLags } from './feed/consumer-view.js'
-import { countLook, measureDrift, measureFeed, measureProgress, measureWritten } from './health/ledger-metrics.js'
+import { countLook, measureDrift, measureFeed, measureProgress, measureConfirmed } from './health/ledger-metrics.js'
 import { createStreams } from './feed/send-stream.js'
 import { countForward, forwardsCheck, measureForwards } from './forwards/forward-metrics.js'
 import { createChecks, driftCheck } from './health/checks.js'
@@ -66,7 +65,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const { timestamp: now } = createClock()
   const { inTurn } = createTurns()
   const stopping = new AbortController()
-  const ledger = createRoomLedger(store, { sdkAppId, now }, measureWritten, {
+  const ledger = createRoomLedger(store, { sdkAppId, now }, measureConfirmed, {
     heldFor: directory.fileId,
     stored: directory.storedRoom,
     onWrong: directory.repairRoom,

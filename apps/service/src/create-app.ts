@@ -14,7 +14,6 @@ import {
   guardRoutes,
   isWithin,
   loadOidc,
-  measureRequests,
   nameWholeLocations,
   onceAMinute,
   registerStrictJson,
@@ -27,7 +26,7 @@ import {
 import type { Log } from './adapters.js'
 import { readDocument } from './documents.js'
 import { AppModule } from './app.module.js'
-import { createAccessRecorder, recordAnswers } from './audit/record-access.js'
+import { createAccessRecorder } from './audit/record-access.js'
 import { createAdmission } from './callbacks/admission.js'
 import { callbackRoutes } from './callbacks/callbacks.plugin.js'
 import { corsFor } from './cors.js'
@@ -90,7 +89,7 @@ export const createApp = async ({ settings, service, apiKeys, log, tracing }: Ht
   if (basePath !== '') nameWholeLocations(fastify, settings.publicUrl!)
   const admission = createAdmission()
   const { forgetting } = service
-  const recordAccess = createAccessRecorder(
+  const accessLog = createAccessRecorder(
     service.audit.accessLog,
     (credential) =>
       log('warn', `${credential} asks again and again for what needs another scope: further attempts of this minute are not recorded`),
@@ -101,16 +100,10 @@ export const createApp = async ({ settings, service, apiKeys, log, tracing }: Ht
     metrics: metricsScope,
     docs: docsScope,
     admit: createRequestsInWork(),
-    onKnown: forgetting
-      ? async (...known) => {
-          if (!(await forgetting.isCurrent())) orProblem({ refused: 'not-caught-up' } as const)
-          return recordAccess(...known)
-        }
-      : recordAccess,
+    onKnown: forgetting && (async () => void ((await forgetting.isCurrent()) || orProblem({ refused: 'not-caught-up' } as const))),
+    accessLog,
   })
-  recordAnswers(fastify)
   registerStrictJson(fastify)
-  measureRequests(fastify)
   tracing?.traceRequests(fastify)
   const logger = app.get(Logger)
   app.useLogger(logger)

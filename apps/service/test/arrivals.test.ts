@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { openArrivals } from '../src/callbacks/arrivals.js'
+import { openArrivals } from '../src/callbacks/callback-monitor.js'
 
 const arrival = (time: string, delayMs: number | null, result = 'recorded') => ({
   at: `2026-03-26T${time}.000Z`,

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { v5 as uuidV5 } from 'uuid'
-import type { EventToAppend, JsonObject } from '#store'
-import { currentSchema, type NewEvent } from '#room'
+import { fromOpaque, toOpaque, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
+import { currentSchema, roomStreamOf, type NewEvent } from '#room'
 
 /** Namespace of the event ids that this service derives. Fixed for good: ids must repeat across versions. */
 const namespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
@@ -66,4 +66,16 @@ export const newSalt = (): string => {
   const salt = pool.toString('base64', 0, saltBytes)
   pool = pool.subarray(saltBytes)
   return salt
+}
+
+/** Where an event stands, as clients see it: opaque, and the same whichever store holds the ledger. */
+export const positionOf = ({ stream, revision }: Pick<RecordedEvent, 'stream' | 'revision'>): string => toOpaque(`${revision}@${stream}`)
+
+/** The same of an event of a room. */
+export const positionIn = (roomId: string, revision: number): string => positionOf({ stream: roomStreamOf(roomId), revision })
+
+/** @returns undefined for anything that `positionOf` did not make */
+export const decodePosition = (position: string): { readonly stream: string; readonly revision: number } | undefined => {
+  const found = /^(\d{1,15})@(.+)$/s.exec(fromOpaque(position) ?? '')
+  return found ? { stream: found[2]!, revision: Number(found[1]) } : undefined
 }

@@ -16,8 +16,7 @@ import {
   type Operation,
   type RoomState,
 } from '#room'
-import { positionIn } from './position.js'
-import { toAppend, type Stamp } from './envelope.js'
+import { positionIn, toAppend, type Stamp } from './envelope.js'
 import type { Refusal } from './refusal.js'
 
 /**
@@ -26,8 +25,8 @@ import type { Refusal } from './refusal.js'
  */
 const cachedEntries = 100_000
 
-/** Takes what was just written to a room, and the room with it. */
-export type OnWritten = (written: readonly NewEvent[], room: RoomState) => void
+/** Takes an operation that a fact has just confirmed. */
+export type OnConfirmed = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
 /** See `createStreamHandler`. */
 interface HeldRooms extends Pick<StreamHandlerOptions<RoomState>, 'heldFor' | 'onTruncated'> {
@@ -43,7 +42,7 @@ interface HeldRooms extends Pick<StreamHandlerOptions<RoomState>, 'heldFor' | 'o
 export const createRoomLedger = (
   store: EventStore,
   stamp: Stamp,
-  onWritten: OnWritten = () => undefined,
+  onConfirmed: OnConfirmed = () => undefined,
   { stored, onWrong, ...held }: HeldRooms = {},
 ) => {
   const changes = new EventEmitter().setMaxListeners(0)
@@ -100,11 +99,10 @@ export const createRoomLedger = (
      */
     record: async (roomId: string, decide: (state: RoomState) => readonly NewEvent[], options?: HandleOptions) => {
       const stream = roomStreamOf(roomId)
-      let decided: readonly NewEvent[] = []
       const handled = await rooms.handle(
         stream,
         (state) => {
-          decided = decide(state)
+          const decided = decide(state)
           const lives = livesOf(state, decided)
           return { events: decided.map((event, index) => toAppend(event, stamp, lives[index])), result: undefined }
         },
@@ -113,10 +111,9 @@ export const createRoomLedger = (
       if (handled.appended.length > 0) {
         if (handled.position > newest) newest = handled.position
         changes.emit(stream)
-        onWritten(
-          decided.filter(({ id }) => handled.appended.includes(id)),
-          handled.state,
-        )
+        for (const operation of handled.state.operations)
+          if (operation.confirmation && handled.appended.includes(operation.confirmation.eventId))
+            onConfirmed(operation, operation.confirmation)
       }
       return { state: handled.state, appended: handled.appended, position: positionIn(roomId, handled.revision) }
     },

@@ -1,8 +1,6 @@
-import type { FastifyInstance } from 'fastify'
-import { createFailedAttempts, type Authenticated, type RouteRules, type Scope } from '#platform'
+import { createFailedAttempts, type Authenticated, type Problem, type RouteRules } from '#platform'
 import type { AccessLog } from '#ledger'
 
-const audited: readonly Scope[] = ['audit:read', 'admin']
 /** How the service itself is. They show no room and no account, and a page that reads them every few seconds would bury the rest. */
 const unrecorded = ['/v1/status', '/v1/callbacks', '/v1/audit/anomalies/open']
 
@@ -37,11 +35,9 @@ export const createAccessRecorder = (
   log: AccessLog,
   onTooMany: (credential: string) => void,
   isForgotten: (name: string) => boolean = () => false,
-): NonNullable<RouteRules['onKnown']> => {
+): NonNullable<RouteRules['accessLog']> => {
   const refused = createFailedAttempts({ onTooMany })
-  return async (request, refusal) => {
-    const { access: needed = [] } = request.routeOptions.config
-    if (needed === 'public' || 'oneOf' in needed || !needed.some((scope) => audited.includes(scope))) return
+  const record = async (request: Authenticated, refusal?: Problem): Promise<void> => {
     if (!refusal && unrecorded.includes(request.routeOptions.url!)) return
     const by = request.requester ?? request.identified!
     if (refusal && refused.count(`${by.kind} ${by.id}`, refusal) !== refusal) return
@@ -59,6 +55,7 @@ export const createAccessRecorder = (
       return log.record(access, status)
     }
   }
+  return { scopes: ['audit:read', 'admin'], record }
 }
 const reading = ['GET', 'HEAD']
 
@@ -74,13 +71,6 @@ const withoutForgotten = (access: ReturnType<typeof describeAccess>, isForgotten
   const query = Object.entries(access.query).map(([name, value]) => [name, naming.has(name) && isForgotten(value) ? forgotten : value])
   return { ...access, path: path.join('/'), query: Object.fromEntries(query) as Record<string, string> }
 }
-
-/** Has each answer wait until its call is recorded. Answers that leave without Fastify see to it themselves. */
-export const recordAnswers = (fastify: FastifyInstance): void =>
-  void fastify.addHook('onSend', ({ recordAnswer }: Authenticated, { statusCode }, payload, done) => {
-    if (!recordAnswer) return done(null, payload)
-    recordAnswer(statusCode).then(() => done(null, payload), done)
-  })
 
 /** In characters. Who asks for what the API offers stays far below; who sends more is recorded as far as this goes. */
 const max = { path: 1_000, name: 100, value: 500 }

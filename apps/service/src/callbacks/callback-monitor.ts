@@ -1,15 +1,22 @@
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { FastifyRequest } from 'fastify'
 import type { Directory } from '#index'
 import { callbackUrlOf, neededCommands } from '#live-engine'
-import { counter, gauge, onceAMinute, type Problem, type Settings } from '#platform'
+import { counter, gauge, histogram, onceAMinute, type Problem, type Settings } from '#platform'
 import type { Log } from '../adapters.js'
-import type { Arrivals } from './arrivals.js'
 
 /**
  * recorded, duplicate, ignored, kept, quarantined, test (sent by `room-ledger doctor`), refused (not authenticated, too large, or not
  * JSON), or failed (nothing was written: too many at once, or store unavailable).
  */
 const callbacksReceived = counter('live_callbacks_total', 'Callbacks by what became of them', ['result'])
+const callbackLag = histogram(
+  'room_ledger_callback_lag_seconds',
+  "From the vendor's time of a fact until its callback was recorded; imported and replayed ones are left out",
+  [],
+  [0.1, 0.3, 1, 3, 10, 30, 60, 300, 1800, 7200],
+)
 
 interface ReceivedCallback {
   readonly at: string
@@ -86,7 +93,9 @@ export const createCallbackMonitor = ({ settings: { live, publicUrl }, directory
       if (result === 'test') return
       const at = Date.now()
       last = { at, command, sender }
+      // The clocks may differ by a little.
       const delayMs = occurredAt === undefined ? null : Math.max(0, at - Date.parse(occurredAt))
+      if (delayMs !== null) callbackLag.observe(delayMs / 1000)
       arrivals.add({ at: new Date(at).toISOString(), command: command?.slice(0, maxCommand) ?? null, sender, result, delayMs })
       if (command !== undefined) missing.delete(command)
     },
@@ -118,5 +127,92 @@ export const createCallbackMonitor = ({ settings: { live, publicUrl }, directory
       refusals: refusals.toReversed(),
       ...arrivals.report(),
     }),
+  }
+}
+
+/** A callback whose sender was checked. It names no room and no account: the file outlives what is erased. */
+interface Arrival {
+  readonly at: string
+  readonly command: string | null
+  /** Address of the client, determined with `TRUSTED_PROXIES`. */
+  readonly sender: string
+  readonly result: string
+  /** From the vendor's time of the fact to the receipt; null where the callback brought no new fact, or no time. */
+  readonly delayMs: number | null
+}
+
+/** The callbacks of one minute. */
+interface Minute {
+  /** Its begin. */
+  readonly at: string
+  results: { [result: string]: number }
+  maxDelayMs: number | null
+}
+
+interface Kept {
+  readonly minutes: Minute[]
+  readonly recent: Arrival[]
+}
+
+const maxRecent = 50
+/** A crash loses the counts since. Milliseconds. */
+const saveEveryMs = 5_000
+
+const read = (file: string): Kept => {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as Kept
+  } catch {
+    return { minutes: [], recent: [] }
+  }
+}
+
+export type Arrivals = ReturnType<typeof openArrivals>
+
+/** Counts the callbacks of the last hour by minute, and keeps the last of them, in a file: a restart loses neither. */
+export const openArrivals = (file: string) => {
+  const { minutes: kept, recent } = read(file)
+  let minutes = kept
+  let isSaved = true
+  let timer: ReturnType<typeof setInterval> | undefined
+  const ofLastHour = () => {
+    const since = new Date(Date.now() - hourMs).toISOString()
+    return minutes.filter(({ at }) => at > since)
+  }
+  const save = (): void => {
+    if (isSaved) return
+    isSaved = true
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+    writeFileSync(`${file}.draft`, JSON.stringify({ minutes, recent } satisfies Kept), { mode: 0o600 })
+    renameSync(`${file}.draft`, file)
+  }
+  /** These figures are worth no failure: they are written again with the next callback. */
+  const trySave = (): void => {
+    try {
+      save()
+    } catch {
+      isSaved = false
+    }
+  }
+  return {
+    add: (arrival: Arrival): void => {
+      const at = `${arrival.at.slice(0, 16)}:00.000Z`
+      let minute = minutes.at(-1)
+      if (minute?.at !== at) {
+        minute = { at, results: {}, maxDelayMs: null }
+        minutes = [...ofLastHour(), minute]
+      }
+      const { result, delayMs } = arrival
+      minute.results[result] = (minute.results[result] ?? 0) + 1
+      if (delayMs !== null) minute.maxDelayMs = Math.max(delayMs, minute.maxDelayMs ?? 0)
+      recent.unshift(arrival)
+      recent.splice(maxRecent)
+      isSaved = false
+    },
+    report: () => ({ minutes: ofLastHour(), recent }),
+    start: (): void => void (timer = setInterval(trySave, saveEveryMs).unref()),
+    stop: (): void => {
+      clearInterval(timer)
+      trySave()
+    },
   }
 }

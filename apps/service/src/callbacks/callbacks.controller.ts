@@ -1,10 +1,38 @@
+import { CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import { ApiOperation, ApiProperty, ApiTags } from '@nestjs/swagger'
+import { ArrayMaxSize, ArrayMinSize, IsArray, IsString } from 'class-validator'
 import { Body, Controller, Get, HttpCode, Post, Req } from '@nestjs/common'
-import { CommandBus } from '@nestjs/cqrs'
-import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyRequest } from 'fastify'
+import type { ImportResult } from '#ledger'
 import { RequireScopes } from '#platform'
+import { CommandWith } from '../messages.js'
 import { Callbacks } from '../parts.js'
-import { ImportBody, ImportCallbacks } from './import-callbacks.js'
+
+/** Lines in one call. They are recorded together, and other writes wait meanwhile. */
+const maxLines = 500
+
+/** Body of `POST /v1/callbacks/import`. */
+export class ImportBody {
+  /** As text, so that no JSON parser on the way loses a digit. */
+  @ApiProperty({ type: [String], description: 'Lines as in the file of `room-ledger import`, each as text.', maxItems: maxLines })
+  @IsArray()
+  @ArrayMinSize(1)
+  @ArrayMaxSize(maxLines)
+  @IsString({ each: true })
+  lines!: string[]
+}
+
+class ImportCallbacks extends CommandWith<ImportBody, { readonly results: readonly ImportResult[] }> {}
+
+/** Imports past callbacks. */
+@CommandHandler(ImportCallbacks)
+export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacks> {
+  constructor(private readonly callbacks: Callbacks) {}
+
+  async execute({ given: { lines } }: ImportCallbacks) {
+    return { results: await this.callbacks.importLines(lines) }
+  }
+}
 
 /** Received and missing callbacks. */
 @ApiTags('operating')

@@ -1,8 +1,6 @@
 import { Module } from '@nestjs/common'
-import { CallbacksController } from './callbacks.controller.js'
-import { ImportCallbacksHandler } from './import-callbacks.js'
-import { QuarantineController } from './quarantine.controller.js'
-import { ListQuarantineHandler, ReplayCallbackHandler } from './quarantine.js'
+import { CallbacksController, ImportCallbacksHandler } from './callbacks.controller.js'
+import { ListQuarantineHandler, QuarantineController, ReplayCallbackHandler } from './quarantine.controller.js'
 
 /** Reports, import and quarantine. The callbacks themselves arrive in `callbacks.plugin.ts`, without Nest. */
 @Module({

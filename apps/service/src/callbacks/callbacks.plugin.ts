@@ -3,9 +3,8 @@ import { isBeforeHook, type Forwarding } from '#feed/deliveries'
 import type { CallbackReceiver } from '#ledger'
 import { callbackAcknowledgement, callbackPath, testCommand, type VerifiedSender } from '#live-engine'
 import { bodyLimit, logQuietly, Problem, sendProblem, toProblem, type FailedAttempts, type Settings } from '#platform'
-import { createRounds, type Admission, type Place } from './admission.js'
+import { createRounds, createSenderCheck, type Admission, type Place } from './admission.js'
 import type { CallbackMonitor } from './callback-monitor.js'
-import { createSenderCheck } from './check-sender.js'
 import { headersOf, queryOf } from './request-snapshot.js'
 import { unpackBody } from './unpack-body.js'
 
@@ -30,6 +29,8 @@ export interface CallbackRouteParts {
 
 /** About twenty milliseconds of work, and enough callbacks to share a commit. */
 const perRound = 32
+
+const acknowledgement = JSON.stringify(callbackAcknowledgement)
 
 /**
  * The routes for the vendor's callbacks. The sender is checked before its body is read, and the Content-Type is ignored. The answer is
@@ -105,7 +106,7 @@ export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync =>
           void reply.header('Ledger-Position', receipt.position)
           if (receipt.operationId !== undefined) onCause?.(receipt.operationId)
         }
-        return callbackAcknowledgement
+        return reply.type('application/json; charset=utf-8').send(acknowledgement)
       })
   }
 }

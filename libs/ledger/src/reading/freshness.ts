@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Directory } from '#index'
 import type { EventStore } from '#store'
-import { decodePosition } from '../position.js'
+import { decodePosition } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
 import { erasuresStream } from '../streams.js'

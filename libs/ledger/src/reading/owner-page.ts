@@ -10,7 +10,7 @@ import {
   type RoomState,
   type Standpoint,
 } from '#room'
-import { positionIn } from '../position.js'
+import { positionIn } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { findRequest, type RequestOf } from './find-request.js'
 import type { PartRead, RoomReader } from './room-parts.js'

@@ -1,7 +1,7 @@
 import type { PageRequest } from '#index'
 import { decodeCursor, encodeCursor, type JsonObject } from '#store'
 import { hadHappened, isKnownFrom, readHistory, type HistoryFact, type RoomEvent, type Standpoint } from '#room'
-import { positionIn } from '../position.js'
+import { positionIn } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { findRequest, type RequestOf } from './find-request.js'
 import type { PartRead, RoomReader } from './room-parts.js'

@@ -1,17 +1,18 @@
-import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { FastifyContextConfig, FastifyInstance, FastifyReply, onSendHookHandler } from 'fastify'
 import { isApiPage } from '../http/open-api.js'
 import { Problem } from '../problems/problem.js'
 import { grant, type Access, type Credential, type Needed, type Requester, type Scope } from './credential.js'
 import type { Authenticated } from './decorators.js'
 import type { Identify, Shown } from './identify.js'
 import { queryParameter } from './key-in-query.js'
-import type { RouteMarks } from './mark-routes.js'
 import { readOnBehalfOf } from './on-behalf-of.js'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** Its access by the settings too. */
     needed?: Access
+    /** Its calls go to `RouteRules.accessLog`. */
+    isRecorded?: boolean
   }
 }
 
@@ -24,8 +25,13 @@ export interface RouteRules {
   readonly session?: (request: Authenticated) => Credential | undefined
   /** Waited for before anything more is done for a request, even to refuse it, but on unbounded routes. What it throws is answered. */
   readonly admit?: (request: Authenticated, reply: FastifyReply) => Promise<void> | void
-  /** Waited for once it is known whose credential it is, with the refusal where it does not reach far enough. What it throws is answered. */
-  readonly onKnown?: (request: Authenticated, refusal?: Problem) => Promise<void>
+  /** Waited for once it is known whose credential it is. What it throws is answered. */
+  readonly onKnown?: (() => Promise<void>) | undefined
+  /**
+   * For routes that need one of its scopes: `record` is waited for next, with the refusal where the credential does not reach far enough.
+   * If it sets `request.recordAnswer`, the answer waits for that. Answers that leave without Fastify see to it themselves.
+   */
+  readonly accessLog?: { readonly scopes: readonly Scope[]; readonly record: (request: Authenticated, refusal?: Problem) => Promise<void> }
 }
 
 /**
@@ -37,7 +43,10 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
   const isDescription = (url = ''): boolean => isApiPage(url) || /^\/(asyncapi\.yaml|schemas)/.test(url)
   fastify.addHook('onRoute', (route) => {
     const scope = route.url === '/metrics' ? rules.metrics : isDescription(route.url) ? rules.docs : undefined
-    route.config = { ...route.config, needed: scope === undefined ? (route.config?.access ?? 'public') : [scope] }
+    const { access = 'public' } = route.config ?? {}
+    const isRecorded = Array.isArray(access) && access.some((one) => rules.accessLog?.scopes.includes(one))
+    route.config = { ...route.config, needed: scope === undefined ? access : [scope], isRecorded }
+    if (isRecorded) route.onSend = [recordAnswer, route.onSend ?? []].flat()
   })
   const identify = async (request: Authenticated, access: Needed, isKeyInQuery = false): Promise<Problem | undefined> => {
     const { authorization, 'on-behalf-of': onBehalfOf } = request.headers
@@ -59,10 +68,14 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
       throw error
     }
   }
-  const admitKnown = async (request: Authenticated, reply: FastifyReply, access: Needed, { keyInQuery, unbounded }: RouteMarks) => {
+  const admitKnown = async (request: Authenticated, reply: FastifyReply, access: Needed, config: FastifyContextConfig) => {
+    const { keyInQuery, unbounded, isRecorded } = config
     const refusal = await identify(request, access, keyInQuery)
     if (!unbounded) await rules.admit?.(request, reply)
-    if (request.identified && (!refusal || refusal.status === 403)) await rules.onKnown?.(request, refusal)
+    if (request.identified && (!refusal || refusal.status === 403)) {
+      if (rules.onKnown) await rules.onKnown()
+      if (isRecorded) await rules.accessLog!.record(request, refusal)
+    }
     if (refusal) throw refusal
   }
   // After all hooks of the kind onRequest: a browser may read a refusal only with the headers of CORS.
@@ -74,6 +87,11 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     if (admitted) admitted.then(() => done(), done)
     else done()
   })
+}
+
+const recordAnswer: onSendHookHandler = (request: Authenticated, { statusCode }, payload, done) => {
+  if (request.recordAnswer) request.recordAnswer(statusCode).then(() => done(null, payload), done)
+  else done(null, payload)
 }
 
 const keyIn = (query: unknown): string | undefined => {
@@ -95,9 +113,8 @@ export const createAuthenticator =
     const { onBehalfOf } = claim
     const { kind, id, scopes, mayActFor } = await identify(claim)
     claim.onIdentified?.({ kind, id })
-    const isHeld = (scope: Scope): boolean => scopes.includes(scope)
-    const required = 'oneOf' in needed ? [needed.oneOf.find(isHeld) ?? needed.oneOf[0]] : needed
-    const missing = required.filter((scope) => !isHeld(scope))
+    const required = 'oneOf' in needed ? [needed.oneOf.find((scope) => scopes.includes(scope)) ?? needed.oneOf[0]] : needed
+    const missing = required.filter((scope) => !scopes.includes(scope))
     if (missing.length > 0)
       throw new Problem({
         type: 'forbidden',

@@ -18,7 +18,7 @@ export class RouteGuard implements CanActivate {
     if (!requester && routeOptions.config.access !== 'public')
       throw new Problem({ type: 'forbidden', detail: 'No credential has access to this address.' })
     const given = [Object.keys(query ?? {}), Object.keys(body ?? {})] as const
-    if (given.every(({ length }) => length === 0)) return true
+    if (given[0].length + given[1].length === 0) return true
     const declared = Object.keys((Reflect.getMetadata(ROUTE_ARGS_METADATA, context.getClass(), context.getHandler().name) ?? {}) as object)
     const takes = (kind: RouteParamtypes): boolean => declared.some((key) => key.startsWith(`${kind}:`))
     if (!takes(RouteParamtypes.QUERY)) refuse(given[0], 'is not known here: this call takes no query')

@@ -1,10 +1,7 @@
-import type { ServerResponse } from 'node:http'
-import { type DynamicModule, Inject, Module, type OnModuleInit } from '@nestjs/common'
-import { HttpAdapterHost } from '@nestjs/core'
-import type { FastifyInstance } from 'fastify'
-import { LoggerModule, PinoLogger } from 'nestjs-pino'
+import type { DynamicModule } from '@nestjs/common'
+import { LoggerModule } from 'nestjs-pino'
 import { type DestinationStream, stdSerializers } from 'pino'
-import { describeRequest } from '../http/public-path.js'
+import { ObserveRequests } from './observe-requests.js'
 import { plainText } from './plain-text.js'
 
 /** Names of fields that may hold secrets in a logged object. */
@@ -46,11 +43,6 @@ export const describeError = ({ type, message, stack, code }: LoggedError): Logg
   ...(code !== undefined && { code }),
 })
 
-const quiet = new WeakSet<object>()
-
-/** Its answer is logged at `debug` even where it is a 5xx: thousands of refusals are logged as one count. */
-export const logQuietly = (response: ServerResponse): void => void quiet.add(response)
-
 /**
  * JSON lines on stdout: no bodies, no queries, no headers, so no secret gets in; where code logs an object that holds one all
  * the same, it is blanked. Requests are logged at `debug`, failed ones (5xx) at `error`.
@@ -67,7 +59,7 @@ export const loggingModule = (level: string, destination?: DestinationStream): D
     redact: { paths: secretNames.flatMap((name) => [name, `*.${name}`, `*.*.${name}`].map(quoteLast)), censor: '[redacted]' },
   }
   return {
-    module: RequestLog,
+    module: ObserveRequests,
     // No route: its middleware would make a logger for each request, also where nothing is logged.
     imports: [LoggerModule.forRoot({ pinoHttp: destination ? [options, destination] : options, forRoutes: [] })],
   }
@@ -75,26 +67,3 @@ export const loggingModule = (level: string, destination?: DestinationStream): D
 
 /** pino's paths want brackets for names with a dash. */
 const quoteLast = (path: string): string => path.replace(/\.?([\w]*-[\w-]*)$/, '["$1"]')
-
-/** Logs each request when it has been answered. */
-@Module({})
-class RequestLog implements OnModuleInit {
-  constructor(
-    @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
-    @Inject(PinoLogger) private readonly pino: PinoLogger,
-  ) {}
-
-  onModuleInit(): void {
-    const fastify = this.host.httpAdapter.getInstance<FastifyInstance>()
-    const { logger } = this.pino
-    fastify.addHook('onResponse', (request, { raw, statusCode, elapsedTime }, done) => {
-      const level = statusCode >= 500 && !quiet.has(raw) ? 'error' : 'debug'
-      if (logger.isLevelEnabled(level))
-        logger[level](
-          { req: describeRequest(request), res: { statusCode }, responseTime: Math.round(elapsedTime) },
-          statusCode >= 500 ? 'request errored' : 'request completed',
-        )
-      done()
-    })
-  }
-}

@@ -17,7 +17,6 @@ import {
   HealthController,
   loggingModule,
   MaxBytes,
-  measureRequests,
   MetricsController,
   NoControlCharacters,
   Optional,
@@ -109,7 +108,6 @@ export const startApp = async ({ controllers = [], authenticator = nobody, check
   checkRequests(fastify)
   guardRoutes(fastify, authenticator)
   registerStrictJson(fastify)
-  measureRequests(fastify)
   app.useGlobalPipes(validation)
   serveOpenApi(app, () => SwaggerModule.createDocument(app, new DocumentBuilder().setTitle('Things').build()))
   await app.init()

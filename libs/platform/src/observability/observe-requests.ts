@@ -1,0 +1,47 @@
+import type { ServerResponse } from 'node:http'
+import { Inject, Module, type OnModuleInit } from '@nestjs/common'
+import { HttpAdapterHost } from '@nestjs/core'
+import type { FastifyInstance } from 'fastify'
+import { PinoLogger } from 'nestjs-pino'
+import { describeRequest } from '../http/public-path.js'
+import { counter, histogram } from './instruments.js'
+
+const labelNames = ['method', 'route', 'status'] as const
+const total = counter('http_requests_total', 'Requests by route, method and status', labelNames)
+const duration = histogram(
+  'http_request_duration_seconds',
+  'How long requests took, by route, method and status',
+  labelNames,
+  [0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10],
+)
+
+const quiet = new WeakSet<object>()
+
+/** Its answer is logged at `debug` even where it is a 5xx: thousands of refusals are logged as one count. */
+export const logQuietly = (response: ServerResponse): void => void quiet.add(response)
+
+/** Logs and measures each request when it has been answered, by the template of its route: ids and secrets in a path are no labels. */
+@Module({})
+export class ObserveRequests implements OnModuleInit {
+  constructor(
+    @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
+    @Inject(PinoLogger) private readonly pino: PinoLogger,
+  ) {}
+
+  onModuleInit(): void {
+    const fastify = this.host.httpAdapter.getInstance<FastifyInstance>()
+    const { logger } = this.pino
+    fastify.addHook('onResponse', (request, { raw, statusCode, elapsedTime }, done) => {
+      const labels = { method: request.method, route: request.routeOptions.url ?? 'none', status: String(statusCode) }
+      total.inc(labels)
+      duration.observe(labels, elapsedTime / 1000)
+      const level = statusCode >= 500 && !quiet.has(raw) ? 'error' : 'debug'
+      if (logger.isLevelEnabled(level))
+        logger[level](
+          { req: describeRequest(request), res: { statusCode }, responseTime: Math.round(elapsedTime) },
+          statusCode >= 500 ? 'request errored' : 'request completed',
+        )
+      done()
+    })
+  }
+}
