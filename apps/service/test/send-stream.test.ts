@@ -84,9 +84,14 @@ describe('sending a stream', () => {
 
   it('given a credential that is taken back, then the stream ends', async () => {
     let allowed = true
-    const { url, open } = await serve({ looksAgainMs: 20, pieces: 1, isAllowed: () => allowed })
+    let looks = 0
+    const isAllowed = () => {
+      looks += 1
+      return allowed
+    }
+    const { url, open } = await serve({ looksAgainMs: 20, pieces: 1, isAllowed })
     const line = await openSse(url)
-    await new Promise((resolve) => setTimeout(resolve, 100))
+    await eventually(() => looks >= 3)
     expect(open()).toBe(1)
     allowed = false
     await line.ended

@@ -79,12 +79,12 @@ describe('checkpoints', () => {
     const [a, b] = [await auditorOf(store, key, { intervalMs: 200 }), await auditorOf(store, key, { intervalMs: 200 })]
     a.start()
     b.start()
-    for (let n = 0; n < 40; n += 1) {
+    await eventually(async () => {
       await record(store, 'room-a')
-      await new Promise((resolve) => setTimeout(resolve, 20))
-    }
+      return (await signed(store)).length >= 4
+    })
     const times = (await signed(store)).map(({ createdAt }) => Date.parse(createdAt)).toReversed()
-    expect(times.length).toBeGreaterThan(1)
+    expect(times.length).toBeGreaterThanOrEqual(4)
     for (const [n, time] of times.entries()) expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(200)
     const sizes = await sizesIn(store)
     expect(sizes).toEqual([...new Set(sizes)].toSorted((x, y) => x - y))

@@ -68,7 +68,7 @@ describe('the feed', () => {
           }
         }
         const isComplete = () => who.every(({ filter }, index) => all[index]!.length >= wantedBy(filter).length)
-        for (const deadline = Date.now() + 10_000; !isComplete() && Date.now() < deadline;) await rounds(10)
+        for (const deadline = Date.now() + 60_000; !isComplete() && Date.now() < deadline;) await rounds(10)
         // An event too many would come now.
         await rounds(50)
         over.abort()

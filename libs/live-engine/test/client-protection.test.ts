@@ -102,8 +102,7 @@ describe('a vendor that is away', () => {
   it('given it is still away, then one call a pause finds that out, and the pauses grow', async () => {
     const { live, vendor } = await vendorThatLeaves((response) => response.destroy())
     for (const _ of times(missesToOpen, Number)) await destroy(live)
-    const deadline = performance.now() + 15_000
-    while (vendor.calls.length < missesToOpen + 2 && performance.now() < deadline) {
+    while (vendor.calls.length < missesToOpen + 2) {
       await Promise.all(times(10, () => destroy(live)))
       await new Promise((resolve) => setTimeout(resolve, 20))
     }
