@@ -47,12 +47,27 @@ export const sameValue = (a: unknown, b: unknown): boolean =>
   Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b
 
 /**
- * Evidence on an operation from facts that answer no request, or another one: by name the earliest moment (RFC 3339) since the request, so
- * the order of arrival leaves no trace. Names: a requested field, `created` or `destroyed` = it was as asked; `lifeEnd` = the life that a
- * create, an update or a change of owner was about was over, `endTold` = a callback said so; `FIELD≠VALUE` = the value that the field had
- * before, as the vendor said.
+ * A finding about an operation.
+ * - `as-asked`: `field` (a requested one, `created` or `destroyed`) was as asked.
+ * - `former-value`: the vendor named `value` as the one that `field` had before.
+ * - `life-ended`: the life that a create, an update or a change of owner was about was over.
+ * - `end-reported`: a callback said so.
  */
-export type Evidence = Readonly<Record<string, string>>
+interface Finding {
+  readonly kind: 'as-asked' | 'former-value' | 'life-ended' | 'end-reported'
+  readonly field?: string
+  readonly value?: unknown
+}
+
+/**
+ * Findings from facts that answer no request, or another one. Each has its earliest time (RFC 3339) since the request, and they are sorted,
+ * so the order of arrival leaves no trace.
+ */
+export type Evidence = readonly (Finding & { readonly at: string })[]
+
+const asAsked = (field: string): Finding => ({ kind: 'as-asked', field })
+const lifeEnded: Finding = { kind: 'life-ended' }
+const endReported: Finding = { kind: 'end-reported' }
 
 interface Awaited extends Asked {
   readonly requestedAt: string
@@ -77,26 +92,38 @@ export const noteFact = <Operation extends Awaited>(operation: Operation, fact: 
  * @param at when the OK was recorded; RFC 3339
  */
 export const noteOk = <Operation extends Awaited>(operation: Operation, later: OperationKind, at: string): Operation => {
-  if (operation.kind === 'destroy-room') return withEvidence(operation, later === 'create-room' ? ['destroyed'] : [], at)
-  return withEvidence(operation, operation.kind === 'create-room' && later !== 'create-room' ? ['created'] : [], at)
+  if (operation.kind === 'destroy-room') return withEvidence(operation, later === 'create-room' ? [asAsked('destroyed')] : [], at)
+  return withEvidence(operation, operation.kind === 'create-room' && later !== 'create-room' ? [asAsked('created')] : [], at)
 }
 
-const withEvidence = <Operation extends Awaited>(operation: Operation, names: readonly string[], at: string): Operation => {
-  const before = operation.evidence ?? {}
-  const news = names.filter((name) => before[name] === undefined || at < before[name])
-  return news.length === 0 ? operation : { ...operation, evidence: { ...before, ...Object.fromEntries(news.map((name) => [name, at])) } }
+const identityOf = ({ kind, field, value }: Finding): string => JSON.stringify([kind, field, value])
+
+/** The earliest time of a finding; undefined if there is no such evidence. */
+const timeOf = ({ evidence }: Awaited, finding: Finding): string | undefined =>
+  evidence?.find((one) => identityOf(one) === identityOf(finding))?.at
+
+const withEvidence = <Operation extends Awaited>(operation: Operation, findings: readonly Finding[], at: string): Operation => {
+  const news = findings.filter((finding) => {
+    const known = timeOf(operation, finding)
+    return known === undefined || at < known
+  })
+  if (news.length === 0) return operation
+  const all = [...(operation.evidence ?? []), ...news.map((finding) => ({ ...finding, at }))]
+  const distinct = new Map(all.map((one) => [identityOf(one), one]))
+  return { ...operation, evidence: [...distinct.keys()].toSorted().map((identity) => distinct.get(identity)!) }
 }
 
-const evidenceIn = (operation: Awaited, fact: RecordedFact): readonly string[] => {
+const evidenceIn = (operation: Awaited, fact: RecordedFact): readonly Finding[] => {
   const isGone = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
   // The vendor gives out an id again only when its room is gone, also where no callback reported the destroy.
-  if (operation.kind === 'destroy-room') return isGone || fact.type === 'RoomCreated' ? ['destroyed'] : []
-  if (fact.type === 'RoomCreated' && !isCreateOf(operation, fact.data)) return ['lifeEnd', 'endTold']
-  const names = [...(isGone ? ['lifeEnd'] : []), ...(fact.type === 'RoomDestroyed' ? ['endTold'] : []), ...valuesIn(operation, fact)]
-  if (operation.kind !== 'create-room') return names
+  if (operation.kind === 'destroy-room') return isGone || fact.type === 'RoomCreated' ? [asAsked('destroyed')] : []
+  if (fact.type === 'RoomCreated' && !isCreateOf(operation, fact.data)) return [lifeEnded, endReported]
+  const findings = [...(isGone ? [lifeEnded] : []), ...(fact.type === 'RoomDestroyed' ? [endReported] : []), ...valuesIn(operation, fact)]
+  if (operation.kind !== 'create-room') return findings
   const wasThere = fact.type === 'RoomObserved' && isGone ? [] : ['created']
-  // A value that was set since the create may have been as asked before: what it is now contradicts nothing.
-  return [...names, ...wasThere, ...(fact.type === 'RoomUpdated' ? fieldsCarried(operation.parameters, fact.data.info) : [])]
+  // A value that was set since the create may have been as asked before: its present value contradicts nothing.
+  const setSince = fact.type === 'RoomUpdated' ? fieldsCarried(operation.parameters, fact.data.info) : []
+  return [...findings, ...[...wasThere, ...setSince].map(asAsked)]
 }
 
 /** True if a room was created as the operation asked; else it is another life, with nothing of this operation in it. */
@@ -104,7 +131,7 @@ const isCreateOf = (operation: Awaited, { owner, info }: Omit<Look, 'exists'>): 
   operation.kind === 'create-room' && fieldsOtherwise({ ...operation, seen: [] }, { exists: true, owner, info }).length === 0
 
 /** The requested values that a fact shows, and other values that it names as the former ones. */
-const valuesIn = (operation: Awaited, fact: RecordedFact): readonly string[] => {
+const valuesIn = (operation: Awaited, fact: RecordedFact): readonly Finding[] => {
   const { from, to } = ownersIn(fact)
   const before: Record<string, unknown> =
     fact.type === 'OwnerChanged'
@@ -112,28 +139,27 @@ const valuesIn = (operation: Awaited, fact: RecordedFact): readonly string[] => 
       : fact.type === 'RoomDestroyed'
         ? { ...infoIn(fact), owner: to, newOwner: to }
         : {}
+  const former = (field: string): Finding =>
+    sameValue(before[field], valueAsked(operation, field)) ? asAsked(field) : { kind: 'former-value', field, value: before[field] }
   const named = fieldsAsked(operation).filter((field) => before[field] !== undefined)
-  return [
-    ...fieldsShown(operation, fact),
-    ...named.map((field) => (sameValue(before[field], valueAsked(operation, field)) ? field : denial(field, before[field]))),
-  ]
+  return [...fieldsShown(operation, fact).map(asAsked), ...named.map(former)]
 }
 
 /** The requested fields that a look shows to be otherwise, if no fact has shown them as asked since the request. */
 export const fieldsDenied = (operation: Awaited, look: Look): readonly string[] =>
-  fieldsOtherwise(operation, look).filter((field) => !isInLife(operation, operation.evidence?.[field]))
+  fieldsOtherwise(operation, look).filter((field) => !isInLife(operation, timeOf(operation, asAsked(field))))
 
 /**
  * The requested fields that a look shows to be otherwise; none if it does not name them. A room that does not exist has none of the fields
  * that an update asked for; of a create it is the room itself that is missing (`created`).
  */
 const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: Look): readonly string[] => {
-  const { kind, seen, parameters } = operation
+  const { kind, seen } = operation
   if (kind === 'destroy-room') return exists ? ['destroyed'] : []
   if (!exists && kind === 'create-room') return ['created']
   const said: Record<string, unknown> = { ...info, owner, newOwner: owner }
   const isOtherwise = (field: string): boolean =>
-    !exists || (said[field] !== undefined && !sameValue(said[field], parameters[field as keyof OperationParameters]))
+    !exists || (said[field] !== undefined && !sameValue(said[field], valueAsked(operation, field)))
   return fieldsAsked(operation).filter((field) => !seen.includes(field) && isOtherwise(field))
 }
 
@@ -143,27 +169,25 @@ const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: Look): rea
  * @param later commands that were requested after it and not refused
  */
 export const isOvertaken = (operation: Awaited, field: string, look: Look, later: readonly Asked[]): boolean => {
-  const { kind, evidence = {} } = operation
+  const { kind } = operation
   if (kind === 'destroy-room' || wasDenied(operation, field, later)) return false
-  if (evidence['endTold'] !== undefined) return kind !== 'create-room' || isInLife(operation, evidence['created'])
+  if (timeOf(operation, endReported) !== undefined)
+    return kind !== 'create-room' || isInLife(operation, timeOf(operation, asAsked('created')))
   if (!look.exists) return later.some((command) => command.kind === 'destroy-room')
   const shown = field === 'owner' || field === 'newOwner' ? look.owner : look.info?.[field as keyof RoomInfo]
   return later.some((command) => sameValue(valueLeftBy(command, field), shown))
 }
 
-const wasDenied = (operation: Awaited, field: string, later: readonly Asked[]): boolean => {
-  const explained = new Set(later.map((command) => denial(field, valueLeftBy(command, field))))
-  return Object.entries(operation.evidence ?? {}).some(
-    ([name, at]) => name.startsWith(`${field}≠`) && !explained.has(name) && isInLife(operation, at),
-  )
-}
-
-const denial = (field: string, value: unknown): string => `${field}≠${JSON.stringify(value)}`
+/** True if the vendor has named a former value of the field that no later command explains. */
+const wasDenied = (operation: Awaited, field: string, later: readonly Asked[]): boolean =>
+  (operation.evidence ?? [])
+    .filter((one) => one.kind === 'former-value' && one.field === field && isInLife(operation, one.at))
+    .some(({ value }) => !later.some((command) => sameValue(valueLeftBy(command, field), value)))
 
 /** True if a value was shown in the life that the operation is about. */
-const isInLife = ({ kind, evidence }: Awaited, at: string | undefined): boolean => {
-  const end = evidence?.['lifeEnd']
-  return at !== undefined && (kind === 'destroy-room' || end === undefined || at <= end)
+const isInLife = (operation: Awaited, at: string | undefined): boolean => {
+  const end = timeOf(operation, lifeEnded)
+  return at !== undefined && (operation.kind === 'destroy-room' || end === undefined || at <= end)
 }
 
 const valueAsked = ({ parameters }: Asked, field: string): unknown => parameters[field as keyof OperationParameters]
