@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { cleanForwardedFor } from '../src/http/check-requests.js'
 import { isWithin } from '../src/index.js'
-import { readRanges } from '../src/settings/ip-ranges.js'
+import { readRanges } from '../src/settings/addresses.js'
 
 it.each([
   ['203.0.113.5', '203.0.113.5'],

@@ -1,8 +1,8 @@
 import { applyDecorators, createParamDecorator, type ExecutionContext } from '@nestjs/common'
-import { ApiSecurity } from '@nestjs/swagger'
+import { ApiQuery, ApiSecurity } from '@nestjs/swagger'
 import type { FastifyRequest } from 'fastify'
-import { markRoutes } from './mark-routes.js'
 import type { Requester, Scope } from './credential.js'
+import { markRoutes } from './mark-routes.js'
 
 /** Public. A route with neither this nor `RequireScopes` is closed to all. */
 export const Public = () => markRoutes({ access: 'public' })
@@ -15,13 +15,32 @@ export const RequireScopes = (...required: readonly [Scope, ...Scope[]]) =>
 export const RequireOneScope = (...oneOf: readonly [Scope, ...Scope[]]) =>
   applyDecorators(markRoutes({ access: { oneOf } }), ...oneOf.map((scope) => ApiSecurity('bearer', [scope])))
 
+/** The name that RFC 6750, section 2.3, gives a bearer credential in a query. */
+export const queryParameter = 'access_token'
+
+/**
+ * Lets a route be asked with the credential in the query, if EVENTS_KEY_IN_QUERY allows it: for a browser's `EventSource`, which
+ * can send no header. Beside `@RequireScopes`; the route's parameters must know `access_token` too.
+ */
+export const KeyInQuery = () =>
+  applyDecorators(
+    markRoutes({ keyInQuery: true }),
+    ApiQuery({
+      name: queryParameter,
+      required: false,
+      type: String,
+      description:
+        'The API key or token, in place of the header Authorization. Refused (401) unless the setting EVENTS_KEY_IN_QUERY is `allow`.',
+    }),
+  )
+
 export interface Authenticated extends FastifyRequest {
-  /** Whose credential it is, also where it does not reach far enough. */
+  /** The owner of the credential, also if it lacks a scope. */
   identified?: Requester
   requester?: Requester
   /** For an answer that lasts: rejects once the credential no longer holds, or no longer reaches so far. */
   authenticateAgain?: () => Promise<Requester>
-  /** To be waited for before the first byte of an answer leaves, with its status. What it throws is answered instead. */
+  /** To be waited for before the first byte of an answer leaves, with its status. An error that it throws is the answer. */
   recordAnswer?: (status: number) => Promise<void>
 }
 

@@ -16,8 +16,8 @@ export interface FailedAttemptsOptions {
 }
 
 /**
- * Limits how often a client may be wrong. Only what fails is counted, and only what fails is refused: a credential that
- * holds passes at any time, so a client cannot lock out others behind the same address (a NAT, a proxy). It is therefore
+ * Limits how often a client may be wrong. Only failed attempts are counted and refused: a valid
+ * credential passes at any time, so a client cannot lock out others behind the same address (a NAT, a proxy). It is therefore
  * no guard against guessing a key, which its 192 random bits are; it makes a client stop, and informs the operator.
  */
 export const createFailedAttempts = ({

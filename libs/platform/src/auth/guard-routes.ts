@@ -2,9 +2,8 @@ import type { FastifyContextConfig, FastifyInstance, FastifyReply, onSendHookHan
 import { isApiPage } from '../http/open-api.js'
 import { Problem } from '../problems/problem.js'
 import { grant, type Access, type Credential, type Needed, type Requester, type Scope } from './credential.js'
-import type { Authenticated } from './decorators.js'
+import { queryParameter, type Authenticated } from './decorators.js'
 import type { Identify, Shown } from './identify.js'
-import { queryParameter } from './key-in-query.js'
 import { readOnBehalfOf } from './on-behalf-of.js'
 
 declare module 'fastify' {

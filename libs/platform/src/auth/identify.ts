@@ -2,7 +2,7 @@ import { invalid, Problem } from '../problems/problem.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential } from './credential.js'
 import { createFailedAttempts, type FailedAttempts } from './failed-attempts.js'
-import { queryParameter } from './key-in-query.js'
+import { queryParameter } from './decorators.js'
 import type { Oidc } from './oidc.js'
 
 /** The credentials in a request. */

@@ -4,7 +4,7 @@ import type { Access } from './credential.js'
 export interface RouteMarks {
   readonly access?: Access
   readonly keyInQuery?: boolean
-  /** Answered whatever else is in work: it has bounds of its own, or needs none. */
+  /** Exempt from the limit on requests in work: it has a limit of its own, or needs none. */
   readonly unbounded?: boolean
 }
 
@@ -16,7 +16,7 @@ const marksOf = new WeakMap<object, RouteMarks>()
 
 /**
  * Marks a route, or all routes of a controller, where Fastify's hooks find it, in `request.routeOptions.config`: they run before
- * a body is read, guards of Nest's run after. What a method says counts more than what its class says.
+ * a body is read, guards of Nest's run after. Marks of a method override those of its class.
  */
 export const markRoutes =
   (marks: RouteMarks): ClassDecorator & MethodDecorator =>

@@ -1,21 +1,54 @@
-import { createRemoteJWKSet, customFetch, decodeJwt, errors, jwtVerify, type JWTVerifyGetKey } from 'jose'
+import { createRemoteJWKSet, customFetch, decodeJwt, errors, jwtVerify, type FetchImplementation, type JWTVerifyGetKey } from 'jose'
 import { Problem } from '../problems/problem.js'
-import type { Credential } from './credential.js'
 import { readAccessToken, refusalOf, refuse, type RefusedToken } from './access-token.js'
-import { fetchWithCooldown, discoverKeys } from './discover-keys.js'
+import type { Credential } from './credential.js'
 
 /** Only asymmetric algorithms: with a shared-secret one anybody who can verify could also sign. */
 const algorithms = ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA', 'Ed25519']
 /** Milliseconds. Keys that are known are used for ten minutes, and for an unknown one the issuer is asked twice a minute at most. */
-const waits = { afterFailure: 1_000, untilOld: 600_000, betweenLooks: 30_000 }
+const waits = { discovery: 5_000, afterFailure: 1_000, untilOld: 600_000, betweenLooks: 30_000 }
 /** Seconds that the issuer's clock may be ahead: a token is often used the moment that it was made. */
 const aheadSeconds = 5
 
 type RemoteKeys = ReturnType<typeof createRemoteJWKSet>
 
 /**
+ * Asks an issuer where its keys are (OpenID Connect Discovery 1.0).
+ * @throws Error when it cannot be asked, speaks for another issuer, or sends its keys over a less safe way than its own.
+ */
+const discoverKeys = async (issuer: string): Promise<URL> => {
+  const response = await fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, {
+    signal: AbortSignal.timeout(waits.discovery),
+  })
+  if (!response.ok) throw new Error(`the issuer answered ${response.status}`)
+  const found: unknown = await response.json()
+  const { issuer: named, jwks_uri: address } = (found ?? {}) as { issuer?: unknown; jwks_uri?: unknown }
+  if (named !== issuer) throw new Error('the discovery document speaks for another issuer')
+  const url = typeof address === 'string' ? URL.parse(address) : null
+  if (!url || (url.protocol !== 'https:' && url.protocol !== new URL(issuer).protocol)) throw new Error('jwks_uri cannot be used')
+  return url
+}
+
+/** A `fetch` that fails at once for a while after a failure, however many tokens come in that time. */
+const fetchWithCooldown = (cooldownMs: number): FetchImplementation => {
+  let coolsDownUntil = 0
+  return async (address, options) => {
+    if (performance.now() < coolsDownUntil) throw new Error('it could not be asked a moment ago')
+    try {
+      const response = await fetch(address, options)
+      if (response.ok) return response
+      throw new Error(`it answered ${response.status}`)
+    } catch (error) {
+      coolsDownUntil = performance.now() + cooldownMs
+      throw error
+    }
+  }
+}
+
+/**
  * Accepts JWTs of one issuer for one audience. The issuer's keys are found by its discovery document, cached, and fetched
- * again when a token names an unknown one or its signature does not fit: some issuers replace a key and keep its name. The issuer is not contacted before the first token that claims to be from it.
+ * again when a token names an unknown one or its signature does not fit: some issuers replace a key and keep its name.
+ * The issuer is not contacted before the first token that claims to be from it.
  */
 export const createOidc = (issuer: string, audience: string) => {
   const get = fetchWithCooldown(waits.afterFailure)
@@ -31,7 +64,7 @@ export const createOidc = (issuer: string, audience: string) => {
         throw error
       }))
 
-  /** Tells a token that is wrong from an issuer that cannot be asked: who holds a good token must not throw it away. */
+  /** Tells a wrong token from an unavailable issuer: a client must not discard a good token. */
   const askIssuer = async <Result>(ask: (keys: RemoteKeys) => Promise<Result>): Promise<Result> => {
     try {
       return await ask(await findKeys())

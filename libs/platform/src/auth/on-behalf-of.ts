@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { invalid } from '../problems/problem.js'
 
 const maxBytes = 128
@@ -12,15 +13,7 @@ export const readOnBehalfOf = (header: string | readonly string[]): string => {
   const sent = String(header)
   const isEncoded = /^[^%]*(%[\da-f]{2}[^%]*)+$/i.test(sent)
   const bytes = Buffer.from(isEncoded ? sent.replace(/%(..)/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16))) : sent, 'latin1')
-  const name = (decode(bytes) ?? (isEncoded ? '' : sent)).trim()
+  const name = (isUtf8(bytes) ? bytes.toString() : isEncoded ? '' : sent).trim()
   if (name === '' || bytes.length > maxBytes || /[\p{Cc}\p{Zl}\p{Zp}]/u.test(name)) throw invalid('On-Behalf-Of', rule)
   return name
-}
-
-const decode = (bytes: Buffer): string | undefined => {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    return undefined
-  }
 }

@@ -5,15 +5,14 @@ import { Problem } from '../problems/problem.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential, Scope } from './credential.js'
 import { createSealedCookie } from './sealed-cookie.js'
-import { sentBy } from './sent-by.js'
 
-const maxMs = 12 * 3_600_000
+const maxSessionMs = 12 * 3_600_000
 const reading = ['GET', 'HEAD', 'OPTIONS']
 
 /** Maximum sessions that were ended early and are remembered. Only a client that has a session can end it. */
 const maxEnded = 100_000
 
-/** Whose the session is: never a secret or a token. */
+/** The owner of a session. Never holds a secret or a token. */
 type Holder =
   | { readonly kind: 'apiKey'; readonly id: string; readonly proof: string }
   | { readonly kind: 'oidc'; readonly id: string; readonly scopes: readonly Scope[]; readonly issuer: string }
@@ -85,13 +84,13 @@ export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOpt
         })
       return session
     },
-    /** Refuses what a page of another service has a browser send: it could sign somebody in as somebody else. @throws Problem 403 */
+    /** Refuses a request from a page of another service: it could sign the user in as somebody else. @throws Problem 403 */
     refuseForeign: (request: FastifyRequest): void => {
       if (sentBy(request, publicUrl) === 'foreign')
         throw new Problem({ type: 'forbidden', detail: 'Only pages of this service may begin or end a session in a browser.' })
     },
     begin: (request: FastifyRequest, reply: FastifyReply, credential: Credential): Session => {
-      const expiresAt = Math.min(Date.now() + maxMs, credential.expiresAt ?? Infinity)
+      const expiresAt = Math.min(Date.now() + maxSessionMs, credential.expiresAt ?? Infinity)
       cookie.write(request, reply, { ...holderOf(credential), session: randomUUID() }, expiresAt)
       return { ...credential, expiresAt }
     },
@@ -103,3 +102,18 @@ export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOpt
   }
 }
 export type Sessions = ReturnType<typeof createSessions>
+
+/**
+ * Tells if a request comes from a page of this service (`own`) or of another (`foreign`). `unknown`: no header says so,
+ * as with clients that are not browsers. `Sec-Fetch-Site` counts more than `Origin`: a proxy may have changed `Host`.
+ * @param publicUrl how others reach the service, where that is set
+ */
+const sentBy = ({ headers, host }: FastifyRequest, publicUrl: string | undefined): 'own' | 'foreign' | 'unknown' => {
+  const { origin, 'sec-fetch-site': site } = headers
+  if (site !== undefined) return site === 'same-origin' ? 'own' : 'foreign'
+  if (origin === undefined) return 'unknown'
+  const page = URL.parse(origin)
+  if (!page) return 'foreign'
+  // Only the host: a proxy that ends TLS may not say that it did.
+  return page.host === host?.toLowerCase() || page.origin === (publicUrl && new URL(publicUrl).origin) ? 'own' : 'foreign'
+}

@@ -25,16 +25,14 @@ export class ProblemsController {
   ) {
     const slug = earlierNames[named] ?? named
     if (!isType(slug)) throw new Problem({ type: 'not-found', detail: 'There is no such type of problem.' })
-    varyBy(reply, 'Accept')
+    // The answer may vary by origin already.
+    void reply.header('Vary', [reply.getHeader('Vary') ?? [], 'Accept'].flat().join(', '))
     if (!accept?.includes('text/html')) return describe(slug)
     void reply.header('Content-Type', 'text/html; charset=utf-8')
     return problemPage(slug)
   }
 }
 
-/** Beside what the answer depends on already, as the origin. */
-const varyBy = (reply: FastifyReply, header: string): void =>
-  void reply.header('Vary', [reply.getHeader('Vary') ?? [], header].flat().join(', '))
 /** Of release 9db1f1e. */
 const earlierNames: Readonly<Record<string, ProblemType>> = { 'still-unfit': 'still-not-recognised' }
 const isType = (slug: string): slug is ProblemType => Object.hasOwn(problemTypes, slug)

@@ -2,12 +2,11 @@ import { BlockList } from 'node:net'
 import { join } from 'node:path'
 import { scopes, type Scope } from '../auth/credential.js'
 import { readEventStore, storeForms } from './event-store-address.js'
-import { readRanges } from './ip-ranges.js'
-import { isLoopback } from './loopback.js'
+import { isLoopback, readRanges } from './addresses.js'
 import type { Reader } from './reader.js'
 import type { EventStoreSettings } from './settings.js'
 
-/** The widest private networks are 10.0.0.0/8 and fc00::/7: what is wider holds clients, who could then name any address as theirs. */
+/** The widest private networks are 10.0.0.0/8 and fc00::/7: a wider range holds clients, who could then name any address as theirs. */
 const widest = { ipv4: 8, ipv6: 7 }
 
 /** Reads access settings: `API_KEYS_FILE`, `OIDC_*`, `METRICS_SCOPE`, `DOCS_SCOPE`, `EVENTS_KEY_IN_QUERY` and `TRUSTED_PROXIES`. */

@@ -1,10 +1,10 @@
 import { vendorVariables } from './environment.js'
-import { isLoopback } from './loopback.js'
+import { isLoopback } from './addresses.js'
 import { publishedSecrets, weaknessOf } from './published-secrets.js'
 import type { Reader } from './reader.js'
 
 /** Highest id that fits the vendor's 32 bits. */
-const highestAppId = 4_294_967_295
+const maxAppId = 4_294_967_295
 
 /**
  * `SANDBOX`: `allow` says that a sandbox is meant, and `beside` that `serve` has started one because no vendor was named.
@@ -51,7 +51,7 @@ export const readLive = (reader: Reader, isSandbox: boolean) => {
 
   return {
     baseUrl: address?.href.replace(/\/+$/, '') ?? '',
-    sdkAppId: integer('LIVE_SDK_APP_ID', 0, 1, highestAppId),
+    sdkAppId: integer('LIVE_SDK_APP_ID', 0, 1, maxAppId),
     adminAccount: text('LIVE_ADMIN_ACCOUNT') ?? '',
     secretKey,
     timeoutMs: integer('LIVE_TIMEOUT_MS', 5000, 100, 60_000),

@@ -1,6 +1,6 @@
 import type { BlockList } from 'node:net'
 import type { Environment } from './environment.js'
-import { isNarrow, readRanges } from './ip-ranges.js'
+import { isNarrow, readRanges } from './addresses.js'
 import type { SettingProblem } from './settings.js'
 
 export type Reader = ReturnType<typeof createReader>

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { createServer } from 'node:net'
+import { createServer, type ListenOptions } from 'node:net'
 
 export type EventStoreSettings =
   | { readonly kind: 'sqlite'; readonly path: string }
@@ -33,16 +33,25 @@ export class PortInUseError extends SettingsError {
   }
 }
 
+/** Listens for a moment. @returns the error, if that fails */
+export const tryListening = async (options: ListenOptions): Promise<NodeJS.ErrnoException | undefined> => {
+  const probe = createServer()
+  try {
+    await once(probe.listen(options), 'listening')
+    return undefined
+  } catch (error) {
+    return error as NodeJS.ErrnoException
+  } finally {
+    await new Promise((resolve) => probe.close(resolve))
+  }
+}
+
 /**
  * Checks that no other program listens at a port.
  * @param port 0, any free one, needs no check
  * @throws PortInUseError that names the variable; an Error if listening fails for another reason
  */
 export const assertFreePort = async (variable: string, host: string, port: number): Promise<void> => {
-  if (port === 0) return
-  const probe = createServer().listen(port, host)
-  await once(probe, 'listening').catch((error: NodeJS.ErrnoException) => {
-    throw error.code === 'EADDRINUSE' ? new PortInUseError(variable, port) : error
-  })
-  await once(probe.close(), 'close')
+  const error = port === 0 ? undefined : await tryListening({ host, port })
+  if (error) throw error.code === 'EADDRINUSE' ? new PortInUseError(variable, port) : error
 }

@@ -10,7 +10,7 @@ interface Begun {
 /**
  * A ledger belongs to the vendor and the application that it was begun with: any other knows none of its rooms, and the walk for
  * drift would write down that they are all gone.
- * @returns which setting is wrong; undefined when the ledger is that of the settings
+ * @returns the wrong setting; undefined when the ledger is that of the settings
  */
 export const checkOwnLedger = (
   { sdkAppId, isSandbox }: Begun,

@@ -32,3 +32,12 @@ export const isNarrow = (range: string, min: { readonly ipv4: number; readonly i
   const isMapped = new URL(`http://[${address}]`).hostname.startsWith('[::ffff:')
   return bits >= (isMapped || inRange.check('::ffff:0:0', 'ipv6') ? mappedBits + min.ipv4 : min.ipv6)
 }
+
+/** True if an address is on this machine: no other party can listen or answer. */
+export const isLoopback = ({ hostname }: URL): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
+
+/** The address at which this machine reaches a service with these settings `HOST` and `PORT`. */
+export const addressHere = (host: string, port: number): string => {
+  const name = host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
+  return `http://${name.includes(':') ? `[${name}]` : name}:${port}`
+}
