@@ -32,12 +32,12 @@ export interface CompiledProjection {
 
 type Handler = (state: object, event: object) => void
 
-/** A text that does not come to an end must not keep the process for good: milliseconds for so many events in one go. */
+/** A text that does not come to an end must not keep the process for good: milliseconds for so many events in one batch. */
 const limit = { timeout: 5_000 }
-const inOneGo = 2_000
+const batchSize = 2_000
 
 /** The machine was busy or asleep: the text is not at fault. */
-class NoTime extends Error {
+class Starved extends Error {
   override readonly message = 'the machine left the projection no time'
 }
 
@@ -53,7 +53,7 @@ const boundedRuns = () => {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
       const { user, system } = process.threadCpuUsage(begun)
       usedMs += (user + system) / 1_000
-      throw usedMs < limit.timeout / 2 ? new NoTime() : error
+      throw usedMs < limit.timeout / 2 ? new Starved() : error
     }
   }
 }
@@ -91,7 +91,7 @@ export const compileProjection = (definition: ProjectionDefinition, runBounded =
     runBounded(new vm.Script(source, { filename: `${name}.js` }), context)
     if (handlers.size === 0) throw new Error('it has no handlers: it must call fromCategory().when()')
   } catch (error) {
-    if (error instanceof NoTime) return compileProjection(definition, runBounded)
+    if (error instanceof Starved) return compileProjection(definition, runBounded)
     throw new ProjectionFault(`projection ${name}: ${String(error)}`)
   }
 
@@ -104,7 +104,7 @@ export const compileProjection = (definition: ProjectionDefinition, runBounded =
       emitted = []
       let next = 0
       realm['$run'] = () => {
-        for (const end = next + inOneGo; next < end && next < events.length; next += 1) {
+        for (const end = next + batchSize; next < end && next < events.length; next += 1) {
           current = events[next]!
           handlers.get(current.type)!({}, viewOf(current))
         }
@@ -112,7 +112,7 @@ export const compileProjection = (definition: ProjectionDefinition, runBounded =
       try {
         while (next < events.length) runBounded(callRun, context)
       } catch (error) {
-        if (error instanceof NoTime) throw error
+        if (error instanceof Starved) throw error
         throw new ProjectionFault(`${String(error)} (event ${current?.revision}@${current?.stream}, ${current?.type})`)
       }
       return emitted

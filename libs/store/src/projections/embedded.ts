@@ -21,7 +21,7 @@ interface Output {
 
 /**
  * Runs the projections over the events of one room when their output is asked for, for stores that cannot run them themselves. Each
- * entry follows from one event alone: so what was worked out is held, and read on from.
+ * entry follows from one event alone: so the output is cached, and extended as the room grows.
  *
  * @example
  * const projections = createEmbeddedProjections(store, projectionDefinitions)
@@ -51,7 +51,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
       types,
       handle: (events: readonly RecordedEvent[]): readonly Emission[] => {
         processed.set(definition.name, (processed.get(definition.name) ?? 0) + events.length)
-        return runAgain(run, events)
+        return runWithRetries(run, events)
       },
     }
   }
@@ -116,12 +116,12 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
 }
 
 /** A machine that was busy or asleep left the text no time: that is no fault of it. */
-const runAgain = (run: CompiledProjection['run'], events: readonly RecordedEvent[], tries = 3): readonly Emission[] => {
+const runWithRetries = (run: CompiledProjection['run'], events: readonly RecordedEvent[], tries = 3): readonly Emission[] => {
   try {
     return run(events)
   } catch (error) {
     if (error instanceof ProjectionFault || tries === 0) throw error
-    return runAgain(run, events, tries - 1)
+    return runWithRetries(run, events, tries - 1)
   }
 }
 
@@ -131,7 +131,7 @@ const toEntry = ({ cause, stream, type, data }: Emission, revision: number): Emi
   return {
     stream,
     revision,
-    // Few want it, and it takes longer than all the rest.
+    // Lazy: few callers need it, and it takes longer than all the rest.
     get id() {
       return v5(`${revision}@${stream}`, namespace)
     },

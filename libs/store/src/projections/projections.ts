@@ -37,16 +37,15 @@ export interface ProjectionStatus {
 
 export interface ProjectionLogLine {
   readonly level: 'info' | 'warn' | 'error'
-  /** Absent: it concerns the output file as a whole. */
-  readonly projection?: string
+  readonly projection: string
   readonly message: string
 }
 
 /** Projections that run, here or at the server, and what they emitted. */
 export interface Projections {
-  /** Opens the output and begins to follow the log; resolves before it has caught up. */
+  /** Deploys them where a server runs them; resolves before they have caught up. */
   start(): Promise<void>
-  /** Stops after the batch in hand; what is done is on disk. */
+  /** Frees the memory of this process; a server's projections go on. */
   stop(): Promise<void>
   /** Reads an emitted stream; a missing one gives nothing. Only the current epoch is shown. */
   readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>

@@ -1,6 +1,5 @@
-import { countEpochs, livingRecords } from './plan.js'
+import { countEpochs, livingRecords, versionOf } from './plan.js'
 import type { ProjectionServer } from './server.js'
-import { versionOf } from './text.js'
 
 /** Milliseconds after which another instance may have begun a new epoch. */
 const trustedFor = 200

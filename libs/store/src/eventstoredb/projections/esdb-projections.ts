@@ -6,16 +6,14 @@ import type { Connection } from '../connection.js'
 import { mayPass } from '../fault.js'
 import type { Reader } from '../read.js'
 import { insist } from '../retry.js'
-import { deploy, nextStep } from './deploy.js'
+import { deploy, inDeploymentTurn, nextStep } from './deploy.js'
 import { createDeployments } from './epochs.js'
-import type { Wanted } from './plan.js'
+import { deployedText, type Wanted } from './plan.js'
 import { readEmitted, readEmittedFor } from './read-emitted.js'
 import { isRefusal } from './refusal.js'
 import { createProjectionServer } from './server.js'
-import { stateOf } from './state.js'
+import { stateOf } from './status.js'
 import { requireByCategory, checkSystemProjections } from './system-projections.js'
-import { deployedText } from './text.js'
-import { inTurn } from './turn.js'
 
 export interface EsdbProjectionsOptions {
   /**
@@ -32,10 +30,10 @@ export interface EsdbProjectionsOptions {
 /** Milliseconds: a status that comes late is of no use to anybody. */
 const statusPatience = 1_500
 const deployPatience = 8_000
-/** Between two looks at how far a rebuild is. */
+/** Between two polls of a rebuild. */
 const pollEvery = 100
 
-/** Projections that the server runs. `start` deploys them; to stop them is not ours, other instances read them too. */
+/** Projections that the server runs. `start` deploys them; `stop` leaves them running for other instances. */
 export const createEsdbProjections = (
   connection: Connection,
   reader: Reader,
@@ -64,7 +62,7 @@ export const createEsdbProjections = (
 
   const status = async (name: string): Promise<ProjectionStatus> => {
     const { category, types, wanted } = named(name)
-    // In this order: what was linked, and handled, in the meantime counts.
+    // In this order, so that events which are linked and handled meanwhile count.
     const unlinked = await categories.countUnlinked(category)
     const last = await categories.lastEntry(category, types)
     const [{ handled, ...shown }, deployed, unfed] = await Promise.all([
@@ -95,7 +93,7 @@ export const createEsdbProjections = (
       await deploy(server, connection, name, wanted, (message) => log({ level: 'info', projection: name, message }))
   }
 
-  /** The cause of the fault may be over, and the embedded ones try again at each start too. */
+  /** The cause of the fault may be over. */
   const reviveFaulted = async (name: string): Promise<void> => {
     const { status, stateReason } = await stateOf(quick, name)
     if (status !== 'Faulted') return
@@ -109,7 +107,7 @@ export const createEsdbProjections = (
       try {
         await requireByCategory(server, connection)
         const steps = await Promise.all([...checked].map(([name, { wanted }]) => nextStep(server, name, wanted)))
-        if (steps.some((step) => step !== 'leave')) await inTurn(store, deployAll)
+        if (steps.some((step) => step !== 'leave')) await inDeploymentTurn(store, deployAll)
         for (const name of checked.keys()) await reviveFaulted(name)
       } finally {
         deployments.forget()

@@ -13,7 +13,7 @@ const statusDeadline = 1_500
 const changeDeadline = 2_000
 
 /**
- * The server's management of projections. What only asks is tried again while the server is unavailable, and only then.
+ * The server's management of projections. Reads are retried while the server is unavailable, and only then.
  * @param patience milliseconds for which a server that is unavailable is asked again
  */
 export const createProjectionServer = (connection: Connection, patience: number) => {
@@ -21,7 +21,7 @@ export const createProjectionServer = (connection: Connection, patience: number)
   const call = <T>(work: (client: EventStoreDBClient) => Promise<T>): Promise<T> =>
     insist(connection, patience, () => work(connection.client).catch(refuse))
 
-  /** Tried once: what became of it is seen in the records. */
+  /** Tried once: the records show the result. */
   const change = async (work: (client: EventStoreDBClient, options: BaseOptions) => Promise<void>): Promise<void> => {
     const { client } = connection
     await goToLeader(client, changeDeadline)

@@ -1,5 +1,8 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import type { ProjectionDetails } from '@eventstore/db-client'
 import type { ProjectionStatus } from '#store/projections'
+import { isRefusal, ProjectionsRefused, type Answer } from './refusal.js'
+import type { ProjectionServer } from './server.js'
 
 /** On its way to running: it was not stopped, and will be there in a moment. */
 const starting = new Set(['Running', 'Creating', 'Loading', 'Loaded', 'Preparing', 'Prepared', 'Starting'])
@@ -25,4 +28,53 @@ export const reasonOf = ({ status, stateReason }: Pick<ProjectionDetails, 'statu
     .join(' ')
   if (reason) return reason
   return status === 'Running' ? null : `the server says: ${status}`
+}
+
+/** Milliseconds between two polls of a projection that the server cannot describe yet. */
+const pollEvery = 50
+const maxPolls = 20
+
+/**
+ * The state of one projection, asked for by its name: one broken text is enough for the server to fail at listing all of them.
+ *
+ * @returns also `handled`, the number of the last entry of its category that was handled; -1 before the first one
+ * @throws StoreUnavailable
+ * @throws ProjectionsRefused
+ */
+export const stateOf = async (server: ProjectionServer, name: string) => {
+  try {
+    const details = await pollDetails(server, name)
+    return {
+      status: statusOf(details.status),
+      stateReason: reasonOf(details),
+      handled: handledOf(details),
+      eventsProcessed: Number(details.eventsProcessedAfterRestart),
+    }
+  } catch (error) {
+    const answer = error instanceof ProjectionsRefused ? error.answer : undefined
+    const known = answer && withoutDetails[answer]
+    if (!known) throw error
+    return { ...known, handled: -1, eventsProcessed: 0 }
+  }
+}
+
+/** Polls: a projection reports its fault a moment after it stops, and nothing at first after a start, as by a new leader. */
+const pollDetails = async (server: ProjectionServer, name: string): Promise<ProjectionDetails> => {
+  for (let poll = 0; ; poll += 1) {
+    try {
+      const details = await server.status(name)
+      if (!details.status.includes('FaultedStopping') || poll === maxPolls) return details
+    } catch (error) {
+      if (!isRefusal(error, 'Broken') || poll === maxPolls) throw error
+    }
+    await delay(pollEvery)
+  }
+}
+
+const withoutDetails: Partial<Record<Answer, Pick<ProjectionStatus, 'status' | 'stateReason'>>> = {
+  NotFound: { status: 'Stopped', stateReason: 'it is not deployed' },
+  Broken: {
+    status: 'Faulted',
+    stateReason: 'the server cannot describe it: the text that it holds does not compile. Start the service again, it deploys its own',
+  },
 }

@@ -26,7 +26,7 @@ export const requireByCategory = async (server: ProjectionServer, connection: Co
   }
 }
 
-/** Why our projections get nothing to read at the moment; undefined where they do. */
+/** The reason why our projections get no events at the moment; undefined if they do. */
 export const checkSystemProjections = async (server: ProjectionServer): Promise<string | undefined> => {
   const status = await statusOfSystem(server)
   return status === 'Running' ? undefined : `the server's projection ${byCategory}, which it reads, is ${status ?? 'not there'}`

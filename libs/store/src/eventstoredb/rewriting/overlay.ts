@@ -1,4 +1,4 @@
-import type { EventToAppend, JsonObject, RecordedEvent, Rewriting, Rewritten } from '#store'
+import { inAppends, type EventToAppend, type JsonObject, type RecordedEvent, type Rewriting, type Rewritten } from '#store'
 
 /** A stretch of a stream at the server. */
 export interface Stretch {
@@ -12,7 +12,7 @@ export interface Stretch {
 }
 
 /** Part of a rewriting, as it is stored. */
-export type RewritingPart = {
+type RewritingPart = {
   readonly rewritingId: string
   readonly events: readonly {
     readonly position: string
@@ -28,12 +28,8 @@ export type RewritingPart = {
   readonly moved?: readonly { readonly from: string; readonly to: string; readonly end: number }[]
 }
 
-/** The parts that say what has changed, each with about so many characters. */
-export const partsOf = (
-  rewritingId: string,
-  changes: readonly Rewritten[],
-  inParts: <T>(all: readonly T[], sizeOf: (one: T) => number) => readonly (readonly T[])[],
-): readonly RewritingPart[] => {
+/** Cuts a rewriting into parts that one append can hold. */
+export const partsOf = (rewritingId: string, changes: readonly Rewritten[]): readonly RewritingPart[] => {
   const events = changes.map(({ before, now: { id, type, data, metadata, position } }) => ({
     position: String(position),
     idBefore: before.id,
@@ -46,7 +42,7 @@ export const partsOf = (
   for (const { before, now } of changes)
     if (before.stream !== now.stream) ends.set(before.stream, { from: before.stream, to: now.stream, end: before.revision + 1 })
   const streams = [...new Set(changes.flatMap(({ before, now }) => [before.stream, now.stream]))]
-  const parts = inParts(events, (event) => JSON.stringify(event).length)
+  const parts = inAppends(events, (event) => JSON.stringify(event).length)
   return parts.map((some, index) => ({
     rewritingId,
     events: some,
@@ -113,4 +109,3 @@ export const createOverlay = () => {
     },
   }
 }
-export type Overlay = ReturnType<typeof createOverlay>

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto'
 import {
   bareEvent,
   createTurns,
-  inAppends,
   type EventStore,
   type ExpectedRevision,
   type ReadAllOptions,
@@ -12,7 +11,7 @@ import {
 import { createOverlay, partsOf, type Stretch } from './overlay.js'
 
 /** The server's stream of replacements for events. No reader sees it. */
-export const overlayStream = 'rewrittenEvents'
+const overlayStream = 'rewrittenEvents'
 
 const matches = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
@@ -21,8 +20,8 @@ const matches = (stream: string, prefixes: readonly string[] | undefined): boole
 const kindOf = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
 
 /**
- * Lets events of a store be rewritten that cannot change any: the new ones are stored beside them, and laid over all that is read. What
- * other processes have rewritten is shown from the next `findRewritten` on, or from when a follower meets it.
+ * Rewrites events on a store that cannot change any: the new ones are stored beside them, and laid over all that is read.
+ * Rewritings of other processes are shown from the next `findRewritten` on, or from when a follower meets them.
  */
 export const createRewritable = async (store: EventStore) => {
   const overlay = createOverlay()
@@ -112,7 +111,7 @@ export const createRewritable = async (store: EventStore) => {
   const rewrite: EventStore['rewrite'] = (changes) =>
     inTurn('rewrite', async () => {
       if (changes.length === 0) return true
-      for (const part of partsOf(randomUUID(), changes, inAppends)) {
+      for (const part of partsOf(randomUUID(), changes)) {
         const event = bareEvent('EventsRewritten', part, new Date().toISOString())
         for (let isWritten = false; !isWritten;) {
           if (!changes.every(({ before }) => overlay.isCurrent(before))) return false

@@ -1,7 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { countEpochs, planStep, type ProjectionRecord, type Step, type Wanted } from '../../../src/eventstoredb/projections/plan.js'
-import { deployedText, versionOf } from '../../../src/eventstoredb/projections/text.js'
+import {
+  countEpochs,
+  deployedText,
+  planStep,
+  versionOf,
+  type ProjectionRecord,
+  type Step,
+  type Wanted,
+} from '../../../src/eventstoredb/projections/plan.js'
 
 const textOf = (version: number, source = 'text') => deployedText({ name: 'p', version, source, emits: true })
 const wanted = (version: number, source?: string): Wanted => ({ text: textOf(version, source), version, emits: true })
