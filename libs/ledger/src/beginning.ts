@@ -17,9 +17,9 @@ export const readBeginning = async (store: EventLog): Promise<Beginning | undefi
 }
 
 /**
- * Writes down whose rooms the ledger records, where it does not say so yet. Instances may do so at the same time.
+ * Records the application that the ledger belongs to, unless it is recorded already. Instances may do so at the same time.
  * @param now RFC 3339
- * @returns whose they are: with what was wanted only the caller can compare it
+ * @returns the recorded application, for the caller to compare with the wanted one
  * @throws StoreUnavailable
  */
 export const beginLedger = async (store: EventStore, wanted: Beginning, now: () => string): Promise<Beginning> => {
@@ -28,6 +28,6 @@ export const beginLedger = async (store: EventStore, wanted: Beginning, now: () 
   const { sdkAppId, isSandbox = false } = wanted
   // Its id is random, not derived: it distinguishes ledgers of the same application.
   const { ok } = await store.append(beginningStream, [bareEvent('LedgerBegun', { sdkAppId, isSandbox }, now())], 'noStream')
-  // Another instance was faster: what it wrote holds.
+  // Another instance was faster: its event counts.
   return ok ? wanted : ((await readBeginning(store)) ?? wanted)
 }

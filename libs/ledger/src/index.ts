@@ -1,6 +1,5 @@
 /** The application: what is done with rooms. Returns values, and knows no HTTP. */
-export { createAccessLog, type AccessLog, type AccessPage } from './access-log.js'
-export type { Access, AccessFilter, PresentedAccess } from './access-reader.js'
+export { createAccessLog, type Access, type AccessFilter, type AccessLog, type AccessPage, type PresentedAccess } from './access-log.js'
 export { createAnomalies, type Anomalies, type AnomaliesFound } from './anomalies/read-anomalies.js'
 export { createReviews, type Reviews } from './anomalies/reviews.js'
 export { beginLedger, readBeginning } from './beginning.js'

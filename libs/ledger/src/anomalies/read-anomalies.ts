@@ -2,14 +2,14 @@ import type { AnomaliesPage, AnomalyFilter, Directory, Page, PageRequest } from 
 import { type Anomaly, anomalyKey, compareKeys, earlierKinds, isFact, roomStreamOf, usualLateMs } from '#room'
 import { decodeCursor, encodeCursor, type EventStore } from '#store'
 import { isRefusal, type Refusal } from '../refusal.js'
-import { searchRoom, type SoughtAnomalies } from './search-room.js'
+import { searchRoom, type AnomalySearch } from './search-room.js'
 
 /** Limits of one answer; a room is searched whole, however long it is. On a server each takes some milliseconds. */
 const max = { events: 20_000, rooms: 200 }
-const roomsAPage = 100
+const roomsPerPage = 100
 
 /** Behind a room, or behind an anomaly in it. */
-export interface Place {
+interface Place {
   readonly roomId: string
   readonly key?: Key
 }
@@ -17,8 +17,8 @@ type Key = readonly [occurredAt: string, kind: string, eventId: string]
 
 const keyOf = ({ occurredAt, kind, eventIds }: Anomaly): Key => [occurredAt, kind, eventIds.at(-1)!]
 
-/** @returns undefined for what is no cursor of a walk; earlier releases gave them out for every list */
-export const placeIn = (cursor: string): Place | undefined => {
+/** @returns undefined if it is not a cursor of a walk; earlier releases gave them out for every list */
+const placeIn = (cursor: string): Place | undefined => {
   const [roomId, occurredAt, kind, eventId]: readonly string[] =
     decodeCursor(cursor, ['text', 'text', 'text', 'text']) ?? decodeCursor(cursor, ['text']) ?? []
   if (roomId === undefined) return undefined
@@ -32,7 +32,7 @@ export const placeIn = (cursor: string): Place | undefined => {
 const walkRooms = async (
   store: EventStore,
   rooms: Iterable<string>,
-  { limit, from, ...sought }: SoughtAnomalies & Pick<PageRequest, 'limit'> & { readonly from: Place | undefined },
+  { limit, from, ...search }: AnomalySearch & Pick<PageRequest, 'limit'> & { readonly from: Place | undefined },
 ): Promise<Page<Anomaly>> => {
   const items: Anomaly[] = []
   const page = (behind?: string): Page<Anomaly> => {
@@ -44,7 +44,7 @@ const walkRooms = async (
   let behind: string | undefined
   for (const room of rooms) {
     if (items.length > limit || looked.rooms >= max.rooms || looked.events >= max.events) return page(behind)
-    const { anomalies, events } = await searchRoom(store, room, sought)
+    const { anomalies, events } = await searchRoom(store, room, search)
     const key = from?.roomId === room ? from.key : undefined
     const left = key ? anomalies.filter((anomaly) => compareKeys(keyOf(anomaly), key) > 0) : anomalies
     for (const anomaly of left.toSorted((a, b) => compareKeys(keyOf(a), keyOf(b)))) items.push(anomaly)
@@ -59,9 +59,9 @@ const walkRooms = async (
 function* roomsFrom(directory: Pick<Directory, 'roomIds'>, from: Place | undefined): Generator<string> {
   if (from?.key) yield from.roomId
   for (let after = from?.roomId; ;) {
-    const page = directory.roomIds({ limit: roomsAPage, after })
+    const page = directory.roomIds({ limit: roomsPerPage, after })
     yield* page
-    if (page.length < roomsAPage) return
+    if (page.length < roomsPerPage) return
     after = page.at(-1)
   }
 }
@@ -74,7 +74,7 @@ interface AnomaliesQuery extends AnomalyFilter, PageRequest {
 export type AnomaliesFound = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total'>>
 
 /**
- * Lists what an auditor should look at, the newest first, out of the index. With another bound than the usual one for late
+ * Lists anomalies, the newest first, out of the index. With another bound than the usual one for late
  * callbacks, rooms are read.
  */
 export const createAnomalies = (store: EventStore, directory: Pick<Directory, 'roomIds' | 'listAnomalies'>) => {

@@ -7,10 +7,7 @@ import type { Refusal } from '../refusal.js'
 import { readRoom } from './search-room.js'
 
 interface NewReview {
-  readonly events: readonly {
-    readonly roomId: string
-    readonly eventId: string
-  }[]
+  readonly events: readonly { readonly roomId: string; readonly eventId: string }[]
   /** Default: every anomaly that the events show. */
   readonly kinds?: readonly AnomalyKind[] | undefined
   readonly note: string
@@ -20,7 +17,7 @@ interface NewReview {
 }
 
 /**
- * Writes down that somebody looked at anomalies, at all of them or, where one is none, at none: in the stream of each room, which is
+ * Records a review of all the given anomalies, or of none if an event shows none. It goes into the stream of each room, which is
  * read for its anomalies anyway, and is under the tree. Folding a room passes over it, and the feed does not show it. A note that is
  * sent again, such as by a second click, is there once.
  */
@@ -35,8 +32,8 @@ export const createReviews = (store: EventStore, { sdkAppId, now }: Stamp) => {
       const anomalies = rooms.get(roomId)!.filter((one) => one.eventIds.at(-1) === eventId && (wanted?.includes(one.kind) ?? true))
       return { roomId, eventId, anomalies }
     })
-    const odd = looked.find(({ anomalies }) => anomalies.length === 0)
-    if (odd) return { refused: 'no-anomaly', eventId: odd.eventId }
+    const withoutAnomaly = looked.find(({ anomalies }) => anomalies.length === 0)
+    if (withoutAnomaly) return { refused: 'no-anomaly', eventId: withoutAnomaly.eventId }
     const isSame = (one: Review): boolean => one.note === note && isDeepStrictEqual(one.by, by)
 
     const write = async ({ roomId, eventId, anomalies }: (typeof looked)[number]): Promise<Review> => {

@@ -2,11 +2,11 @@ import type { AnomalyFilter } from '#index'
 import type { EventStore } from '#store'
 import { anomaliesOf, foldRoom, roomStreamOf, toRoomEvent, type Anomaly, type RoomState } from '#room'
 
-export interface SoughtAnomalies extends Omit<AnomalyFilter, 'roomId'> {
+export interface AnomalySearch extends Omit<AnomalyFilter, 'roomId'> {
   readonly lateMs: number
 }
 
-export interface SearchedRoom {
+interface SearchedRoom {
   /** Matching anomalies, newest first. */
   readonly anomalies: readonly Anomaly[]
   /** How many events were looked at. */
@@ -18,7 +18,7 @@ export interface SearchedRoom {
 export const searchRoom = async (
   store: EventStore,
   roomId: string,
-  { kinds, reviewed, since = '', lateMs }: SoughtAnomalies,
+  { kinds, reviewed, since = '', lateMs }: AnomalySearch,
 ): Promise<SearchedRoom> => {
   const room = await readRoom(store, roomId)
   const all = anomaliesOf(roomId, room, { lateMs })

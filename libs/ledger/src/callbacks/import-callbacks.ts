@@ -12,7 +12,7 @@ export type ImportResult =
 /**
  * Backfills callbacks, which take the same way as those that come live.
  * @param now RFC 3339
- * @returns takes lines (JSON) and says what became of each, in their order, when all of them are on disk
+ * @returns takes lines (JSON) and gives the result of each, in their order, when all of them are on disk
  */
 export const createCallbackImport =
   ({ receiveAll }: CallbackReceiver, { during }: ImportMark, now: () => string) =>

@@ -6,10 +6,10 @@ import { isOfLog, unwrapLine, type Logged } from './unwrap-line.js'
 /** Characters of `command`, `clientIp` and `optPlatform`. */
 const maxText = 1_000
 /** Bytes of a body, as of one that comes live. */
-const largestBody = 256 * 1024
+const maxBodyBytes = 256 * 1024
 
 /** A line that cannot be imported, and why: names the field and the limit, never a value. */
-export interface BadLine {
+interface BadLine {
   readonly why: string
 }
 
@@ -21,9 +21,9 @@ const fields = ['body', 'command', 'receivedAt', 'clientIp', 'optPlatform']
 const refusals = [401, 403]
 
 /**
- * Reads one line of a backfill: an object with `body`, a callback itself, or what a log makes of one. Whether `body` is a callback is
- * not looked at.
- * @param now RFC 3339; what claims to have been received later is refused
+ * Reads one line of a backfill: an object with `body`, a callback itself, or a log line that holds one. The content of
+ * `body` is not checked.
+ * @param now RFC 3339; a later `receivedAt` is refused
  */
 export const readImportLine = (text: string, now: string): SentCallback | BadLine => {
   const line = tryParse(text)
@@ -39,10 +39,10 @@ export const readImportLine = (text: string, now: string): SentCallback | BadLin
     if (members.has(name)) return bad(`${name} comes twice`)
     members.set(name, value)
   }
-  const receivedAt = line['receivedAt'] === undefined ? undefined : toUtc(line['receivedAt'])
+  const receivedAt = line['receivedAt'] === undefined ? undefined : readTime(line['receivedAt'])
   // As it is written: parsed, it could lose digits.
   const body = isObject(line['body']) ? members.get('body') : line['body']
-  const why = flawOfTime(receivedAt, now) ?? flawOfTexts(line) ?? flawOfBody(body)
+  const why = checkTime(receivedAt, now) ?? checkTexts(line) ?? checkBody(body)
   if (why !== undefined) return bad(why)
   const { command, clientIp, optPlatform } = line as Readonly<Record<string, string | undefined>>
   return { command, clientIp, optPlatform, receivedFrom: imported, receivedAt: receivedAt ?? undefined, body: body as string }
@@ -52,23 +52,23 @@ const readLogged = ({ body, status, receivedAt: time, command, clientIp, optPlat
   if (status !== undefined && refusals.includes(status))
     return bad(`the request was refused with ${status}: it may not have been the vendor's`)
   const receivedAt = time === undefined ? undefined : toRfc3339(time)
-  const why = flawOfTime(receivedAt, now) ?? flawOfTexts({ command, clientIp, optPlatform }) ?? flawOfBody(body)
+  const why = checkTime(receivedAt, now) ?? checkTexts({ command, clientIp, optPlatform }) ?? checkBody(body)
   return why === undefined ? { command, clientIp, optPlatform, receivedFrom: imported, receivedAt, body } : bad(why)
 }
 
-const toUtc = (value: unknown): string | null => {
+const readTime = (value: unknown): string | null => {
   const time = toUnixMs(value)
   return time === undefined ? null : toRfc3339(time)
 }
 
-const flawOfTime = (receivedAt: string | null | undefined, now: string): string | undefined => {
+const checkTime = (receivedAt: string | null | undefined, now: string): string | undefined => {
   if (receivedAt === undefined) return undefined
   if (receivedAt === null) return 'receivedAt must be an RFC 3339 time such as 2026-03-26T17:29:16.000Z'
   if (receivedAt > now) return 'receivedAt lies in the future'
   return receivedAt < earliest ? 'receivedAt lies before 2015' : undefined
 }
 
-const flawOfTexts = (line: Readonly<Record<string, unknown>>): string | undefined => {
+const checkTexts = (line: Readonly<Record<string, unknown>>): string | undefined => {
   for (const name of texts) {
     const value = line[name]
     if (value === undefined) continue
@@ -78,11 +78,11 @@ const flawOfTexts = (line: Readonly<Record<string, unknown>>): string | undefine
   return undefined
 }
 
-const flawOfBody = (body: unknown): string | undefined => {
+const checkBody = (body: unknown): string | undefined => {
   if (body === undefined) return 'body is required'
   if (typeof body !== 'string') return 'body must be an object, or its text as it was received'
   const bytes = Buffer.byteLength(body)
-  if (bytes > largestBody) return `body has ${bytes} bytes; the limit is ${largestBody}`
+  if (bytes > maxBodyBytes) return `body has ${bytes} bytes; the limit is ${maxBodyBytes}`
   return body.isWellFormed() ? undefined : 'body holds half a surrogate pair, which no bytes can stand for'
 }
 

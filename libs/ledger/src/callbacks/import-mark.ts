@@ -23,7 +23,7 @@ export const createImportMark = (store: EventStore, now: () => string) => {
     /** Marks the time that this work takes as one of an import. @throws StoreUnavailable */
     during: async <Result>(work: () => Promise<Result>): Promise<Result> => {
       await mark()
-      // A mark that is missed is followed by another; the work itself finds out what is wrong with the store.
+      // Another mark follows a missed one, and the work itself reports an unavailable store.
       const timer = setInterval(() => void mark().catch(() => undefined), markEveryMs)
       try {
         return await work()

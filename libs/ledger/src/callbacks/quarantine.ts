@@ -24,7 +24,7 @@ export interface Replayed {
 /** Callbacks that were not recognised, kept whole, oldest first; and the way to replay them. */
 export const createQuarantine = (store: EventStore, receive: CallbackReceiver['receive'], now: () => string) => {
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
-    // The search goes through everything in quarantine: not for what is no id.
+    // The search goes through everything in quarantine: skip it for an invalid id.
     for await (const event of isUuid(eventId) ? store.readAll({ prefixes: [quarantinePrefix] }) : [])
       if (event.id === eventId && event.type === 'CallbackQuarantined') return event
     return undefined
@@ -45,7 +45,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
     },
 
     /**
-     * Replays a callback with what this version recognises; that it was done is recorded beside it.
+     * Replays a callback with this version's reader, and records the replay beside it.
      * @param by id of the credential that asks for it
      */
     replay: async (eventId: string, by: string): Promise<Replayed | Refusal> => {

@@ -28,5 +28,5 @@ export const setAside = ({ sdkAppId, now }: Stamp, { kind, callback, ...data }: 
     sdkAppId,
     callback: callback as unknown as JsonObject,
   }
-  return { id: deriveId(category!, sdkAppId, data.command, addressed, contentSha256), type: type!, data, metadata }
+  return { id: deriveId(category, sdkAppId, data.command, addressed, contentSha256), type, data, metadata }
 }

@@ -33,11 +33,11 @@ export const unwrapLine = (line: string, depth = 0): Logged | undefined => {
   const text = tryParse(unquoted) === undefined ? unquoted.replace(/(?:\\x[\da-f]{2})+/gi, unescapeBytes) : unquoted
   if (depth > maxDepth || tryParse(text) === undefined) return undefined
   const members = membersOf(text)
-  const around = contextIn(members.filter((member) => !isVendors(member)))
+  const around = contextIn(members.filter((member) => !isVendorField(member)))
   const receivedAt = around.receivedAt ?? timeIn(before)
   // The body's own command counts, whatever the address says.
   const command = tryParse(members.find(([name]) => name === 'CallbackCommand')?.[1] ?? '')
-  if (typeof command === 'string') return { body: withoutShippers(text, members), command, receivedAt }
+  if (typeof command === 'string') return { body: withoutShipperFields(text, members), command, receivedAt }
   for (const [name, value] of members) {
     const inner = value.startsWith('"') ? (JSON.parse(value) as string) : value
     if (!inner.includes('{')) continue
@@ -49,21 +49,21 @@ export const unwrapLine = (line: string, depth = 0): Logged | undefined => {
   return undefined
 }
 
-/** Whether fields are those that a log has around a callback: when it came, and with which address. */
+/** True if an object has fields that a log puts around a callback: its time or its address. */
 export const isOfLog = (text: string): boolean => Object.keys(defined(contextIn(membersOf(text)))).length > 0
 
 const isObject = (text: string): boolean => text.trimStart().startsWith('{') && tryParse(text) !== undefined
 
 const defined = (fields: object): object => Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 
-/** Names of the vendor begin with a capital, all but this one; what a shipper has put among them was not in the body. */
-const isVendors = ([name]: Members[number]): boolean => /^[A-Z]/.test(name) || name === 'opType'
+/** Names of the vendor begin with a capital, all but this one; other fields were added by a log shipper. */
+const isVendorField = ([name]: Members[number]): boolean => /^[A-Z]/.test(name) || name === 'opType'
 
-const withoutShippers = (text: string, members: Members): string =>
-  members.every(isVendors)
+const withoutShipperFields = (text: string, members: Members): string =>
+  members.every(isVendorField)
     ? text
     : `{${members
-        .filter(isVendors)
+        .filter(isVendorField)
         .map(([name, value]) => `${JSON.stringify(name)}:${value}`)
         .join(',')}}`
 
@@ -92,10 +92,10 @@ const queryIn = (value: string): ReadonlyMap<string, string> | undefined => {
   return named.has('sdkappid') ? named : undefined
 }
 
-/** The first time in a text, as one of its words or as all of it. How long a request took is none. */
+/** The first time in a text, as one of its words or as all of it. A duration does not count. */
 const timeIn = (text: string): number | undefined =>
   [text, ...text.split(/[\s[\],]+/)].map(toUnixMs).find((time) => time !== undefined && time >= Date.parse(earliest))
 
-/** Bytes as nginx escapes them: what is not ASCII takes several. */
+/** Bytes as nginx escapes them: a character beyond ASCII takes several. */
 const unescapeBytes = (escaped: string): string =>
   JSON.stringify(Buffer.from(escaped.replaceAll(/\\x/gi, ''), 'hex').toString()).slice(1, -1)

@@ -17,7 +17,7 @@ const roundsToSurvey = 2
 /** Decides whether a room that the vendor does not show is recorded as gone, when the service looks by itself. */
 export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
   let rooms = createMissingRooms()
-  /** To be looked at before others; what is found then is recorded. */
+  /** To be looked at before others; the result of that look is recorded. */
   let ahead: string[] = []
   /** Too many rooms are missing: none is recorded as gone, and the others are looked at before the question is asked. */
   let survey: { readonly since: number; roundsLeft: number } | undefined
@@ -62,7 +62,7 @@ export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
     next: (): string | undefined => ahead.shift(),
     /** A second look had no answer. */
     lookAgain: (roomId: string): void => void ahead.push(roomId),
-    /** True while it takes some more looks to judge the missing rooms. */
+    /** True while it takes some more looks to decide on the missing rooms. */
     get isOpen(): boolean {
       return ahead.length > 0 || rooms.doubted.length > 0
     },
@@ -74,7 +74,7 @@ export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
     get isAnswered(): boolean {
       return state === 'accepted' && ahead.length === 0
     },
-    /** Ends what an administrator has accepted: from here on missing rooms are counted anew. */
+    /** Ends an administrator's acceptance: the count of missing rooms begins again. */
     resume: async (): Promise<void> => {
       await hold.resume()
       await read()
@@ -83,7 +83,7 @@ export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
       rooms.count(roomId, false, performance.now())
       takeCredible()
     },
-    /** @returns whether it may be recorded as gone: it was accepted, or is found missing a second time while few are */
+    /** @returns true if it may be recorded as gone: it was accepted, or is found missing a second time while few are */
     sawMissing: async (roomId: string, isSecondLook: boolean): Promise<boolean> => {
       if ((await read()) !== 'running') return accepted.has(roomId)
       if (isSecondLook && !survey) return true

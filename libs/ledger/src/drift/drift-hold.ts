@@ -4,7 +4,7 @@ import type { Requester } from '#room'
 const driftStream = 'drift'
 /** An event names at most so many rooms; EventStoreDB takes a megabyte. More are asked about when these are answered. */
 export const maxNamed = 5_000
-/** Milliseconds: whatever has not been looked at by then needs another word of an administrator. */
+/** Milliseconds: rooms that have not been looked at by then need another decision. */
 const acceptedForMs = 24 * 3_600_000
 
 export const driftDecisions = ['accept', 'discard'] as const
@@ -85,7 +85,7 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
      */
     decide: (decision: DriftDecision, by: Requester, since?: string): Promise<boolean> =>
       change(['held'], 'DriftDecided', { decision, by: { ...by } }, since),
-    /** Ends what `accept` allows. @throws StoreUnavailable */
+    /** Ends the state `accepted`. @throws StoreUnavailable */
     resume: (): Promise<boolean> => change(['accepted'], 'DriftResumed', {}),
   }
 }

@@ -45,10 +45,10 @@ const defaultPauses = {
   /** Between two questions whether the walk is held still. */
   held: 1_000,
 }
-/** Looks a second while an administrator waits. While it is not clear what to make of missing rooms: ten times as many as else, up to this. */
+/** Looks a second while an administrator waits. While missing rooms are in doubt: ten times the usual rate, up to this. */
 const maxInDoubt = 100
 /** A vendor that answers slowly must not make the walk slower than was asked for, up to this many looks at a time. */
-const maxAtOnce = 16
+const maxConcurrent = 16
 /** Node's timers take a longer time for none at all. */
 const maxTimer = 2 ** 31 - 1
 
@@ -90,7 +90,7 @@ export const createDrift = (parts: DriftParts) => {
   const look = async ({ roomId, isSecond }: Turn): Promise<void> => {
     const began = performance.now()
     const result = await reconcileUnasked(parts, roomId, { ...rules, mayBeGone: () => doubts.sawMissing(roomId, isSecond) })
-    const report = (what: LookResult, found: readonly RecordedFact[] = []): void => parts.onLook(what, roomId, found)
+    const report = (outcome: LookResult, found: readonly RecordedFact[] = []): void => parts.onLook(outcome, roomId, found)
     if (result.outcome === 'unwanted') return report('skipped')
     if (result.outcome === 'unanswered') {
       report(result.failure.outcome === 'refused' ? 'refused' : 'unanswered')
@@ -139,7 +139,7 @@ export const createDrift = (parts: DriftParts) => {
       }
       if (doubts.isAnswered) {
         await Promise.all(underWay)
-        // One that had no answer is looked at again.
+        // A room without an answer is looked at again.
         if (doubts.isAnswered) await doubts.resume()
         return
       }
@@ -158,14 +158,14 @@ export const createDrift = (parts: DriftParts) => {
       underWay.add(looking)
       // After a pause one look tries whether the vendor is back, not many.
       if (waitMs > 0) await looking
-      else if (underWay.size >= maxAtOnce) await Promise.race(underWay)
+      else if (underWay.size >= maxConcurrent) await Promise.race(underWay)
     } catch (error) {
       parts.onError(error)
       backOff(began)
     }
   }
 
-  const goRound = async (): Promise<void> => {
+  const walk = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
       await until(nextAt)
       if (!stopping.signal.aborted) await step()
@@ -174,7 +174,7 @@ export const createDrift = (parts: DriftParts) => {
 
   return {
     start: (): void => {
-      if (parts.rate > 0) walking = goRound().catch(parts.onError)
+      if (parts.rate > 0) walking = walk().catch(parts.onError)
     },
     /** Waits for the looks under way. */
     stop: async (): Promise<void> => {

@@ -50,9 +50,6 @@ export const createMissingRooms = () => {
     get looked(): number {
       return looks.size
     },
-    get missing(): number {
-      return missing
-    },
     /**
      * Rooms that have become credible: since the first of them was found at least nine of ten rooms were there, or every room was looked
      * at. They are no longer doubted.

@@ -3,14 +3,14 @@ import { rewordOpaque, withoutIds, type EventStore, type JsonObject, type Rewrit
 
 /** Streams in which consumers and webhooks keep their places. */
 const prefixes = ['feedConsumer', 'webhook']
-/** How parts of ids in hexadecimal begin in base64. */
+/** First letters of hexadecimal text in base64. */
 const mayHoldIds = /^[M-OYZ]/
 
 const inText = (text: string): string => (mayHoldIds.test(text) ? rewordOpaque(text, withoutIds) : undefined) ?? text
 
 /**
- * Finds kept cursors of earlier releases. They hold parts of event ids, which lead to what is erased by trial.
- * @param position what was recorded later is left as it is
+ * Finds kept cursors of earlier releases. They hold parts of event ids, which lead to the erased content by trial.
+ * @param position later events are left as they are
  * @throws StoreUnavailable
  */
 export const withoutEarlierCursors = async (store: EventStore, position: bigint): Promise<readonly Rewritten[]> => {

@@ -26,7 +26,7 @@ const ownWords = new Set(
 )
 /** Fields whose inner names are texts too: of a room's metadata, and of streams that deliveries wait for. */
 const withNamesInside = new Set(['entries', 'lanes'])
-/** Without what people wrote: it may say more of an account than its name. */
+/** Drops free text: it may say more of an account than its name. */
 const withoutFreeText = ({ reason: _reason, ...data }: JsonObject): JsonObject => ('note' in data ? { ...data, note: '' } : data)
 
 /**
@@ -112,7 +112,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure) => {
     return { before, now }
   }
 
-  /** Of all streams so far: what deliveries have kept names events of rooms. */
+  /** New ids in all streams so far: the streams of deliveries name events of rooms. */
   const ids = new Map<string, string>()
   return {
     /** True if a text holds the account as a word. */
@@ -120,7 +120,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure) => {
     isNamed,
     /** Replaces the account in data that belongs to no event yet. */
     reword: (data: JsonObject): JsonObject => reword(data) as JsonObject,
-    /** @param events all of one stream, in their order; first those of rooms @returns those that change */
+    /** @param events all of one stream, in their order; first those of rooms @returns the changes */
     eraseIn: (events: readonly RecordedEvent[]): readonly Rewritten[] => {
       const named = new Set(events.filter(isNamed))
       for (const [before, now] of newIds(events, named)) ids.set(before, now)

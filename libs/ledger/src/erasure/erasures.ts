@@ -5,7 +5,7 @@ import { deniesRoom } from '#live-engine'
 import type { FollowsLog } from '#index/derived'
 import { foldRoom, isOpen, readRoomEvents, roomIdOf, roomPrefix, type Requester } from '#room'
 import { deriveId, metadataOfAction, type Stamp } from '../envelope.js'
-import { forgottenClaim } from '../operations/claim-key.js'
+import { claimStreamOf, forgottenClaim } from '../operations/claim-key.js'
 import { emittedPrefixes, erasuresStream } from '../streams.js'
 import { withoutEarlierCursors } from './earlier-cursors.js'
 import { createEraser, type Eraser } from './eraser.js'
@@ -14,11 +14,11 @@ import { createErasureRecord, erasureOf } from './record.js'
 /** Names the account of an erasure that is under way, until nothing else does. */
 export const pendingStream = 'erasing'
 /** Milliseconds until a disk that was full, say, is tried again. */
-const tryAgainMs = 60_000
-/** Streams of those who read the feed, or are sent events: they name events by their ids. */
+const retryAfterMs = 60_000
+/** Streams of consumers, webhooks and forwards: they name events by their ids. */
 const keptPlaces = /^(feedConsumer|webhook|forward)-/
 /** Events between two pauses, in which the process serves others. */
-const inOneGo = 200
+const batchSize = 200
 
 export interface ErasuresParts {
   readonly store: EventStore
@@ -27,7 +27,7 @@ export interface ErasuresParts {
   readonly derived: readonly Pick<FollowsLog, 'rewrite' | 'rebuild' | 'compact'>[]
   /** Gives the feed's cursor of an event. */
   readonly cursors: () => Promise<(event: RecordedEvent) => string>
-  /** Called when events are others than before: what was read of them is to be forgotten. */
+  /** Called after a rewriting: caches of the old events must be dropped. */
   readonly onRewritten: () => void
   /** Does the work while nothing writes down names of rooms that it has in memory. Default: nothing does. */
   readonly undisturbed?: (work: () => Promise<void>) => Promise<void>
@@ -58,7 +58,7 @@ export interface RecordedErasure extends ErasureCounts {
 /** Written first, so that an erasure goes on after a crash. */
 interface Pending extends ErasureRequest {
   readonly erasureId: string
-  /** Of the event that says so: what was recorded later is not touched. */
+  /** Of the event that says so: later events are not touched. */
   readonly position: bigint
   readonly alias: string
 }
@@ -68,9 +68,11 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
   const { inTurn } = createTurns()
   const record = createErasureRecord(store, stamp, cursors)
   const append = createAppendOnce(store)
+  const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
+  const metadataOf = (by: string) => ({ ...metadataOfAction(by, stamp.now), sdkAppId: stamp.sdkAppId })
   let isAnyRecorded = false
 
-  /** Rewrites what is worked out on events as they are; again where another instance has rewritten them meanwhile. */
+  /** Computes changes and applies them; again if another instance has rewritten the events meanwhile. */
   const rewrite = async (work: () => Promise<readonly Rewritten[]>): Promise<readonly Rewritten[]> => {
     for (;;) {
       const changes = await work()
@@ -90,7 +92,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
       if (isOurs && !streams.has(stream) && isConcerned()) streams.add(stream)
       position = event.position
       looked += 1
-      if (looked % inOneGo === 0) await nextRound()
+      if (looked % batchSize === 0) await nextRound()
     }
     return { streams, position }
   }
@@ -101,7 +103,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
     for (const stream of streams) {
       if (!stream.startsWith(roomPrefix)) continue
       const roomId = roomIdOf(stream)
-      const { life, operations } = foldRoom(readRoomEvents(await Array.fromAsync(store.readStream(stream)), deniesRoom))
+      const { life, operations } = foldRoom(readRoomEvents(await read(stream), deniesRoom))
       const isActive = life?.status === 'active' && (life.owner === account || eraser.isIn(roomId))
       const isAwaited = operations.some(
         (operation) => isOpen(operation) && [operation.parameters.owner, operation.parameters.newOwner].includes(account),
@@ -111,13 +113,13 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
     return inUse
   }
 
-  /** The claims of Idempotency-Keys hold a hash of what was asked for, which leads to the account by trial. */
+  /** The claims of Idempotency-Keys hold a hash of the request, which leads to the account by trial. */
   const forgetClaims = async (erased: readonly Rewritten[]): Promise<void> => {
     const requests = erased.map(({ now }) => now).filter(({ data }) => 'requestedBy' in data && 'operationId' in data)
     await rewrite(async () => {
       const claims: Rewritten[] = []
       for (const { data } of requests)
-        for await (const before of store.readStream(`idempotency-${String(data['operationId'])}`, { limit: 1 }))
+        for await (const before of store.readStream(claimStreamOf(String(data['operationId'])), { limit: 1 }))
           claims.push({
             before,
             now: { ...before, id: randomUUID(), data: { ...before.data, sha256: forgottenClaim, roomId: data['roomId']! } },
@@ -126,7 +128,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
     })
   }
 
-  /** Empties what names the account; nothing that is answered does so when it resolves. Done once more after a crash, it comes to the same. */
+  /** Empties the events that name the account: afterwards no answer does. Safe to repeat after a crash. */
   const empty = async (pending: Pending, streams: ReadonlySet<string>, isRepeated: boolean): Promise<void> => {
     const eraser = createEraser(pending)
     const { erasureId, position, reason, by } = pending
@@ -134,8 +136,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
     const ids: (readonly [string, string])[] = []
     let [rooms, events] = [0, 0]
     for (const stream of [...streams].toSorted((a, b) => Number(keptPlaces.test(a)) - Number(keptPlaces.test(b)))) {
-      const readOld = async () => (await Array.fromAsync(store.readStream(stream))).filter((event) => event.position < position)
-      const erased = await rewrite(async () => eraser.eraseIn(await readOld()))
+      const erased = await rewrite(async () => eraser.eraseIn((await read(stream)).filter((event) => event.position < position)))
       await forgetClaims(erased)
       for (const { before, now } of erased) if (before.id !== now.id) ids.push([before.id, now.id])
       places.add(erased[0]?.now.stream ?? stream)
@@ -144,46 +145,43 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
     // A client that reads a record reads these events again at once.
     onRewritten()
     for (const place of places) {
-      const left = (await Array.fromAsync(store.readStream(place))).filter((event) => erasureOf(event) === erasureId)
-      await record({ stream: place, events: left }, erasureId, by.id)
+      const left = (await read(place)).filter((event) => erasureOf(event) === erasureId)
+      await record(place, left, erasureId, by.id)
       rooms += Number(place.startsWith(roomPrefix) && left.length > 0)
       events += left.length
     }
     const data = eraser.reword({ erasureId, reason, rooms, events, requestedBy: { ...by } })
-    const metadata = { ...metadataOfAction(by.id, stamp.now), sdkAppId: stamp.sdkAppId }
-    await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata }])
+    await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
     const change: Rewriting = { streams: [...new Set([...streams, ...places])], ids }
     await Promise.all(derived.map((one) => (isRepeated ? one.rebuild() : one.rewrite(change))))
     await forgetPending(erasureId)
     onRewritten()
   }
 
-  const readPending = async (): Promise<readonly Pending[]> => {
-    const events = await Array.fromAsync(store.readStream(pendingStream))
-    return events
+  const readPending = async (): Promise<readonly Pending[]> =>
+    (await read(pendingStream))
       .filter(({ data }) => 'account' in data)
       .map(({ data, revision, position }) => ({ ...(data as unknown as Pending), position, alias: `erased:${revision + 1}` }))
-  }
-  const forgetPending = async (erasureId: string): Promise<void> => {
-    const read = async () => (await Array.fromAsync(store.readStream(pendingStream))).filter(({ data }) => data['erasureId'] === erasureId)
-    await rewrite(async () => (await read()).map((before) => ({ before, now: { ...before, data: { erasureId } } })))
-  }
+  const forgetPending = (erasureId: string) =>
+    rewrite(async () => {
+      const events = (await read(pendingStream)).filter(({ data }) => data['erasureId'] === erasureId)
+      return events.map((before) => ({ before, now: { ...before, data: { erasureId } } }))
+    })
 
-  /** Removes from the disk what nothing answers any more. */
+  /** Removes the old events from the disk. */
   const finish = async (erasureId: string): Promise<void> => {
     await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
-    const metadata = { ...metadataOfAction('room-ledger', stamp.now), sdkAppId: stamp.sdkAppId }
-    const done = { id: deriveId('erasure done', erasureId), type: 'ErasureCompleted', data: { erasureId }, metadata }
-    await append(erasuresStream, [done])
+    const id = deriveId('erasure done', erasureId)
+    await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
   }
-  const finishing = (erasureId: string): void =>
+  const finishInBackground = (erasureId: string): void =>
     void inTurn('finish', () => finish(erasureId)).catch((error: Error) => {
       log(`erasure ${erasureId}: what was erased is still on the disk (${error.message}); it is tried again in a minute`)
-      setTimeout(() => finishing(erasureId), tryAgainMs).unref()
+      setTimeout(() => finishInBackground(erasureId), retryAfterMs).unref()
     })
 
   const list = async (): Promise<readonly RecordedErasure[]> => {
-    const events = await Array.fromAsync(store.readStream(erasuresStream))
+    const events = await read(erasuresStream)
     isAnyRecorded ||= events.length > 0
     const done = new Set(events.filter(({ type }) => type === 'ErasureCompleted').map(({ data }) => data['erasureId']))
     return events
@@ -207,12 +205,12 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
       for (const stream of (await findStreams(eraser, '')).streams) {
         if (keptPlaces.test(stream)) continue
         rooms += Number(stream.startsWith(roomPrefix))
-        events += eraser.eraseIn(await Array.fromAsync(store.readStream(stream))).length
+        events += eraser.eraseIn(await read(stream)).length
       }
       return { rooms, events }
     },
     /**
-     * Resolves when nothing that is answered names the account; what is on the disk follows.
+     * Resolves when no answer names the account any more; the disk is compacted later.
      * @throws StoreUnavailable
      */
     erase: (request: ErasureRequest) =>
@@ -230,16 +228,16 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
           const since = await findStreams(eraser, erasureId, position)
           await empty(pending, new Set([...streams, ...since.streams]), false)
         })
-        finishing(erasureId)
+        finishInBackground(erasureId)
         return (await list()).find((one) => one.erasureId === erasureId)!
       }),
-    /** Goes on with what a crash has cut off. To be called before anything is answered. @throws StoreUnavailable */
+    /** Finishes erasures that a crash has interrupted. To be called before anything is answered. @throws StoreUnavailable */
     resume: async (): Promise<void> => {
       for (const pending of await readPending()) {
         const { streams } = await findStreams(createEraser(pending), pending.erasureId)
         await empty(pending, streams, true)
       }
-      for (const { erasureId, status } of await list()) if (status === 'running') finishing(erasureId)
+      for (const { erasureId, status } of await list()) if (status === 'running') finishInBackground(erasureId)
     },
     /** Resolves when nothing is left to do on the disk. */
     settled: (): Promise<void> => inTurn('finish', async () => undefined),

@@ -18,19 +18,14 @@ export const markOf = (erasureId: string, before: RecordedEvent): JsonObject => 
   return { id: erasureId, commitment, nonce: lastingPartOf(before) + randomBytes(12).toString('base64') }
 }
 
-interface Left {
-  readonly stream: string
-  readonly events: readonly RecordedEvent[]
-}
-
-/** Records what is left of events, so that it can be proved that an erasure emptied them; and tells those who follow the feed. */
+/** Records hashes of the emptied events, which prove that an erasure emptied them, and notifies the consumers of the feed. */
 export const createErasureRecord = (
   store: EventStore,
   { sdkAppId, now }: Stamp,
   cursors?: () => Promise<(event: RecordedEvent) => string>,
 ) => {
   const append = createAppendOnce(store)
-  return async ({ stream, events }: Left, erasureId: string, by: string): Promise<void> => {
+  return async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
     if (events.length === 0) return
     const isRoom = stream.startsWith(roomPrefix)
     const cursorOf = isRoom ? await cursors?.() : undefined

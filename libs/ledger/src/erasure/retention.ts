@@ -23,10 +23,10 @@ export interface RetentionStatus {
 }
 
 const dayMs = 24 * 3_600_000
-/** Milliseconds between two looks whether the service stops. */
-const lookEveryMs = 500
+/** Milliseconds between two checks for shutdown. */
+const pollEveryMs = 500
 /** Rooms that are emptied together. */
-const roomsAtOnce = 200
+const batchSize = 200
 
 /** The rest of an event of an old room: that something was recorded then, and its leaf. */
 const emptied = (erasureId: string, stream: string, event: RecordedEvent): RecordedEvent => ({
@@ -53,7 +53,7 @@ export const createRetention = ({ store, stamp, derived, onRewritten, log, days,
 
   /** @returns whether there may be more */
   const emptySome = async (before: string): Promise<boolean> => {
-    const page = directory.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: roomsAtOnce })
+    const page = directory.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: batchSize })
     const old = isRefusal(page) ? [] : page.items.filter(({ updatedAt }) => updatedAt < before)
     const erasureId = randomUUID()
     // The last event in the log cannot be rewritten; after a crash this one says what is left to record.
@@ -70,20 +70,20 @@ export const createRetention = ({ store, stamp, derived, onRewritten, log, days,
     if (changes.length === 0 || !(await store.rewrite!(changes))) return false
     const left = changes.map(({ now }) => now)
     const ids = changes.map(({ before: { id }, now }) => [id, now.id] as const)
-    await record({ stream: emptiedPrefix, events: left }, erasureId, 'room-ledger')
+    await record(emptiedPrefix, left, erasureId, 'room-ledger')
     await Promise.all(derived.map((one) => one.rewrite({ streams, ids })))
     onRewritten()
     rooms += streams.length
-    return streams.length === roomsAtOnce
+    return streams.length === batchSize
   }
 
-  /** Records what a crash kept from being recorded. */
+  /** Writes the record that a crash has prevented. */
   const resume = async (): Promise<void> => {
     for await (const { data, type } of store.readStream(pendingStream, { direction: 'backwards', limit: 1 })) {
       if (type !== 'RoomsEmptied') continue
       const left = await Array.fromAsync(store.readAll({ prefixes: [emptiedPrefix] }))
       const events = left.filter((event) => erasureOf(event) === data['erasureId'])
-      await record({ stream: emptiedPrefix, events }, String(data['erasureId']), 'room-ledger')
+      await record(emptiedPrefix, events, String(data['erasureId']), 'room-ledger')
     }
   }
 
@@ -92,7 +92,7 @@ export const createRetention = ({ store, stamp, derived, onRewritten, log, days,
   const emptyAll = async (): Promise<void> => {
     const before = cutOff()
     // An index that is not whole yet would leave rooms for another day.
-    for (const head = await store.head(); !(await directory.waitFor(head, lookEveryMs));) if (stopping.signal.aborted) return
+    for (const head = await store.head(); !(await directory.waitFor(head, pollEveryMs));) if (stopping.signal.aborted) return
     while (!stopping.signal.aborted && (await emptySome(before)));
   }
   const run = async (): Promise<void> => {
@@ -111,7 +111,6 @@ export const createRetention = ({ store, stamp, derived, onRewritten, log, days,
     /** Null: rooms are kept for ever. */
     status: (): RetentionStatus | null => (days === 0 ? null : { days, before: cutOff(), rooms }),
     resume,
-    run,
     start: (): void => {
       if (days === 0) return
       runLogged()

@@ -12,7 +12,7 @@ const earlierPlace = 'data/room-ledger.db'
 /**
  * Looks for a ledger that the same settings may mean, before an empty one begins beside it: at an earlier place, under another name,
  * or, as the other files in `DATA_DIR` show, where it cannot be found.
- * @returns what to do; undefined when a new ledger may begin
+ * @returns the problem with its remedy; undefined when a new ledger may begin
  */
 export const findOtherLedger = async (settings: Place): Promise<SettingProblem | undefined> => {
   const { dataDir, eventStore } = settings
@@ -36,7 +36,7 @@ const problem = (eventStore: Settings['eventStore'], message: string): SettingPr
   message: `names no ledger yet (${nameOfStore(eventStore)}), but ${message}`,
 })
 
-/** One that cannot be read, as in a folder that is read-only, may be the one that is meant. */
+/** An unreadable ledger, as in a read-only folder, may be the intended one. */
 const beginningOf = async (path: string, { live }: Place) => {
   try {
     const log = openSqliteEventLog(path)

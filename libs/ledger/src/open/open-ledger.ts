@@ -14,7 +14,7 @@ import { openStore, type OpenedStore, type OpenOptions, type StoreLog } from './
  */
 export const openLedger = async (settings: Settings, log: StoreLog, waiting?: OpenOptions['waiting']): Promise<OpenedStore> => {
   const { eventStore } = settings
-  // A file is made when it is opened. What is left of a lost one says so itself.
+  // A file is made when it is opened. The store itself reports the remains of a lost one.
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !existsSync(`${eventStore.path}-head`)) await assertNoOther(settings)
   const opened = await openStore(eventStore, { log, waiting }).catch(async (error: Error) => {
     throw (await isWrongAddress(settings.eventStore, error))

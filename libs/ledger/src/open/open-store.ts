@@ -25,7 +25,7 @@ export interface OpenOptions {
   readonly log?: StoreLog
   /** Milliseconds for which a server that does not answer is asked again. Default 10,000. */
   readonly patience?: number
-  /** A server that is not up yet is waited for; called with what is wrong, now and then. Default: it is refused. */
+  /** A server that is not up yet is waited for; called with the reason, now and then. Default: it is refused. */
   readonly waiting?: ((message: string) => void) | undefined
 }
 
@@ -67,7 +67,7 @@ const withoutOldEvents = (
     ...atServer,
     readEmitted: (stream, options) => {
       if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) return atServer.readEmitted(stream, options)
-      // It holds what it has worked out.
+      // Its cache holds the old events.
       if (upTo !== rewritten.upTo()) [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
       return here.readEmitted(stream, options)
     },

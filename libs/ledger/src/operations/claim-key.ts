@@ -10,11 +10,12 @@ export const keyedOperationId = (requestedBy: Requester, key: string): string =>
 /** Stands in the place of the hash where the operation was erased: the key then answers with what is left of it. */
 export const forgottenClaim = 'erased'
 
-const claimsOf = (operationId: string): string => `idempotency-${operationId}`
+/** The stream that holds the claim of an operation's key. */
+export const claimStreamOf = (operationId: string): string => `idempotency-${operationId}`
 
 /** Looks up an earlier claim of the operation's key. @returns `roomId`: of an erased operation, whose room may have another id since */
 export const findClaim = async (store: EventStore, operationId: string): Promise<{ readonly roomId?: string } | undefined> => {
-  for await (const { data } of store.readStream(claimsOf(operationId), { limit: 1 })) return data
+  for await (const { data } of store.readStream(claimStreamOf(operationId), { limit: 1 })) return data
   return undefined
 }
 
@@ -27,7 +28,7 @@ export const findClaim = async (store: EventStore, operationId: string): Promise
 export const claimKey = async (store: EventStore, now: () => string, command: Command, recorded?: Operation): Promise<boolean> => {
   const { operationId, requestedBy } = command
   const sha256 = hashOf(command, requestedBy.onBehalfOf)
-  const stream = claimsOf(operationId)
+  const stream = claimStreamOf(operationId)
   // The claim's id names the command too: the same claim again is a retry, another body or person is a conflict.
   const claim = bareEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
   if ((await store.append(stream, [claim], 'noStream')).ok) return true

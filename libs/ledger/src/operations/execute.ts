@@ -30,7 +30,7 @@ export interface ExecuteParts {
 }
 
 /**
- * Calls the vendor once and records the outcome. Never throws because of the vendor: what is not clear is recorded as unresolved
+ * Calls the vendor once and records the outcome. Never throws because of the vendor: an unclear outcome is recorded as unresolved
  * and left to the settlement.
  */
 export const execute = async (

@@ -44,7 +44,7 @@ interface OperationRunnerParts extends ExecuteParts {
 }
 
 /** A first request may call the vendor; for a repetition there is an operation. */
-interface Way {
+interface Attempt {
   readonly permit?: Permit
   readonly recorded?: Operation
 }
@@ -58,7 +58,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
   // One call per room at a time: the vendor promises no order, so the second is sent when the first was answered.
   const inTurn = boundTurns(parts.inTurn)
 
-  const record = async (request: OperationRequest, command: Command, { permit, recorded }: Way): Promise<Operation | Refusal> => {
+  const record = async (request: OperationRequest, command: Command, { permit, recorded }: Attempt): Promise<Operation | Refusal> => {
     if (request.idempotencyKey !== undefined && !(await claimKey(store, now, command, recorded)))
       return { refused: 'idempotency-key-reused' }
     if (recorded) return recorded
@@ -69,8 +69,8 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
       return decision.ok ? decision.events : []
     })
     if (refusal) return refusal
-    const operation = operationOf(state.operations, command.operationId)
-    // From here on the vendor may have done it. "Try again" would be wrong: the settlement ends what stays open.
+    const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
+    // From here on the vendor may have done it. "Try again" would be wrong: the settlement ends an operation that stays open.
     if (appended.length > 0 && permit)
       await execute(parts, operation, request.call, permit).catch((error: unknown) => {
         if (!(error instanceof StoreUnavailable)) throw error
@@ -90,7 +90,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     return record(request, command, { permit: admission.permit }).finally(admission.permit.release)
   }
 
-  /** How the operation stands; while the store cannot be read, how it was known to stand. */
+  /** Reads the operation again; keeps the known state while the store is unavailable. */
   const refresh = async (known: Operation): Promise<Operation> => {
     const found = await ledger.findOperation(known.roomId, known.operationId).catch((error: unknown) => {
       if (error instanceof StoreUnavailable) return known
@@ -99,9 +99,9 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     return found ?? known
   }
 
-  const ended = async (written: Operation, deadline: number): Promise<Operation> => {
+  const waitForEnd = async (written: Operation, deadline: number): Promise<Operation> => {
     for (let known = written; ;) {
-      // Asked for before reading, so that no change in between is missed; the bound lets in what other instances write.
+      // Asked for before reading, so that no change in between is missed; the timeout catches writes of other instances.
       const change = ledger.changed(known.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
       known = await refresh(known)
       if (!isOpen(known) || performance.now() >= deadline || stopping.aborted) return known
@@ -113,7 +113,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     if (requireReason && !request.reason?.trim()) return { refused: 'reason-required' }
     const deadline = performance.now() + request.waitMs
     const written = await inTurn(request.roomId, () => begin(request))
-    return isRefusal(written) ? written : ended(written, deadline)
+    return isRefusal(written) ? written : waitForEnd(written, deadline)
   }
 }
 export type OperationRunner = ReturnType<typeof createOperationRunner>
@@ -122,6 +122,3 @@ const toCommand = ({ kind, roomId, parameters, reason, requestedBy, ifMatch, ide
   const operationId = idempotencyKey === undefined ? uuidV7() : keyedOperationId(requestedBy, idempotencyKey)
   return { operationId, kind, roomId, parameters, reason, requestedBy, requestId: deriveId('request', operationId), ifMatch }
 }
-
-const operationOf = (operations: readonly Operation[], operationId: string): Operation =>
-  operations.find((operation) => operation.operationId === operationId)!

@@ -16,10 +16,9 @@ export interface EmittedFor {
   readonly roomId: string
 }
 
-/** Milliseconds between two looks at what a projection has emitted. */
-const [shortestPauseMs, maxPauseMs] = [2, 50]
+/** Milliseconds between two polls of a projection's output. */
+const [firstPauseMs, maxPauseMs] = [2, 50]
 
-/** Where they are read. */
 export type Emitted = Pick<Projections, 'readEmitted' | 'readEmittedFor'>
 
 /**
@@ -41,7 +40,7 @@ export const readEntries = async <Kind extends Entry>(
 }
 
 /**
- * What a projection emitted for the facts of a room, in the order of recording. A fact that the room does not count, since it says what
+ * The entries that a projection emitted for the facts of a room, in the order of recording. A fact that the room does not count, since it says what
  * another one said before it, has an entry all the same: it is left out.
  * @param events those that the room was folded from; default: all of its stream
  */
@@ -71,7 +70,7 @@ export const readEntriesOf = async <Kind extends Entry>(
 /** Waits for the newest fact: a projection emits one entry for each, in the order of recording. */
 const hasEmitted = async (projections: Pick<Projections, 'readEmitted'>, stream: string, { factRevision }: RoomState): Promise<boolean> => {
   const deadline = performance.now() + maxWaitMs
-  const pauses = createBackoff(shortestPauseMs, maxPauseMs)
+  const pauses = createBackoff(firstPauseMs, maxPauseMs)
   for (;;) {
     for await (const { data } of projections.readEmitted(stream, { direction: 'backwards', limit: 1 }))
       if ((data as { revision: number }).revision >= factRevision) return true

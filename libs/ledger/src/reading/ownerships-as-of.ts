@@ -15,7 +15,7 @@ type OwnershipsQuery = Standpoint & PageRequest
 export type OwnershipAsOf = Ownership & { readonly certain?: boolean }
 
 /**
- * What an account owned, seen from another time: each room that may matter is read from its own stream. By room id, so
+ * The ownerships of an account, seen from another time: each room that may matter is read from its own stream. By room id, so
  * that pages stay where they are whatever happens between them, and within a room in the order in which it happened.
  */
 export const readOwnershipsAsOf = async (
@@ -45,7 +45,7 @@ export const readOwnershipsAsOf = async (
   return { items, nextCursor: null }
 }
 
-/** With a time, only what held then, or may have. */
+/** With a time, keeps only an ownership that held then, or may have. */
 const holding = (ownership: Ownership, at: string | undefined): OwnershipAsOf[] => {
   if (at === undefined) return [ownership]
   const owned = ownedAt(ownership, at)

@@ -27,11 +27,12 @@ export const createPageMemory = () => {
     const held = pages.get(key)
     if (held?.version === version) return held.page as JsonText<Page>
     // Requests for the same page meanwhile share this reading.
-    const known = underWay.get(`${version} ${key}`)
+    const readingKey = `${version} ${key}`
+    const known = underWay.get(readingKey)
     if (known) return known as Promise<JsonText<Page> | Refusal>
     const reading = read().then((page) => (isRefusal(page) ? (page as Refusal) : new JsonText(page as Page)))
-    underWay.set(`${version} ${key}`, reading)
-    const page = await reading.finally(() => underWay.delete(`${version} ${key}`))
+    underWay.set(readingKey, reading)
+    const page = await reading.finally(() => underWay.delete(readingKey))
     if (!isRefusal(page)) pages.set(key, { version, page })
     return page
   }

@@ -16,13 +16,13 @@ export interface PartRead<Kind> extends RoomPart {
   /** Folded from the events of these lives alone. */
   readonly room: RoomState
   readonly entries: readonly Kind[]
-  /** Where the room stood before. */
+  /** The state of the room before these lives. */
   readonly standing: Standing | undefined
 }
 
 type Wanted = Omit<PartRequest, 'before'>
 
-/** Reads no more of a room than what is asked for depends on. */
+/** Reads only the parts of a room that an answer depends on. */
 export interface RoomReader<Kind> {
   /** Revision of the newest fact. */
   readonly newest: number
@@ -48,7 +48,7 @@ export const openRoom = async <Kind extends Entry>(
   { at, knownAt }: Standpoint,
 ): Promise<RoomReader<Kind> | Refusal> => {
   const { roomId } = about
-  // Before the room is: the index may learn of what is recorded in between.
+  // Read before the room: the index may learn of facts that are recorded in between.
   const indexed = directory.newestFactOf(roomId)
   const { past, life, factRevision } = await ledger.loadNewest(roomId)
   if (!life) return ledger.unknown(roomId)
@@ -82,7 +82,7 @@ export const openRoom = async <Kind extends Entry>(
   }
 }
 
-/** Whether a part begins as the index says, and has the requests that its events answer. */
+/** True if a part begins as the index says, and has the requests that its events answer. */
 const standsAlone = ({ sorted, calls, operations }: RoomState, from: Cut | undefined): boolean => {
   const [first] = sorted
   if (from && (first?.type !== 'RoomCreated' || first.metadata.occurredAt !== from.createdAt)) return false

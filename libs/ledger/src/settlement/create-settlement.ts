@@ -6,7 +6,7 @@ import { createDrift, type LookResult } from '../drift/drift.js'
 import type { ReconcileParts } from './settle.js'
 import { createSettler } from './settler.js'
 
-/** The vendor's own limit for a call is 3 s (trtc 63398): after that, what it has not done it will not do. */
+/** The vendor's own limit for a call is 3 s (trtc 63398): after that, it does not carry the call out any more. */
 const vendorLimitMs = 3000
 /** Before a look that no callback can replace: a callback that comes all the same is given the chance. */
 const promptMs = 200

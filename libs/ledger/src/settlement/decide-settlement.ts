@@ -15,7 +15,7 @@ import { deriveId } from '../envelope.js'
 export interface SettlementRules {
   /** How long after a call without a clear answer the vendor may still carry it out, in milliseconds. */
   readonly graceMs: number
-  /** An earlier look, long enough ago, showed already that what the vendor said OK to is not done. */
+  /** An earlier look, long enough ago, showed already that the accepted command was not carried out. */
   readonly contradictedBefore: boolean
 }
 
@@ -27,7 +27,7 @@ export interface SettlementDecision {
 
 const later: SettlementDecision = { events: [], contradicted: false }
 
-/** Judges an open operation by a look at the vendor: done, not done, or to be looked at again. */
+/** Decides on an open operation by a look at the vendor: done, not done, or to be looked at again. */
 export const decideSettlement = (
   state: RoomState,
   operation: Operation,
@@ -49,7 +49,7 @@ export const decideSettlement = (
   return { events: rejection(state, operation, observation, vendor, acceptedButNotDone), contradicted: false }
 }
 
-/** The end of the operation, and what the look found beside it: nothing of that is its doing. */
+/** The end of the operation, and the other findings of the look, which it has not caused. */
 const rejection = (
   state: RoomState,
   { operationId }: Operation,

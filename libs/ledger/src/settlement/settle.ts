@@ -17,10 +17,8 @@ export interface SettleParts {
   readonly mayBeGone?: () => Promise<boolean>
 }
 
-const yes = (): Promise<boolean> => Promise.resolve(true)
-
 /** The result of one look for an operation. `contradicted`: see `SettlementDecision`; `open`: it must be looked at again. */
-export type Settled = 'ended' | 'contradicted' | 'open'
+type Settled = 'ended' | 'contradicted' | 'open'
 
 /**
  * Ends an operation that no callback has ended, by looking at the vendor's room: confirmed where it is as asked, or says
@@ -29,7 +27,7 @@ export type Settled = 'ended' | 'contradicted' | 'open'
  */
 export const settle = (parts: SettleParts, { roomId, operationId, kind }: Operation, contradictedBefore: boolean): Promise<Settled> =>
   parts.inTurn(roomId, async () => {
-    const { live, ledger, now, graceMs, mayBeGone = yes } = parts
+    const { live, ledger, now, graceMs, mayBeGone = async () => true } = parts
     const openIn = ({ operations }: RoomState): Operation | undefined =>
       operations.find((operation) => operation.operationId === operationId && isOpen(operation))
     // Its fact may have come while others had their turn.

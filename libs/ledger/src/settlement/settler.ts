@@ -3,7 +3,7 @@ import { nextPause } from '#store'
 import { fieldsAsked, type Life, type Operation, type RoomInfo, sameValue } from '#room'
 import { reconcileUnasked, settle, type SettleParts, type Unasked } from './settle.js'
 
-export interface Waits {
+interface Waits {
   /** For the callback of an accepted operation. */
   readonly confirmationMs: number
   /** Before a look that no callback can replace. */
@@ -13,23 +13,24 @@ export interface Waits {
 }
 
 /** When an open operation is to be settled by asking the vendor, as Unix milliseconds. */
-export const dueAt = (operation: Operation, life: Life | undefined, waits: Waits): number => {
+const dueAt = (operation: Operation, life: Life | undefined, waits: Waits): number => {
   const since = Date.parse(operation.answeredAt ?? operation.requestedAt)
   switch (operation.status) {
     case 'unresolved':
       return since
     case 'accepted':
-      return since + (willTell(operation, life) ? waits.confirmationMs : waits.promptMs)
+      return since + (expectsCallback(operation, life) ? waits.confirmationMs : waits.promptMs)
     default:
       return since + waits.callMs
   }
 }
 
 /** True if a callback can still be expected to show the missing fields. */
-const willTell = ({ kind, parameters, seen, ...operation }: Operation, life: Life | undefined): boolean => {
+const expectsCallback = (operation: Operation, life: Life | undefined): boolean => {
+  const { kind, parameters, seen } = operation
   if (kind === 'change-owner') return life?.owner !== parameters.newOwner
   if (kind !== 'update-room') return true
-  const missing = fieldsAsked({ ...operation, kind, parameters }).filter((field) => !seen.includes(field))
+  const missing = fieldsAsked(operation).filter((field) => !seen.includes(field))
   // The vendor's update callback carries all that a command can set, but in no known edition `notice` (live-engine.md §2.4).
   return missing.some((field) => field !== 'notice' && !sameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]))
 }
@@ -37,7 +38,7 @@ const willTell = ({ kind, parameters, seen, ...operation }: Operation, life: Lif
 interface SettlerParts extends SettleParts, Pick<Unasked, 'isImporting'>, Pick<Directory, 'openOperations' | 'roomsToAskAbout'> {
   readonly waits: Waits
   readonly onError: (error: unknown, roomId: string) => void
-  /** Between two looks that show that what the vendor said OK to is not done, in milliseconds. Default 5000. */
+  /** Between two looks that show that an accepted command was not carried out, in milliseconds. Default 5000. */
   readonly secondLookMs?: number
 }
 
@@ -47,16 +48,16 @@ const limit = 500
 /** Between two looks for rooms that were to be asked about and were not: this process, or another one, ended before. */
 const sweepMs = 30_000
 /** Looks under way at the same time, each of another room: so that a vendor which hangs on some does not keep the others waiting. */
-const maxAtOnce = 32
+const maxConcurrent = 32
 /** Milliseconds to wait after a look without a clear answer: at first, then twice as long each time, up to the longest. */
 const [firstRetryMs, maxRetryMs] = [500, 30_000]
 
 /** State of an operation, or of a room, that waits. Times are those of `performance.now()`, which never jumps. */
-interface Memory {
+interface Progress {
   readonly status: string
   /** Since when it has that status, as far as this process knows. */
   readonly seenAt: number
-  /** A first look showed that what the vendor said OK to is not done. A restart looks twice again. */
+  /** A first look showed that an accepted command was not carried out. A restart looks twice again. */
   firstLookAt?: number
   /** The vendor gave no clear answer: when to ask again, after how long a wait. */
   retryAt?: number
@@ -64,7 +65,7 @@ interface Memory {
 }
 
 interface Task {
-  readonly memory: Memory
+  readonly progress: Progress
   readonly roomId: string
   readonly at: number
   /** @returns whether it needs no retry */
@@ -74,27 +75,27 @@ interface Task {
 /**
  * Makes sure that no operation stays open: checks all open ones a few times a second and settles those that are
  * due, backing off from those that the vendor gives no answer on: they go behind those that were not tried as often.
- * A restart loses nothing: what is open, and what is to be asked about, stands in the ledger.
+ * A restart loses nothing: open operations and rooms to ask about stand in the ledger.
  */
 export const createSettler = (parts: SettlerParts) => {
   const { secondLookMs = 5000, mayBeGone = () => Promise.resolve(true) } = parts
   const { openOperations, roomsToAskAbout, isImporting } = parts
-  const memories = new Map<string, Memory>()
+  const progressByKey = new Map<string, Progress>()
   const rooms = new Set<string>()
   const underWay = new Map<string, Promise<void>>()
   let timer: NodeJS.Timeout | undefined
   let looking: Promise<void> | undefined
   let nextSweep = 0
 
-  const remember = (key: string, status = ''): Memory => {
-    const known = memories.get(key)
+  const track = (key: string, status = ''): Progress => {
+    const known = progressByKey.get(key)
     if (known?.status === status) return known
-    const memory = { waitMs: 0, ...known, status, seenAt: performance.now() }
-    memories.set(key, memory)
-    return memory
+    const progress = { waitMs: 0, ...known, status, seenAt: performance.now() }
+    progressByKey.set(key, progress)
+    return progress
   }
 
-  const dueOf = async (operation: Operation, { retryAt, firstLookAt, seenAt }: Memory): Promise<number> => {
+  const dueOf = async (operation: Operation, { retryAt, firstLookAt, seenAt }: Progress): Promise<number> => {
     if (retryAt !== undefined) return retryAt
     const since = Date.parse(operation.answeredAt ?? operation.requestedAt)
     // The recorded time may come from a clock that has been set since: nothing waits longer than its time from when this process first saw
@@ -108,10 +109,10 @@ export const createSettler = (parts: SettlerParts) => {
   }
 
   /** @returns whether it needs no retry: it has ended, or its second look has its time. */
-  const settleOne = async (operation: Operation, memory: Memory): Promise<boolean> => {
-    const { firstLookAt = Infinity } = memory
+  const settleOne = async (operation: Operation, progress: Progress): Promise<boolean> => {
+    const { firstLookAt = Infinity } = progress
     const settled = await settle(parts, operation, performance.now() - firstLookAt >= secondLookMs)
-    if (settled === 'contradicted') memory.firstLookAt ??= performance.now()
+    if (settled === 'contradicted') progress.firstLookAt ??= performance.now()
     return settled !== 'open'
   }
 
@@ -126,29 +127,29 @@ export const createSettler = (parts: SettlerParts) => {
     for (let page = openOperations({ limit }); page.length > 0; page = openOperations({ limit, after: page.at(-1) }))
       for (const operation of page) {
         if (!timer) return []
-        const memory = remember(operation.operationId, operation.status)
-        tasks.push({ memory, roomId: operation.roomId, at: await dueOf(operation, memory), work: () => settleOne(operation, memory) })
+        const progress = track(operation.operationId, operation.status)
+        tasks.push({ progress, roomId: operation.roomId, at: await dueOf(operation, progress), work: () => settleOne(operation, progress) })
       }
     for (const roomId of rooms) {
-      const memory = remember(`room ${roomId}`)
-      tasks.push({ memory, roomId, at: memory.retryAt ?? 0, work: () => askAboutRoom(roomId) })
+      const progress = track(`room ${roomId}`)
+      tasks.push({ progress, roomId, at: progress.retryAt ?? 0, work: () => askAboutRoom(roomId) })
     }
-    const wanted = new Set(tasks.map(({ memory }) => memory))
-    for (const [key, memory] of memories) if (!wanted.has(memory)) memories.delete(key)
+    const wanted = new Set(tasks.map(({ progress }) => progress))
+    for (const [key, progress] of progressByKey) if (!wanted.has(progress)) progressByKey.delete(key)
     const now = performance.now()
     return tasks
       .filter(({ at, roomId }) => at <= now && !underWay.has(roomId))
-      .toSorted((a, b) => a.memory.waitMs - b.memory.waitMs || a.at - b.at)
+      .toSorted((a, b) => a.progress.waitMs - b.progress.waitMs || a.at - b.at)
   }
 
-  const attempt = async ({ memory, roomId, work }: Task): Promise<void> => {
+  const attempt = async ({ progress, roomId, work }: Task): Promise<void> => {
     const done = await work().catch((error: unknown) => {
       parts.onError(error, roomId)
       return false
     })
-    memory.waitMs = done ? 0 : nextPause(memory.waitMs, firstRetryMs, maxRetryMs)
-    if (done) delete memory.retryAt
-    else memory.retryAt = performance.now() + memory.waitMs
+    progress.waitMs = done ? 0 : nextPause(progress.waitMs, firstRetryMs, maxRetryMs)
+    if (done) delete progress.retryAt
+    else progress.retryAt = performance.now() + progress.waitMs
   }
 
   const sweep = (): void => {
@@ -161,7 +162,7 @@ export const createSettler = (parts: SettlerParts) => {
   const look = async (): Promise<void> => {
     sweep()
     for (const task of await dueTasks()) {
-      if (!timer || underWay.size >= maxAtOnce) return
+      if (!timer || underWay.size >= maxConcurrent) return
       if (underWay.has(task.roomId)) continue
       const attempted = attempt(task).finally(() => underWay.delete(task.roomId))
       underWay.set(task.roomId, attempted)
