@@ -20,14 +20,14 @@ export interface Adapters {
   readonly readSide: Pick<ReadSide, 'stop'>
   readonly signing: Signing
   readonly sink: CheckpointSink | undefined
-  /** Undefined: there are no traces, and what would make them is not loaded. */
+  /** Undefined: tracing is off, and its libraries are not loaded. */
   readonly tracing: Tracing | undefined
 }
 
 export type Log = (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void
 
 /**
- * Opens what the settings name. The order matters: everything else reads from the store.
+ * Opens the adapters that the settings name. The order matters: everything else reads from the store.
  * @param meanwhile may keep this thread busy: it is called while the one of the read side gets ready
  */
 export const openAdapters = async (settings: Settings, log: Log, meanwhile: () => Promise<unknown>): Promise<Adapters> => {
@@ -49,7 +49,7 @@ export const openAdapters = async (settings: Settings, log: Log, meanwhile: () =
     return {
       store,
       directory: readSide.directory,
-      projections: projections(({ level, projection, message }) => log(level, `projection ${projection ?? 'output'}: ${message}`)),
+      projections: projections(({ level, projection, message }) => log(level, `projection ${projection}: ${message}`)),
       live: createLiveEngine({ ...live, ...watchVendor(log, tracing?.vendorAnswered) }),
       auditLog: readSide.auditLog,
       readSide,

@@ -1,6 +1,4 @@
-import { once } from 'node:events'
 import { constants, statSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { dirname, resolve } from 'node:path'
 import { readKeyFile } from '#audit'
 import {
@@ -10,6 +8,7 @@ import {
   checkFolder,
   checkUsable,
   checkWritable,
+  tryListening,
   type Environment,
   type SettingProblem,
   type Settings,
@@ -18,9 +17,9 @@ import {
 type Flaw = string | undefined
 
 /**
- * Reads the settings, and looks at what they name.
- * @param madeLater variables of files that are not there yet, as who asks knows
- * @throws SettingsError with everything that is wrong at once: what is written, and what the machine says of it
+ * Reads the settings, and checks the files and addresses that they name.
+ * @param madeLater variables whose files the caller makes later
+ * @throws SettingsError with all problems at once
  */
 export const checkedSettings = async (env: Environment, madeLater: readonly string[] = []): Promise<Settings> => {
   const { settings, problems } = readSettings(env)
@@ -33,18 +32,18 @@ export const checkedSettings = async (env: Environment, madeLater: readonly stri
 /**
  * Checks settings against the file system and the network: unreadable files, folders that cannot be written, hosts that do not exist.
  * Writes nothing, and asks neither store nor vendor.
- * @param named variables that are known to be wrong: what they hold is not used for anything
+ * @param named variables that are known to be wrong: they are not checked
  */
 const checkSurroundings = async (settings: Settings, named: ReadonlySet<string>): Promise<readonly SettingProblem[]> => {
   const { apiKeysFile, audit, dataDir, eventStore, host, port, sandbox } = settings
   const { checkpointSink, signingKeyFile } = audit
   const checks: Readonly<Record<string, () => Flaw | Promise<Flaw>>> = {
     HOST: async () => {
-      const code = await checkListening(host, 0)
-      return code && `${host} is no address of this machine (${code})`
+      const error = await tryListening({ host, port: 0 })
+      return error && `${host} is no address of this machine (${error.code ?? 'unknown reason'})`
     },
     // Another program may hold the port for a moment: `listen` reports it if it stays so.
-    PORT: async () => ((await checkListening(host, port)) === 'EACCES' ? `${port} is not for this user to listen at` : undefined),
+    PORT: async () => ((await tryListening({ host, port }))?.code === 'EACCES' ? `${port} is not for this user to listen at` : undefined),
     API_KEYS_FILE: () =>
       apiKeysFile && (checkUsable(apiKeysFile, constants.R_OK) ?? errorOf(() => openApiKeys(apiKeysFile, { isSandbox: sandbox }))?.message),
     AUDIT_SIGNING_KEY_FILE: () => {
@@ -87,16 +86,4 @@ const checkFile = (path: string): Flaw => {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return `${path} is a folder, not a file`
   const files = ['', '-wal', '-shm', '-lock', '-head', '-seal'].map((suffix) => path + suffix)
   return files.map((file) => checkUsable(file, undefined, `${resolve(path)}*`)).find((flaw) => flaw !== undefined)
-}
-
-const checkListening = async (host: string, port: number): Promise<Flaw> => {
-  const probe = createServer().listen({ host, port })
-  try {
-    await once(probe, 'listening')
-    return undefined
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code ?? 'unknown reason'
-  } finally {
-    await new Promise((resolve) => probe.close(resolve))
-  }
 }

@@ -57,7 +57,7 @@ import { countAttempt, createWebhookStates, measureWebhooks, webhooksCheck } fro
  */
 const cutOffMs = 5000
 
-/** Puts the service together out of its parts: no framework, only what calls what. */
+/** Puts the service together out of its parts: plain functions, no framework. */
 export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKeys?: ApiKeys) => {
   const { store, directory, projections, live, auditLog, signing, sink } = adapters
   const { sdkAppId, adminAccount, timeoutMs, callbackKeep: keep } = settings.live
@@ -116,13 +116,14 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     address: () => address.url,
     log: (message) => log('error', `feed: ${message}`),
   })
+  const forConsumers = { store, locate: feed.locate, now }
   const feedServices: FeedServices = {
     address,
     feed,
     streams: createStreams({ onBroken: (error) => log('error', `feed: a stream was broken off: ${(error as Error).message}`) }),
-    consumers: createConsumers({ store, locate: feed.locate, now }),
+    consumers: createConsumers(forConsumers),
   }
-  const registered = createConsumers({ store, locate: feed.locate, now, streams: webhookStreams })
+  const registered = createConsumers({ ...forConsumers, streams: webhookStreams })
   const sender = createPost(settings.deliveryAllow)
   // One file has one process: nobody else could deliver.
   const delivering = {
@@ -133,7 +134,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const webhookStates = createWebhookStates({ feed, registered })
   const backends = {
     store,
-    consumers: createConsumers({ store, locate: feed.locate, now, streams: forwardStreams }),
+    consumers: createConsumers({ ...forConsumers, streams: forwardStreams }),
     prefixes: callbackStreams,
     since: feed.since,
   }
@@ -202,7 +203,6 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const retention = createRetention({ ...erasing, directory, days: settings.retentionDays })
   const operations: Operations = {
     erasures,
-    retention,
     forgetAtSandbox: async (account) => {
       if (!settings.sandbox) return
       await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' }).catch((error: Error) =>
@@ -257,6 +257,13 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
       const { rooms, accounts } = directory.search(name, 1)
       return rooms[0]?.roomId !== name && accounts[0]?.account !== name
     },
+    /** Catches up with other instances, and finishes work that a crash has interrupted. To be called before anything is answered. */
+    resume: async (): Promise<void> => {
+      await forgetting?.start()
+      await erasures.resume()
+      await retention.resume()
+      await forwarding.register()
+    },
     start: (): void => {
       arrivals.start()
       settlement.start()
@@ -266,7 +273,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
       webhooks.start()
       forwarding.start()
     },
-    /** Ends what runs by itself or only waits; what is in flight goes on to its end. */
+    /** Stops background work and ends all waiting; requests in flight go on to their end. */
     windDown: async (): Promise<void> => {
       stopping.abort()
       arrivals.stop()

@@ -24,7 +24,7 @@ import {
   type Settings,
 } from '#platform'
 import type { Log } from './adapters.js'
-import { readDocument } from './documents.js'
+import { consoleFolder, readDocument } from './package.js'
 import { AppModule } from './app.module.js'
 import { createAccessRecorder } from './audit/record-access.js'
 import { createAdmission } from './callbacks/admission.js'
@@ -34,7 +34,6 @@ import type { Service } from './compose.js'
 import { consolePages, showUnknownPages } from './console/pages.plugin.js'
 import { createSigningIn } from './console/signing-in.js'
 import { listen } from './listen.js'
-import { consoleFolder } from './package.js'
 import { orProblem } from './refusals.js'
 import type { Tracing } from './tracing/tracing.js'
 

@@ -10,6 +10,7 @@ import {
   IsInt,
   IsNotEmpty,
   IsString,
+  isTimeZone,
   Max,
   MaxLength,
   Min,
@@ -18,7 +19,6 @@ import {
 import { toUtc } from '#ledger'
 import { MaxBytes, NoControlCharacters, Optional } from '#platform'
 import { latestAheadMs } from '#room'
-import { isOneTimeZone } from './audit/report/report-times.js'
 
 /** Fields of bodies and queries: each decorator says what a value must be, and describes it on the API page. */
 
@@ -111,7 +111,7 @@ export const OptionalTime = (description: string) =>
     Transform(({ value }: { value: unknown }) => toUtc(value)),
   )
 
-/** From where a read looks back. The vendor's clock may be a little ahead; what comes later nobody knows. */
+/** The time that a read looks back from. It may be a little in the future, as the vendor's clock may. */
 export const OptionalPastTime = (description: string) =>
   applyDecorators(
     ValidateBy({
@@ -123,6 +123,13 @@ export const OptionalPastTime = (description: string) =>
     }),
     OptionalTime(description),
   )
+
+/** The only names of three letters that mean one zone everywhere. Node takes others, and not always as people mean them: CST, IST, BST. */
+const plainNames = ['UTC', 'UCT', 'GMT', 'WET', 'CET', 'MET', 'EET', 'CAT', 'EAT', 'JST', 'HST', 'PRC', 'ROC', 'ROK']
+
+/** True if a text names one time zone: by its IANA name, or as an offset from UTC. */
+const isOneTimeZone = (zone: unknown): boolean =>
+  isTimeZone(zone) && (!/^[a-z]{3}$/i.test(String(zone)) || plainNames.includes(String(zone).toUpperCase()))
 
 export const TimeZone = (description: string) =>
   optional(

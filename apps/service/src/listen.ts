@@ -1,7 +1,7 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify'
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
-import { assertFreePort } from '#platform/settings'
+import { assertFreePort, tryListening } from '#platform/settings'
 
 /** Connections that wait to be accepted, for each listener: beyond that a client waits for seconds, or is refused. */
 const backlog = 4096
@@ -12,13 +12,14 @@ const backlog = 4096
 const listeners = 64
 
 /**
- * @returns what ends the accepting by the other sockets, and resolves when the last of their connections has ended
+ * @returns a function that closes the other sockets, and resolves when their last connection has ended
  * @throws PortInUseError; Error of the kind EACCES, …
  */
 export const listen = async (app: NestFastifyApplication, port: number, host: string): Promise<() => Promise<void>> => {
   // With `reusePort` another program could share the port: make sure that none has it.
   await assertFreePort('PORT', host, port)
-  const reusePort = await canShare(host)
+  // Not every system supports it.
+  const reusePort = (await tryListening({ host, port: 0, reusePort: true })) === undefined
   const options: ListenOptions & { readonly port: number } = { port, host, backlog, reusePort }
   await app.listen(options)
   if (!reusePort) return async () => undefined
@@ -28,26 +29,8 @@ export const listen = async (app: NestFastifyApplication, port: number, host: st
     // As Node's HTTP server has it.
     createServer({ allowHalfOpen: true, noDelay: true }, (socket) => main.emit('connection', socket)),
   )
-  await Promise.all(others.map((other) => listenOn(other, bound, host)))
+  await Promise.all(others.map((other) => once(other.listen({ ...options, port: bound }), 'listening')))
   return async () => {
     await Promise.all(others.map((other) => new Promise((resolve) => other.close(resolve))))
-  }
-}
-
-const listenOn = async (server: Server, port: number, host: string): Promise<void> => {
-  server.listen({ port, host, backlog, reusePort: true })
-  await once(server, 'listening')
-}
-
-/** Not every system can. */
-const canShare = async (host: string): Promise<boolean> => {
-  const probe = createServer()
-  try {
-    await listenOn(probe, 0, host)
-    return true
-  } catch {
-    return false
-  } finally {
-    probe.close()
   }
 }

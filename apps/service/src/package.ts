@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { findPackageJSON } from 'node:module'
+import { createRequire, findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
 
 const file = findPackageJSON(import.meta.url)!
@@ -9,3 +9,7 @@ export const { version } = JSON.parse(readFileSync(file, 'utf8')) as { readonly 
 
 /** `npm run build` puts the console here. */
 export const consoleFolder = join(dirname(file), 'dist', 'apps', 'console')
+
+/** Reads a description of the API that `npm run schemas` has generated. */
+export const readDocument = (name: 'openapi.json' | 'asyncapi.yaml'): string =>
+  readFileSync(createRequire(import.meta.url).resolve(`#docs/${name}`), 'utf8')

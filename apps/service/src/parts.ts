@@ -15,7 +15,6 @@ import type {
   PageMemory,
   Quarantine,
   ReconcileParts,
-  Retention,
   Reviews,
   RoomLedger,
 } from '#ledger'
@@ -46,7 +45,6 @@ export abstract class Operations {
   abstract readonly status: StatusReader
   abstract readonly apiKeys: () => readonly KnownKey[]
   abstract readonly erasures: Erasures
-  abstract readonly retention: Retention
   /** The stand-in of the vendor keeps its state beside the ledger. */
   abstract readonly forgetAtSandbox: (account: string) => Promise<void>
   /** Steps that are left to the operator after an erasure, as sentences. */
@@ -73,7 +71,7 @@ export abstract class Deliveries {
   /** To the backends that have had the vendor's callbacks before. */
   abstract readonly forwarding: Forwarding
   abstract readonly forwards: Forwards
-  /** Of the webhooks: what is known of each, and how far it is. */
+  /** The settings and the progress of the webhooks. */
   abstract readonly registered: Consumers
   /** Says why events cannot go to an address. */
   abstract readonly addressProblem: (url: string) => string | undefined
@@ -83,7 +81,7 @@ export abstract class Deliveries {
 export abstract class SigningIn {
   abstract readonly identify: Identify
   abstract readonly sessions: Sessions
-  /** For people with an account of the issuer. `pending`: what their browser keeps while they are there. */
+  /** For people with an account of the issuer. `pending`: the cookie that their browser keeps while they are there. */
   abstract readonly oidc: { readonly flow: CodeFlow; readonly pending: SealedCookie<FlowSecrets & { readonly to: string }> } | undefined
   abstract readonly about: {
     readonly sandbox: boolean

@@ -13,7 +13,7 @@ export const run = async (env: Environment): Promise<RunningService> => {
   let service: RunningService | undefined
   let stopping = false
   const stop = (): void => {
-    // Nothing was accepted yet, and what is on disk stands any end.
+    // Nothing was accepted yet, and the files survive any exit.
     if (!service) process.exit(0)
     if (stopping) return
     stopping = true

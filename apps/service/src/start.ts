@@ -5,7 +5,7 @@ import { type ApiKeys, type Environment, openApiKeys, openToOthers, type Setting
 import { closeAdapters, type Log, openAdapters } from './adapters.js'
 import { checkedSettings } from './checked-settings.js'
 
-/** Takes from others what an earlier release, or a hand, has left open to them: the ledger holds personal data, and its key signs. */
+/** Closes files that an earlier release, or a person, has left open to other users: the ledger holds personal data, and its key signs. */
 const tightenFiles = (settings: Settings, log: Log): void => {
   for (const { path, mode, wanted } of openToOthers(settings)) {
     const was = `${path} was open to others (mode ${mode.toString(8)})`
@@ -18,14 +18,14 @@ const tightenFiles = (settings: Settings, log: Log): void => {
   }
 }
 
-/** Ten seconds are promised for the end: what clients have not taken by then is cut off, and the final checkpoint written. */
+/** Ten seconds are promised for the end: answers that are not sent by then are cut off, and the final checkpoint is written. */
 const finishWithinMs = 7_000
 
 export interface RunningService {
   readonly url: string
   /** Reads the API keys file again; a bad one is reported and changes nothing. */
   reloadKeys(): void
-  /** Stops accepting, finishes what is in flight, closes the store. */
+  /** Stops accepting, finishes the requests in flight, closes the store. */
   stop(): Promise<void>
 }
 
@@ -34,7 +34,7 @@ const loadApp = () => Promise.all([import('./compose.js'), import('./create-app.
 /**
  * Starts the service.
  * @param env variables of docs/reference/settings.md.
- * @throws SettingsError with everything that is wrong with them; an Error when the store cannot be opened.
+ * @throws SettingsError with all their problems; an Error when the store cannot be opened.
  */
 export const startService = async (env: Environment): Promise<RunningService> => startWith(await checkedSettings(env))
 
@@ -60,10 +60,7 @@ export const startWith = async (settings: Settings): Promise<RunningService> => 
     logger = created.logger
     for (const line of early) log(...line)
     await Promise.all([adapters.projections.start(), adapters.directory.start(), adapters.auditLog.start()])
-    await service.forgetting?.start()
-    await service.operations.erasures.resume()
-    await service.operations.retention.resume()
-    await service.deliveries.forwarding.register()
+    await service.resume()
     await created.mountRoutes()
     const endListening = await created.listen()
     service.start()

@@ -2,13 +2,10 @@ import { problemForVendorCode, type VendorFailure } from '#live-engine'
 import { Problem, type ProblemParts } from '#platform'
 import type { VendorAnswer } from '#room'
 
-/** Seconds: what is not clear now may be so soon. */
-const unclearRetryAfter = 5
-const unclear = { type: 'vendor-unclear', detail: 'The vendor gave no clear answer.', retryAfter: unclearRetryAfter } as const
+const unclear = { type: 'vendor-unclear', detail: 'The vendor gave no clear answer.', retryAfter: 5 } as const
 
 /**
- * How it is answered that the vendor did not do what was requested: by its code (contract §2) and in its words; without a
- * code nothing is clear.
+ * The problem for a refusal of the vendor: by its code (contract §2) and in its words. Without a code the answer counts as unclear.
  */
 export const vendorProblem = (vendor: VendorAnswer | undefined, more: Pick<ProblemParts, 'operationId' | 'headers'> = {}): Problem => {
   if (vendor?.errorCode === undefined) return new Problem({ ...unclear, ...more })
@@ -17,7 +14,7 @@ export const vendorProblem = (vendor: VendorAnswer | undefined, more: Pick<Probl
   return new Problem({ type, detail: vendor.errorInfo || `The vendor refused with code ${vendor.errorCode}.`, vendor, retryAfter, ...more })
 }
 
-/** How it is answered that the vendor showed nothing, or was not asked: because of our own limit, or since it cannot be reached. */
+/** The problem for a look that the vendor did not answer, or that was not made: because of our own limit, or since it cannot be reached. */
 export const lookProblem = (failure: VendorFailure): Problem => {
   if (failure.outcome !== 'held') return vendorProblem(failure.vendor)
   const held = {

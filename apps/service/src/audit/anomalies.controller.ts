@@ -21,10 +21,10 @@ import type { IndexLag } from '../health/lag.js'
 import { CommandWith, QueryWith } from '../messages.js'
 import { Audit, Rooms } from '../parts.js'
 import { orProblem, type Refused } from '../refusals.js'
-import { findKept } from './events.controller.js'
+import { findKept } from './tree.js'
 
 /** Milliseconds. */
-const maxBound = 366 * 24 * 3600 * 1000
+const maxLateMs = 366 * 24 * 3600 * 1000
 const maxIndexingMs = 5_000
 
 class AnomalyFilters {
@@ -32,7 +32,7 @@ class AnomalyFilters {
   @OptionalText(48, 'This room alone; 404 when the ledger does not know it.') roomId?: string
   @OptionalBoolean('Whether somebody has written a review; default: both.') reviewed?: boolean
   @OptionalTime('Known at or after this time: `knownAt` of the items.') since?: string
-  @OptionalNumber(0, maxBound, 'Milliseconds a callback may take from the happening to the receipt; default 60000.') lateMs?: number
+  @OptionalNumber(0, maxLateMs, 'Milliseconds a callback may take from the happening to the receipt; default 60000.') lateMs?: number
 }
 export class AnomaliesQuery extends IntersectionType(PageQuery, AnomalyFilters) {}
 class ListAnomalies extends QueryWith<AnomaliesQuery, (AnomaliesFound & IndexLag) | Refusal> {}
@@ -98,7 +98,7 @@ export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomalies> 
       if (!event.stream.startsWith(roomPrefix)) return { refused: 'no-anomaly', eventId }
       events.push({ roomId: roomIdOf(event.stream), eventId })
     }
-    // One that is named may have been listed with any bound.
+    // A late callback that is named may have been listed with any `lateMs`.
     const lateMs = given.kinds?.includes('late-callback') ? 0 : usualLateMs
     const reviews = await this.audit.review({ ...given, events, lateMs })
     // The list that is read next shows them.

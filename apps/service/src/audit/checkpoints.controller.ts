@@ -1,7 +1,6 @@
 import { Controller, Get, Header, Query } from '@nestjs/common'
 import { type IQueryHandler, QueryBus, QueryHandler } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import { type Auditor, CheckpointRefused, type SignedCheckpoint } from '#audit'
 import { readVerifyProgram } from '#audit/export'
 import type { Page } from '#ledger'
 import { RequireScopes } from '#platform'
@@ -10,15 +9,7 @@ import { OptionalNumber, OptionalText, usualLimit } from '../fields.js'
 import { QueryWith } from '../messages.js'
 import { Audit } from '../parts.js'
 import { orProblem, type Refused } from '../refusals.js'
-
-export const checkpointNow = async (auditor: Auditor): Promise<SignedCheckpoint | Refused> => {
-  try {
-    return await auditor.checkpointNow()
-  } catch (error) {
-    if (error instanceof CheckpointRefused) return { refused: 'no-checkpoint', kind: error.kind, reason: error.message }
-    throw error
-  }
-}
+import { checkpointNow } from './tree.js'
 
 class CheckpointsQuery {
   @OptionalNumber(1, 500, 'Items in the answer, 1 to 500.') limit?: number

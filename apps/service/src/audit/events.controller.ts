@@ -1,14 +1,14 @@
 import { Controller, Get, Param } from '@nestjs/common'
 import { type IQueryHandler, QueryBus, QueryHandler } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import { findEvent } from '#audit'
 import { isRefusal, positionOf } from '#ledger'
 import { RequireScopes } from '#platform'
 import type { CallbackEvidence } from '#room'
-import type { JsonObject, RecordedEvent } from '#store'
+import type { JsonObject } from '#store'
 import { QueryWith } from '../messages.js'
 import { Audit } from '../parts.js'
 import { orProblem, type Refused } from '../refusals.js'
+import { findKept } from './tree.js'
 
 interface KeptEvent {
   readonly recordedAt: string
@@ -27,16 +27,6 @@ interface KeptEvent {
   readonly callback: CallbackEvidence | null
 }
 export class ReadEvent extends QueryWith<{ eventId: string }, KeptEvent | Refused> {}
-
-/** Milliseconds for the tree to take in what was written just before. */
-const catchUpMs = 5_000
-
-/** An event by its id, also one that was written just before. */
-export const findKept = async (audit: Audit, eventId: string): Promise<RecordedEvent | Refused> => {
-  const isComplete = audit.log.indexOf(eventId) !== undefined || (await audit.log.catchUp(catchUpMs))
-  const event = await findEvent(audit, eventId)
-  return event ?? (isComplete ? { refused: 'not-under-tree', eventId } : { refused: 'tree-behind' })
-}
 
 @QueryHandler(ReadEvent)
 export class ReadEventHandler implements IQueryHandler<ReadEvent> {

@@ -14,7 +14,7 @@ type Log = (level: 'info' | 'warn', message: string) => void
 
 /**
  * Reads the key that signs checkpoints, makes one where a ledger begins, and checks that it is the ledger's own.
- * @throws SettingsError naming the setting, and never what is in the file
+ * @throws SettingsError naming the setting, and never the content of the file
  * @throws StoreUnavailable
  */
 export const openSigning = async (settings: Parts, store: EventStore, log: Log): Promise<Signing> => {

@@ -8,7 +8,7 @@ import { OptionalNumber } from '../fields.js'
 import { QueryWith } from '../messages.js'
 import { Audit } from '../parts.js'
 import { orProblem, type Refused } from '../refusals.js'
-import { checkpointNow } from './checkpoints.controller.js'
+import { checkpointNow, findLeaf } from './tree.js'
 
 class InclusionQuery {
   @ApiProperty({ description: 'Id of the event.' }) @IsString() @MinLength(1) @MaxLength(200) eventId!: string
@@ -18,9 +18,6 @@ class ConsistencyQuery {
   @OptionalNumber(1, Number.MAX_SAFE_INTEGER, 'Size of the earlier tree.') from?: number
   @OptionalNumber(1, Number.MAX_SAFE_INTEGER, 'Size of the later tree. Default: that of the last checkpoint.') to?: number
 }
-
-/** Milliseconds for the tree to take in what was written just before. */
-const catchUpMs = 5_000
 
 /** Hashes are base64, as in RFC 6962. */
 interface InclusionProof extends Readonly<Record<'eventId' | 'leafHash' | 'root', string>> {
@@ -39,14 +36,10 @@ export class ProveInclusionHandler implements IQueryHandler<ProveInclusion> {
 
   async execute({ given: { eventId, size: asked } }: ProveInclusion): Promise<InclusionProof | Refused> {
     const { log, checkpoints } = this.audit
-    let index = log.indexOf(eventId)
-    if (index === undefined) {
-      const complete = await log.catchUp(catchUpMs)
-      index = log.indexOf(eventId)
-      if (index === undefined) return complete ? { refused: 'not-under-tree', eventId } : { refused: 'tree-behind' }
-    }
+    const index = await findLeaf(this.audit, eventId)
+    if (isRefusal(index)) return index
     const size = asked ?? (await sizeBeyond(this.audit, index))
-    if (typeof size !== 'number') return size
+    if (isRefusal(size)) return size
     const beyond = outOfRange(this.audit, 'size', size, index + 1, 'the event is in the tree from that size on')
     if (beyond) return beyond
     const root = log.root(size)
@@ -75,7 +68,7 @@ export class ProveConsistencyHandler implements IQueryHandler<ProveConsistency> 
   async execute({ given: { from, to: asked } }: ProveConsistency): Promise<ConsistencyProof | Refused> {
     if (from === undefined) return { refused: 'out-of-range', field: 'from', message: 'is required: the size of an earlier checkpoint' }
     const to = asked ?? (await sizeBeyond(this.audit, 0))
-    if (typeof to !== 'number') return to
+    if (isRefusal(to)) return to
     const beyond = outOfRange(this.audit, 'to', to, 1)
     if (beyond) return beyond
     if (from > to) return { refused: 'out-of-range', field: 'from', message: `must be from 1 to ${to}, the size of the later tree` }

@@ -1,6 +1,6 @@
 import { findCallbackFlaws, type LiveEngine } from '#live-engine'
 import type { HealthCheck, Settings } from '#platform'
-import { atMostEvery } from '../health/checks.js'
+import { atMostEvery } from '../health/share-answer.js'
 import type { CallbackMonitor } from './callback-monitor.js'
 
 interface CheckParts {

@@ -16,7 +16,7 @@ const maxWaitSeconds = 30
 
 /**
  * Reads the requester, and the headers `Idempotency-Key`, `If-Match` and `Prefer: wait=N` (seconds).
- * @throws Problem 400 naming the header; never for `Prefer`, of which what cannot be honoured is ignored (RFC 7240).
+ * @throws Problem 400 naming the header; never for `Prefer`: a preference that cannot be honoured is ignored (RFC 7240).
  */
 export const AskedBy = createParamDecorator((_: unknown, context: ExecutionContext): Asked => {
   const { headers, requester } = context.switchToHttp().getRequest<Authenticated>()

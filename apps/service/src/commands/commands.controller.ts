@@ -15,7 +15,6 @@ import { type PresentedOperation, presentOperation } from '../rooms/present.js'
 import { vendorProblem } from '../vendor-problem.js'
 import { appliedPreferences, type Asked, AskedBy } from './asked.js'
 
-/** Why the command is given: kept with the request, for the audit. */
 class Reasoned {
   @ApiPropertyOptional({ type: String, maxLength: 500, description: 'Why; kept for the audit. At most 500 characters.' })
   @Optional()

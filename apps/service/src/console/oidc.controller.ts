@@ -25,7 +25,8 @@ const redirectPage = (reply: FastifyReply, status: number, text: string, { addre
   return reply.status(status).type('text/html; charset=utf-8').send(page.text)
 }
 
-const patienceMs = 10 * 60_000
+/** Milliseconds that a person may take at the issuer. */
+const maxSignInMs = 10 * 60_000
 
 class BeginQuery {
   @OptionalText(2_000, 'A path of this service, to go on to.')
@@ -55,7 +56,7 @@ export class OidcController {
       this.report((error as Error).message, request.ip)
       throw new Problem({ type: 'issuer-unavailable', detail: 'The issuer cannot be asked where to sign in at the moment.' })
     })
-    pending.write(request, reply, { ...secrets, to }, Date.now() + patienceMs)
+    pending.write(request, reply, { ...secrets, to }, Date.now() + maxSignInMs)
     await reply.redirect(address, 302)
   }
 

@@ -26,15 +26,15 @@ const pages = [
   '/events/*',
 ]
 
-/** @returns what gives the page, whose files are found below the path that a proxy takes off. It is read from the disk once. */
+/** @returns a reader of the page, whose files are found below the path that a proxy takes off. It is read from the disk once. */
 const pageFrom = (folder: string, basePath: string): (() => Promise<string>) => {
   let page: string | undefined
   return async () => (page ??= (await readFile(join(folder, 'index.html'), 'utf8')).replaceAll('="/', `="${basePath}/`))
 }
 
 /**
- * Answers a browser with the console where there is nothing, still with 404: the page says so, and leads on. Other programs get a
- * problem: what asks the API, or has a credential of its own.
+ * Answers a browser with the console where there is nothing, still with 404: the page says so, and leads on. A request to the
+ * API, or with a credential of its own, gets a problem.
  */
 export const showUnknownPages = (folder: string, basePath = ''): onRequestHookHandler => {
   const readPage = pageFrom(folder, basePath)
@@ -51,7 +51,7 @@ export const showUnknownPages = (folder: string, basePath = ''): onRequestHookHa
 }
 
 /**
- * Serves the console: one page for all of its addresses, and its files, whose names change with what they hold.
+ * Serves the console: one page for all of its addresses, and its files, whose names change with their content.
  * @param folder where its build is
  * @param basePath below which browsers reach the service; past its proxy they do without
  */
@@ -70,7 +70,7 @@ export const consolePages =
         maxAge: '1y',
         immutable: true,
         preCompressed: true,
-        // The pages say it, to those who can do something about it.
+        // The pages report a missing build themselves.
         suppressWarning: true,
       })
     const index = join(folder, 'index.html')

@@ -6,7 +6,7 @@ export interface SigningInParts {
   readonly settings: Settings
   readonly apiKeys: ApiKeys | undefined
   readonly identify: Identify
-  /** All instances have its key in common, and nobody else has it: sessions are sealed with what is derived from it. */
+  /** All instances have its key in common, and nobody else has it: sessions are sealed with a key that is derived from it. */
   readonly signing: Signing
 }
 

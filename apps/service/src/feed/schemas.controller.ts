@@ -2,7 +2,7 @@ import { Controller, Get, Header, Param } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { eventSchema, eventSchemas } from '#feed'
 import { Problem, Public } from '#platform'
-import { readDocument } from '../documents.js'
+import { readDocument } from '../package.js'
 import { FeedServices } from '../parts.js'
 
 /** The feed for programs: as a whole (AsyncAPI), and what an event's `dataschema` leads to, the JSON Schema of its `data`. */

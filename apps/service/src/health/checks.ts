@@ -5,15 +5,15 @@ import { StoreUnavailable } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import type { Adapters } from '../adapters.js'
 import { lagOf } from './lag.js'
-import { shareAnswer } from './share-answer.js'
+import { atMostEvery, shareAnswer } from './share-answer.js'
 
-/** Milliseconds to wait for the server's word on its projections. */
-const patienceMs = 2_000
-/** Milliseconds for which it does no harm that one does not run: it is enabled again within that time. */
-const passingMs = 10_000
+/** Milliseconds to wait for the status of the projections. */
+const statusTimeoutMs = 2_000
+/** Milliseconds for which a projection may be down: it is enabled again within that time. */
+const graceMs = 10_000
 
 /**
- * Instances share the projections of a server: what passes by itself may not take all of them out of service at once. So a
+ * Instances share the projections of a server: a short fault must not take all of them out of service at once. So a
  * fault or a stop counts when it lasts. A server that says nothing about its projections, as a cluster between two leaders, does not
  * count: whether it serves data is for the check of the store to tell.
  */
@@ -23,13 +23,13 @@ export const createProjectionsCheck = (projections: Projections): HealthCheck =>
   return {
     name: 'projections',
     check: async () => {
-      const states = await Promise.race([status(), delay(patienceMs, undefined, { ref: false })]).catch((error: unknown) => {
+      const states = await Promise.race([status(), delay(statusTimeoutMs, undefined, { ref: false })]).catch((error: unknown) => {
         if (error instanceof StoreUnavailable) return undefined
         throw error
       })
       if (!states) return { ok: true, detail: { state: 'unknown', reason: 'the store does not answer at the moment' } }
       downSince = states.some(({ status }) => status !== 'Running') ? (downSince ?? performance.now()) : undefined
-      const lasts = downSince !== undefined && performance.now() - downSince > passingMs
+      const lasts = downSince !== undefined && performance.now() - downSince > graceMs
       return { ok: !lasts, detail: Object.fromEntries(states.map(describe)) }
     },
   }
@@ -43,8 +43,8 @@ type Parts = Pick<Adapters, 'store' | 'directory' | 'projections' | 'live'>
 /** Checks that decide if the service is ready; the vendor's reachability is only reported. */
 export const createChecks = ({ store, directory, projections, live }: Parts): readonly HealthCheck[] => {
   const background = live.inBackground()
-  const vendorOutcome = atMostEvery(lookEveryMs, async () => (await background.getRoomInfo({ roomId: 'room-ledger-health' })).outcome)
-  const assertWritable = atMostEvery(tryEveryMs, () => store.assertWritable())
+  const vendorOutcome = atMostEvery(askVendorEveryMs, async () => (await background.getRoomInfo({ roomId: 'room-ledger-health' })).outcome)
+  const assertWritable = atMostEvery(tryWriteEveryMs, () => store.assertWritable())
   return [
     {
       name: 'store',
@@ -57,9 +57,9 @@ export const createChecks = ({ store, directory, projections, live }: Parts): re
     createProjectionsCheck(projections),
     {
       name: 'directory',
-      check: () => {
+      check: async () => {
         const { caughtUp, position } = directory.status()
-        return Promise.resolve({ ok: true, detail: { caughtUp, position: String(position) } })
+        return { ok: true, detail: { caughtUp, position: String(position) } }
       },
     },
     {
@@ -87,19 +87,6 @@ export const driftCheck = (hold: DriftHold): HealthCheck => ({
 })
 
 /** Milliseconds for which an answer of the vendor is reused: frequent health checks must not become frequent calls. */
-const lookEveryMs = 2_000
+const askVendorEveryMs = 2_000
 /** The same for a write that is tried. */
-const tryEveryMs = 1_000
-
-/** Asks again only when the last answer is older than that. */
-export const atMostEvery = <Value>(ms: number, ask: () => Promise<Value>): (() => Promise<Value>) => {
-  let answer: Promise<Value> | undefined
-  let at = -Infinity
-  return () => {
-    if (!answer || performance.now() - at > ms) {
-      at = performance.now()
-      answer = ask()
-    }
-    return answer
-  }
-}
+const tryWriteEveryMs = 1_000

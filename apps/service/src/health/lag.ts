@@ -18,7 +18,7 @@ interface Indexed {
 /** How far the search index is behind the end of the log. @throws StoreUnavailable */
 export const lagOfIndex = async ({ store, directory }: Indexed): Promise<number> => {
   const head = await store.head()
-  // The index says once and for all that it has caught up with the past: what came since shows in its position.
+  // The index says once and for all that it has caught up with the past: later events show in its position.
   return lagOf({ position: directory.status().position, head, caughtUp: false })
 }
 

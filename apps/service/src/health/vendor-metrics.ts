@@ -13,8 +13,8 @@ const held = counter(
 )
 
 /**
- * Counts what the client of the vendor reports, and logs what an operator must fix.
- * @param onAnswer is told of answers too
+ * Counts the calls to the vendor, and logs faults of the configuration.
+ * @param onAnswer is called for each answer too
  */
 export const watchVendor = (
   log: (level: 'error', message: string) => void,

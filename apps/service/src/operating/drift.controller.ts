@@ -19,12 +19,19 @@ const reportDrift = async ({ driftHold }: Operations, { directory }: Rooms): Pro
   return { ...drift, remaining: drift.hold && directory.countActive(drift.hold.roomIds) }
 }
 
-interface DriftAnswer {
-  readonly decision: DriftDecision
-  readonly since?: string | undefined
-  readonly by: Requester
+class DriftBody {
+  @ApiProperty({
+    enum: driftDecisions,
+    description:
+      '`accept`: the rooms in `hold` are gone. Each is looked at again and recorded where it still is missing; no other room is. `discard`: they are not. The count begins again at 0.',
+  })
+  @IsIn([...driftDecisions])
+  decision: DriftDecision
+
+  @OptionalTime('`since` of the hold that is answered; default: the present one. Refused when other rooms are asked about by now.')
+  since?: string
 }
-class DecideDrift extends CommandWith<DriftAnswer, DriftReport | Refused> {}
+class DecideDrift extends CommandWith<DriftBody & { by: Requester }, DriftReport | Refused> {}
 
 @CommandHandler(DecideDrift)
 export class DecideDriftHandler implements ICommandHandler<DecideDrift> {
@@ -40,20 +47,7 @@ export class DecideDriftHandler implements ICommandHandler<DecideDrift> {
   }
 }
 
-class DriftBody {
-  @ApiProperty({
-    enum: driftDecisions,
-    description:
-      '`accept`: the rooms in `hold` are gone. Each is looked at again and recorded where it still is missing; no other room is. `discard`: they are not. The count begins again at 0.',
-  })
-  @IsIn([...driftDecisions])
-  decision: DriftDecision
-
-  @OptionalTime('`since` of the hold that is answered; default: the present one. Refused when other rooms are asked about by now.')
-  since?: string
-}
-
-/** Whether the walk for drift waits for an administrator to confirm that many rooms are gone. */
+/** The walk for drift is held until an administrator confirms that many rooms are gone. */
 @ApiTags('operating')
 @RequireScopes('admin')
 @Controller('v1/drift')

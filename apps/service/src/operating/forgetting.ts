@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FollowsLog } from '#index/derived'
 
-/** Milliseconds between two looks for what other instances have erased. */
-const lookEveryMs = 1_000
-/** Milliseconds for which one counts. */
-const lookCountsMs = 2_000
-/** Milliseconds that a request waits for another look: a store that is away has told nobody else anything new either. */
-const patienceMs = 1_000
+/** Milliseconds between two polls for erasures of other instances. */
+const pollEveryMs = 1_000
+/** Milliseconds for which the result of a poll is valid. */
+const pollValidMs = 2_000
+/** Milliseconds that a request waits for another poll: while the store is unavailable, no other instance can erase either. */
+const pollTimeoutMs = 1_000
 /** Milliseconds that it waits for files that still have the old events. */
 const maxWaitMs = 5_000
 /** Milliseconds without another change after which an erasure counts as over. */
@@ -19,7 +19,7 @@ export interface ForgettingParts {
   readonly derived: readonly Pick<FollowsLog, 'waitFor' | 'compact'>[]
   /** These files are empty: nothing in them can be outdated. */
   readonly isNew: boolean
-  /** Forgets what was read and is held in memory. */
+  /** Drops the events that are cached in memory. */
   readonly forget: () => void
   readonly stopping: AbortSignal
   readonly log: (message: string) => void
@@ -27,20 +27,20 @@ export interface ForgettingParts {
 
 /**
  * Lets each of several instances on one store forget what any of them has erased. The one that erases answers when the others have had time
- * to look; a request that comes to them later waits until their own files have followed.
+ * to poll; a request that comes to them later waits until their own files have followed.
  */
 export const createForgetting = ({ find, derived, isNew, forget, stopping, log }: ForgettingParts) => {
   let known = -1n
-  let lookedAt = performance.now()
-  let isStoreAway = false
+  let polledAt = performance.now()
+  let isStoreUnavailable = false
   let isBehind = false
   let forgotten = Promise.resolve()
   /** When another rewriting was found that may still be on this disk. */
   let learntAt: number | undefined
 
-  /** Removes what was erased from the disk too. */
+  /** Removes the erased events from the disk too. */
   const compact = async (): Promise<void> => {
-    await look()
+    await poll()
     await forgotten
     learntAt = undefined
     await Promise.all(derived.map((one) => one.compact()))
@@ -57,25 +57,25 @@ export const createForgetting = ({ find, derived, isNew, forget, stopping, log }
     isBehind = true
     forgotten = forgetUpTo(position)
   }
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const begun = performance.now()
     learn(await find())
-    lookedAt = begun
-    isStoreAway = false
+    polledAt = begun
+    isStoreUnavailable = false
   }
-  const lookAgain = async (): Promise<void> => {
+  const keepPolling = async (): Promise<void> => {
     while (!stopping.aborted) {
-      await delay(lookEveryMs, undefined, { signal: stopping, ref: false }).catch(() => undefined)
+      await delay(pollEveryMs, undefined, { signal: stopping, ref: false }).catch(() => undefined)
       if (stopping.aborted) return
-      await look().catch(() => (isStoreAway = true))
+      await poll().catch(() => (isStoreUnavailable = true))
       if (learntAt !== undefined && performance.now() - learntAt > settledMs)
         await compact().catch((error: Error) => log(`what was erased is still in derived files (${error.message})`))
     }
   }
 
-  const untilAllHave = async (): Promise<void> => {
-    await delay(lookCountsMs + patienceMs)
-    await look()
+  const waitForAllInstances = async (): Promise<void> => {
+    await delay(pollValidMs + pollTimeoutMs)
+    await poll()
     await forgotten
   }
 
@@ -83,26 +83,25 @@ export const createForgetting = ({ find, derived, isNew, forget, stopping, log }
     /** To be called before anything is answered. @throws StoreUnavailable */
     start: async (): Promise<void> => {
       if (isNew) known = await find()
-      await look()
-      void lookAgain()
+      await poll()
+      void keepPolling()
     },
     /** @returns false: this instance still has events that another one has erased */
     isCurrent: async (): Promise<boolean> => {
-      if (!isStoreAway && performance.now() - lookedAt > lookCountsMs) {
-        const looked = look().then(
+      if (!isStoreUnavailable && performance.now() - polledAt > pollValidMs) {
+        const polled = poll().then(
           () => true,
           () => false,
         )
-        isStoreAway = !(await Promise.race([looked, delay(patienceMs, false)]))
+        isStoreUnavailable = !(await Promise.race([polled, delay(pollTimeoutMs, false)]))
       }
       return !isBehind || Promise.race([forgotten.then(() => true), delay(maxWaitMs, false)])
     },
     /** For the instance that erases, in the place of the derived files: they hear of it as those of the others do. */
     derived: {
-      rewrite: untilAllHave,
-      rebuild: untilAllHave,
+      rewrite: waitForAllInstances,
+      rebuild: waitForAllInstances,
       compact,
     },
   }
 }
-export type Forgetting = ReturnType<typeof createForgetting>

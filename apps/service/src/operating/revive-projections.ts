@@ -7,29 +7,29 @@ interface ReviveParts {
   readonly log: Log
   /** Milliseconds between two looks. */
   readonly everyMs?: number
-  readonly patienceMs?: number
 }
 
 const maxWaitMs = 300_000
+/** Milliseconds that one may be stopped: a rebuild, or another release that deploys its text, stops it for a moment. */
+const graceMs = 5_000
 
 /**
  * Enables a projection again that does not run, less and less often while that does not help: a server that was too busy for a
  * moment faults one that has nothing wrong with it (EventStoreDB gives a handler 250 ms), and leaves it so for good; and people stop
  * what they do not know. It goes on from its checkpoint, so nothing is missed or emitted twice.
- * @param patienceMs how long one may be stopped: a rebuild, or another release that deploys its text, stops it for a moment
  */
-export const createReviver = ({ projections, log, everyMs = 1_000, patienceMs = 5_000 }: ReviveParts) => {
+export const createReviver = ({ projections, log, everyMs = 1_000 }: ReviveParts) => {
   const down = new Map<string, { waitMs: number; at: number }>()
   let timer: NodeJS.Timeout | undefined
   let running: Promise<void> | undefined
 
   const revive = async ({ name, status, stateReason }: ProjectionStatus): Promise<void> => {
-    const { waitMs, at } = down.get(name) ?? { waitMs: 0, at: status === 'Faulted' ? 0 : performance.now() + patienceMs }
+    const { waitMs, at } = down.get(name) ?? { waitMs: 0, at: status === 'Faulted' ? 0 : performance.now() + graceMs }
     down.set(name, { waitMs, at })
     if (performance.now() < at) return
     log('error', `projection ${name} is ${status.toLowerCase()} and is enabled again: ${stateReason}`)
     await projections.enable(name)
-    // Only what ran and faulted again is tried less often, not what a server between two leaders did not take.
+    // The pause grows only after a successful enable, not when a server between two leaders refuses it.
     const next = nextPause(waitMs, everyMs, maxWaitMs)
     down.set(name, { waitMs: next, at: performance.now() + next })
   }

@@ -27,33 +27,17 @@ interface Parts extends Pick<Adapters, 'store' | 'projections' | 'directory' | '
 }
 
 /** Milliseconds for the store or the vendor to answer. */
-const patienceMs = 5_000
+const timeoutMs = 5_000
 
-/** How all parts of the service are, in one answer. What others ask for as well, metrics and readiness, is asked for once. */
+/** The status of all parts of the service in one answer, which concurrent callers share. */
 export const createStatus = (parts: Parts) => {
-  const {
-    settings,
-    store,
-    projections,
-    directory,
-    auditLog,
-    live,
-    checks,
-    auditor,
-    driftHold,
-    monitor,
-    consumerLags,
-    webhookStates,
-    forwards,
-    retention,
-    now,
-  } = parts
+  const { settings, store, projections, directory, auditLog, live, auditor, monitor, webhookStates, now } = parts
   const startedAt = now()
   const checklist: readonly ChecklistItem[] = productionChecklist(settings)
 
-  const isWell = async (name: string): Promise<boolean> => {
-    const check = checks.find((one) => one.name === name)!
-    const result = await inTime(patienceMs, () => check.check()).catch(() => undefined)
+  const isHealthy = async (name: string): Promise<boolean> => {
+    const check = parts.checks.find((one) => one.name === name)!
+    const result = await inTime(timeoutMs, () => check.check()).catch(() => undefined)
     return result?.ok === true
   }
   const progressOf = ({ position, caughtUp }: ReturnType<typeof directory.status>, head: bigint) => ({
@@ -72,16 +56,16 @@ export const createStatus = (parts: Parts) => {
   })
 
   const read = async () => {
-    const [head, states, drift, waiting, deliveries, notTaken, passedOn, isStoreWell, isVendorWell] = await Promise.all([
+    const [head, states, drift, waiting, deliveries, notTaken, passedOn, isStoreHealthy, isVendorHealthy] = await Promise.all([
       store.head(),
       projections.status(),
-      driftHold.read(),
-      consumerLags(),
+      parts.driftHold.read(),
+      parts.consumerLags(),
       countStates(webhookStates),
       findFailing(webhookStates),
-      countBackends(forwards),
-      isWell('store'),
-      isWell('vendor'),
+      countBackends(parts.forwards),
+      isHealthy('store'),
+      isHealthy('vendor'),
     ])
     const audit = auditor.status()
     const { breaker, queues, inFlight, lastFailure } = live.status()
@@ -92,7 +76,7 @@ export const createStatus = (parts: Parts) => {
       startedAt,
       store: {
         kind: settings.eventStore.kind,
-        ok: isStoreWell,
+        ok: isStoreHealthy,
         /** In bytes; null where a server keeps it. */
         size: sizeOf(settings),
       },
@@ -109,7 +93,7 @@ export const createStatus = (parts: Parts) => {
       tree: progressOf(auditLog.status(), head),
       vendor: {
         sandbox: settings.sandbox,
-        reachable: isVendorWell,
+        reachable: isVendorHealthy,
         /** `open`: it could not be reached of late, and no call is made. `probing`: one call finds out whether it is back. */
         breaker,
         /** Calls that wait for their turn. */
@@ -140,7 +124,7 @@ export const createStatus = (parts: Parts) => {
       /** Backends that callbacks are passed on to. `behind`: something has been waiting for more than a minute. */
       forwards: passedOn,
       /** Rooms that ended longer ago are emptied; null: never. */
-      retention: retention.status(),
+      retention: parts.retention.status(),
       callbacks: { lastReceived: monitor.lastReceived(), unreportedChanges: monitor.unreportedChanges() },
       /** The checklist for production. */
       checklist,

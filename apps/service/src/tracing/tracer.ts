@@ -13,7 +13,7 @@ const lastFlushMs = 1000
 const timeoutMillis = 5000
 
 /**
- * Sends spans to a collector in batches; what it cannot take is dropped.
+ * Sends spans to a collector in batches; spans that it cannot take are dropped.
  * @param endpoint its base address: `/v1/traces` is added, as OpenTelemetry says
  */
 export const openTracer = (endpoint: string, log: Log) => {
@@ -43,7 +43,7 @@ export const openTracer = (endpoint: string, log: Log) => {
         chosen = undefined
       }
     },
-    /** Sends what is left, for a second at the most. */
+    /** Sends the remaining spans, for a second at the most. */
     close: (): Promise<unknown> =>
       Promise.race([provider.shutdown().catch(() => undefined), delay(lastFlushMs, undefined, { ref: false })]),
   }

@@ -65,7 +65,7 @@ export const createTracing = (endpoint: string, vendor: string, log: Log) => {
   }
 
   return {
-    /** To be called before there are routes. What is refused before its body is read leaves no trace. */
+    /** To be called before there are routes. A request that is refused before its body is read leaves no trace. */
     traceRequests: (fastify: FastifyInstance): void => {
       // Not earlier: reading a body loses the context.
       fastify.addHook('preValidation', (request, reply, done) => {

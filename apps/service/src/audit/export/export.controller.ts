@@ -13,9 +13,9 @@ import { QueryWith } from '../../messages.js'
 import { Audit } from '../../parts.js'
 import { orProblem, type Refused } from '../../refusals.js'
 import { checkRoomId } from '../../path-parameter.js'
-import { checkpointNow } from '../checkpoints.controller.js'
+import { checkpointNow } from '../tree.js'
 
-/** Everything that is under the tree: what happens to rooms, what was set aside, who looked, and what was erased. */
+/** All types under the tree: events of rooms, callbacks that were set aside, accesses, reviews and erasures. */
 const auditedTypes = [
   ...eventTypes,
   'CallbackQuarantined',
@@ -41,7 +41,7 @@ class ExportQuery {
   after?: string
 }
 
-/** An export that has begun: what can be refused was refused before its first line. */
+/** An export that has begun, and cannot be refused any more. */
 interface BegunExport {
   /** Of the checkpoint that it is made at. */
   readonly size: number
@@ -50,7 +50,7 @@ interface BegunExport {
 
 class ExportRecord extends QueryWith<ExportQuery, BegunExport | Refused> {}
 
-/** Milliseconds for the tree to have what is in the log. */
+/** Milliseconds for the tree to catch up with the log. */
 const catchUpMs = 10_000
 
 @QueryHandler(ExportRecord)

@@ -4,7 +4,7 @@ import { createQuota } from '../../quota.js'
 import { answerHead, sendPaced } from '../../send-paced.js'
 
 export interface SendLinesOptions {
-  /** Ends what is under way, as broken off. */
+  /** Aborts the exports under way. */
   readonly stopping: AbortSignal
   /** A reader that takes nothing for so long counts as gone. Milliseconds, default 60,000. */
   readonly patienceMs?: number
@@ -50,15 +50,15 @@ export const createLineSender = ({ stopping, patienceMs = 60_000, max = 12, maxE
     ): Promise<void> => {
       try {
         const isHead = request.method === 'HEAD'
-        const giveBack = isHead ? undefined : quota.take(request.requester)
+        const release = isHead ? undefined : quota.take(request.requester)
         await request.recordAnswer?.(200).catch((error: unknown) => {
-          giveBack?.()
+          release?.()
           throw error
         })
         if (isHead) return answerHead(reply, headers)
         const parts = () => inPieces(lines, request.requester?.id ?? '')
         const ending = await sendPaced(reply, { headers, parts, patienceMs, until: stopping })
-        giveBack?.()
+        release?.()
         if (ending.end === 'whole') reply.raw.end()
         else reply.raw.destroy()
         if (ending.end === 'failed') onBroken?.(ending.error)

@@ -1,7 +1,6 @@
 import type { OwnersPage } from '#ledger'
-import { inWords, type RoomEventMetadata, type Within } from '#room'
+import { inWords, usualLateMs, type RoomEventMetadata, type Within } from '#room'
 import { html, type Html } from './html.js'
-import { duration, type timesIn } from './report-times.js'
 
 type OwnersItem = OwnersPage['items'][number]
 
@@ -14,14 +13,14 @@ type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
 
 export type OwnerRow = OwnersItem & Evidence
 
-/** The end of one of the room's lives. `destroyed`: what reports it; undefined where only the next life shows it. */
+/** The end of one of the room's lives. `destroyed`: the fact that reports it; undefined where only the next life shows it. */
 export interface EndRow {
   readonly life: number
   readonly end: { readonly until: string } | { readonly untilWithin: Within }
   readonly destroyed: (Evidence & { readonly cause: string | null }) | undefined
 }
 
-type ShowTimes = ReturnType<typeof timesIn>
+type ShowTimes = (text: string) => string
 
 export const ownerRow = (item: OwnerRow, times: ShowTimes): Html => {
   const { to, from, link, since, sinceWithin, until, untilWithin } = item
@@ -56,20 +55,31 @@ const unbroken = (text: string): readonly Html[] =>
 
 const who = (reported: Evidence): Html => {
   const { requestedBy, reason, attribution } = reported
-  return html`${doer(reported)}
+  return html`${actorOf(reported)}
 ${requestedBy && html`<br>${attribution === 'ambiguous' && 'probably '}requested by <bdi>${requestedBy.id}</bdi>`}
 ${requestedBy?.onBehalfOf !== undefined && html`for <bdi>${requestedBy.onBehalfOf}</bdi>`}
 <small>Reason: ${reason === undefined ? 'none given' : html`<q>${reason}</q>`}</small>`
 }
 
-const doer = ({ actor: { kind, id }, source }: Evidence): Html | string => {
+const actorOf = ({ actor: { kind, id }, source }: Evidence): Html | string => {
   if (kind !== 'system') return html`by <bdi>${id}</bdi>${kind === 'apiClient' && ' (API)'}`
   if (source !== 'callback') return 'found by a check'
   return id === 'unknown' ? 'by whom is not known' : 'by the platform'
 }
 
-/** Milliseconds. A callback that takes longer is called late in the list of anomalies too. */
-const latest = 60_000
+const units: readonly (readonly [string, number])[] = [
+  ['days', 86_400_000],
+  ['h', 3_600_000],
+  ['min', 60_000],
+  ['s', 1000],
+  ['ms', 1],
+]
+
+/** A duration in its largest unit: `8.2 s`, `3.5 h`. @param ms at least 1 */
+const duration = (ms: number): string => {
+  const [unit, size] = units.find(([, size]) => ms >= size)!
+  return `${Number((ms / size).toFixed(1))}\u00a0${unit}`
+}
 
 /** @param at when it happened; `null` where that is not known */
 const evidence = (
@@ -78,7 +88,7 @@ const evidence = (
   times: ShowTimes,
 ): Html => {
   const delay = at === null ? 0 : Date.parse(recordedAt) - Date.parse(at)
-  const isLate = late || delay > latest
+  const isLate = late || delay > usualLateMs
   return html`${times(recordedAt)}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
 <small>${delay > 0 && `${duration(delay)} later, `}by ${source === 'callback' ? 'callback' : 'check'}${index !== undefined && `, event ${index + 1}`}</small>
 ${claimedAt !== undefined && html`<small>The platform's time, ${times(claimedAt)}, cannot be true.</small>`}

@@ -12,7 +12,7 @@ import { Audit, Rooms } from '../../parts.js'
 import { orProblem, type Refused } from '../../refusals.js'
 import { checkRoomId } from '../../path-parameter.js'
 import { roomAsOf, TwoTimes } from '../../rooms/rooms.js'
-import { checkpointNow } from '../checkpoints.controller.js'
+import { checkpointNow } from '../tree.js'
 import { ownerSentence } from '../owner/owner-sentence.js'
 import { ownerReport, type ReportPage } from './owner-report.js'
 import type { EndRow } from './report-rows.js'
@@ -69,7 +69,7 @@ export class ReportOwnersHandler implements IQueryHandler<ReportOwners> {
 
 const endsOf = (
   { sorted, life: newest }: RoomState,
-  asked: ReturnType<typeof findRequest>,
+  requestOf: ReturnType<typeof findRequest>,
   indexOf: (eventId: string) => number | undefined,
 ): readonly EndRow[] =>
   livesIn(placeFacts(sorted, momentOf)).flatMap(({ life, end, placed }): readonly EndRow[] => {
@@ -78,7 +78,7 @@ const endsOf = (
     if (type !== 'RoomDestroyed') return [{ life, end, destroyed: undefined }]
     // A callback may have told the cause of an end that a look had found.
     const cause = data.cause ?? (newest?.life === life ? newest.destroyCause : null)
-    return [{ life, end, destroyed: { ...metadata, ...asked(metadata.operationId), eventId, index: indexOf(eventId), cause } }]
+    return [{ life, end, destroyed: { ...metadata, ...requestOf(metadata.operationId), eventId, index: indexOf(eventId), cause } }]
   })
 
 @ApiTags('audit')
