@@ -6,7 +6,7 @@ import { conditions } from '../../vitest.config.js'
 /** What is run by its own path: programs, and threads. */
 const entries = [
   'apps/cli/src/main',
-  'apps/service/src/run',
+  'apps/service/src/startup/run',
   'apps/service/src/read-side/thread',
   'apps/sandbox/src/main',
   'libs/store/src/sqlite/copy-file',

@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { startService } from '../../apps/service/src/start.js'
+import { startService } from '../../apps/service/src/startup/start.js'
 import type { EventToAppend, RecordedEvent } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { callbackOf, openVendor } from './vendor-load.js'

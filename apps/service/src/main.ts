@@ -1,5 +1,5 @@
 import { withEnvFile } from '#platform/settings'
-import { run } from './run.js'
+import { run } from './startup/run.js'
 
 // Files are for their owner alone, those that SQLite makes too, whatever the machine's default is.
 process.umask(0o077)

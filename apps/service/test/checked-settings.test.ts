@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
-import { checkedSettings } from '../src/checked-settings.js'
+import { checkedSettings } from '../src/startup/checked-settings.js'
 
 /** Files of Linux that not even the superuser may write, or read. */
 const [unwritable, unreadable] = ['/proc/sys/kernel/osrelease', '/proc/sys/vm/compact_memory']

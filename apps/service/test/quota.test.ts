@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createQuota } from '../src/quota.js'
+import { createQuota } from '../src/http/quota.js'
 
 it('given a credential that has its share, then 429, and others go on until all places are taken', () => {
   const quota = createQuota({ what: 'streams open', max: 3, maxEach: 2, retryAfter: 10 })

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
-import { startService } from '../../../apps/service/src/start.js'
+import { startService } from '../../../apps/service/src/startup/start.js'
 import { startDouble } from '../../double/index.js'
 import { keyForTests } from '../../support/audit-key.js'
 import { settingsFor, writeKey } from '../../support/settings-for.js'

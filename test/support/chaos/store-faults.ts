@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { startService } from '../../../apps/service/src/start.js'
+import { startService } from '../../../apps/service/src/startup/start.js'
 import { startDouble, type Double, type Fault } from '../../double/index.js'
 import { rollDice } from '../../double/dice.js'
 import { aftermathOf, type Aftermath } from './aftermath.js'

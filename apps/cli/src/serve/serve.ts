@@ -5,7 +5,7 @@ import { enterSandboxMode, type CheckSettings, type SandboxMode } from './sandbo
 import { fail, print } from '../run-command.js'
 
 /** The service's entry. It is another program: run in this process, so that signals and exit codes are its own, but never imported. */
-const serviceEntry = new URL('../../../service/src/run.js', import.meta.url).href
+const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.url).href
 interface ServiceProgram {
   checkedSettings: CheckSettings
   run(env: Record<string, string | undefined>): Promise<{ url: string }>

@@ -4,7 +4,7 @@ import type { FastifyReply } from 'fastify'
 import { csvRow } from '#formats'
 import type { PresentedAccess } from '#ledger'
 import { type Authenticated, RequireScopes } from '#platform'
-import { OptionalBoolean, OptionalChoice, OptionalNumber, OptionalText, OptionalTime, usualLimit } from '../fields.js'
+import { OptionalBoolean, OptionalChoice, OptionalNumber, OptionalText, OptionalTime, usualLimit } from '../http/fields.js'
 import { Audit } from '../parts.js'
 import { orProblem } from '../refusals.js'
 

@@ -16,7 +16,7 @@ import {
   PageQuery,
   Text,
   usualLimit,
-} from '../fields.js'
+} from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
 import { CommandWith, QueryWith } from '../messages.js'
 import { Audit, Rooms } from '../parts.js'

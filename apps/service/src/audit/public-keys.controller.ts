@@ -3,10 +3,10 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import { RequireScopes } from '#platform'
 import { readAdoptedKeys, type Verifier } from '#audit'
-import { OptionalChoice } from '../fields.js'
+import { OptionalChoice } from '../http/fields.js'
 import { Audit } from '../parts.js'
 import { orProblem } from '../refusals.js'
-import { pageOf, ShortListQuery } from '../short-list.js'
+import { pageOf, ShortListQuery } from '../http/short-list.js'
 
 class PublicKeyQuery {
   @OptionalChoice(['pem', 'vkey'], 'Default pem; vkey: the verifier string of C2SP signed notes.') format?: 'pem' | 'vkey'

@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify'
 import type { Directory } from '#index'
 import { callbackUrlOf, neededCommands } from '#live-engine'
 import { counter, gauge, histogram, onceAMinute, type Problem, type Settings } from '#platform'
-import type { Log } from '../adapters.js'
+import type { Log } from '../startup/adapters.js'
 
 /**
  * recorded, duplicate, ignored, kept, quarantined, test (sent by `room-ledger doctor`), refused (not authenticated, too large, or not

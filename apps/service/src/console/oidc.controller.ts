@@ -3,8 +3,8 @@ import { ApiExcludeController } from '@nestjs/swagger'
 import { Matches } from 'class-validator'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type FlowSecrets, onceAMinute, Problem, Public } from '#platform'
-import { html } from '../audit/report/html.js'
-import { OptionalText } from '../fields.js'
+import { html } from '../http/html.js'
+import { OptionalText } from '../http/fields.js'
 import { FeedServices, SigningIn } from '../parts.js'
 
 interface Next {

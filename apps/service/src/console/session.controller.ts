@@ -2,7 +2,7 @@ import { Body, Controller, Delete, Get, HttpCode, Post, Req, Res } from '@nestjs
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { invalid, Public, type Session } from '#platform'
-import { OptionalText } from '../fields.js'
+import { OptionalText } from '../http/fields.js'
 import { FeedServices, SigningIn } from '../parts.js'
 import { version } from '../package.js'
 

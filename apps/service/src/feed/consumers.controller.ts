@@ -8,7 +8,7 @@ import { type Moved, now, type Page as EventsPage, type Registration } from '#fe
 import { isRefusal, type Page } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
 import { eventTypes } from '#room'
-import { OptionalList, OptionalNumber, OptionalText, Text, usualLimit } from '../fields.js'
+import { OptionalList, OptionalNumber, OptionalText, Text, usualLimit } from '../http/fields.js'
 import { CommandWith, QueryWith } from '../messages.js'
 import { FeedServices } from '../parts.js'
 import { PathParameter } from '../path-parameter.js'

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { counter, Problem, type Authenticated } from '#platform'
-import { createQuota } from '../quota.js'
-import { answerHead, sendPaced } from '../send-paced.js'
+import { createQuota } from '../http/quota.js'
+import { answerHead, sendPaced } from '../http/send-paced.js'
 
 export interface StreamOptions {
   /** A subscriber that takes nothing for so long is dropped; it can resume from the last id it has read. Milliseconds, default 30,000. */

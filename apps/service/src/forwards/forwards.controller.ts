@@ -1,7 +1,7 @@
 import { Body, Controller, Get, HttpCode, Post } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { RequireScopes } from '#platform'
-import { Text } from '../fields.js'
+import { Text } from '../http/fields.js'
 import { Deliveries } from '../parts.js'
 import { PathParameter } from '../path-parameter.js'
 import { orProblem } from '../refusals.js'

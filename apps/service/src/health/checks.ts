@@ -3,7 +3,7 @@ import type { DriftHold } from '#ledger'
 import type { HealthCheck } from '#platform'
 import { StoreUnavailable } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import type { Adapters } from '../adapters.js'
+import type { Adapters } from '../startup/adapters.js'
 import { lagOf } from './lag.js'
 import { atMostEvery, shareAnswer } from './share-answer.js'
 

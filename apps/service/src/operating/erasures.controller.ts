@@ -4,11 +4,11 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import type { ErasureCounts, ErasureRequest, RecordedErasure } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
-import { Name, OptionalBoolean } from '../fields.js'
+import { Name, OptionalBoolean } from '../http/fields.js'
 import { CommandWith } from '../messages.js'
 import { Operations } from '../parts.js'
 import { orProblem, type Refused } from '../refusals.js'
-import { pageOf, ShortListQuery } from '../short-list.js'
+import { pageOf, ShortListQuery } from '../http/short-list.js'
 
 interface Remaining {
   /** The steps that are left to a person. */

@@ -1,6 +1,6 @@
 import { nextPause } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import type { Log } from '../adapters.js'
+import type { Log } from '../startup/adapters.js'
 
 interface ReviveParts {
   readonly projections: Projections

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import { inTime, productionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
 import type { Auditor } from '#audit'
-import type { Adapters } from '../adapters.js'
+import type { Adapters } from '../startup/adapters.js'
 import type { CallbackMonitor } from '../callbacks/callback-monitor.js'
 import type { ConsumerLags } from '../feed/consumer-view.js'
 import { shareAnswer } from '../health/share-answer.js'

@@ -13,7 +13,7 @@ import {
   PageQuery,
   TimeZone,
   usualLimit,
-} from '../fields.js'
+} from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
 import { QueryWith } from '../messages.js'
 import { Rooms } from '../parts.js'

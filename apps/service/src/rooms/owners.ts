@@ -12,7 +12,7 @@ import {
   type Refusal,
 } from '#ledger'
 import type { OwnerTrailEntry } from '#room'
-import { PageQuery, usualLimit } from '../fields.js'
+import { PageQuery, usualLimit } from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
 import { QueryWith } from '../messages.js'
 import { Rooms } from '../parts.js'

@@ -14,7 +14,7 @@ import {
   OptionalTime,
   PageQuery,
   usualLimit,
-} from '../fields.js'
+} from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
 import { QueryWith } from '../messages.js'
 import { Rooms } from '../parts.js'

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { createFairRounds, type Authenticated } from '#platform'
-import { createQuota } from '../../quota.js'
-import { answerHead, sendPaced } from '../../send-paced.js'
+import { createQuota } from '../../http/quota.js'
+import { answerHead, sendPaced } from '../../http/send-paced.js'
 
 export interface SendLinesOptions {
   /** Aborts the exports under way. */

@@ -1,6 +1,6 @@
 import type { OwnersPage } from '#ledger'
 import { inWords, usualLateMs, type RoomEventMetadata, type Within } from '#room'
-import { html, type Html } from './html.js'
+import { html, type Html } from '../../http/html.js'
 
 type OwnersItem = OwnersPage['items'][number]
 

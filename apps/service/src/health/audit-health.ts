@@ -1,8 +1,8 @@
 import type { Auditor } from '#audit'
 import { gauge, type HealthCheck } from '#platform'
-import type { Adapters } from '../adapters.js'
-import { lagOf } from '../health/lag.js'
-import { unitOf } from '../health/ledger-metrics.js'
+import type { Adapters } from '../startup/adapters.js'
+import { lagOf } from './lag.js'
+import { unitOf } from './ledger-metrics.js'
 
 interface Parts extends Pick<Adapters, 'store' | 'auditLog'> {
   readonly auditor: Auditor

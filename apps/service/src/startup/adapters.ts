@@ -6,9 +6,9 @@ import type { Projections } from '#store/projections'
 import { moveDerivedFiles, removeDerivedFile } from '#index/derived'
 import { namingStoreIfUnavailable, openLedger } from '#ledger/open'
 import { openSink, type AuditLog, type CheckpointSink } from '#audit'
-import { openSigning, type Signing } from './audit/open-signing.js'
-import { startReadSide, type ReadSide } from './read-side/open-read-side.js'
-import type { Tracing } from './tracing/tracing.js'
+import { openSigning, type Signing } from '../audit/open-signing.js'
+import { startReadSide, type ReadSide } from '../read-side/open-read-side.js'
+import type { Tracing } from '../tracing/tracing.js'
 
 /** The outside world, as the settings choose it. */
 export interface Adapters {
@@ -42,10 +42,10 @@ export const openAdapters = async (settings: Settings, log: Log, meanwhile: () =
     removeDerivedFile(dataDir, 'projections')
     const [readSide] = await Promise.all([startReadSide({ eventStore: settings.eventStore, dataDir }, store, log), meanwhile()])
     // It needs the framework.
-    const { watchVendor } = await import('./health/vendor-metrics.js')
+    const { watchVendor } = await import('../health/vendor-metrics.js')
     const { tracesEndpoint } = settings
     const tracing =
-      tracesEndpoint === undefined ? undefined : (await import('./tracing/tracing.js')).createTracing(tracesEndpoint, live.baseUrl, log)
+      tracesEndpoint === undefined ? undefined : (await import('../tracing/tracing.js')).createTracing(tracesEndpoint, live.baseUrl, log)
     return {
       store,
       directory: readSide.directory,
