@@ -80,8 +80,7 @@ describe('an unknown outcome is reported as such, and a write is never repeated'
   it('cut off between two tries', async () => {
     const { live, vendor } = await clientOf([fail(100012), fail(100012), ok()], { timeoutMs: 60_000 })
     const waiting = live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
-    while (vendor.calls.length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
-    await new Promise((resolve) => setTimeout(resolve, 100))
+    while (vendor.calls.length === 0 || live.status().inFlight > 0) await new Promise(setImmediate)
     live.cutOff()
     expect(await waiting).toMatchObject({ outcome: 'throttled', vendor: { errorCode: 100012 } })
     expect(vendor.calls).toHaveLength(1)
