@@ -16,9 +16,6 @@ export const refuse = (code: number, info: string): Refusal => ({ ok: false, cod
 /** 100002, the code for every parameter that does not fit. */
 export const illegal = (info: string): Refusal => refuse(100002, info)
 
-/** 100004, also for a room that was dissolved. */
-export const roomAbsent = (): Refusal => refuse(100004, 'room does not exist or has been dissolved')
-
 let sequence = 0
 
 /** The JSON that answers every vendor call, whatever became of it (live-engine §3); the request id has the look of the vendor's and never repeats. */

@@ -1,13 +1,10 @@
-import type { AddressInfo } from 'node:net'
 import Fastify, { type FastifyInstance } from 'fastify'
-import { createCallbackSender } from './callbacks/sender.js'
-import { sentCommands, type CallbackTarget } from './callbacks/target.js'
-import { controlRoutes } from './control-routes.js'
+import { createCallbackSender, sentCommands, type CallbackTarget } from './callback-sender.js'
+import { controlRoutes } from './control/routes.js'
 import { createFaults } from './control/faults.js'
-import { defaultTimers, type Timers } from './control/timers.js'
+import { defaultTimers, createAutoDestroy, type Timers } from './rooms/auto-destroy.js'
 import { createRateLimit } from './authentication.js'
 import { refuseForeign } from './refuse-foreign.js'
-import { createAutoDestroy } from './rooms/auto-destroy.js'
 import { createRoomStore } from './rooms/room-store.js'
 import type { World } from './rooms/world.js'
 import { defaultSettings, type SandboxSettings } from './settings.js'
@@ -32,7 +29,8 @@ export type Sandbox = ReturnType<typeof createSandbox>
 
 /** Builds a sandbox; nothing listens before `listen`. */
 export function createSandbox(options: SandboxOptions = {}) {
-  const settings: SandboxSettings = { ...defaultSettings, ...definedOnly(options) }
+  const given = Object.entries(options).filter(([, value]) => value !== undefined)
+  const settings: SandboxSettings = { ...defaultSettings, ...Object.fromEntries(given) }
   const now = options.now ?? Date.now
   const kept = settings.stateFile === undefined ? undefined : readState(settings.stateFile)
 
@@ -65,26 +63,20 @@ export function createSandbox(options: SandboxOptions = {}) {
   // Calls that a fault left hanging must not hold up the end.
   const app: FastifyInstance = Fastify({ forceCloseConnections: true })
   refuseForeign(app)
-  const rateLimit = createRateLimit(now, options.rateLimit ?? 200)
-  vendorRoutes(app, { settings, world, target, faults, rateLimit, hangMs: options.hangMs ?? 30_000, changed })
+  const withinRateLimit = createRateLimit(now, options.rateLimit ?? 200)
+  vendorRoutes(app, { settings, world, target, faults, withinRateLimit, hangMs: options.hangMs ?? 30_000, changed })
   controlRoutes(app, { world, faults, sender, timers, changed })
   autoDestroy.look()
-
-  const address = () => {
-    const bound = app.server.address() as AddressInfo | null
-    if (!bound) throw new Error('the sandbox does not listen yet')
-    return `http://${bound.family === 'IPv6' ? `[${bound.address}]` : bound.address}:${bound.port}`
-  }
 
   return {
     /** Starts to listen; port 0 = any free one. @returns the address, such as `http://127.0.0.1:3001` */
     async listen(port = settings.port, host = settings.host) {
       await app.listen({ port, host })
-      return address()
+      return app.listeningOrigin
     },
     /** The address. @throws before `listen` */
     get url() {
-      return address()
+      return app.listeningOrigin
     },
     /** Sends callbacks there from now on: every command, signed if there is a token. */
     setCallback,
@@ -99,9 +91,4 @@ export function createSandbox(options: SandboxOptions = {}) {
       file?.flush()
     },
   }
-}
-
-/** An option given as undefined counts as not given. */
-function definedOnly(options: SandboxOptions): SandboxOptions {
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
 }

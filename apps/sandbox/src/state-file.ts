@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import type { CallbackTarget } from './callbacks/target.js'
-import type { Timers } from './control/timers.js'
+import type { CallbackTarget } from './callback-sender.js'
+import type { Timers } from './rooms/auto-destroy.js'
 import type { Room } from './rooms/room.js'
 
 /** State that survives a restart. */
-export interface KeptState {
+interface KeptState {
   readonly version: 1
   readonly rooms: readonly Room[]
   readonly timers: Timers

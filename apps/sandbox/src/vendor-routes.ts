@@ -1,28 +1,28 @@
 import { configService, restPlatform, roomService } from '#live-engine/wire'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { authenticate, type CallQuery, type RateLimit } from './authentication.js'
-import type { CallbackTarget } from './callbacks/target.js'
+import { authenticate, type CallQuery } from './authentication.js'
+import type { CallbackTarget } from './callback-sender.js'
 import { configCommands } from './commands/callback-config.js'
 import { isObject, readObject } from './read-json.js'
 import { roomCommands, writes } from './commands/table.js'
 import type { Faults } from './control/faults.js'
-import { envelope, refuse, type Outcome } from './outcome.js'
+import { envelope, refuse, type Refusal } from './outcome.js'
 import { withoutEffect, type World } from './rooms/world.js'
 import type { SandboxSettings } from './settings.js'
 
-export interface VendorContext {
+interface VendorContext {
   readonly settings: SandboxSettings
   readonly world: World
   readonly target: CallbackTarget
   readonly faults: Faults
-  readonly rateLimit: RateLimit
+  readonly withinRateLimit: (command: string) => boolean
   readonly hangMs: number
   readonly changed: () => void
 }
 
 const wrongPath = refuse(60009, 'request path is wrong')
 
-/** The vendor's paths. Whatever happens there is HTTP 200 with an envelope, except what the faults do to the network. */
+/** The vendor's paths. Every answer is HTTP 200 with an envelope, unless a fault breaks the network. */
 export function vendorRoutes(app: FastifyInstance, context: VendorContext): void {
   // The vendor reads every body as JSON, whatever the header calls it; and what cannot be read is for its envelope to say.
   app.removeAllContentTypeParsers()
@@ -74,15 +74,13 @@ async function roomCall(context: VendorContext, command: string, request: Fastif
   return lost ? hang(reply, context.hangMs) : reply.send(envelope(outcome))
 }
 
-/** Signature, rate and JSON, in this order. */
-function admit(
-  context: VendorContext,
-  command: string,
-  request: FastifyRequest,
-): { identifier: string; body: Record<string, unknown> } | Outcome {
+type Call = { readonly identifier: string; readonly body: Record<string, unknown> }
+
+/** Checks signature, rate and JSON, in this order. */
+function admit(context: VendorContext, command: string, request: FastifyRequest): Call | Refusal {
   const caller = authenticate(request.query as CallQuery, context.settings, context.world.now)
   if (!('identifier' in caller)) return caller
-  if (!context.rateLimit.admit(command)) return refuse(60007, 'API is called too frequently')
+  if (!context.withinRateLimit(command)) return refuse(60007, 'API is called too frequently')
   const body = readObject(request.body)
   return body ? { identifier: caller.identifier, body } : refuse(60003, 'request body is not a JSON object')
 }
@@ -94,10 +92,7 @@ function roomIdOf(body: Record<string, unknown>): string {
 
 /** Settles when the answer is out, or the caller gone: the callback is sent in either case. */
 function answered(reply: FastifyReply): Promise<void> {
-  return new Promise((resolve) => {
-    reply.raw.once('finish', resolve)
-    reply.raw.once('close', resolve)
-  })
+  return new Promise((resolve) => void reply.raw.once('finish', resolve).once('close', resolve))
 }
 
 /** Leaves the caller without an answer, and cuts the line in the end. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { createCallbackSender } from '../src/callbacks/sender.js'
+import { createCallbackSender } from '../src/callback-sender.js'
 import { createFaults } from '../src/control/faults.js'
 import type { Sandbox } from '../src/index.js'
 import { eventually, startReceiver, type Receiver } from './support/receiver.js'

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import type { Delivery } from '../../../apps/sandbox/src/callbacks/sender.js'
+import type { Delivery } from '../../../apps/sandbox/src/callback-sender.js'
 import type { Sandbox } from '../../../apps/sandbox/src/index.js'
 
 type Row = Readonly<Record<string, unknown>>

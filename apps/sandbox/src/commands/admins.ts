@@ -1,6 +1,6 @@
 import { callbackCommands, limits } from '#live-engine/wire'
 import { done, illegal, refuse } from '../outcome.js'
-import { inRoom, mayNotOperate, readAccount, tell } from '../rooms/world.js'
+import { inRoom, checkOperator, readAccount, sendCallback } from '../rooms/world.js'
 
 /** `get_admin_list`: the room's own admins, without the owner. */
 export const getAdmins = inRoom((_world, _actor, room) => done({ Admin_Account: room.admins }))
@@ -15,7 +15,7 @@ export const modifyAdmins = inRoom((world, actor, room, { OpType: change, Admin_
     if (!('account' in read)) return read
     named.add(read.account)
   }
-  const refusal = mayNotOperate(world, actor, room)
+  const refusal = checkOperator(world, actor, room)
   if (refusal) return refusal
   const changed = [...named].filter((account) => room.admins.includes(account) === (change === 'delete'))
   if (changed.length === 0) return done()
@@ -23,5 +23,5 @@ export const modifyAdmins = inRoom((world, actor, room, { OpType: change, Admin_
   if (after.length > limits.admins) return refuse(100020, `a room has at most ${limits.admins} admins`)
   room.admins = after
   // Mind the small o of `opType`: the command spells it OpType.
-  return tell(world, actor, room, callbackCommands.adminsChanged, { RoomId: room.roomId, Admin_Account: changed, opType: change })
+  return sendCallback(world, actor, room, callbackCommands.adminsChanged, { RoomId: room.roomId, Admin_Account: changed, opType: change })
 })

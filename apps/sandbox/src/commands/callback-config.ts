@@ -1,5 +1,5 @@
 import { fitsBytes, limits } from '#live-engine/wire'
-import type { CallbackTarget } from '../callbacks/target.js'
+import type { CallbackTarget } from '../callback-sender.js'
 import { done, illegal, refuse, type Outcome } from '../outcome.js'
 import { isHttpUrl } from '../settings.js'
 import { isStrings } from '../read-json.js'

@@ -2,7 +2,7 @@ import { callbackCommands } from '#live-engine/wire'
 import { illegal, refuse, type Outcome } from '../outcome.js'
 import { createFields, readInfo, readRoomId } from '../rooms/info-rules.js'
 import { show, type Room, type RoomInfo } from '../rooms/room.js'
-import { readAccount, tell, type Action, type Actor, type World } from '../rooms/world.js'
+import { readAccount, sendCallback, type Action, type Actor, type World } from '../rooms/world.js'
 import { isObject } from '../read-json.js'
 
 /** `create_room` (tc 1071/76885). */
@@ -18,14 +18,14 @@ export const createRoom: Action = (world, actor, body) => {
   if (!('fields' in read)) return read
   const owner = readAccount(world, given['Owner_Account'] === undefined ? actor.account : given['Owner_Account'], 'Owner_Account')
   if (!('account' in owner)) return owner
-  return taken(world, actor, id.roomId, owner.account) ?? begin(world, actor, id.roomId, owner.account, read.fields)
+  return checkIdFree(world, actor, id.roomId, owner.account) ?? begin(world, actor, id.roomId, owner.account, read.fields)
 }
 
 /**
  * The id's guard (100012) stands before all else: two creates within a second are too frequent whatever stands at the id.
  * The documents do not say if 100010 means the caller or the requested owner: either will do here.
  */
-function taken(world: World, actor: Actor, roomId: string, owner: string): Outcome | undefined {
+function checkIdFree(world: World, actor: Actor, roomId: string, owner: string): Outcome | undefined {
   const last = world.rooms.lastCreated(roomId)
   if (last !== undefined && world.now() - last < world.createIntervalMs) return refuse(100012, 'room is created too frequently')
   const room = world.rooms.get(roomId)
@@ -58,27 +58,25 @@ function begin(world: World, actor: Actor, roomId: string, owner: string, info: 
   }
   world.rooms.add(room)
   // EventTime stands at top level, as the table has it; the vendor's samples also show it left out or inside RoomInfo.
-  return tell(world, actor, room, callbackCommands.created, { RoomInfo: show(room, shownByCreate) }, at)
+  return sendCallback(world, actor, room, callbackCommands.created, { RoomInfo: show(room, shownByCreate) }, at)
 }
 
 /** Defaults of the create page where it names one; 300 members is the figure of the vendor's sample. */
-function defaults(roomId: string, seatTemplate: string): RoomInfo {
-  return {
-    RoomName: roomId,
-    MaxMemberCount: 300,
-    IsMessageDisabled: false,
-    CoverURL: '',
-    Category: [],
-    ActivityStatus: 0,
-    IsPublicVisible: true,
-    TakeSeatMode: 'FreeToTake',
-    Notice: '',
-    CustomInfo: '',
-    BackgroundURL: '',
-    SeatTemplate: seatTemplate,
-    IsSeatEnabled: true,
-    // The template's name says its number of seats (VideoDynamicGrid9Seats); the audio ones take a figure and have none by name.
-    MaxSeatCount: Number(/(\d+)Seats?$/.exec(seatTemplate)?.[1] ?? 10),
-    IsUnlimitedRoomEnabled: false,
-  }
-}
+const defaults = (roomId: string, seatTemplate: string): RoomInfo => ({
+  RoomName: roomId,
+  MaxMemberCount: 300,
+  IsMessageDisabled: false,
+  CoverURL: '',
+  Category: [],
+  ActivityStatus: 0,
+  IsPublicVisible: true,
+  TakeSeatMode: 'FreeToTake',
+  Notice: '',
+  CustomInfo: '',
+  BackgroundURL: '',
+  SeatTemplate: seatTemplate,
+  IsSeatEnabled: true,
+  // The template's name says its number of seats (VideoDynamicGrid9Seats); the audio ones take a figure and have none by name.
+  MaxSeatCount: Number(/(\d+)Seats?$/.exec(seatTemplate)?.[1] ?? 10),
+  IsUnlimitedRoomEnabled: false,
+})

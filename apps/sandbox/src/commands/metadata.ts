@@ -1,6 +1,6 @@
 import { byteLength, callbackCommands, limits } from '#live-engine/wire'
 import { done, illegal, refuse, type Refusal } from '../outcome.js'
-import { inRoom, mayNotOperate, tell } from '../rooms/world.js'
+import { inRoom, checkOperator, sendCallback } from '../rooms/world.js'
 import { isObject, isStrings } from '../read-json.js'
 
 type Entry = { Key: string; Value: string }
@@ -14,11 +14,11 @@ export const setMetadata = inRoom((world, actor, room, body) => {
   if (after.size > limits.metadataKeys) return refuse(100500, `more than ${limits.metadataKeys} keys`)
   const total = [...after.values()].reduce((sum, value) => sum + byteLength(value), 0)
   if (total > limits.metadataTotalBytes) return refuse(100502, `all values together are longer than ${limits.metadataTotalBytes} bytes`)
-  const refusal = mayNotOperate(world, actor, room)
+  const refusal = checkOperator(world, actor, room)
   if (refusal) return refusal
   if ([...after].every(([key, value]) => before.get(key) === value)) return done()
   room.metadata = [...after].map(([Key, Value]) => ({ Key, Value }))
-  return tell(world, actor, room, callbackCommands.metadataSet, { RoomId: room.roomId, Metadata: entries })
+  return sendCallback(world, actor, room, callbackCommands.metadataSet, { RoomId: room.roomId, Metadata: entries })
 })
 
 /** `get_room_metadata`: an empty list of keys stands for all. */
@@ -32,10 +32,10 @@ export const deleteMetadata = inRoom((world, actor, room, { Keys: keys }) => {
   if (!isStrings(keys)) return illegal('Keys must be an array of strings')
   const gone = room.metadata.map(({ Key }) => Key).filter((key) => keys.includes(key))
   if (gone.length === 0) return refuse(100503, 'none of the keys exists')
-  const refusal = mayNotOperate(world, actor, room)
+  const refusal = checkOperator(world, actor, room)
   if (refusal) return refusal
   room.metadata = room.metadata.filter(({ Key }) => !keys.includes(Key))
-  return tell(world, actor, room, callbackCommands.metadataDeleted, { RoomId: room.roomId, Keys: gone })
+  return sendCallback(world, actor, room, callbackCommands.metadataDeleted, { RoomId: room.roomId, Keys: gone })
 })
 
 function readEntries(value: unknown): Entry[] | Refusal {

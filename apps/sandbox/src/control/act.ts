@@ -1,11 +1,10 @@
 import { changeOwner, destroyRoom, updateRoom } from '../commands/change-room.js'
 import { createRoom } from '../commands/create-room.js'
-import { isObject } from '../read-json.js'
 import type { Outcome } from '../outcome.js'
 import { updateFields } from '../rooms/info-rules.js'
 import { addBot, enter, leave, loseHeartbeat, removeBot, resumeHeartbeat } from '../rooms/presence.js'
 import type { Action, World } from '../rooms/world.js'
-import { ourName } from './truth.js'
+import { ourName } from '../rooms/room.js'
 
 type Act = Record<string, unknown>
 
@@ -14,18 +13,15 @@ const info = (act: Act): Act => ({
   RoomId: act['roomId'],
   ...Object.fromEntries(updateFields.map((name) => [name, act[ourName(name)]])),
 })
+const newRoom = (act: Act): Act => ({
+  RoomInfo: { ...info(act), RoomType: 'Live', SeatTemplate: act['seatTemplate'] ?? 'VideoDynamicGrid9Seats' },
+})
 const bot = (act: Act): Act => ({ Robot_Account: act['bot'] ?? act['account'] })
 const nothing = (): Act => ({})
 
 /** Actions of a client, with the fields that the vendor's own client would send beside the room's id. */
 const actions = new Map<unknown, readonly [Action, (act: Act) => Act]>([
-  [
-    'create',
-    [
-      createRoom,
-      (act) => ({ RoomInfo: { ...info(act), RoomType: 'Live', SeatTemplate: act['seatTemplate'] ?? 'VideoDynamicGrid9Seats' } }),
-    ],
-  ],
+  ['create', [createRoom, newRoom]],
   ['enter', [enter, nothing]],
   ['leave', [leave, nothing]],
   ['loseHeartbeat', [loseHeartbeat, nothing]],
@@ -44,8 +40,7 @@ const actions = new Map<unknown, readonly [Action, (act: Act) => Act]>([
  * `deed`, which is still taken.
  * @returns the vendor's outcome, or what is wrong with the request itself
  */
-export function act(world: World, body: unknown): Outcome | { errors: Record<string, string> } {
-  if (!isObject(body)) return { errors: { body: 'must be a JSON object' } }
+export function act(world: World, body: Act): Outcome | { errors: Record<string, string> } {
   const { account, platform = 'Android', clientIp = '127.0.0.1' } = body
   const name = body['action'] ?? body['deed']
   const known = actions.get(name)

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
+import { isObject, isStrings } from '../read-json.js'
 
 /** Deliberate faults. Everything but `delayMs`, `retry` and the code is a probability from 0 to 1. */
-export interface FaultSettings {
+interface FaultSettings {
   readonly seed: number
   readonly callbacks: {
     /** The callback is never sent. */
@@ -39,26 +40,26 @@ export const noFaults: FaultSettings = {
 
 type RestFault = { kind: 'none' | 'timeout' | 'acceptThenTimeout' | 'acceptWithoutEffect' | 'http502' } | { kind: 'failWith'; code: number }
 
-export function createFaults(initial: FaultSettings = noFaults) {
-  let present = initial
-  let dice = createDice(present.seed)
+export function createFaults() {
+  let present = noFaults
+  let roll = createDice(present.seed)
   return {
     settings: () => present,
     /** Replaces the settings and starts the dice again. */
     replace(settings: FaultSettings): void {
       present = settings
-      dice = createDice(settings.seed)
+      roll = createDice(settings.seed)
     },
     // All dice are cast each time, so that setting one fault does not change whom another one hits.
     forCallback(roomId: string) {
-      const strikes = (fault: 'drop' | 'duplicate' | 'shuffle') => dice.roll(`callback:${roomId}`) < present.callbacks[fault]
+      const strikes = (fault: 'drop' | 'duplicate' | 'shuffle') => roll(`callback:${roomId}`) < present.callbacks[fault]
       return { drop: strikes('drop'), duplicate: strikes('duplicate'), shuffle: strikes('shuffle') }
     },
     forCall(command: string, roomId: string, writes: boolean): RestFault {
       const stream = `call:${command}:${roomId}`
-      const [bad, refused, silent, lost] = [dice.roll(stream), dice.roll(stream), dice.roll(stream), dice.roll(stream)]
-      // A stream of its own: it was added later, and what a seed had meant for the others stays.
-      const idle = dice.roll(`effect:${command}:${roomId}`)
+      const [bad, refused, silent, lost] = [roll(stream), roll(stream), roll(stream), roll(stream)]
+      // A stream of its own: it was added later, and must not change the numbers of the others.
+      const idle = roll(`effect:${command}:${roomId}`)
       const { rest } = present
       if (rest.commands && !rest.commands.includes(command)) return { kind: 'none' }
       if (bad < rest.http502) return { kind: 'http502' }
@@ -71,7 +72,7 @@ export function createFaults(initial: FaultSettings = noFaults) {
     /** A random order for what was held back; never the old one if there are two or more. */
     mix<Item>(items: readonly Item[], roomId: string): Item[] {
       const mixed = items
-        .map((item) => ({ item, order: dice.roll(`mix:${roomId}`) }))
+        .map((item) => ({ item, order: roll(`mix:${roomId}`) }))
         .toSorted((a, b) => a.order - b.order)
         .map(({ item }) => item)
       const [first, ...others] = mixed
@@ -81,24 +82,78 @@ export function createFaults(initial: FaultSettings = noFaults) {
 }
 export type Faults = ReturnType<typeof createFaults>
 
-/** Numbers in [0, 1) that repeat for the same seed: mulberry32, plenty for choosing which callback to lose. */
+/**
+ * Random numbers in [0, 1) that repeat for the same seed (mulberry32). Each named stream runs by itself: the faults of one room do not
+ * depend on the requests for other rooms, so a concurrent run repeats too.
+ */
 function createDice(seed: number) {
   const states = new Map<string, number>()
-  return {
-    /**
-     * The next number of a named stream. Each stream runs by itself: what befalls one room does not depend on how the requests
-     * for other rooms happened to interleave, so a run repeats even when it is a concurrent one.
-     */
-    roll(stream: string): number {
-      const state = ((states.get(stream) ?? start(seed, stream)) + 0x6d2b79f5) | 0
-      states.set(stream, state)
-      let t = Math.imul(state ^ (state >>> 15), 1 | state)
-      t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t
-      return ((t ^ (t >>> 14)) >>> 0) / 4294967296
-    },
+  return (stream: string): number => {
+    const before = states.get(stream) ?? createHash('sha256').update(`${seed}:${stream}`).digest().readInt32LE(0)
+    const state = (before + 0x6d2b79f5) | 0
+    states.set(stream, state)
+    let t = Math.imul(state ^ (state >>> 15), 1 | state)
+    t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t
+    return ((t ^ (t >>> 14)) >>> 0) / 4294967296
   }
 }
 
-function start(seed: number, stream: string): number {
-  return createHash('sha256').update(`${seed}:${stream}`).digest().readInt32LE(0)
+/** @returns the value as it is kept; undefined for one of another kind */
+type Read = (value: unknown) => unknown
+
+/** A yes or no is 1 or 0: always or never. */
+const probability: Read = (value) =>
+  typeof value === 'boolean' ? Number(value) : typeof value === 'number' && value >= 0 && value <= 1 ? value : undefined
+const whole =
+  (highest: number, lowest = 0): Read =>
+  (value) =>
+    Number.isSafeInteger(value) && Number(value) >= lowest && Number(value) <= highest ? value : undefined
+const code = whole(Number.MAX_SAFE_INTEGER, 1)
+const refusal: Read = (value) => {
+  if (value === null) return null
+  const { code: given, probability: share = 1, ...more } = isObject(value) ? value : { code: value }
+  const read = { code: code(given), probability: probability(share) }
+  return Object.keys(more).length > 0 || Object.values(read).includes(undefined) ? undefined : read
+}
+
+const groups: Readonly<Record<'callbacks' | 'rest', Readonly<Record<string, Read>>>> = {
+  callbacks: { drop: probability, duplicate: probability, shuffle: probability, delayMs: whole(600_000), retry: whole(10) },
+  rest: {
+    timeout: probability,
+    acceptThenTimeout: probability,
+    acceptWithoutEffect: probability,
+    http502: probability,
+    failWith: refusal,
+    commands: (value) => (value === null || isStrings(value) ? value : undefined),
+  },
+}
+const topLevel = { seed: whole(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER), ...groups.callbacks, ...groups.rest }
+
+/**
+ * Reads the body of `PUT /_sandbox/faults`. Names may stand in their group (`callbacks` or `callback`, `rest`) or at the
+ * top; other faults are off.
+ * @returns the settings, or what is wrong, by name
+ */
+export function readFaults(body: Record<string, unknown>): { settings: FaultSettings } | { errors: Record<string, string> } {
+  const errors: Record<string, string> = {}
+  const values = new Map<string, unknown>()
+  const take = (from: unknown, readers: Readonly<Record<string, Read>>, group = '') => {
+    if (!isObject(from)) return void (errors[group] = 'must be an object')
+    for (const [name, value] of Object.entries(from)) {
+      const path = group === '' ? name : `${group}.${name}`
+      const read = Object.hasOwn(readers, name) ? readers[name]!(value) : undefined
+      if (!Object.hasOwn(readers, name)) errors[path] = 'is not a known fault'
+      else if (read === undefined) errors[path] = 'has no value of that kind'
+      else values.set(name, read)
+    }
+  }
+  const { callback = {}, callbacks = callback, rest = {}, ...flat } = body
+  take(callbacks, groups.callbacks, 'callbacks')
+  take(rest, groups.rest, 'rest')
+  take(flat, topLevel)
+  const chosen = <Group extends object>(defaults: Group): Group =>
+    Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, values.get(name) ?? value])) as Group
+  if (Object.keys(errors).length > 0) return { errors }
+  const { seed } = chosen({ seed: noFaults.seed })
+  return { settings: { seed, callbacks: chosen(noFaults.callbacks), rest: chosen(noFaults.rest) } }
 }

@@ -1,17 +1,38 @@
 import { systemOperator } from '#live-engine/wire'
-import type { Timers } from '../control/timers.js'
 import { endRoom } from '../commands/change-room.js'
 import type { Room } from './room.js'
 import type { Actor, World } from './world.js'
 
-/** Longest wait that setTimeout takes. */
-const LONGEST_WAIT_MS = 2 ** 31 - 1
+/** The three waits of live-engine §6 in ms; null = that rule is off. The vendor's own ranges are not enforced, so that a test need not wait. */
+export interface Timers {
+  /** Rule 1: somebody had entered, then the room is empty for so long. Vendor: on, 30 minutes. */
+  readonly afterNoUsersMs: number | null
+  /** Rule 2: the owner left and did not come back. Vendor: off. */
+  readonly afterOwnerLeaveMs: number | null
+  /** Rule 3: the owner's heartbeat was lost and did not resume. Vendor: off. */
+  readonly afterOwnerOfflineMs: number | null
+}
+
+export const defaultTimers: Timers = { afterNoUsersMs: 30 * 60_000, afterOwnerLeaveMs: null, afterOwnerOfflineMs: null }
+
+/** Reads the body of `PUT /_sandbox/timers`; other timers get their default. */
+export function readTimers(body: Record<string, unknown>): { timers: Timers } | { errors: Record<string, string> } {
+  const errors: Record<string, string> = {}
+  for (const [name, value] of Object.entries(body)) {
+    if (!Object.hasOwn(defaultTimers, name)) errors[name] = 'is not a known timer'
+    else if (value !== null && !(Number.isSafeInteger(value) && Number(value) >= 0)) errors[name] = 'must be milliseconds, or null for off'
+  }
+  return Object.keys(errors).length > 0 ? { errors } : { timers: { ...defaultTimers, ...body } }
+}
+
+/** The limit of setTimeout. */
+const MAX_TIMER_MS = 2 ** 31 - 1
 
 /**
  * When the platform ends a room by itself (live-engine §6), in Unix ms; Infinity = not foreseen. A room that nobody ever
  * entered stays. Bots in a room exempt it from rule 1, an owner who is a bot from rules 2 and 3.
  */
-export function dueAt(room: Room, timers: Timers): number {
+function dueAt(room: Room, timers: Timers): number {
   const ownerIsBot = room.bots.includes(room.owner)
   const waits: (readonly [since: number | null, wait: number | null, exempt: boolean])[] = [
     [room.emptySince, timers.afterNoUsersMs, room.bots.length > 0],
@@ -30,7 +51,7 @@ export function createAutoDestroy(world: World, timers: Timers, ended: () => voi
     if (at >= alarmAt) return
     clearTimeout(alarm)
     alarmAt = at
-    alarm = setTimeout(sweep, Math.min(Math.max(at - world.now(), 0), LONGEST_WAIT_MS)).unref()
+    alarm = setTimeout(sweep, Math.min(Math.max(at - world.now(), 0), MAX_TIMER_MS)).unref()
   }
 
   const sweep = () => {

@@ -1,7 +1,7 @@
 import { memberStateChanged } from '#live-engine/wire'
 import { done, refuse } from '../outcome.js'
 import type { Room } from './room.js'
-import { inRoom, readAccount, tell, type Actor, type World } from './world.js'
+import { inRoom, readAccount, sendCallback, type Actor, type World } from './world.js'
 
 const member = (room: Room, account: string) => room.members.find((one) => one.account === account)
 const notMember = () => refuse(100005, 'not a member of the room')
@@ -46,7 +46,7 @@ const announce = (world: World, actor: Actor, room: Room, cause: 'Enter' | 'Leav
   const someone = room.members.some((one) => one.online)
   room.emptySince = someone ? null : (room.emptySince ?? world.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
-  return tell(world, actor, room, memberStateChanged, {
+  return sendCallback(world, actor, room, memberStateChanged, {
     // The one callback without an operator.
     Operator_Account: undefined,
     RoomId: room.roomId,

@@ -1,12 +1,12 @@
 import type { Room } from './room.js'
 
-/** So many destroyed rooms stay readable for the control plane; older ones are forgotten. */
+/** Destroyed rooms that stay readable for the control plane; older ones are forgotten. */
 const DESTROYED_KEPT = 10_000
 
 /** The vendor-side truth: the living rooms by id, and those that were destroyed. */
 export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
   const rooms = new Map<string, Room>()
-  let graves: Room[] = []
+  let destroyed: Room[] = []
   const newest = new Map<string, { life: number; createdAt: number; lastEventAt: number }>()
 
   const remember = (room: Room) => {
@@ -15,24 +15,24 @@ export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
   }
   for (const room of kept) {
     remember(room)
-    if (room.destroyed) graves.push(room)
+    if (room.destroyed) destroyed.push(room)
     else rooms.set(room.roomId, room)
   }
 
   return {
     get: (roomId: string): Room | undefined => rooms.get(roomId),
     living: (): Room[] => [...rooms.values()],
-    destroyed: (): readonly Room[] => graves,
+    destroyed: (): readonly Room[] => destroyed,
     add(room: Room): void {
       rooms.set(room.roomId, room)
       remember(room)
     },
-    bury(room: Room): void {
+    markDestroyed(room: Room): void {
       rooms.delete(room.roomId)
-      graves.push(room)
-      if (graves.length <= DESTROYED_KEPT * 1.1) return
-      for (const old of graves.slice(0, -DESTROYED_KEPT)) if (newest.get(old.roomId) === old) newest.delete(old.roomId)
-      graves = graves.slice(-DESTROYED_KEPT)
+      destroyed.push(room)
+      if (destroyed.length <= DESTROYED_KEPT * 1.1) return
+      for (const old of destroyed.slice(0, -DESTROYED_KEPT)) if (newest.get(old.roomId) === old) newest.delete(old.roomId)
+      destroyed = destroyed.slice(-DESTROYED_KEPT)
     },
     /** Life number that a new room of this id would have: 1, 2, … */
     nextLife: (roomId: string): number => (newest.get(roomId)?.life ?? 0) + 1,
@@ -40,7 +40,7 @@ export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
     lastCreated: (roomId: string): number | undefined => newest.get(roomId)?.createdAt,
     /**
      * The EventTime for something that happens to this room id now. Never the same twice for one id, so that the order of
-     * what happened can always be read from the events, also when two fall into one millisecond.
+     * events can always be read from their times, also when two fall into one millisecond.
      */
     stamp(roomId: string): number {
       const at = Math.max(now(), (newest.get(roomId)?.lastEventAt ?? 0) + 1)
@@ -55,13 +55,13 @@ export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
         room.members = room.members.filter((member) => member.account !== account)
       }
       const isGone = (room: Room): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
-      for (const { roomId } of graves.filter(isGone)) if (!rooms.has(roomId)) newest.delete(roomId)
-      graves = graves.filter((room) => !isGone(room))
+      for (const { roomId } of destroyed.filter(isGone)) if (!rooms.has(roomId)) newest.delete(roomId)
+      destroyed = destroyed.filter((room) => !isGone(room))
     },
     clear(): void {
       rooms.clear()
       newest.clear()
-      graves = []
+      destroyed = []
     },
   }
 }

@@ -1,4 +1,4 @@
-import { done, illegal, refuse, roomAbsent, type Outcome, type Refusal } from '../outcome.js'
+import { done, illegal, refuse, type Outcome, type Refusal } from '../outcome.js'
 import { readRoomId } from './info-rules.js'
 import type { Room } from './room.js'
 import type { RoomStore } from './room-store.js'
@@ -42,17 +42,17 @@ export const inRoom =
     const read = readRoomId(body['RoomId'])
     if (!('roomId' in read)) return read
     const room = world.rooms.get(read.roomId)
-    return room ? act(world, actor, room, body) : roomAbsent()
+    return room ? act(world, actor, room, body) : refuse(100004, 'room does not exist or has been dissolved')
   }
 
 /** Sends the callback of something that happens to a room now. @param at its EventTime, where that is known already */
-export function tell(world: World, actor: Actor, room: Room, command: string, fields: object, at = world.rooms.stamp(room.roomId)) {
+export function sendCallback(world: World, actor: Actor, room: Room, command: string, fields: object, at = world.rooms.stamp(room.roomId)) {
   world.send({ CallbackCommand: command, Operator_Account: actor.account, ...fields, EventTime: at }, room.roomId, actor)
   return done()
 }
 
 /** 100006 is for operators that are neither the owner nor a root admin, and every REST caller is a root admin. */
-export function mayNotOperate(world: World, actor: Actor, room: Room): Refusal | undefined {
+export function checkOperator(world: World, actor: Actor, room: Room): Refusal | undefined {
   if (actor.account === room.owner || world.adminAccounts.includes(actor.account)) return undefined
   return refuse(100006, 'operator is neither the owner of the room nor an App admin')
 }
@@ -74,7 +74,7 @@ export const withoutEffect = (world: World): World => ({
     ...world.rooms,
     get: (roomId) => structuredClone(world.rooms.get(roomId)),
     add: () => {},
-    bury: () => {},
+    markDestroyed: () => {},
     // The real one dates the room's last event.
     stamp: () => world.now(),
   },

@@ -1,14 +1,13 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
-import type { CallbackSender } from './callbacks/sender.js'
-import { act } from './control/act.js'
-import { noFaults, type Faults } from './control/faults.js'
-import { readFaults } from './control/read-faults.js'
-import { readTimers, type Timers } from './control/timers.js'
-import { describe } from './control/truth.js'
-import { readObject } from './read-json.js'
-import type { World } from './rooms/world.js'
+import type { CallbackSender } from '../callback-sender.js'
+import { readObject } from '../read-json.js'
+import { readTimers, type Timers } from '../rooms/auto-destroy.js'
+import { describe } from '../rooms/room.js'
+import type { World } from '../rooms/world.js'
+import { act } from './act.js'
+import { noFaults, readFaults, type Faults } from './faults.js'
 
-export interface ControlContext {
+interface ControlContext {
   readonly world: World
   readonly faults: Faults
   readonly sender: CallbackSender
@@ -20,7 +19,7 @@ export interface ControlContext {
 export function controlRoutes(app: FastifyInstance, { world, faults, sender, timers, changed }: ControlContext): void {
   app.get('/_sandbox/faults', async () => faults.settings())
   app.put('/_sandbox/faults', async (request, reply) => {
-    const read = readFaults(readObject(request.body))
+    const read = withObject(request.body, readFaults)
     if ('errors' in read) return malformed(reply, read.errors)
     faults.replace(read.settings)
     return faults.settings()
@@ -32,7 +31,7 @@ export function controlRoutes(app: FastifyInstance, { world, faults, sender, tim
 
   app.get('/_sandbox/timers', async () => timers)
   app.put('/_sandbox/timers', async (request, reply) => {
-    const read = readTimers(readObject(request.body))
+    const read = withObject(request.body, readTimers)
     if ('errors' in read) return malformed(reply, read.errors)
     Object.assign(timers, read.timers)
     changed()
@@ -40,7 +39,7 @@ export function controlRoutes(app: FastifyInstance, { world, faults, sender, tim
   })
 
   app.post('/_sandbox/act', async (request, reply) => {
-    const result = act(world, readObject(request.body))
+    const result = withObject(request.body, (body) => act(world, body))
     if ('errors' in result) return malformed(reply, result.errors)
     changed()
     return result.ok
@@ -63,6 +62,9 @@ export function controlRoutes(app: FastifyInstance, { world, faults, sender, tim
   app.get('/_sandbox/callbacks', async () => ({ items: sender.deliveries() }))
 }
 
-function malformed(reply: FastifyReply, errors: Record<string, string>): FastifyReply {
-  return reply.code(400).send({ ok: false, errors })
+const withObject = <Result>(text: unknown, read: (body: Record<string, unknown>) => Result) => {
+  const body = readObject(text)
+  return body ? read(body) : { errors: { body: 'must be a JSON object' } }
 }
+
+const malformed = (reply: FastifyReply, errors: Record<string, string>) => reply.code(400).send({ ok: false, errors })

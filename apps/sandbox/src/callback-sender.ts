@@ -1,8 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent, request } from 'undici'
-import type { Faults } from '../control/faults.js'
-import type { Actor, CallbackBody } from '../rooms/world.js'
-import { addressFor, type CallbackTarget } from './target.js'
+import { callbackAddress, callbackCommands, memberStateChanged } from '#live-engine/wire'
+import type { Faults } from './control/faults.js'
+import type { Actor, CallbackBody } from './rooms/world.js'
+
+export const sentCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChanged]
+
+/** The target of callbacks: one address per application, with the commands chosen for it. Changes take effect at once (vendor: 2 minutes). */
+export interface CallbackTarget {
+  url?: string
+  commands: readonly string[]
+  token?: string
+  tokenEnabled: boolean
+}
+
+/** Commands whose documented example address carries neither ClientIP nor OptPlatform (trtc 72553, 72554). */
+const withoutOrigin: ReadonlySet<string> = new Set([callbackCommands.ownerChanged, callbackCommands.adminsChanged])
 
 /** The outcome of one callback; kept for `GET /_sandbox/callbacks`. */
 export interface Delivery {
@@ -27,7 +40,7 @@ const LOG_LENGTH = 1000
 const SHUFFLE_WINDOW_MS = 500
 const RETRY_PAUSE_MS = 500
 
-interface Parcel {
+interface Callback {
   readonly delivery: Delivery
   readonly json: string
   readonly actor: Actor
@@ -41,36 +54,36 @@ interface Parcel {
 export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs }: SenderOptions) {
   const agent = new Agent({ connections: 64, pipelining: 1 })
   const lanes = new Map<string, Promise<void>>()
-  const held = new Map<string, Parcel[]>()
+  const held = new Map<string, Callback[]>()
   const log: Delivery[] = []
-  const onTheirWay = new Set<Promise<void>>()
+  const inFlight = new Set<Promise<void>>()
   let stop = new AbortController()
 
-  const enqueue = (parcel: Parcel) => {
-    const { roomId } = parcel.delivery
+  const enqueue = (callback: Callback) => {
+    const { roomId } = callback.delivery
     const { signal } = stop
-    const lane = (lanes.get(roomId) ?? Promise.resolve()).then(() => deliver(parcel, signal))
+    const lane = (lanes.get(roomId) ?? Promise.resolve()).then(() => deliver(callback, signal))
     lanes.set(roomId, lane)
-    follow(lane)
+    track(lane)
     void lane.finally(() => lanes.get(roomId) === lane && lanes.delete(roomId))
   }
-  const follow = (work: Promise<void>) => {
-    onTheirWay.add(work)
-    void work.finally(() => onTheirWay.delete(work))
+  const track = (work: Promise<void>) => {
+    inFlight.add(work)
+    void work.finally(() => inFlight.delete(work))
   }
 
-  const hold = async (parcels: Parcel[], roomId: string): Promise<void> => {
+  const hold = async (callbacks: Callback[], roomId: string): Promise<void> => {
     const waiting = held.get(roomId)
-    if (waiting) return void waiting.push(...parcels)
-    held.set(roomId, parcels)
+    if (waiting) return void waiting.push(...callbacks)
+    held.set(roomId, callbacks)
     const { signal } = stop
     await sleep(SHUFFLE_WINDOW_MS, undefined, { signal, ref: false }).catch(() => undefined)
     if (signal.aborted) return
     held.delete(roomId)
-    faults.mix(parcels, roomId).forEach(enqueue)
+    faults.mix(callbacks, roomId).forEach(enqueue)
   }
 
-  const deliver = async ({ delivery, json, actor, notBefore }: Parcel, signal: AbortSignal): Promise<void> => {
+  const deliver = async ({ delivery, json, actor, notBefore }: Callback, signal: AbortSignal): Promise<void> => {
     try {
       await actor.answered
       const wait = notBefore - now()
@@ -96,9 +109,14 @@ export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs 
 
   /** @returns the HTTP status, undefined when there was none in time. The body is of no interest: After-hooks ignore it. */
   const post = async (command: string, json: string, actor: Actor, signal: AbortSignal): Promise<number | undefined> => {
-    const { url } = target
-    if (url === undefined) return undefined
-    const address = addressFor({ ...target, url }, command, actor, sdkAppId, Math.floor(now() / 1000))
+    if (target.url === undefined) return undefined
+    const address = callbackAddress(target.url, {
+      sdkAppId,
+      command,
+      requestTime: Math.floor(now() / 1000),
+      token: target.tokenEnabled ? target.token : undefined,
+      origin: withoutOrigin.has(command) ? undefined : actor,
+    })
     try {
       const answer = await request(address, {
         method: 'POST',
@@ -117,7 +135,7 @@ export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs 
   const cancel = () => {
     stop.abort()
     stop = new AbortController()
-    for (const parcel of [...held.values()].flat()) parcel.delivery.status = 'cancelled'
+    for (const callback of [...held.values()].flat()) callback.delivery.status = 'cancelled'
     held.clear()
     lanes.clear()
   }
@@ -131,16 +149,16 @@ export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs 
       log.push(delivery)
       if (log.length > LOG_LENGTH) log.shift()
       if (fault.drop) return
-      const parcel: Parcel = { delivery, json: JSON.stringify(body), actor, notBefore: now() + faults.settings().callbacks.delayMs }
-      const parcels = fault.duplicate ? [parcel, { ...parcel }] : [parcel]
-      if (fault.shuffle) follow(hold(parcels, roomId))
-      else parcels.forEach(enqueue)
+      const callback: Callback = { delivery, json: JSON.stringify(body), actor, notBefore: now() + faults.settings().callbacks.delayMs }
+      const callbacks = fault.duplicate ? [callback, { ...callback }] : [callback]
+      if (fault.shuffle) track(hold(callbacks, roomId))
+      else callbacks.forEach(enqueue)
     },
     /** The latest deliveries, oldest first. */
     deliveries: (): readonly Delivery[] => log,
     /** Resolves when nothing is on its way any more. */
     async idle(): Promise<void> {
-      while (onTheirWay.size > 0) await Promise.all(onTheirWay)
+      while (inFlight.size > 0) await Promise.all(inFlight)
     },
     cancel,
     async close(): Promise<void> {
