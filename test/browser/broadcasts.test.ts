@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { pastCallbacks } from '../../apps/cli/src/serve/past-broadcasts.js'
+import { pastCallbacks } from '../../apps/cli/src/serve/demo.js'
 import { needing } from '../support/needing.js'
 import { eventually } from '../support/eventually.js'
 import { expectAccessible, openConsole, startWithBrowser } from './console.js'

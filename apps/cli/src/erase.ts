@@ -1,10 +1,9 @@
 import { remainingAfterErasure, webhookStreams } from '#feed/deliveries'
 import { createConsumers, createFeed } from '#feed'
 import { createErasures, isRefusal } from '#ledger'
-import { withEnvFile } from '#platform/settings'
 import { removeDerivedFile } from '#index/derived'
 import { complain, print, Refused } from './run-command.js'
-import { loadAsServed } from './serve/sandbox-mode.js'
+import { loadAsServed } from './settings.js'
 import { openLedgerHere, checkStoreSettings } from './stores.js'
 
 interface EraseOptions {
@@ -14,7 +13,7 @@ interface EraseOptions {
 
 /** The command: does what `POST /v1/erasures` does, while no service runs. @throws Refused */
 export const eraseAccount = async (account: string, { reason, dryRun = false }: EraseOptions): Promise<void> => {
-  const settings = loadAsServed(withEnvFile(process.env, '.env'))
+  const settings = loadAsServed()
   const missing = checkStoreSettings(settings.eventStore)
   if (missing) throw new Refused(missing)
   const { store, now } = await openLedgerHere(settings, 'can erase it: POST /v1/erasures.')

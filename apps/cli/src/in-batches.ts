@@ -1,4 +1,4 @@
-export interface BatchLimits<Item> {
+interface BatchLimits<Item> {
   /** Items, and the sum of their sizes. One item may be larger. */
   readonly count: number
   readonly size: number

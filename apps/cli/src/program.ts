@@ -2,12 +2,13 @@ import { readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { Command, Option } from 'commander'
 import type { VerifyOptions } from './verify.js'
+import type * as Webhooks from './webhooks.js'
 
 /**
  * Loads the code of a command when it runs: most need no framework, no store and no vendor.
  * @param refused exit code if the command cannot be carried out
  */
-const later =
+const lazy =
   <Given extends readonly unknown[]>(load: () => Promise<(...given: Given) => unknown>, refused?: number) =>
   async (...given: Given): Promise<void> => {
     const { runCommand } = await import('./run-command.js')
@@ -22,13 +23,13 @@ export const createProgram = (): Command => {
   program
     .command('serve')
     .description('Run the service. Without LIVE_BASE_URL, also run a sandbox of the vendor. Settings: docs/reference/settings.md')
-    .action(later(async () => (await import('./serve/serve.js')).serve))
+    .action(lazy(async () => (await import('./serve/serve.js')).serve))
 
   program
     .command('doctor')
     .description('Check settings, store, keys, vendor and clock, and say what to fix. Changes nothing')
     .option('--callback [url]', 'send a signed test callback to the public address of the service: docs/how-to/find-a-missing-callback.md')
-    .action(later(async () => (await import('./doctor/doctor.js')).doctor))
+    .action(lazy(async () => (await import('./doctor/doctor.js')).doctor))
 
   program
     .command('connect')
@@ -37,7 +38,7 @@ export const createProgram = (): Command => {
     .option('--dry-run', 'only show what would change')
     .option('--yes', 'change it without asking')
     .option('--wait <seconds>', 'how long to wait for the first callback', '180')
-    .action(later(async () => (await import('./connect/connect.js')).connectVendor))
+    .action(lazy(async () => (await import('./connect/connect.js')).connectVendor))
 
   const store = 'sqlite:PATH, or an EventStoreDB connection string'
   program
@@ -45,7 +46,7 @@ export const createProgram = (): Command => {
     .description('Copy every event to another store, and verify the copy. Resumable: docs/how-to/migrate-to-eventstoredb.md')
     .requiredOption('--from <store>', `the store to copy, not in use by a service: ${store}`)
     .addOption(new Option('--to <store>', `the store to copy to: ${store}`).env('EVENT_STORE_URL').makeOptionMandatory())
-    .action(later(async () => (await import('./migrate/migrate.js')).migrate))
+    .action(lazy(async () => (await import('./migrate/migrate.js')).migrate))
 
   program
     .command('adopt')
@@ -54,7 +55,7 @@ export const createProgram = (): Command => {
     .option('--public', "adopt the vendor's public rooms instead of a list")
     .option('--service <url>', 'let the service that runs there do it')
     .option('--key-file <file>', 'holds the secret of an API key of that service with the scope admin')
-    .action(later(async () => (await import('./adopt/adopt.js')).adopt))
+    .action(lazy(async () => (await import('./adopt/adopt.js')).adopt))
 
   program
     .command('import')
@@ -62,7 +63,7 @@ export const createProgram = (): Command => {
     .argument('<file>', 'callbacks, or lines {"body": …, "command"?, "receivedAt"?, "clientIp"?, "optPlatform"?}')
     .option('--service <url>', 'let the service that runs there do it')
     .option('--key-file <file>', 'holds the secret of an API key of that service with the scope admin')
-    .action(later(async () => (await import('./import/import.js')).importCallbacks))
+    .action(lazy(async () => (await import('./import/import.js')).importCallbacks))
 
   program
     .command('erase')
@@ -70,14 +71,14 @@ export const createProgram = (): Command => {
     .argument('<account>', 'the account, as the vendor names it')
     .requiredOption('--reason <text>', 'why. It is kept for good, so it must not hold the account')
     .option('--dry-run', 'only count what names the account')
-    .action(later(async () => (await import('./erase.js')).eraseAccount))
+    .action(lazy(async () => (await import('./erase.js')).eraseAccount))
 
   program
     .command('rotate-key')
     .description('Replace the key that signs checkpoints. The old key signs the new one: docs/how-to/rotate-the-audit-key.md')
     .option('--key <file>', 'the key file. Default: AUDIT_SIGNING_KEY_FILE')
     .option('--remove-old', 'keep only the public half of the old key')
-    .action(later(async () => (await import('./rotate-key.js')).rotateKey))
+    .action(lazy(async () => (await import('./rotate-key.js')).rotateKey))
 
   /** Exit code of a command that cannot be carried out. 1 means that an export is not what the ledger wrote. */
   const unusable = 2
@@ -100,7 +101,7 @@ export const createProgram = (): Command => {
     .option('--types <names>', 'types of event, comma separated')
     .option('--max-size <size>', 'stop at this size, such as 500M or 2G')
     .exitOverride(({ exitCode }) => process.exit(exitCode && unusable))
-    .action(later(async () => (await import('./export/export.js')).exportRecord, unusable))
+    .action(lazy(async () => (await import('./export/export.js')).exportRecord, unusable))
 
   program
     .command('verify')
@@ -113,7 +114,7 @@ export const createProgram = (): Command => {
     .option('--allow-unsealed', 'accept an export without its seal. Events may be missing from it')
     .exitOverride(({ exitCode }) => process.exit(exitCode && unusable))
     .action(
-      later(async () => {
+      lazy(async () => {
         const [{ verify }, { createProgress }] = await Promise.all([import('./verify.js'), import('./progress.js')])
         return (file: string, options: VerifyOptions) => verify(file, options, createProgress(process.stderr, 'kB', 1024))
       }, unusable),
@@ -125,17 +126,17 @@ export const createProgram = (): Command => {
   projections
     .command('list')
     .description('Print the names')
-    .action(later(async () => (await import('./projections/projections.js')).listProjections))
+    .action(lazy(async () => (await import('./projections.js')).listProjections))
   projections
     .command('status')
     .description('Show status and position of each. Exit code 1 if one is faulted or stopped')
     .option('--json', 'print JSON')
-    .action(later(async () => (await import('./projections/projections.js')).showStatus))
+    .action(lazy(async () => (await import('./projections.js')).showStatus))
   projections
     .command('rebuild')
     .argument('<name>', 'a name that list prints')
     .description('Rebuild a projection from the beginning of the log, and wait until it is done')
-    .action(later(async () => (await import('./projections/projections.js')).rebuildProjection))
+    .action(lazy(async () => (await import('./projections.js')).rebuildProjection))
 
   const webhooks = program
     .command('webhooks')
@@ -147,34 +148,26 @@ export const createProgram = (): Command => {
       .requiredOption('--service <url>', 'where the service is')
       .requiredOption('--key-file <file>', 'holds the secret of an API key with the scope events:read')
       .option('--json', 'print the answer as JSON')
-  const loadWebhooks = () => import('./webhooks/webhooks.js')
-  onWebhooks('list', 'List the webhooks of the key').action(later(async () => (await loadWebhooks()).listWebhooks))
-  onWebhooks('show <name>', 'Show state, waiting rooms and last answers').action(later(async () => (await loadWebhooks()).showWebhook))
+  const call = (name: keyof typeof Webhooks) => lazy(async () => (await import('./webhooks.js'))[name] as (...given: unknown[]) => unknown)
+  onWebhooks('list', 'List the webhooks of the key').action(call('listWebhooks'))
+  onWebhooks('show <name>', 'Show state, waiting rooms and last answers').action(call('showWebhook'))
   onWebhooks('set <name>', 'Create a webhook, and print the secret that signs its deliveries')
     .requiredOption('--url <url>', 'where events are sent, such as https://example.com/events')
     .option('--from <place>', 'where to begin: start, now, a cursor or a time', 'now')
     .option('--types <names>', 'types of event, comma separated')
     .option('--room <id>', 'only events of this room')
     .option('--batch <number>', 'maximum events in one delivery, 1 to 500')
-    .action(later(async () => (await loadWebhooks()).setWebhook))
-  onWebhooks('test <name>', 'Send a test event. Exit code 1 if it is not taken').action(
-    later(async () => (await loadWebhooks()).testWebhook),
-  )
-  onWebhooks('pause <name>', 'Pause deliveries').action(later(async () => (await loadWebhooks()).changeWebhook('pause')))
-  onWebhooks('resume <name>', 'Resume deliveries, and retry at once what failed').action(
-    later(async () => (await loadWebhooks()).changeWebhook('resume')),
-  )
-  onWebhooks('seek <name> <place>', 'Continue from another place: start, now, a cursor or a time').action(
-    later(async () => (await loadWebhooks()).seekWebhook),
-  )
+    .action(call('setWebhook'))
+  onWebhooks('test <name>', 'Send a test event. Exit code 1 if it is not taken').action(call('testWebhook'))
+  onWebhooks('pause <name>', 'Pause deliveries').action(call('pauseWebhook'))
+  onWebhooks('resume <name>', 'Resume deliveries, and retry at once what failed').action(call('resumeWebhook'))
+  onWebhooks('seek <name> <place>', 'Continue from another place: start, now, a cursor or a time').action(call('seekWebhook'))
   onWebhooks('skip <name> [room]', 'Skip the event that a room waits for. Default: the room that has waited longest').action(
-    later(async () => (await loadWebhooks()).skipEvent),
+    call('skipEvent'),
   )
-  onWebhooks('secret <name>', 'Create a new secret. The old one stays valid for 24 hours').action(
-    later(async () => (await loadWebhooks()).renewSecret),
-  )
-  onWebhooks('attempts <name>', 'Show the last attempts, newest first').action(later(async () => (await loadWebhooks()).listAttempts))
-  onWebhooks('delete <name>', 'Delete a webhook').action(later(async () => (await loadWebhooks()).deleteWebhook))
+  onWebhooks('secret <name>', 'Create a new secret. The old one stays valid for 24 hours').action(call('renewSecret'))
+  onWebhooks('attempts <name>', 'Show the last attempts, newest first').action(call('listAttempts'))
+  onWebhooks('delete <name>', 'Delete a webhook').action(call('deleteWebhook'))
 
   return program
 }

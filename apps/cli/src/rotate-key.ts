@@ -1,11 +1,10 @@
-import { withEnvFile } from '#platform/settings'
 import { rotateKeyFile } from '#audit'
 import { print, Refused } from './run-command.js'
-import { loadAsServed } from './serve/sandbox-mode.js'
+import { loadAsServed } from './settings.js'
 
 /** The command. It uses no store, so it can run beside the service, which keeps the old key until it is restarted. */
 export const rotateKey = async ({ key, removeOld = false }: { readonly key?: string; readonly removeOld?: boolean }): Promise<void> => {
-  const { audit, ledgerOrigin } = loadAsServed(withEnvFile(process.env, '.env'))
+  const { audit, ledgerOrigin } = loadAsServed()
   const file = key ?? audit.signingKeyFile
   const rotated = await rotateKeyFile({ file, origin: ledgerOrigin, at: new Date().toISOString(), removeOld })
   if (!rotated.ok) throw new Refused(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)

@@ -17,13 +17,13 @@ export const runCommand = async (command: () => unknown, refused = 1): Promise<v
 
 /** Reports why a command fails, without a stack trace, and sets the exit code. */
 export const fail = (error: unknown, exitCode: number): void => {
-  // An indented line stays so; what others said may hold anything.
+  // Indentation is kept. Text from other programs may hold anything.
   const lines = (error as Error).message.split('\n').map((line) => `${/^ */.exec(line)![0]}${oneLine(line)}`)
   complain(lines.join('\n'))
   process.exitCode = exitCode
 }
 
-/** Work that the same command continues after an error: the message says so. What was refused would be refused again. */
+/** Work that the same command continues after an error: the message says so. A refusal would only be repeated. */
 export const resumable = <Result>(work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {
     if (error instanceof Refused) throw error
@@ -35,7 +35,7 @@ export const reasonOf = (error: unknown): string => {
   return String(cause?.code ?? (typeof code === 'string' ? code : name))
 }
 
-/** Prints a result. Whatever it holds of files, stores or answers, the terminal takes it for text. */
+/** Prints a result. Control characters from files, stores or answers do not reach the terminal. */
 export const print = (text: string): void => void process.stdout.write(plainText(text))
 
 /** The same on standard error, with a line break. */
@@ -43,3 +43,11 @@ export const complain = (message: string): void => void process.stderr.write(`${
 
 /** Text from outside may hold line breaks; within a line it must not. */
 export const oneLine = (text: string): string => text.replace(/[\p{Cc}\s]+/gu, ' ').trim()
+
+/** A table for people: one line each, the last column as long as it is. */
+export const tableOf = (headings: readonly string[], rows: readonly (readonly string[])[]): string => {
+  const lines = [headings, ...rows.map((row) => row.map(oneLine))]
+  const widths = headings.map((_, column) => Math.max(...lines.map((line) => line[column]!.length)))
+  const pad = (cell: string, column: number): string => cell.padEnd(widths[column]!)
+  return lines.map((line) => `${line.map(pad).join('  ').trimEnd()}\n`).join('')
+}

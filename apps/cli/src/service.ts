@@ -65,15 +65,15 @@ export const serviceIn = async ({ service, keyFile }: ServiceOptions): Promise<S
 }
 
 /** Sends JSON, with a credential that is for this address alone: redirects are not followed. */
-export const send = (url: string, secret: string | undefined, { headers, ...request }: RequestInit = {}): Promise<Response> =>
+export const send = (url: string | URL, secret: string | undefined, { headers, ...request }: RequestInit = {}): Promise<Response> =>
   fetch(url, {
+    redirect: 'error',
     ...request,
     headers: {
       ...(secret !== undefined && { Authorization: `Bearer ${secret}` }),
       ...(request.body !== undefined && { 'Content-Type': 'application/json' }),
       ...(headers as Record<string, string>),
     },
-    redirect: 'error',
   })
 
 /** @throws Refused naming the option when it holds no address */

@@ -15,7 +15,7 @@ export interface VerifyOptions {
 const silently: InStep = (_name, _total, work) => work(() => {})
 
 /**
- * The command. Exit code 0: the export is what the ledger wrote; 1: it is not. What cannot be verified is refused.
+ * The command. Exit code 0: the export is what the ledger wrote; 1: it is not. @throws Refused when nothing can be verified
  * @param inStep shows the progress in kB. Default: not at all
  */
 export const verify = async (file: string, options: VerifyOptions, inStep = silently): Promise<number> => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { adoptAll, listPublic, type Adopter, type Adoption, type ListedRooms } from '../src/adopt/adopt-all.js'
+import { adoptAll, listPublic } from '../src/adopt/adopt.js'
+import type { Adopter, Adoption, ListedRooms } from '../src/adopt/adopters.js'
 
 const unclear = { outcome: 'unclear', reason: 'the vendor gave no clear answer' } as const
 

@@ -2,8 +2,7 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { EventStore, RecordedEvent } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
-import { batchesOf } from '../src/migrate/copy-log.js'
-import { migrateLog } from '../src/migrate/migrate-log.js'
+import { batchesOf, migrateLog } from '../src/migrate/migrate-log.js'
 import { anEvent, contentOf, silent, write } from './migrate-fixture.js'
 
 const inTurns = ['room-a', 'room-b', 'room-a', 'erasures', 'room-a', 'room-a', 'room-b']

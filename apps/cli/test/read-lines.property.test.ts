@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readLines, type Line } from '../src/import/read-lines.js'
+import { readLines, type Line } from '../src/import/read-records.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 let folder: string

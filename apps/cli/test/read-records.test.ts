@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readRecords } from '../src/import/read-objects.js'
+import { readRecords } from '../src/import/read-records.js'
 import { identityOf } from '../src/import/read-text.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 

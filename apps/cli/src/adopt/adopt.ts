@@ -1,12 +1,13 @@
-import { withEnvFile } from '#platform/settings'
-import { createProgress } from '../progress.js'
+import { severalAtOnce } from '#store'
+import { createProgress, type Advance } from '../progress.js'
+import { retry } from '../retry.js'
 import { complain, oneLine, print, Refused } from '../run-command.js'
 import { serviceIn, type ServiceOptions } from '../service.js'
-import { adoptAll, listPublic, type Tally } from './adopt-all.js'
-import { adoptDirectly, adoptThrough } from './adopters.js'
+import { readEnv } from '../settings.js'
+import { adoptDirectly, adoptThrough, type Adopter, type Adoption, type ListedRooms } from './adopters.js'
 import { readIds } from './read-ids.js'
 
-export interface AdoptOptions extends ServiceOptions {
+interface AdoptOptions extends ServiceOptions {
   readonly public?: boolean
 }
 
@@ -15,7 +16,7 @@ export const adopt = async (file: string | undefined, options: AdoptOptions): Pr
   if ((file === undefined) === !options.public) throw new Refused('Name a file of room ids, or say --public: one of the two.')
   const given = file === undefined ? undefined : await readIds(file)
   const service = await serviceIn(options)
-  const adopter = service ? adoptThrough(service) : await adoptDirectly(withEnvFile(process.env, '.env'))
+  const adopter = service ? adoptThrough(service) : await adoptDirectly(readEnv())
   const inStep = createProgress(process.stderr, 'rooms')
   try {
     const roomIds = given ?? (await inStep('Listing', undefined, (advance) => listPublic(adopter, advance)))
@@ -40,4 +41,56 @@ const summary = ({ adopted, known, absent, failed, untried }: Tally): string => 
   const stopped =
     untried > 0 ? `Stopped: ${untried} not tried. What is adopted stays so; fix the cause and run the same command again.\n` : ''
   return `${rooms} rooms: ${adopted} adopted, ${known} known before, ${absent.length} absent at the vendor, ${failed.length} failed.\n${stopped}`
+}
+
+export type Tally = Awaited<ReturnType<typeof adoptAll>>
+
+const tries = 4
+const atOnce = 8
+/** Gives up after this many rooms in a row without a clear answer: the vendor is down, and the rest would only fail slowly. */
+const maxUnclear = 8
+
+const retryAfter = (answer: Adoption | ListedRooms): number | undefined =>
+  'reason' in answer && answer.outcome === 'unclear' ? (answer.retryAfterMs ?? 0) : undefined
+
+/** Adopts room by room, several at a time. `untried`: the rooms that are left when it gives up. */
+export const adoptAll = async (adopter: Adopter, roomIds: readonly string[], advance: Advance) => {
+  const counts = { adopted: 0, known: 0, untried: 0 }
+  const absent: string[] = []
+  const failed: { roomId: string; reason: string }[] = []
+  let unclear = 0
+  let isHopeless = false
+
+  const adopt = async (roomId: string): Promise<void> => {
+    if (isHopeless) return void (counts.untried += 1)
+    const result = await retry(() => adopter.adopt(roomId), retryAfter, tries)
+    unclear = result.outcome === 'unclear' ? unclear + 1 : 0
+    isHopeless ||= result.outcome === 'hopeless' || unclear >= maxUnclear
+    if ('reason' in result) failed.push({ roomId, reason: result.reason })
+    else if (result.outcome === 'absent') absent.push(roomId)
+    else counts[result.outcome] += 1
+    advance()
+  }
+  await severalAtOnce(roomIds, adopt, atOnce)
+  return { ...counts, absent, failed }
+}
+
+/**
+ * The ids of the vendor's public rooms, each once. The vendor counts places in a list that moves: a room can be missed.
+ * @throws Refused when a page cannot be read
+ */
+export const listPublic = async (adopter: Adopter, advance: Advance): Promise<readonly string[]> => {
+  const ids = new Set<string>()
+  const asked = new Set<string>()
+  let next = ''
+  do {
+    asked.add(next)
+    const page = await retry(() => adopter.list(next), retryAfter, tries)
+    if ('reason' in page) throw new Refused(`The list of public rooms cannot be read: ${page.reason}`)
+    advance(page.roomIds.filter((id) => !ids.has(id)).length)
+    for (const id of page.roomIds) ids.add(id)
+    next = page.next
+    // A list that leads back to its beginning would never end.
+  } while (next !== '' && !asked.has(next))
+  return [...ids]
 }

@@ -6,7 +6,24 @@ import { loadSettings, type Environment } from '#platform/settings'
 import { Refused } from '../run-command.js'
 import type { Failure, Service } from '../service.js'
 import { openLedgerHere } from '../stores.js'
-import type { Adopter, Failed } from './adopt-all.js'
+
+/** `unclear`: another attempt may bring an answer; `hopeless`: no room will have one. */
+interface Failed {
+  readonly outcome: 'failed' | 'unclear' | 'hopeless'
+  readonly reason: string
+  readonly retryAfterMs?: number | undefined
+}
+
+export type Adoption = { readonly outcome: 'adopted' | 'known' | 'absent' } | Failed
+
+export type ListedRooms = { readonly roomIds: readonly string[]; readonly next: string } | Failed
+
+export interface Adopter {
+  adopt(roomId: string): Promise<Adoption>
+  /** @param next empty for the first page, and after the last */
+  list(next: string): Promise<ListedRooms>
+  close(): Promise<void>
+}
 
 /** Adopts rooms into the ledger that the settings name. @throws Refused, SettingsError */
 export const adoptDirectly = async (env: Environment): Promise<Adopter> => {

@@ -15,7 +15,7 @@ export const readIds = async (file: string): Promise<readonly string[]> => {
   const ids = new Set<string>()
   const bad: string[] = []
   for (const { line, id } of withoutTitle(cellsIn(await textIn(file)))) {
-    const flaw = flawOf(id)
+    const flaw = checkRoomId(id)
     if (flaw === undefined) ids.add(id)
     else bad.push(`  line ${line}: ${shown(id)} ${flaw}`)
   }
@@ -42,17 +42,8 @@ const cellsIn = (text: string): readonly Cell[] => {
 /** Undefined where it is no table with this delimiter: its rows are not of one width, or it is one line or column without quotes. */
 const rowsIn = (text: string, delimiter: string): readonly Cell[] | undefined => {
   try {
-    const rows = parse(text, {
-      delimiter,
-      info: true,
-      skip_empty_lines: true,
-      trim: true,
-      comment: '#',
-      comment_no_infix: true,
-    }) as unknown as {
-      readonly info: { readonly lines: number }
-      readonly record: readonly string[]
-    }[]
+    const options = { delimiter, info: true, skip_empty_lines: true, trim: true, comment: '#', comment_no_infix: true }
+    const rows = parse(text, options) as unknown as { info: { lines: number }; record: string[] }[]
     const width = rows[0]?.record.length ?? 0
     if (width < 2 ? !/^\s*"/m.test(text) : rows.length < 2) return undefined
     return rows.map(({ info, record }) => ({ line: info.lines, id: textOfCell(record[0]!).trim() })).filter(({ id }) => id !== '')
@@ -75,13 +66,12 @@ const textIn = async (file: string): Promise<string> => {
     return new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(await Array.fromAsync(readText(file))))
   } catch (error) {
     const code = reasonOf(error)
-    throw new Refused(`${file} cannot be read (${code === 'ERR_ENCODING_INVALID_ENCODED_DATA' ? 'it is no text in UTF-8' : code})`, {
-      cause: error,
-    })
+    const why = code === 'ERR_ENCODING_INVALID_ENCODED_DATA' ? 'it is no text in UTF-8' : code
+    throw new Refused(`${file} cannot be read (${why})`, { cause: error })
   }
 }
 
-const flawOf = (id: string): string | undefined => {
+const checkRoomId = (id: string): string | undefined => {
   if (/\p{Cc}/u.test(id)) return 'holds control characters'
   const bytes = byteLength(id)
   return bytes > limits.roomIdBytes ? `has ${bytes} bytes; the vendor allows ${limits.roomIdBytes}` : undefined

@@ -1,44 +1,15 @@
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type CallbackConfig, callbackUrlOf, createLiveEngine, findCallbackFlaws, neededCommands, type VendorFailure } from '#live-engine'
-import { readSettings, type Settings, SettingsError, withEnvFile } from '#platform/settings'
+import { readSettings, SettingsError, type Settings } from '#platform/settings'
 import { shownAddress } from '../doctor/check-connection.js'
-import { flawOf } from '../doctor/check-vendor.js'
+import { remedyFor } from '../doctor/check-vendor.js'
 import { type Finding, lineOf, note, ok } from '../doctor/finding.js'
 import { complain, print, Refused } from '../run-command.js'
 import { addressOf } from '../service.js'
+import { readEnv } from '../settings.js'
 import { changeCallbacks, hasAddress, hasToken } from './change-callbacks.js'
 import { sendTestCallback } from './test-callback.js'
-
-const askEveryMs = 1_000
-
-/**
- * Waits until the service has received a callback of the vendor's.
- * @param orEarlier one that came before will do too
- */
-const awaitVendor = async (publicUrl: string, patienceMs: number, orEarlier: boolean): Promise<Finding> => {
-  const began = performance.now()
-  const first = await readState(publicUrl)
-  if (orEarlier && first?.lastReceivedAt) return ok('vendor', `its newest callback has arrived at ${first.lastReceivedAt}`)
-  complain('Waiting for the first callback: change something in a room. Ctrl-C stops only the waiting.')
-  for (let state = first; ; state = await readState(publicUrl)) {
-    // By the clock of the service: ours may be another.
-    if (first && state?.lastReceivedAt && Date.parse(state.lastReceivedAt) >= first.askedAt)
-      return ok('vendor', `its first callback has arrived, at ${state.lastReceivedAt}`)
-    if (performance.now() - began >= patienceMs)
-      return note('vendor', 'none of its callbacks has been seen yet: GET /v1/callbacks shows the first, and what is refused')
-    await sleep(askEveryMs)
-  }
-}
-
-const readState = async (publicUrl: string) => {
-  const answer = await fetch(`${publicUrl}/health/ready`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
-  const health = (await answer?.json().catch(() => undefined)) as
-    | { details?: { callbacks?: { lastReceivedAt: string | null } } }
-    | undefined
-  const askedAt = Date.parse(answer?.headers.get('date') ?? '')
-  return health?.details?.callbacks && { lastReceivedAt: health.details.callbacks.lastReceivedAt, askedAt }
-}
 
 interface ConnectOptions {
   readonly url: string
@@ -56,7 +27,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, wait }: 
   const vendor = createLiveEngine(live)
   try {
     const found = await vendor.getCallbackConfig()
-    if (found.outcome !== 'ok') throw new Refused(saysOf(found, live))
+    if (found.outcome !== 'ok') throw new Refused(messageOf(found, live))
     const { config } = found
     const wanted = {
       url: callbackUrlOf(publicUrl, live.callbackPathSecret),
@@ -78,7 +49,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, wait }: 
         )
       if (!yes && !(await isConfirmed())) throw new Refused('Nothing was changed.')
       const failed = await changeCallbacks(vendor, config, wanted)
-      if (failed) throw new Refused(`${saysOf(failed.failure, live)}\n${failed.isUndone ? 'Nothing was changed.' : halfDone}`)
+      if (failed) throw new Refused(`${messageOf(failed.failure, live)}\n${failed.isUndone ? 'Nothing was changed.' : halfDone}`)
       print('Changed at the vendor. A new address takes effect after about two minutes.\n')
     }
     if (test.verdict === 'fix') return 1
@@ -91,7 +62,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, wait }: 
 
 /** The check of the vendor ignores credentials and the store. @throws SettingsError */
 const readVendorSettings = (): Settings['live'] => {
-  const { settings, problems } = readSettings(withEnvFile(process.env, '.env'))
+  const { settings, problems } = readSettings(readEnv())
   const concerned = problems.filter(({ variable }) => variable.startsWith('LIVE_'))
   if (concerned.length > 0) throw new SettingsError(concerned)
   return settings.live
@@ -100,9 +71,9 @@ const readVendorSettings = (): Settings['live'] => {
 const halfDone = 'The vendor may have a part of the changes, and callbacks may be refused: run the same command again.'
 
 /** The vendor's error message, without the tokens that were sent. */
-const saysOf = (failure: VendorFailure, live: Settings['live']): string => {
+const messageOf = (failure: VendorFailure, live: Settings['live']): string => {
   const { errorCode, errorInfo } = failure.vendor ?? {}
-  const says = flawOf(failure, live) ?? `the vendor refuses: ${errorCode} ${errorInfo}`
+  const says = remedyFor(failure, live) ?? `the vendor refuses: ${errorCode} ${errorInfo}`
   return live.callbackTokens.reduce((text, token) => text.replaceAll(token, '[hidden]'), says)
 }
 
@@ -136,4 +107,34 @@ const isConfirmed = async (): Promise<boolean> => {
   print('Change this at the vendor? [y/N] ')
   for await (const line of createInterface({ input: process.stdin })) return /^y(es)?$/i.test(line.trim())
   return false
+}
+
+const askEveryMs = 1_000
+
+/**
+ * Waits until the service has received a callback of the vendor's.
+ * @param orEarlier one that came before will do too
+ */
+const awaitVendor = async (publicUrl: string, timeoutMs: number, orEarlier: boolean): Promise<Finding> => {
+  const began = performance.now()
+  const first = await readState(publicUrl)
+  if (orEarlier && first?.lastReceivedAt) return ok('vendor', `its newest callback has arrived at ${first.lastReceivedAt}`)
+  complain('Waiting for the first callback: change something in a room. Ctrl-C stops only the waiting.')
+  for (let state = first; ; state = await readState(publicUrl)) {
+    // By the clock of the service: ours may be another.
+    if (first && state?.lastReceivedAt && Date.parse(state.lastReceivedAt) >= first.askedAt)
+      return ok('vendor', `its first callback has arrived, at ${state.lastReceivedAt}`)
+    if (performance.now() - began >= timeoutMs)
+      return note('vendor', 'none of its callbacks has been seen yet: GET /v1/callbacks shows the first, and what is refused')
+    await sleep(askEveryMs)
+  }
+}
+
+type Health = { readonly details?: { readonly callbacks?: { readonly lastReceivedAt: string | null } } }
+
+const readState = async (publicUrl: string) => {
+  const answer = await fetch(`${publicUrl}/health/ready`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
+  const health = (await answer?.json().catch(() => undefined)) as Health | undefined
+  const askedAt = Date.parse(answer?.headers.get('date') ?? '')
+  return health?.details?.callbacks && { lastReceivedAt: health.details.callbacks.lastReceivedAt, askedAt }
 }

@@ -2,8 +2,9 @@ import { callbackAddress, callbackUrlOf, testCommand } from '#live-engine'
 import type { Settings } from '#platform/settings'
 import { fix, note, ok, type Finding } from '../doctor/finding.js'
 import { reasonOf } from '../run-command.js'
+import { send } from '../service.js'
 
-const patienceMs = 5_000
+const timeoutMs = 5_000
 const page = 'docs/how-to/find-a-missing-callback.md'
 
 /** The service's answer to a test, or a problem. Any other answer comes from another program in its place. */
@@ -23,16 +24,9 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
   const signing = { token: callbackTokens[0], requestTime: Math.floor(Date.now() / 1000) }
   const broken = (says: string): Finding => fix('test', `a callback to ${publicUrl} does not arrive: ${says}. See ${page}`)
   try {
-    const answer = await fetch(
-      callbackAddress(callbackUrlOf(publicUrl, callbackPathSecret), { sdkAppId, command: testCommand, ...signing }),
-      {
-        method: 'POST',
-        headers: { 'Content-Type': 'application/json' },
-        body: JSON.stringify({ CallbackCommand: testCommand }),
-        redirect: 'manual',
-        signal: AbortSignal.timeout(patienceMs),
-      },
-    )
+    const address = callbackAddress(callbackUrlOf(publicUrl, callbackPathSecret), { sdkAppId, command: testCommand, ...signing })
+    const body = JSON.stringify({ CallbackCommand: testCommand })
+    const answer = await send(address, undefined, { method: 'POST', body, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) })
     const { ReceivedFrom: client, type = '', detail = '' } = (await answer.json().catch(() => ({}))) as Said
     if (answer.ok && client !== undefined) return ok('test', `a callback to ${publicUrl} arrives; the service sees it come from ${client}`)
     if (/from this address/.test(detail))

@@ -30,7 +30,7 @@ export async function* checkConnection(
   yield await sendTestCallback(test === true ? known : test, live)
 }
 
-/** An address as it may be shown: what can be a secret in it is left out. */
+/** An address without the parts that can hold a secret. */
 export const shownAddress = (url: string): string =>
   url
     .replace(/\/\/[^/]*@/, '//…@')
@@ -53,10 +53,7 @@ const findingsOf = (config: CallbackConfig, needs: CallbackNeeds, isMissed: bool
   const flaws = findCallbackFlaws(config, needs)
   if (flaws.length === 0) return [ok('connection', `the vendor sends all that is needed to ${shownAddress(url)}`)]
   // Before the first start nothing is wrong with that.
-  return flaws.map((flaw) =>
-    (flaw === 'off' && !isMissed ? note : fix)(
-      'connection',
-      `${says[flaw]}: room-ledger connect --url ${needs.publicUrl ?? 'https://YOUR-HOST'}`,
-    ),
-  )
+  const isNote = (flaw: CallbackFlaw): boolean => flaw === 'off' && !isMissed
+  const remedy = `room-ledger connect --url ${needs.publicUrl ?? 'https://YOUR-HOST'}`
+  return flaws.map((flaw) => (isNote(flaw) ? note : fix)('connection', `${says[flaw]}: ${remedy}`))
 }

@@ -3,14 +3,14 @@ import type { Settings } from '#platform/settings'
 import { fix, ok, skip, type Finding } from './finding.js'
 
 /** There should be no room of that id; if there is one, reading it does no harm. */
-const nobodysRoom = 'room-ledger-doctor'
+const absentRoom = 'room-ledger-doctor'
 
 /** Signs a call and sends it: reads a room that is not there. */
 export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): Promise<Finding> => {
   const live = createLiveEngine(settings)
   try {
-    const answer = await live.getRoomInfo({ roomId: nobodysRoom })
-    const flaw = answer.outcome === 'ok' ? undefined : flawOf(answer, settings)
+    const answer = await live.getRoomInfo({ roomId: absentRoom })
+    const flaw = answer.outcome === 'ok' ? undefined : remedyFor(answer, settings)
     return flaw === undefined ? ok('vendor', `${settings.baseUrl} answers, and takes the signature`) : fix('vendor', flaw)
   } finally {
     await live.close()
@@ -18,7 +18,7 @@ export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): P
 }
 
 /** The remedy for an answer; undefined where the vendor merely refuses the request. */
-export const flawOf = (failure: VendorFailure, settings: Settings['live']): string | undefined => {
+export const remedyFor = (failure: VendorFailure, settings: Settings['live']): string | undefined => {
   const { errorCode, errorInfo = '' } = failure.vendor ?? {}
   // A code of 0 without success is not an answer of the vendor's either.
   if (!errorCode) return unreachable('cause' in failure ? failure.cause : failure.outcome, settings)
@@ -45,12 +45,12 @@ const unreachable = (cause: string, { baseUrl, timeoutMs }: Settings['live']): s
 
 /** Differences up to here do no harm; signed callbacks are good for a minute (trtc 64412). */
 const tolerableMs = 5_000
-const patienceMs = 5_000
+const clockTimeoutMs = 5_000
 
 /** Compares the clock of this machine with the one that the vendor's server dates its answers by. */
 export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<Finding> => {
   const asked = Date.now()
-  const options = { method: 'HEAD', redirect: 'manual', signal: AbortSignal.timeout(patienceMs) } as const
+  const options = { method: 'HEAD', redirect: 'manual', signal: AbortSignal.timeout(clockTimeoutMs) } as const
   const answer = await fetch(live.baseUrl, options).catch(() => undefined)
   const date = Date.parse(answer?.headers.get('date') ?? '')
   if (Number.isNaN(date)) return skip('clock', 'cannot be compared: there was no answer with a date')

@@ -1,7 +1,7 @@
-import { namesVendor, productionChecklist, type Settings, SettingsError, withEnvFile } from '#platform/settings'
+import { namesVendor, productionChecklist, SettingsError, type Settings } from '#platform/settings'
 import { print } from '../run-command.js'
-import { loadAsServed } from '../serve/sandbox-mode.js'
 import { addressOf } from '../service.js'
+import { loadAsServed, readEnv } from '../settings.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkModes } from './check-files.js'
 import { checkStore } from './check-store.js'
@@ -39,7 +39,7 @@ export const doctor = async ({ callback }: DoctorOptions): Promise<number> => {
 
 /** @throws SettingsError before anything else is checked */
 async function* examine(test: DoctorOptions['callback']): AsyncGenerator<Finding> {
-  const env = withEnvFile(process.env, '.env')
+  const env = readEnv()
   const inSandbox = !namesVendor(env)
   const settings = loadAsServed(env)
   const sandbox = '; no LIVE_BASE_URL is set, so a sandbox of the vendor is started beside the service'

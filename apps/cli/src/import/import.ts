@@ -1,19 +1,18 @@
-import { withEnvFile } from '#platform/settings'
 import { inBatches } from '../in-batches.js'
 import { createProgress } from '../progress.js'
 import { complain, print } from '../run-command.js'
 import { serviceIn, type ServiceOptions } from '../service.js'
+import { readEnv } from '../settings.js'
 import { importDirectly, importThrough, type Importer } from './importers.js'
 import { openProgress, openRejected, type Progress, type Rejected, type Tally } from './progress-file.js'
-import type { Line } from './read-lines.js'
-import { readRecords } from './read-objects.js'
+import { readRecords, type Line } from './read-records.js'
 import { identityOf } from './read-text.js'
 
 /** The command. Exit code 0: every line was imported; 1: some were rejected, or it was stopped. */
 export const importCallbacks = async (file: string, options: ServiceOptions): Promise<number> => {
   const read = await identityOf(file)
   const service = await serviceIn(options)
-  const importer = service ? importThrough(service) : await importDirectly(withEnvFile(process.env, '.env'))
+  const importer = service ? importThrough(service) : await importDirectly(readEnv())
   try {
     return await run(file, read, importer)
   } finally {
@@ -36,7 +35,9 @@ const run = async (file: string, { identity, bytes }: Awaited<ReturnType<typeof 
   process.on('SIGINT', stop).on('SIGTERM', stop)
   const inStep = createProgress(process.stderr, 'kB', 1024)
   await inStep('Importing', bytes - begun.bytes, async (advance) => {
-    for await (const { last, tally, rejected: some } of importAll(importer, records, begun.tally)) {
+    for await (const batch of inBatches(records, { ...importer.batch, sizeOf: ({ text }) => text.length })) {
+      const last = batch.at(-1)!
+      const { tally, rejected: some } = await importBatch(importer, batch, progress.tally)
       rejected.add(some)
       advance(last.end - progress.bytes)
       const firstEvent = progress.firstEvent ?? (await importer.firstEvent())
@@ -58,20 +59,16 @@ const run = async (file: string, { identity, bytes }: Awaited<ReturnType<typeof 
 const summary = ({ recorded, duplicate, quarantined, kept, ignored, rejected }: Tally): string =>
   `${recorded} recorded, ${duplicate} in the ledger already, ${quarantined} not recognised and kept in quarantine, ${kept} kept, ${ignored} of no room's facts, ${rejected} rejected.`
 
-/** Imports batch by batch, and says of each that is on disk what became of all lines up to there. @param tally of the lines before */
-async function* importAll(importer: Importer, lines: AsyncIterable<Line>, tally: Tally) {
-  for await (const batch of inBatches(lines, { ...importer.batch, sizeOf: ({ text }) => text.length })) {
-    const given = batch.filter(({ why, text }) => why === undefined && text.trim() !== '')
-    const results = (await importer.importLines(given.map(({ text }) => text))).values()
-    const rejected: Rejected[] = []
-    const counts = { ...tally }
-    for (const { number, text, why } of batch) {
-      if (why === undefined && text.trim() === '') continue
-      const one = why === undefined ? results.next().value! : ({ result: 'rejected', why } as const)
-      counts[one.result] += 1
-      if (one.result === 'rejected') rejected.push({ line: number, why: one.why, text })
-    }
-    tally = counts
-    yield { last: batch.at(-1)!, tally, rejected }
+/** Resolves when the lines are on disk. Blank ones are skipped. @param before the tally of all earlier lines */
+const importBatch = async (importer: Importer, batch: readonly Line[], before: Tally) => {
+  const lines = batch.filter(({ why, text }) => why !== undefined || text.trim() !== '')
+  const results = (await importer.importLines(lines.filter(({ why }) => why === undefined).map(({ text }) => text))).values()
+  const rejected: Rejected[] = []
+  const tally = { ...before }
+  for (const { number, text, why } of lines) {
+    const one = why === undefined ? results.next().value! : ({ result: 'rejected', why } as const)
+    tally[one.result] += 1
+    if (one.result === 'rejected') rejected.push({ line: number, why: one.why, text })
   }
+  return { tally, rejected }
 }

@@ -2,10 +2,10 @@ import { createCallbackImport, createCallbackReceiver, createImportMark, type Im
 import { createCallbackReader } from '#live-engine'
 import { loadSettings, namesVendor, nameOfStore, type Environment } from '#platform/settings'
 import { isPlausible } from '#room'
-import { patiently } from '../patiently.js'
+import { retry } from '../retry.js'
 import { Refused } from '../run-command.js'
-import { filledIn } from '../serve/sandbox-mode.js'
 import type { Service } from '../service.js'
+import { withSandboxDefaults } from '../settings.js'
 import { openLedgerHere } from '../stores.js'
 
 export interface Importer {
@@ -29,7 +29,7 @@ const withoutAccess = (env: Environment): Environment => ({
 
 /** Imports into the ledger that the settings name. @throws Refused, SettingsError */
 export const importDirectly = async (env: Environment): Promise<Importer> => {
-  const settings = loadSettings(namesVendor(env) ? withoutAccess(env) : filledIn(env))
+  const settings = loadSettings(namesVendor(env) ? withoutAccess(env) : withSandboxDefaults(env))
   const { sdkAppId, adminAccount, callbackKeep: keep } = settings.live
   const { store, ledger, now } = await openLedgerHere(settings, 'can import them: name it with --service URL and --key-file FILE.')
   const receiver = createCallbackReceiver({
@@ -45,10 +45,7 @@ export const importDirectly = async (env: Environment): Promise<Importer> => {
     // The lines of a batch share their commits, and each of their rooms is read once.
     batch: { count: 10_000, size: 16_000_000 },
     target: nameOfStore(settings.eventStore),
-    firstEvent: async () => {
-      for await (const { id } of store.readAll({ limit: 1 })) return id
-      return undefined
-    },
+    firstEvent: async () => (await Array.fromAsync(store.readAll({ limit: 1 })))[0]?.id,
     importLines: createCallbackImport(receiver, createImportMark(store, now), now),
     close: () => store.close(),
   }
@@ -63,7 +60,7 @@ const tries = 10
 export const importThrough = ({ address, call }: Service): Importer => {
   const send = async (lines: readonly string[]): Promise<readonly ImportResult[]> => {
     const body = JSON.stringify({ lines })
-    const answer = await patiently(
+    const answer = await retry(
       () => call('/v1/callbacks/import', { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) }),
       (answer) => (answer instanceof Response ? undefined : answer.retryAfterMs),
       tries,

@@ -13,7 +13,7 @@ export interface Progress {
   readonly firstEvent?: string | undefined
   readonly lines: number
   readonly bytes: number
-  /** Of the file with the rejected lines: what it holds beyond them comes again. */
+  /** Size of the file with the rejected lines. Anything beyond it is written again. */
   readonly rejectedBytes: number
   readonly tally: Tally
 }

@@ -5,7 +5,7 @@ import { createGunzip } from 'node:zlib'
 import { inUtf8 } from '#audit/export/verify'
 import { reasonOf, Refused } from '../run-command.js'
 
-/** How files of other programs begin, and the command that makes a text of them. */
+/** Magic numbers of other compression formats, each with the command that unpacks it. */
 const packed: readonly (readonly [beginning: string, command: string])[] = [
   ['425a68', 'bunzip2 -c'],
   ['fd377a58', 'xz -dc'],
@@ -24,7 +24,7 @@ const beginningOf = async (file: string): Promise<string> => {
 }
 
 /**
- * The text of a file in UTF-8, piece by piece: what is in gzip is unpacked, and what is in UTF-16 converted.
+ * The text of a file in UTF-8, piece by piece: gzip is unpacked, and UTF-16 converted.
  * @param from bytes of that text to leave out
  */
 export async function* readText(file: string, from = 0): AsyncGenerator<Buffer> {

@@ -1,10 +1,11 @@
 import { fork } from 'node:child_process'
+import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
-import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
-import { addressHere, assertFreePort, loadSettings, namesVendor, SettingsError, type Environment, type Settings } from '#platform/settings'
-import { makeTryingKey } from './demo.js'
+import { addressHere, assertFreePort, SettingsError, type Environment } from '#platform/settings'
+import { withSandboxDefaults, sandboxDefaults } from '../settings.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
 
@@ -18,41 +19,18 @@ export interface SandboxMode {
   callBack(serviceUrl: string): void
 }
 
-/** Defaults for settings that are left open when no vendor is set. */
-const fillIn = (env: Environment) => ({
-  SANDBOX: env['SANDBOX'] || 'beside',
-  LIVE_SDK_APP_ID: '1400000000',
-  LIVE_ADMIN_ACCOUNT: 'administrator',
-  LIVE_SECRET_KEY: randomBytes(32).toString('hex'),
-  LIVE_CALLBACK_TOKEN: randomBytes(32).toString('hex'),
-  LOG_LEVEL: env['LOG_LEVEL'] || 'warn',
-  // For trying out, one instance is enough, and its own key with it.
-  AUDIT_SIGNING_KEY_FILE: env['AUDIT_SIGNING_KEY_FILE'] || join(env['DATA_DIR'] || 'data', 'audit-key.pem'),
-})
-
-/** The settings as sandbox mode will have them, with placeholders for what is known only once it has started. */
-export const filledIn = (env: Environment): Environment => ({
-  ...env,
-  ...fillIn(env),
-  LIVE_BASE_URL: 'http://127.0.0.1',
-  API_KEYS_FILE: env['API_KEYS_FILE'] || join(env['DATA_DIR'] || 'data', 'made later'),
-})
-
-/** Reads the settings as `serve` would: where they name no vendor, those of sandbox mode. @throws SettingsError */
-export const loadAsServed = (env: Environment): Settings => loadSettings(namesVendor(env) ? env : filledIn(env))
-
 /** Checks settings and the files that they name. @throws SettingsError */
 export type CheckSettings = (env: Environment, madeLater: readonly string[]) => Promise<unknown>
 
 /**
- * Starts the stand-in of the vendor and fills in the settings that point at it. What the user has set is left alone.
+ * Starts the stand-in of the vendor and fills in the settings that point at it. The user's own settings stay.
  * @throws SettingsError before anything is started or written.
  */
 export const enterSandboxMode = async (env: Record<string, string | undefined>, check: CheckSettings): Promise<SandboxMode> => {
   const dataDir = env['DATA_DIR'] || 'data'
   const host = env['HOST'] || '127.0.0.1'
-  const settings = fillIn(env)
-  await check(filledIn(env), env['API_KEYS_FILE'] ? [] : ['API_KEYS_FILE'])
+  const settings = sandboxDefaults(env)
+  await check(withSandboxDefaults(env), env['API_KEYS_FILE'] ? [] : ['API_KEYS_FILE'])
   const port = Number(env['PORT'] || 3000)
   await assertFreePort('PORT', host, port)
   const sandboxPort = Number(env['SANDBOX_PORT'] || (port === 3000 ? 3001 : 0))
@@ -60,7 +38,7 @@ export const enterSandboxMode = async (env: Record<string, string | undefined>, 
     throw new SettingsError([{ variable: 'SANDBOX_PORT', message: 'must be a port, from 0 to 65535' }])
   await assertFreePort('SANDBOX_PORT', '127.0.0.1', sandboxPort)
   const callbackUrlAt = (bound: number): string => `${addressHere(host, bound)}/callbacks/live`
-  const key = env['API_KEYS_FILE'] ? undefined : await makeTryingKey(dataDir)
+  const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
   if (key) env['API_KEYS_FILE'] = key.file
   const child = fork(sandboxEntry, {
     // Standard output is the service's: its lines are JSON.
@@ -98,4 +76,27 @@ export const enterSandboxMode = async (env: Record<string, string | undefined>, 
       if (port === 0) child.send({ callbackUrl: callbackUrlAt(Number(new URL(serviceUrl).port)) })
     },
   }
+}
+
+const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin']
+
+/**
+ * An API key for trying the service out: made on the first start, the same ever after.
+ * The secret lies beside the data, readable by its owner alone; only its hash goes into the keys file.
+ */
+const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: string }> => {
+  await mkdir(dataDir, { recursive: true })
+  const secretFile = join(dataDir, 'sandbox-api-key')
+  const secret = await readFile(secretFile, 'utf8').then(
+    (text) => text.trim(),
+    async () => {
+      const made = `try-${randomBytes(18).toString('base64url')}`
+      await writeFile(secretFile, `${made}\n`, { mode: 0o600 })
+      return made
+    },
+  )
+  const file = join(dataDir, 'sandbox-api-keys.json')
+  const keys = [{ id: 'try', sha256: createHash('sha256').update(secret).digest('hex'), scopes, mayActFor: true }]
+  await writeFile(file, `${JSON.stringify(keys, null, 2)}\n`, { mode: 0o600 })
+  return { file, secret }
 }

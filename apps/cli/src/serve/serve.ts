@@ -1,4 +1,5 @@
-import { namesVendor, SettingsError, withEnvFile } from '#platform/settings'
+import { namesVendor, SettingsError } from '#platform/settings'
+import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
 import { endWithNpm } from './end-with-npm.js'
 import { enterSandboxMode, type CheckSettings, type SandboxMode } from './sandbox-mode.js'
@@ -14,7 +15,7 @@ interface ServiceProgram {
 /** sysexits' EX_CONFIG. */
 const badSettings = 78
 
-/** Starts the service. What keeps it from starting is one message on standard error, and an exit code. */
+/** Starts the service. A failed start prints one message on standard error, and sets the exit code. */
 export const serve = (): Promise<void> =>
   start().catch((error: unknown) => {
     fail(error, error instanceof SettingsError ? badSettings : 1)
@@ -30,7 +31,7 @@ const start = async (): Promise<void> => {
   endWithNpm()
   // Set by `bin/room-ledger.js` where it had to find another Node: it waits for this process, which ends with it.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
-  const env = { ...withEnvFile(process.env, '.env') }
+  const env = { ...readEnv() }
   const { run, checkedSettings } = (await import(serviceEntry)) as ServiceProgram
   const sandbox = namesVendor(env) ? undefined : await enterSandboxMode(env, checkedSettings)
   const [{ url }] = await Promise.all([run(env), sandbox?.ready])

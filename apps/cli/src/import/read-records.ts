@@ -1,13 +1,82 @@
 import { isUtf8 } from 'node:buffer'
 import { tryParse } from '#formats'
 import { Refused } from '../run-command.js'
-import { maxLine, readLines, shownBytes, type Line } from './read-lines.js'
 import { readText } from './read-text.js'
+
+export interface Line {
+  /** From 1; of a file that is not read by lines, that of the object. */
+  readonly number: number
+  readonly text: string
+  /** Bytes from the beginning of the file to the end of the line. */
+  readonly end: number
+  /** Why it cannot be read. */
+  readonly why: string | undefined
+}
+
+/** Bytes: enough for the longest body that is accepted, as text with every character escaped. A longer line is rejected. */
+const maxLine = 2 * 1024 * 1024
+/** Bytes that are kept of a line that is too long, so that it can be found. */
+const shownBytes = 1_000
+
+/** Collects the bytes of one record. @param noun for messages */
+const createRecordBuffer = (noun: 'line' | 'object') => {
+  let held: Buffer[] = []
+  let length = 0
+  const clear = (): void => {
+    held = []
+    length = 0
+  }
+  return {
+    clear,
+    length: (): number => length,
+    text: (): string => Buffer.concat(held).toString(),
+    add: (piece: Buffer): void => {
+      // Copied: the stream reuses its memory.
+      if (length < maxLine) held.push(Buffer.from(piece.subarray(0, maxLine - length)))
+      length += piece.length
+    },
+    /** Returns the record, and begins the next one. */
+    take: (): Pick<Line, 'text' | 'why'> => {
+      const bytes = Buffer.concat(held)
+      const isTooLong = length > maxLine
+      const why = isTooLong ? `the ${noun} is longer than ${maxLine} bytes` : isUtf8(bytes) ? undefined : `the ${noun} is not valid UTF-8`
+      clear()
+      return { text: bytes.toString('utf8', 0, isTooLong ? shownBytes : undefined), why }
+    },
+  }
+}
+
+const feed = 0x0a
+
+/**
+ * Reads a file line by line; memory holds one line at a time, and no more of it than a line may have.
+ * @param from where to begin: bytes and lines that are done
+ */
+export async function* readLines(file: string, from: { readonly bytes: number; readonly lines: number }): AsyncGenerator<Line> {
+  let { bytes: end, lines: number } = from
+  const record = createRecordBuffer('line')
+  const take = (): Line => {
+    const { text, why } = record.take()
+    number += 1
+    return { number, text: text.replace(/^\uFEFF|[\r\u0085]+$/g, ''), end, why }
+  }
+  for await (const chunk of readText(file, from.bytes)) {
+    let start = 0
+    for (let at; (at = chunk.indexOf(feed, start)) >= 0; start = at + 1) {
+      record.add(chunk.subarray(start, at))
+      end += at + 1 - start
+      yield take()
+    }
+    record.add(chunk.subarray(start))
+    end += chunk.length - start
+  }
+  if (record.length() > 0) yield take()
+}
 
 /**
  * Reads the records of a file, one after another: its lines; or, if it has no object a line, the objects in it, be they in
  * an array, printed over several lines, or one directly behind the other.
- * @param from where to begin: what is done
+ * @param from where to begin: bytes and lines that are done
  * @throws Refused before anything is given, where objects cannot be told apart up to the end of the file
  */
 export const readRecords = async (file: string, from: { readonly bytes: number; readonly lines: number }): Promise<AsyncIterable<Line>> => {
@@ -63,32 +132,13 @@ async function* readObjects(pieces: AsyncIterable<Buffer>, file: string): AsyncG
     throw new Refused(`${file} ${why}. Nothing of it is imported: repair it there, or write one JSON object a line.`)
   }
   let [end, number] = [0, 0]
-  let held: Buffer[] = []
-  let length = 0
+  const record = createRecordBuffer('object')
   /** Brackets that are open: within the object, and around it. */
   let [depth, around] = [0, 0]
   let [isText, isEscaped] = [false, false]
-  /** How many brackets are open around the list that is read; 0 outside of one. What follows it in its object is left out. */
+  /** Open brackets around the list that is read; 0 outside of one. The rest of its object is skipped. */
   let list = 0
   let isBehindList = false
-
-  const drop = (): void => {
-    held = []
-    length = 0
-  }
-  const hold = (piece: Buffer): void => {
-    // One byte beyond the limit shows that it is too long.
-    if (length <= maxLine) held.push(Buffer.from(piece.subarray(0, maxLine + 1 - length)))
-    length += piece.length
-  }
-  const take = (behind: number): Line => {
-    const bytes = Buffer.concat(held)
-    const isTooLong = length > maxLine
-    const why = isTooLong ? `the object is longer than ${maxLine} bytes` : isUtf8(bytes) ? undefined : 'the object is not valid UTF-8'
-    drop()
-    number += 1
-    return { number, text: bytes.toString('utf8', 0, isTooLong ? shownBytes : undefined), end: behind, why }
-  }
 
   for await (const piece of pieces) {
     let start = 0
@@ -105,11 +155,11 @@ async function* readObjects(pieces: AsyncIterable<Buffer>, file: string): AsyncG
         }
         if (depth === 0) start = at
         depth += 1
-        if (depth !== 2 || byte !== openBracket || length > maxBeforeList) continue
-        hold(piece.subarray(start, at))
+        if (depth !== 2 || byte !== openBracket || record.length() > maxBeforeList) continue
+        record.add(piece.subarray(start, at))
         start = at
-        if (!beginsList.test(Buffer.concat(held).toString())) continue
-        drop()
+        if (!beginsList.test(record.text())) continue
+        record.clear()
         depth = 0
         around += 2
         list = around
@@ -120,15 +170,16 @@ async function* readObjects(pieces: AsyncIterable<Buffer>, file: string): AsyncG
           if (around < list - 1) [list, isBehindList] = [0, false]
           if (around < 0) refuse(`closes a bracket that was not opened, at byte ${end + at}`)
         } else if ((depth -= 1) === 0) {
-          hold(piece.subarray(start, at + 1))
-          yield take(end + at + 1)
+          record.add(piece.subarray(start, at + 1))
+          number += 1
+          yield { number, end: end + at + 1, ...record.take() }
         }
       } else {
         if (depth === 0 && !isBehindList && !between.has(byte)) refuse(`has something else than objects at byte ${end + at}`)
         isText = byte === quote
       }
     }
-    if (depth > 0) hold(piece.subarray(start))
+    if (depth > 0) record.add(piece.subarray(start))
     end += piece.length
   }
   if (depth > 0 || around > 0) refuse('is cut off: its last bracket is not closed')

@@ -1,13 +1,67 @@
-import { print, Refused } from '../run-command.js'
-import { connect } from '../service.js'
-import { attemptsText, listText, webhookText, type Attempt, type Webhook } from './texts.js'
+import { oneLine, tableOf, print, Refused } from './run-command.js'
+import { connect } from './service.js'
+
+/** Of `GET /v1/webhooks`, as far as it is shown. */
+interface Webhook {
+  readonly name: string
+  readonly url: string
+  readonly types: readonly string[] | null
+  readonly roomId: string | null
+  readonly batch: number | null
+  readonly state: string
+  readonly why: string | null
+  readonly position: string
+  readonly lag: number | null
+  readonly waitingRooms: readonly Readonly<Record<'roomId' | 'position' | 'since' | 'retryAt' | 'answer', string>>[]
+  readonly lastAnswers: readonly Attempt[]
+}
+interface Attempt {
+  readonly at: string
+  readonly eventId: string
+  readonly events: number
+  readonly ok: boolean
+  readonly answer: string
+  readonly ms: number
+}
+
+const behind = ({ lag }: Webhook): string => (lag === null ? 'unknown' : lag >= 10_000 ? '10000 or more' : String(lag))
+
+const listText = (webhooks: readonly Webhook[]): string => {
+  const rows = webhooks.map((webhook) => {
+    const { name, state, waitingRooms, url } = webhook
+    return [name, state, behind(webhook), String(waitingRooms.length), waitingRooms[0]?.answer ?? '-', url]
+  })
+  return tableOf(['name', 'state', 'behind', 'rooms waiting', 'failing', 'url'], rows)
+}
+
+const attemptsText = (attempts: readonly Attempt[]): string =>
+  tableOf(
+    ['at', 'taken', 'events', 'ms', 'first event', 'answer'],
+    attempts.map(({ at, ok, events, ms, eventId, answer }) => [at, ok ? 'yes' : 'no', String(events), String(ms), eventId, answer]),
+  )
+
+const webhookText = (webhook: Webhook): string => {
+  const { name, url, types, roomId, batch, state, why, position, waitingRooms, lastAnswers } = webhook
+  const pace = batch === null ? 'one at a time' : `up to ${batch} at a time`
+  const lines = [
+    ['name', name],
+    ['url', url],
+    ['events', `${types?.join(', ') ?? 'all types'}${roomId === null ? '' : ` of ${roomId}`}, ${pace}`],
+    ['state', why === null ? state : `${state}: ${why}`],
+    ['place', position],
+    ['behind', behind(webhook)],
+    ...waitingRooms.map((room) => ['waits', `${room.roomId}: ${room.answer} since ${room.since}, next attempt ${room.retryAt}`]),
+  ]
+  const text = lines.map(([field, value]) => `${field!.padEnd(7)}  ${oneLine(value!)}\n`).join('')
+  return lastAnswers.length === 0 ? text : `${text}\n${attemptsText(lastAnswers)}`
+}
 
 interface Options {
   readonly service: string
   readonly keyFile: string
   readonly json?: true
 }
-export interface SetOptions extends Options {
+interface SetOptions extends Options {
   readonly url: string
   readonly from: string
   readonly types?: string
@@ -31,10 +85,16 @@ export const listWebhooks = async (options: Options): Promise<void> => {
   show(options, items, listText(items))
 }
 
-export const showWebhook = async (name: string, options: Options): Promise<void> => {
-  const webhook = await ask<Webhook>(options, 'GET', at(name))
+/** Sends a request that is answered with the webhook, and prints that. */
+const askAndShow = async (options: Options, method: string, path: string, body?: object): Promise<void> => {
+  const webhook = await ask<Webhook>(options, method, path, body)
   show(options, webhook, webhookText(webhook))
 }
+
+export const showWebhook = (name: string, options: Options) => askAndShow(options, 'GET', at(name))
+export const pauseWebhook = (name: string, options: Options) => askAndShow(options, 'POST', at(name, '/pause'))
+export const resumeWebhook = (name: string, options: Options) => askAndShow(options, 'POST', at(name, '/resume'))
+export const seekWebhook = (name: string, to: string, options: Options) => askAndShow(options, 'POST', at(name, '/seek'), { to })
 
 export const setWebhook = async (name: string, options: SetOptions): Promise<void> => {
   const { url, from, types, room: roomId, batch } = options
@@ -63,34 +123,18 @@ export const listAttempts = async (name: string, options: Options): Promise<void
   show(options, items, attemptsText(items))
 }
 
-export const changeWebhook =
-  (change: 'pause' | 'resume') =>
-  async (name: string, options: Options): Promise<void> => {
-    const webhook = await ask<Webhook>(options, 'POST', at(name, `/${change}`))
-    show(options, webhook, webhookText(webhook))
-  }
-
-export const seekWebhook = async (name: string, to: string, options: Options): Promise<void> => {
-  const webhook = await ask<Webhook>(options, 'POST', at(name, '/seek'), { to })
-  show(options, webhook, webhookText(webhook))
-}
-
 /** Skips the event that a room waits for. Default: the room that has waited longest. */
 export const skipEvent = async (name: string, roomId: string | undefined, options: Options): Promise<void> => {
   const webhook = await ask<Webhook>(options, 'GET', at(name))
   const waiting = webhook.waitingRooms.find((room) => roomId === undefined || room.roomId === roomId)
-  if (!waiting)
-    throw new Refused(
-      `No event is waiting${roomId === undefined ? '' : ` in ${roomId}`}: 'webhooks show ${name}' lists the rooms that wait`,
-    )
+  const where = roomId === undefined ? '' : ` in ${roomId}`
+  if (!waiting) throw new Refused(`No event is waiting${where}: 'webhooks show ${name}' lists the rooms that wait`)
   const query = new URLSearchParams({ after: waiting.position, limit: '1', roomId: waiting.roomId })
   if (webhook.types) query.set('types', webhook.types.join(','))
   const { events } = await ask<{ events: readonly { cursor: string }[] }>(options, 'GET', `/v1/events?${query}`)
   // None: it was taken a moment ago.
-  const skipped = events[0]
-    ? await ask<Webhook>(options, 'POST', at(name, '/skip'), { cursor: events[0].cursor })
-    : await ask<Webhook>(options, 'GET', at(name))
-  show(options, skipped, webhookText(skipped))
+  if (!events[0]) return showWebhook(name, options)
+  await askAndShow(options, 'POST', at(name, '/skip'), { cursor: events[0].cursor })
 }
 
 export const deleteWebhook = async (name: string, options: Options): Promise<void> => {

@@ -1,10 +1,9 @@
-import type { EventStore } from '#store'
-import { readSettings } from '#platform/settings'
-import { projectionDefinitions, type ProjectionLogLine, type Projections, type ProjectionStatus } from '#store/projections'
 import { openStore } from '#ledger/open'
-import { complain, print, Refused } from '../run-command.js'
-import { refuseStore, checkStoreSettings } from '../stores.js'
-import { tableOf } from '../table.js'
+import { readSettings } from '#platform/settings'
+import type { EventStore } from '#store'
+import { projectionDefinitions, type ProjectionLogLine, type Projections, type ProjectionStatus } from '#store/projections'
+import { complain, print, Refused, tableOf } from './run-command.js'
+import { refuseStore, checkStoreSettings } from './stores.js'
 
 const names = projectionDefinitions.map(({ name }) => name)
 
@@ -61,7 +60,7 @@ const instead = 'runs the projections itself: ask it with GET /v1/projections, o
  * keys are needed.
  * @throws Refused
  */
-export const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {
+const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {
   const { settings, problems } = readSettings(process.env, { envFile: '.env' })
   const problem = problems.find(({ variable }) => variable === 'EVENT_STORE_URL')
   if (problem) throw new Refused(`${problem.variable} ${problem.message}`)

@@ -1,0 +1,29 @@
+import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { loadSettings, namesVendor, withEnvFile, type Environment, type Settings } from '#platform/settings'
+
+/** The environment of the process, with `.env` beneath it. @throws SettingsError */
+export const readEnv = (): Environment => withEnvFile(process.env, '.env')
+
+/** Defaults for settings that are left open when no vendor is set. */
+export const sandboxDefaults = (env: Environment) => ({
+  SANDBOX: env['SANDBOX'] || 'beside',
+  LIVE_SDK_APP_ID: '1400000000',
+  LIVE_ADMIN_ACCOUNT: 'administrator',
+  LIVE_SECRET_KEY: randomBytes(32).toString('hex'),
+  LIVE_CALLBACK_TOKEN: randomBytes(32).toString('hex'),
+  LOG_LEVEL: env['LOG_LEVEL'] || 'warn',
+  // For trying out, one instance is enough, and its own key with it.
+  AUDIT_SIGNING_KEY_FILE: env['AUDIT_SIGNING_KEY_FILE'] || join(env['DATA_DIR'] || 'data', 'audit-key.pem'),
+})
+
+/** The settings as sandbox mode will have them, with placeholders for what is known only once it has started. */
+export const withSandboxDefaults = (env: Environment): Environment => ({
+  ...env,
+  ...sandboxDefaults(env),
+  LIVE_BASE_URL: 'http://127.0.0.1',
+  API_KEYS_FILE: env['API_KEYS_FILE'] || join(env['DATA_DIR'] || 'data', 'made later'),
+})
+
+/** Reads the settings as `serve` would: where they name no vendor, those of sandbox mode. @throws SettingsError */
+export const loadAsServed = (env = readEnv()): Settings => loadSettings(namesVendor(env) ? env : withSandboxDefaults(env))
