@@ -60,7 +60,7 @@ var reasonOf = (error) => {
 	const { code, name, cause } = error;
 	return String(cause?.code ?? (typeof code === "string" ? code : name));
 };
-/** Prints a result. Whatever it holds of files, stores or answers, the terminal takes it for text. */
+/** Prints a result. Control characters from files, stores or answers do not reach the terminal. */
 var print = (text) => void process.stdout.write(plainText(text));
 /** The same on standard error, with a line break. */
 var complain = (message) => void process.stderr.write(`${plainText(message)}\n`);
@@ -187,48 +187,75 @@ async function* cutLines(pieces) {
 		ended: false
 	};
 }
-// libs/audit/src/export/verify/report.ts
-/** A verdict in sentences: the first says whether the export is verified. */
-var reportOf = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }) => {
-	if (ok && checkpoint) return [
-		{
-			code: filtered ? "verified-filtered" : "verified",
-			values: {
-				events,
-				origin: checkpoint.origin,
-				size: checkpoint.size
-			}
-		},
-		{
-			code: "root",
-			values: { root: toBase64(checkpoint.root) }
-		},
-		...filtered ? [{
-			code: "filter",
-			values: { filter: JSON.stringify(filter) }
-		}] : [],
-		...notes
+var roomPrefix = `room-`;
+var roomStreamOf = (roomId) => `${roomPrefix}${roomId}`;
+// libs/audit/src/export/filter.ts
+var isFiltered = (filter) => Object.values(filter).some((value) => value !== void 0);
+/** One room without any other filter: then a hole in the revisions of its stream is a hole in the export. */
+var isWholeRoom = ({ roomId, ...others }) => roomId !== void 0 && !isFiltered(others);
+/** Tests an event against the filter. An event without a time is in no export that asks for a time. */
+var matches = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
+	if (roomId !== void 0 && stream !== roomStreamOf(roomId)) return false;
+	if (types && !types.includes(type)) return false;
+	const at = metadata["occurredAt"];
+	if (from !== void 0 && !(typeof at === "string" && at >= from)) return false;
+	if (to !== void 0 && !(typeof at === "string" && at < to)) return false;
+	if (account === void 0) return true;
+	const paths = [
+		"owner",
+		"from",
+		"to",
+		"lastInfo.owner",
+		"parameters.owner",
+		"parameters.newOwner"
 	];
+	const admins = fieldOf(data, "admins");
 	return [
-		{
-			code: count === 1 ? "one-wrong" : "not-verified",
-			values: { count }
-		},
-		...findings.map(({ sentence }) => sentence),
-		...count > findings.length ? [{
-			code: "more",
-			values: { count: count - findings.length }
-		}] : []
-	];
+		...paths.map((path) => fieldOf(data, path)),
+		fieldOf(metadata, "actor.id"),
+		...Array.isArray(admins) ? admins : []
+	].includes(account);
 };
-// libs/formats/src/try-parse.ts
-/** The value of a JSON text; undefined where it is not JSON. */
-var tryParse = (text) => {
-	try {
-		return JSON.parse(text);
-	} catch {
-		return;
-	}
+/** A field of a JSON value by its path, such as `actor.id`; undefined where there is none. */
+var fieldOf = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
+/**
+* The commitments in the record of an erasure (docs/reference/audit-format.md); undefined for any other event. `remains`: base64 of the
+* SHA-256 of what is left of each event.
+*/
+var recordOf = ({ data, metadata }) => {
+	const [erasureId, remains] = [fieldOf(data, "erasureId"), fieldOf(metadata, "remains")];
+	return typeof erasureId === "string" && Array.isArray(remains) ? {
+		erasureId,
+		remains
+	} : void 0;
+};
+/**
+* Chooses the events of an export, given each in recorded order. An export that holds an erased event also holds the records of
+* that erasure that come later, whatever its types, times and account: only they show that nobody emptied the event by hand.
+*/
+var createSelection = (filter) => {
+	/** Erasures of events that were taken, and whether a record of each was. */
+	const erasures = /* @__PURE__ */ new Map();
+	const ofRoom = filter.roomId === void 0 ? {} : { roomId: filter.roomId };
+	const isNeeded = (event) => {
+		const record = recordOf(event);
+		return record !== void 0 && erasures.has(record.erasureId) && matches(ofRoom, event);
+	};
+	return {
+		takes: (event) => {
+			const isRecord = isNeeded(event);
+			if (!isRecord && !matches(filter, event)) return false;
+			if (isRecord) erasures.set(fieldOf(event.data, "erasureId"), true);
+			const erasure = fieldOf(event.metadata, "erasure.id");
+			if (typeof erasure === "string" && !erasures.has(erasure)) erasures.set(erasure, false);
+			return true;
+		},
+		/** True if an event records an erasure whose events are in the export. */
+		isNeeded,
+		hasErased: () => erasures.size > 0,
+		/** True if the export holds events of an erasure, but no record of it. */
+		lacksRecordOf: (erasureId) => erasures.get(erasureId) === false
+	};
 };
 // libs/audit/src/base64.ts
 /**
@@ -686,7 +713,7 @@ var piecesOf = (value) => {
 		"}"
 	];
 };
-// libs/audit/src/merkle/nodes.ts
+// libs/audit/src/merkle/tree.ts
 var leafPrefix = Uint8Array.of(0);
 var nodePrefix = Uint8Array.of(1);
 var emptyRoot = sha256("");
@@ -709,6 +736,32 @@ var splitOf = (size) => 2 ** ((size - 1).toString(2).length - 1);
 var ones = (size) => size.toString(2).replaceAll("0", "").length;
 /** True if a number can be the size of a tree, or the place of a leaf. */
 var isCount = (n) => Number.isSafeInteger(n) && n >= 0;
+/**
+* A tree that grows by one leaf at a time in O(log n). It holds only the roots of its complete subtrees, at most 53.
+* @param size leaves that are stored already. Default: none
+* @param readNode needed when there are some
+*/
+var createGrowingTree = (size = 0, readNode) => {
+	const peaks = peakPlaces(size).map((place) => readNode(place));
+	return {
+		size: () => size,
+		/** @returns the nodes that this leaf completes, in the order in which they are stored: the leaf, then each parent */
+		append: (leafHash) => {
+			const nodes = [leafHash];
+			for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) nodes.push(hashNode(peaks.pop(), nodes.at(-1)));
+			peaks.push(nodes.at(-1));
+			size += 1;
+			return nodes;
+		},
+		root: () => size === 0 ? emptyRoot : peaks.reduceRight((right, left) => hashNode(left, right))
+	};
+};
+/** The complete subtrees of a tree, the largest first: one for each binary digit of its size that is 1. */
+var peakPlaces = (size) => {
+	const places = [];
+	for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) if (rest % 2 === 1) places.unshift(storedIndex(level, rest - 1));
+	return places;
+};
 // libs/audit/src/leaf.ts
 /**
 * The leaf of an event (docs/reference/audit-format.md). Its commitment is SHA-256(salt bytes ‖ content): without the salt,
@@ -750,33 +803,6 @@ var readErasure = (value) => {
 		id,
 		commitment
 	} : void 0;
-};
-// libs/audit/src/merkle/growing-tree.ts
-/**
-* A tree that grows by one leaf at a time in O(log n). It holds only the roots of its complete subtrees, at most 53.
-* @param size leaves that are stored already. Default: none
-* @param readNode needed when there are some
-*/
-var createGrowingTree = (size = 0, readNode) => {
-	const peaks = peakPlaces(size).map((place) => readNode(place));
-	return {
-		size: () => size,
-		/** @returns the nodes that this leaf completes, in the order in which they are stored: the leaf, then each parent */
-		append: (leafHash) => {
-			const nodes = [leafHash];
-			for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) nodes.push(hashNode(peaks.pop(), nodes.at(-1)));
-			peaks.push(nodes.at(-1));
-			size += 1;
-			return nodes;
-		},
-		root: () => size === 0 ? emptyRoot : peaks.reduceRight((right, left) => hashNode(left, right))
-	};
-};
-/** The complete subtrees of a tree, the largest first: one for each binary digit of its size that is 1. */
-var peakPlaces = (size) => {
-	const places = [];
-	for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) if (rest % 2 === 1) places.unshift(storedIndex(level, rest - 1));
-	return places;
 };
 // libs/audit/src/merkle/proofs.ts
 /** The root that a proof of inclusion leads to, for a verifier that learns the right one later; undefined for a malformed proof. */
@@ -855,7 +881,7 @@ var no = (why) => ({
 });
 // libs/audit/src/notes/note.ts
 /** Bytes. The notes of a log are far smaller; a larger text is not read. */
-var largest = 1e6;
+var maxBytes = 1e6;
 var maxSignatures = 100;
 /**
 * Opens a note with the keys that are trusted. Signatures of other keys are ignored; one of a trusted key that does not match
@@ -865,7 +891,7 @@ var openNote = (text, verifiers) => {
 	const divide = text.lastIndexOf("\n\n");
 	const body = text.slice(0, divide + 1);
 	const rows = text.slice(divide + 2, -1).split("\n");
-	const signatures = bytesOf$1(text).length <= largest && divide >= 0 && isBody(text) && rows.length <= maxSignatures ? rows.map(signatureIn) : [];
+	const signatures = bytesOf$1(text).length <= maxBytes && divide >= 0 && isBody(text) && rows.length <= maxSignatures ? rows.map(signatureIn) : [];
 	if (signatures.length === 0 || signatures.includes(void 0)) return {
 		ok: false,
 		problem: "malformed"
@@ -968,7 +994,166 @@ var keysFrom = (first, statements) => {
 	}
 	return [...keys.values()];
 };
-// libs/audit/src/export/verify/line-fields.ts
+// libs/audit/src/export/format.ts
+/** Versions of the format that the verifier reads. The second can hold erased events; ledgers without erasures write the first. */
+var exportVersions = [1, 2];
+/** The text of an event's line, without its line break. It has one spelling only, so that no byte can be altered unnoticed. */
+var rowLine = (row) => {
+	const { leaf, salt, erasure, content, index, proof } = row;
+	const opening = erasure === void 0 ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`;
+	const place = index === void 0 ? "" : `,"index":${index},"proof":${JSON.stringify(proof)}`;
+	return `{"leaf":${JSON.stringify(leaf)},${opening},"content":${content}${place}}`;
+};
+/**
+* The text of the note that seals an export: the ledger vouches for the whole file, its filter included. The second line is
+* not a number, so it cannot be taken for a checkpoint.
+*
+* @param lines SHA-256 over every byte before the last line
+* @param hints what `leaves` in the last line holds
+*/
+var sealBody = ({ origin, size }, events, lines, hints) => [
+	origin,
+	`export 1 of ${size} leaves`,
+	`events ${events}`,
+	`sha256 ${toBase64(lines)}`,
+	leavesLine(hints)
+].join("\n");
+var leavesLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
+/** Bytes of each leaf's hash that an export lists in its last line. */
+var hintSize = 4;
+/** Collects the first bytes of the hash of each leaf. They are all that is held in memory for each event. */
+var createHints = () => {
+	let held = new Uint8Array(1024 * hintSize);
+	let length = 0;
+	return {
+		add: (leafHash) => {
+			if (length === held.length) {
+				const more = new Uint8Array(held.length * 2);
+				more.set(held);
+				held = more;
+			}
+			held.set(leafHash.subarray(0, hintSize), length);
+			length += hintSize;
+		},
+		count: () => length / hintSize,
+		bytes: () => held.subarray(0, length)
+	};
+};
+/**
+* Names the first difference between the leaves that an export lists and those that it holds; later leaves are not
+* compared. Both are the first bytes of each leaf's hash.
+* @returns its place, from 0, and what was done there; undefined when there is none
+*/
+var firstDifference = (listed, found) => {
+	if (areEqual(listed, found)) return void 0;
+	const [expected, actual] = [numbersIn(listed), numbersIn(found)];
+	const differs = expected.findIndex((hint, place) => hint !== actual[place]);
+	const place = differs < 0 ? expected.length : differs;
+	const [missing, extra] = [expected[place], actual[place]];
+	const isMissing = missing !== void 0 && !actual.includes(missing);
+	const isExtra = extra !== void 0 && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra));
+	if (isMissing) return {
+		place,
+		kind: isExtra ? "altered" : "removed"
+	};
+	return {
+		place,
+		kind: isExtra ? "inserted" : "moved"
+	};
+};
+/** A number for each, to compare them. */
+var numbersIn = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
+// libs/formats/src/try-parse.ts
+/** The value of a JSON text; undefined where it is not JSON. */
+var tryParse = (text) => {
+	try {
+		return JSON.parse(text);
+	} catch {
+		return;
+	}
+};
+// libs/audit/src/export/verify/read-line.ts
+/**
+* Reads a line. It must be spelled as the ledger spells it, or as a program does that has parsed and written the JSON
+* again: otherwise a byte could be altered without altering what the line says.
+*/
+var readLine = (bytes) => {
+	const text = textOf$1(bytes) ?? "";
+	const fields = tryParse(text);
+	if (!isObject(fields)) return {
+		is: "unreadable",
+		why: { code: "is-no-json" }
+	};
+	const is = "roomLedgerExport" in fields ? "head" : "checkpoint" in fields ? "end" : "row";
+	const invalid = invalidFieldOf(fields, {
+		head: headFields,
+		row: rowFields,
+		end: endFields
+	}[is]);
+	if (invalid !== void 0) return {
+		is: "unreadable",
+		why: {
+			code: "is-invalid",
+			values: { field: JSON.stringify(invalid) }
+		}
+	};
+	if (is === "row") {
+		const row = fields;
+		const written = leafOf({
+			...row.content,
+			metadata: {
+				...row.content.metadata,
+				...row.salt && { salt: row.salt }
+			}
+		});
+		return {
+			is,
+			row,
+			content: written.content,
+			flaw: flawOf(row, written, text)
+		};
+	}
+	if (!isRewritten(fields, text)) return {
+		is: "unreadable",
+		why: { code: "is-unusual" }
+	};
+	return is === "head" ? {
+		is,
+		head: fields
+	} : {
+		is,
+		end: fields
+	};
+};
+var beginnings = [
+	"{\"roomLedgerExport\":",
+	"{\"leaf\":",
+	"{\"checkpoint\":"
+];
+/** True if a line begins as those of an export do, even if it is cut off within that beginning. */
+var isLikeLine = (bytes) => {
+	const text = String.fromCharCode(...bytes.subarray(0, 20));
+	return text !== "" && beginnings.some((beginning) => text.startsWith(beginning) || beginning.startsWith(text));
+};
+/** @param written what the ledger writes for the content and salt of this row */
+var flawOf = (row, written, text) => {
+	const { leaf, salt, erasure, content, index, proof } = row;
+	if (text === rowLine({
+		...written,
+		index,
+		proof
+	})) return void 0;
+	const saltWritten = written.erasure === void 0 ? written.salt : void 0;
+	if (written.leaf !== leaf || written.erasure !== erasure || saltWritten !== salt) return "content-altered";
+	return written.content === canonicalJson(content) && isRewritten(row, text) ? void 0 : "spelling-altered";
+};
+var isRewritten = (fields, text) => {
+	try {
+		return JSON.stringify(fields) === text;
+	} catch {
+		return false;
+	}
+};
 var isText = (value) => typeof value === "string";
 var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 var kinds = {
@@ -1086,107 +1271,6 @@ var openTrusted = (note, trust, what) => {
 	if (opened.problem !== "no-known-key") return flawed("key", "signature-altered");
 	return flawed("key", "other-key", { keys: own.map(({ keyId }) => keyId).join(", ") });
 };
-var roomPrefix = `room-`;
-var roomStreamOf = (roomId) => `${roomPrefix}${roomId}`;
-// libs/audit/src/export/filter.ts
-var isFiltered = (filter) => Object.values(filter).some((value) => value !== void 0);
-/** One room without any other filter: then a hole in the revisions of its stream is a hole in the export. */
-var isWholeRoom = ({ roomId, ...others }) => roomId !== void 0 && !isFiltered(others);
-/** Tests an event against the filter. An event without a time is in no export that asks for a time. */
-var matches = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
-	if (roomId !== void 0 && stream !== roomStreamOf(roomId)) return false;
-	if (types && !types.includes(type)) return false;
-	const at = metadata["occurredAt"];
-	if (from !== void 0 && !(typeof at === "string" && at >= from)) return false;
-	if (to !== void 0 && !(typeof at === "string" && at < to)) return false;
-	if (account === void 0) return true;
-	const paths = [
-		"owner",
-		"from",
-		"to",
-		"lastInfo.owner",
-		"parameters.owner",
-		"parameters.newOwner"
-	];
-	const admins = fieldOf(data, "admins");
-	return [
-		...paths.map((path) => fieldOf(data, path)),
-		fieldOf(metadata, "actor.id"),
-		...Array.isArray(admins) ? admins : []
-	].includes(account);
-};
-/** A field of a JSON value by its path, such as `actor.id`; undefined where there is none. */
-var fieldOf = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
-// libs/audit/src/export/format.ts
-/** Versions of the format that the verifier reads. The second can hold erased events; ledgers without erasures write the first. */
-var exportVersions = [1, 2];
-/** The text of an event's line, without its line break. It has one spelling only, so that no byte can be altered unnoticed. */
-var rowLine = (row) => {
-	const { leaf, salt, erasure, content, index, proof } = row;
-	const opening = erasure === void 0 ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`;
-	const place = index === void 0 ? "" : `,"index":${index},"proof":${JSON.stringify(proof)}`;
-	return `{"leaf":${JSON.stringify(leaf)},${opening},"content":${content}${place}}`;
-};
-/**
-* The text of the note that seals an export: the ledger vouches for the whole file, its filter included. The second line is
-* not a number, so it cannot be taken for a checkpoint.
-*
-* @param lines SHA-256 over every byte before the last line
-* @param hints what `leaves` in the last line holds
-*/
-var sealBody = ({ origin, size }, events, lines, hints) => [
-	origin,
-	`export 1 of ${size} leaves`,
-	`events ${events}`,
-	`sha256 ${toBase64(lines)}`,
-	leavesLine(hints)
-].join("\n");
-var leavesLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
-// libs/audit/src/export/leaf-hints.ts
-/** Bytes of each leaf's hash that an export lists in its last line. */
-var hintSize = 4;
-/** Collects the first bytes of the hash of each leaf. They are all that is held in memory for each event. */
-var createHints = () => {
-	let held = new Uint8Array(1024 * hintSize);
-	let length = 0;
-	return {
-		add: (leafHash) => {
-			if (length === held.length) {
-				const more = new Uint8Array(held.length * 2);
-				more.set(held);
-				held = more;
-			}
-			held.set(leafHash.subarray(0, hintSize), length);
-			length += hintSize;
-		},
-		count: () => length / hintSize,
-		bytes: () => held.subarray(0, length)
-	};
-};
-/**
-* Names the first difference between the leaves that an export lists and those that it holds; what comes after it is not
-* compared. Both are the first bytes of each leaf's hash.
-* @returns its place, from 0, and what was done there; undefined when there is none
-*/
-var firstDifference = (listed, found) => {
-	if (areEqual(listed, found)) return void 0;
-	const [expected, actual] = [numbersIn(listed), numbersIn(found)];
-	const differs = expected.findIndex((hint, place) => hint !== actual[place]);
-	const place = differs < 0 ? expected.length : differs;
-	const [missing, extra] = [expected[place], actual[place]];
-	const isMissing = missing !== void 0 && !actual.includes(missing);
-	const isExtra = extra !== void 0 && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra));
-	if (isMissing) return {
-		place,
-		kind: isExtra ? "altered" : "removed"
-	};
-	return {
-		place,
-		kind: isExtra ? "inserted" : "moved"
-	};
-};
-/** A number for each, to compare them. */
-var numbersIn = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
 // libs/audit/src/export/verify/check-end.ts
 /** Checks what was read against the last line. @returns the checkpoint in it, trusted or not; undefined when there is none */
 var checkEnd = (findings, read, trust, allowUnsealed) => {
@@ -1343,12 +1427,15 @@ var say = ({ code, values = {} }, words = english) => words[code].replaceAll(/\{
 	const value = values[name];
 	return typeof value === "object" ? say(value, words) : String(value);
 });
+// libs/audit/src/export/verify/findings.ts
+/** Findings that are kept; more are only counted. */
+var maxFindings = 100;
 var createFindings = () => {
 	const kept = [];
 	let count = 0;
 	const add = (kind, sentence, place = {}) => {
 		count += 1;
-		if (kept.length < 100) kept.push({
+		if (kept.length < maxFindings) kept.push({
 			kind,
 			...place,
 			sentence,
@@ -1386,47 +1473,45 @@ var createFindings = () => {
 		list: () => kept.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0)
 	};
 };
-// libs/audit/src/export/selection.ts
-/**
-* The commitments in the record of an erasure (docs/reference/audit-format.md); undefined for any other event. `remains`: base64 of the
-* SHA-256 of what is left of each event.
-*/
-var recordOf = ({ data, metadata }) => {
-	const [erasureId, remains] = [fieldOf(data, "erasureId"), fieldOf(metadata, "remains")];
-	return typeof erasureId === "string" && Array.isArray(remains) ? {
-		erasureId,
-		remains
-	} : void 0;
-};
-/**
-* Chooses the events of an export, given each in recorded order. An export that holds an erased event also holds the records of
-* that erasure that come later, whatever its types, times and account: only they show that nobody emptied the event by hand.
-*/
-var createSelection = (filter) => {
-	/** Erasures of events that were taken, and whether a record of each was. */
-	const erasures = /* @__PURE__ */ new Map();
-	const ofRoom = filter.roomId === void 0 ? {} : { roomId: filter.roomId };
-	const isNeeded = (event) => {
-		const record = recordOf(event);
-		return record !== void 0 && erasures.has(record.erasureId) && matches(ofRoom, event);
-	};
+// libs/audit/src/export/verify/erasures.ts
+/** Finds the record of each erased event. It comes later in the log, and commits to what is left of the event. */
+var createErasures = () => {
+	const lines = createErasedLines();
+	/** Erased events by the day on which the erasure was recorded. */
+	const days = /* @__PURE__ */ new Map();
 	return {
-		takes: (event) => {
-			const isRecord = isNeeded(event);
-			if (!isRecord && !matches(filter, event)) return false;
-			if (isRecord) erasures.set(fieldOf(event.data, "erasureId"), true);
-			const erasure = fieldOf(event.metadata, "erasure.id");
-			if (typeof erasure === "string" && !erasures.has(erasure)) erasures.set(erasure, false);
-			return true;
+		/** @param hash SHA-256 of the content, as canonical JSON */
+		addErased: (line, hash) => lines.add(hash, line),
+		addRecord: (content) => {
+			const record = recordOf(content);
+			if (!record) return;
+			const count = record.remains.map((hash) => fromBase64(String(hash))).filter((hash) => hash?.length === 32 && lines.settle(hash)).length;
+			const day = String(content.metadata["recordedAt"]).slice(0, 10);
+			if (count > 0) days.set(day, (days.get(day) ?? 0) + count);
 		},
-		/** True if an event records an erasure whose events are in the export. */
-		isNeeded,
-		hasErased: () => erasures.size > 0,
-		/** True if the export holds events of an erasure, but no record of it. */
-		lacksRecordOf: (erasureId) => erasures.get(erasureId) === false
+		/** Lines of erased events that no record names, in order. */
+		withoutRecord: () => lines.unsettled(),
+		/** How many events were erased, and when. */
+		notes: () => {
+			const all = [...days].toSorted(([a], [b]) => a < b ? -1 : 1);
+			const [before, recent] = [all.slice(0, -10), all.slice(-10)];
+			const countBefore = before.reduce((sum, [, count]) => sum + count, 0);
+			return [...countBefore > 0 ? [{
+				code: "erased-before",
+				values: {
+					count: countBefore,
+					date: recent[0][0]
+				}
+			}] : [], ...recent.map(([date, count]) => ({
+				code: "erased",
+				values: {
+					count,
+					date
+				}
+			}))];
+		}
 	};
 };
-// libs/audit/src/export/verify/erased-lines.ts
 /** Numbers of 32 bits in a SHA-256. */
 var words = 8;
 /** How full the table may be before it grows by half. */
@@ -1477,44 +1562,57 @@ var createErasedLines = () => {
 	};
 };
 var wordsOf = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
-// libs/audit/src/export/verify/read-events.ts
-/** Finds the record of each erased event. It comes later in the log, and commits to what is left of the event. */
-var createErasures = () => {
-	const lines = createErasedLines();
-	/** Erased events by the day on which the erasure was recorded. */
-	const days = /* @__PURE__ */ new Map();
-	return {
-		/** @param hash SHA-256 of the content, as canonical JSON */
-		addErased: (line, hash) => lines.add(hash, line),
-		addRecord: (content) => {
-			const record = recordOf(content);
-			if (!record) return;
-			const count = record.remains.map((hash) => fromBase64(String(hash))).filter((hash) => hash?.length === 32 && lines.settle(hash)).length;
-			const day = String(content.metadata["recordedAt"]).slice(0, 10);
-			if (count > 0) days.set(day, (days.get(day) ?? 0) + count);
-		},
-		/** Lines of erased events that no record names, in order. */
-		withoutRecord: () => lines.unsettled(),
-		/** How many events were erased, and when. */
-		notes: () => {
-			const all = [...days].toSorted(([a], [b]) => a < b ? -1 : 1);
-			const [before, recent] = [all.slice(0, -10), all.slice(-10)];
-			const countBefore = before.reduce((sum, [, count]) => sum + count, 0);
-			return [...countBefore > 0 ? [{
-				code: "erased-before",
-				values: {
-					count: countBefore,
-					date: recent[0][0]
-				}
-			}] : [], ...recent.map(([date, count]) => ({
-				code: "erased",
-				values: {
-					count,
-					date
-				}
-			}))];
+// libs/audit/src/export/verify/read-export.ts
+/** Reads all lines once, and finds what each line shows by itself. @param olderSize events under the older checkpoint, if there is one */
+var readExport = async (lines, findings, olderSize) => {
+	const sum = createSum();
+	let head;
+	let end;
+	let events = createEventReader(findings, head, olderSize);
+	let lastLine = 0;
+	let isExport = false;
+	for await (const { bytes } of lines) {
+		if (end) {
+			findings.addLine("trailing", lastLine + 1, "lines-after-the-last");
+			break;
 		}
+		lastLine += 1;
+		isExport ||= isLikeLine(bytes);
+		const line = readLine(bytes);
+		if (line.is === "end") {
+			end = line.end;
+			continue;
+		}
+		sum.update(bytes).update("\n");
+		if (lastLine === 1) {
+			head = headOf(line, findings);
+			events = createEventReader(findings, head, olderSize);
+		}
+		if (lastLine > 1 || line.is === "row") events.read(lastLine, line);
+	}
+	return {
+		/** Undefined when the first line is missing or was altered. */
+		head,
+		end,
+		lastLine,
+		/** Some line is, or was once, one of an export; an empty file may be the beginning of one. */
+		isExport: isExport || lastLine === 0,
+		/** SHA-256 over every byte before the last line. */
+		lines: sum.digest(),
+		...events.result()
 	};
+};
+var headOf = (line, findings) => {
+	if (line.is === "row") findings.addLine("removed", 1, "first-line-removed");
+	if (line.is === "unreadable") findings.addLine("altered", 1, "no-first-line", { why: line.why });
+	if (line.is !== "head") return void 0;
+	const { roomLedgerExport: version, filtered, filter, size } = line.head;
+	if (filtered !== isFiltered(filter) || filtered && size === void 0) findings.addLine("contradiction", 1, "first-line-altered");
+	if (!exportVersions.includes(version)) findings.addLine("not-an-export", 1, "other-version", {
+		version,
+		readable: exportVersions.join(", ")
+	});
+	return line.head;
 };
 /** Stands for the leaf of a line that cannot be read, so that the others keep their places. */
 var noLeaf = viewOf((/* @__PURE__ */ new Uint8Array(32)).fill(255));
@@ -1625,140 +1723,6 @@ var createRowCheck = (head) => {
 		return (index === void 0 ? void 0 : flawOfIndex(index)) ?? flaw;
 	};
 };
-// libs/audit/src/export/verify/read-line.ts
-/**
-* Reads a line. It must be spelled as the ledger spells it, or as a program does that has parsed and written the JSON
-* again: otherwise a byte could be altered without altering what the line says.
-*/
-var readLine = (bytes) => {
-	const text = textOf$1(bytes) ?? "";
-	const fields = tryParse(text);
-	if (!isObject(fields)) return {
-		is: "unreadable",
-		why: { code: "is-no-json" }
-	};
-	const is = "roomLedgerExport" in fields ? "head" : "checkpoint" in fields ? "end" : "row";
-	const invalid = invalidFieldOf(fields, {
-		head: headFields,
-		row: rowFields,
-		end: endFields
-	}[is]);
-	if (invalid !== void 0) return {
-		is: "unreadable",
-		why: {
-			code: "is-invalid",
-			values: { field: JSON.stringify(invalid) }
-		}
-	};
-	if (is === "row") {
-		const row = fields;
-		const written = leafOf({
-			...row.content,
-			metadata: {
-				...row.content.metadata,
-				...row.salt && { salt: row.salt }
-			}
-		});
-		return {
-			is,
-			row,
-			content: written.content,
-			flaw: flawOf(row, written, text)
-		};
-	}
-	if (!isRewritten(fields, text)) return {
-		is: "unreadable",
-		why: { code: "is-unusual" }
-	};
-	return is === "head" ? {
-		is,
-		head: fields
-	} : {
-		is,
-		end: fields
-	};
-};
-var beginnings = [
-	"{\"roomLedgerExport\":",
-	"{\"leaf\":",
-	"{\"checkpoint\":"
-];
-/** True if a line begins as those of an export do, even if it is cut off within that beginning. */
-var isLikeLine = (bytes) => {
-	const text = String.fromCharCode(...bytes.subarray(0, 20));
-	return text !== "" && beginnings.some((beginning) => text.startsWith(beginning) || beginning.startsWith(text));
-};
-/** @param written what the ledger writes for the content and salt of this row */
-var flawOf = (row, written, text) => {
-	const { leaf, salt, erasure, content, index, proof } = row;
-	if (text === rowLine({
-		...written,
-		index,
-		proof
-	})) return void 0;
-	const saltWritten = written.erasure === void 0 ? written.salt : void 0;
-	if (written.leaf !== leaf || written.erasure !== erasure || saltWritten !== salt) return "content-altered";
-	return written.content === canonicalJson(content) && isRewritten(row, text) ? void 0 : "spelling-altered";
-};
-var isRewritten = (fields, text) => {
-	try {
-		return JSON.stringify(fields) === text;
-	} catch {
-		return false;
-	}
-};
-// libs/audit/src/export/verify/read-export.ts
-/** Reads all lines once, and finds what each line shows by itself. @param olderSize events under the older checkpoint, if there is one */
-var readExport = async (lines, findings, olderSize) => {
-	const sum = createSum();
-	let head;
-	let end;
-	let events = createEventReader(findings, head, olderSize);
-	let lastLine = 0;
-	let isExport = false;
-	for await (const { bytes } of lines) {
-		if (end) {
-			findings.addLine("trailing", lastLine + 1, "lines-after-the-last");
-			break;
-		}
-		lastLine += 1;
-		isExport ||= isLikeLine(bytes);
-		const line = readLine(bytes);
-		if (line.is === "end") {
-			end = line.end;
-			continue;
-		}
-		sum.update(bytes).update("\n");
-		if (lastLine === 1) {
-			head = headOf(line, findings);
-			events = createEventReader(findings, head, olderSize);
-		}
-		if (lastLine > 1 || line.is === "row") events.read(lastLine, line);
-	}
-	return {
-		/** Undefined when the first line is missing or was altered. */
-		head,
-		end,
-		lastLine,
-		/** Some line is, or was once, one of an export; an empty file may be the beginning of one. */
-		isExport: isExport || lastLine === 0,
-		/** SHA-256 over every byte before the last line. */
-		lines: sum.digest(),
-		...events.result()
-	};
-};
-var headOf = (line, findings) => {
-	if (line.is === "row") findings.addLine("removed", 1, "first-line-removed");
-	if (line.is === "unreadable") findings.addLine("altered", 1, "no-first-line", { why: line.why });
-	if (line.is !== "head") return void 0;
-	const { roomLedgerExport: version, filtered, filter, size } = line.head;
-	if (filtered !== isFiltered(filter) || filtered && size === void 0) findings.addLine("contradiction", 1, "first-line-altered");
-	if (!exportVersions.includes(version)) findings.addLine("not-an-export", 1, "other-version", {
-		version,
-		readable: exportVersions.join(", ")
-	});
-	return line.head;
-};
 // libs/audit/src/export/verify/verify-export.ts
 /** A note with its own line ends: files and clipboards change them, and lose the last. */
 var asWritten = (note) => `${note.replace(/\r{0,9}\n|\r/g, "\n").trim()}\n`;
@@ -1830,6 +1794,39 @@ var notesOn = ({ head, end, events }, older) => {
 		...older ? [{ code: "continuation-open" }] : []
 	];
 };
+/** A verdict in sentences: the first says whether the export is verified. */
+var reportOf = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }) => {
+	if (ok && checkpoint) return [
+		{
+			code: filtered ? "verified-filtered" : "verified",
+			values: {
+				events,
+				origin: checkpoint.origin,
+				size: checkpoint.size
+			}
+		},
+		{
+			code: "root",
+			values: { root: toBase64(checkpoint.root) }
+		},
+		...filtered ? [{
+			code: "filter",
+			values: { filter: JSON.stringify(filter) }
+		}] : [],
+		...notes
+	];
+	return [
+		{
+			code: count === 1 ? "one-wrong" : "not-verified",
+			values: { count }
+		},
+		...findings.map(({ sentence }) => sentence),
+		...count > findings.length ? [{
+			code: "more",
+			values: { count: count - findings.length }
+		}] : []
+	];
+};
 // apps/cli/src/service.ts
 /** The text of a file that an option names. @throws Refused naming the option */
 var readNamed = ([option, file]) => {
@@ -1843,7 +1840,7 @@ var readNamed = ([option, file]) => {
 // apps/cli/src/verify.ts
 var silently = (_name, _total, work) => work(() => {});
 /**
-* The command. Exit code 0: the export is what the ledger wrote; 1: it is not. What cannot be verified is refused.
+* The command. Exit code 0: the export is what the ledger wrote; 1: it is not. @throws Refused when nothing can be verified
 * @param inStep shows the progress in kB. Default: not at all
 */
 var verify$1 = async (file, options, inStep = silently) => {

@@ -1,6 +1,6 @@
 import { configure } from 'safe-stable-stringify'
 
-// Sorts names by UTF-16 code units and writes strings and numbers as JSON.stringify does: what RFC 8785 asks for.
+// Sorts names by UTF-16 code units and writes strings and numbers as JSON.stringify does, as RFC 8785 requires.
 const stringify = configure({ circularValue: Error })
 
 /**

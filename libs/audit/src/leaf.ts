@@ -2,7 +2,7 @@ import { bytesOf, joined, sha256, toBase64 } from '#audit/crypto'
 import type { RecordedEvent } from '#store/event'
 import { fromBase64 } from './base64.js'
 import { canonicalJson } from './canonical-json.js'
-import { hashSize } from './merkle/nodes.js'
+import { hashSize } from './merkle/tree.js'
 
 /** `metadata.erasure` of an event whose content was erased: what is left of the event before. */
 export interface Erasure {
@@ -30,7 +30,7 @@ export interface Leaf {
  * the leaf that it had before, so that every root and proof stays valid.
  */
 export const leafOf = ({ id, stream, revision, type, data, metadata }: Omit<RecordedEvent, 'position'>): Leaf => {
-  // By its type it is an object; what others put into the store need not be.
+  // By its type it is an object; the metadata that other programs write need not be.
   const { salt: given, ...rest } = typeof metadata === 'object' && metadata !== null ? metadata : {}
   const saltBytes = typeof given === 'string' ? fromBase64(given) : undefined
   const salt = saltBytes && (given as string)

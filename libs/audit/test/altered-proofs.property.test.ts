@@ -1,10 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { hashLeaf, inclusionProof, rootAt } from '../src/index.js'
-import { hashNode } from '../src/merkle/nodes.js'
-import { consistencyProof } from '../src/merkle/proofs.js'
+import { hashNode } from '../src/merkle/tree.js'
+import { consistencyProof, isConsistent } from '../src/merkle/proofs.js'
 import { grown } from './given.js'
-import { isConsistent } from '../src/merkle/consistency.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 // No two leaves are the same: then no other place, size, root or proof is right too.

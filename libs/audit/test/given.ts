@@ -1,5 +1,5 @@
 import { createGrowingTree, hashLeaf } from '../src/index.js'
-import type { ReadNode } from '../src/merkle/nodes.js'
+import type { ReadNode } from '../src/merkle/tree.js'
 
 export interface StoredTree {
   readonly tree: ReturnType<typeof createGrowingTree>

@@ -4,7 +4,7 @@ import { DatabaseSync } from 'node:sqlite'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { openAuditLog } from '../src/index.js'
+import { openAuditLog } from './support/open-audit-log.js'
 import {
   caughtUp,
   folderForTest,
@@ -16,7 +16,7 @@ import {
   storeForTest,
   streams,
 } from './support/ledger.js'
-import { isConsistent } from '../src/merkle/consistency.js'
+import { isConsistent } from '../src/merkle/proofs.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 

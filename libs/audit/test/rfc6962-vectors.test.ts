@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { hashLeaf, inclusionProof, rootAt } from '../src/index.js'
-import { consistencyProof } from '../src/merkle/proofs.js'
+import { consistencyProof, isConsistent } from '../src/merkle/proofs.js'
 import { grown } from './given.js'
-import { isConsistent } from '../src/merkle/consistency.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 // The reference tree of the certificate-transparency project, which every implementation of RFC 6962 is tried against.

@@ -1,11 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createGrowingTree, emptyRoot, hashLeaf, inclusionProof, rootAt } from '../src/index.js'
-import { consistencyProof } from '../src/merkle/proofs.js'
-import { storedCount, storedIndex } from '../src/merkle/nodes.js'
+import { consistencyProof, isConsistent } from '../src/merkle/proofs.js'
+import { storedCount, storedIndex } from '../src/merkle/tree.js'
 import * as definition from './definition.js'
 import { grown } from './given.js'
-import { isConsistent } from '../src/merkle/consistency.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 const leafNames = (count: number): Buffer[] => Array.from({ length: count }, (_, n) => Buffer.from(`leaf ${n}`))

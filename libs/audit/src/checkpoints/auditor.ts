@@ -5,9 +5,9 @@ import { messageOf } from '#index/derived'
 import { readAdoptedKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
 import { checkpointBody } from '../notes/checkpoint.js'
-import { signNote } from '../notes/sign-note.js'
+import { signNote } from '../notes/sign.js'
 import type { Verifier } from '../notes/verifier.js'
-import type { CheckpointSink } from '../sink/checkpoint-sink.js'
+import type { CheckpointSink } from './sink.js'
 import { CheckpointRefused, createContinuityCheck, type RefusalKind } from './continuity.js'
 import { openCheckpointStream, type SignedCheckpoint } from './checkpoint-stream.js'
 import { createSinkMemory } from './sink-memory.js'
@@ -25,7 +25,7 @@ export interface AuditorOptions {
   readonly log: (level: 'info' | 'warn' | 'error', message: string) => void
 }
 
-const shortestPauseMs = 50
+const minPauseMs = 50
 /** The service ends within ten seconds, and this is only a part of it. */
 const maxEndMs = 3_000
 const maxTries = 10
@@ -95,7 +95,7 @@ export const createAuditor = (options: AuditorOptions) => {
       if (!(error instanceof CheckpointRefused)) warn(`no checkpoint could be signed (${messageOf(error)})`)
     })
     const waitMs = dueInMs()
-    return waitMs > 0 ? Math.min(intervalMs, Math.max(shortestPauseMs, waitMs)) : intervalMs
+    return waitMs > 0 ? Math.min(intervalMs, Math.max(minPauseMs, waitMs)) : intervalMs
   }
   const lastRound = async (): Promise<void> => {
     if (refused?.kind === 'inconsistent' || refused?.kind === 'key-replaced') return
@@ -118,7 +118,7 @@ export const createAuditor = (options: AuditorOptions) => {
     },
     /**
      * `last`: the last checkpoint that this process has seen. `refused`: why the last attempt signed nothing. `sinkFailure`:
-     * what keeps checkpoints from the sink. `sinkReachedAt`: when it last had all of them. Each is undefined when there is none.
+     * why checkpoints do not reach the sink. `sinkReachedAt`: when it last had all of them. Each is undefined when there is none.
      */
     status: () => ({ last, refused, sinkFailure: sink?.failure(), sinkReachedAt }),
     /**

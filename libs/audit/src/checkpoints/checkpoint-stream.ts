@@ -1,4 +1,4 @@
-import type { EventStore, RecordedEvent } from '#store'
+import { bisect, type EventStore, type RecordedEvent } from '#store'
 import { writeAt } from '../own-streams.js'
 
 export const checkpointStream = 'auditCheckpoints'
@@ -18,27 +18,19 @@ export interface SignedCheckpoint {
 /** The checkpoints that the store holds. Their sizes only grow. */
 export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 
-/** All that it returns throws `StoreUnavailable`. */
+/** Each method throws `StoreUnavailable`. */
 export const openCheckpointStream = (store: EventStore) => {
   const page = async (limit: number, from?: number): Promise<readonly SignedCheckpoint[]> => {
     const events = store.readStream(checkpointStream, { direction: 'backwards', limit, ...(from !== undefined && { from }) })
     return (await Array.fromAsync(events)).map(asCheckpoint)
   }
-  const last = async (): Promise<SignedCheckpoint | undefined> => (await page(1))[0]
-  /** The last one of so many events or fewer. */
+  /** The last one of this many events or fewer. */
   const atMost = async (size: number): Promise<SignedCheckpoint | undefined> => {
-    let [low, high] = [0, (await last())?.revision ?? -1]
-    let found: SignedCheckpoint | undefined
-    while (low <= high) {
-      const middle = Math.floor((low + high) / 2)
-      const [one] = await page(1, middle)
-      if (one && one.size <= size) [found, low] = [one, middle + 1]
-      else high = middle - 1
-    }
-    return found
+    const firstLarger = await bisect(store, checkpointStream, (event) => asCheckpoint(event).size <= size)
+    return firstLarger === 0 ? undefined : (await page(1, firstLarger - 1))[0]
   }
   return {
-    last,
+    last: async (): Promise<SignedCheckpoint | undefined> => (await page(1))[0],
     /** The newest first, from this revision on down. */
     page,
     atMost,
@@ -53,8 +45,7 @@ export const openCheckpointStream = (store: EventStore) => {
     /** @returns false when another checkpoint has this revision */
     add: ({ size, root, note, createdAt, revision }: SignedCheckpoint, keyId: string): Promise<boolean> => {
       const data = { size, root: root.toString('base64'), note, keyId }
-      const event = { type: 'CheckpointSigned', data, metadata: { schema: 1, recordedAt: createdAt } }
-      return writeAt(store, checkpointStream, revision, event, note)
+      return writeAt(store, checkpointStream, revision, { type: 'CheckpointSigned', data, recordedAt: createdAt, identity: note })
     },
   }
 }

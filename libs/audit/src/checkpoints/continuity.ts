@@ -24,7 +24,7 @@ export class CheckpointRefused extends Error {
 export type Remembered = Pick<Checkpoint, 'size' | 'root'>
 
 /** Milliseconds to wait for the tree to have what is in the log. */
-const patienceMs = 10_000
+const timeoutMs = 10_000
 
 /**
  * Checks that the log continues what was signed before: all of it is still there, and in its place. Should it not, the tree
@@ -33,8 +33,8 @@ const patienceMs = 10_000
 export const createContinuityCheck = (auditLog: AuditLog, warn: (message: string) => void) => {
   let isRebuilt = false
 
-  const flawOf = async (memories: Readonly<Record<string, Remembered | undefined>>): Promise<string | undefined> => {
-    const isCaughtUp = await auditLog.catchUp(patienceMs)
+  const findFlaw = async (memories: Readonly<Record<string, Remembered | undefined>>): Promise<string | undefined> => {
+    const isCaughtUp = await auditLog.catchUp(timeoutMs)
     const { size: has } = auditLog.status()
     if (!isCaughtUp) throw new CheckpointRefused('behind', `the tree has not read the whole log yet; it has ${has} events`)
     for (const [who, remembered] of Object.entries(memories)) {
@@ -49,12 +49,12 @@ export const createContinuityCheck = (auditLog: AuditLog, warn: (message: string
   }
   /** @param memories what each remembers, by its name in messages @throws CheckpointRefused @throws StoreUnavailable */
   return async (memories: Readonly<Record<string, Remembered | undefined>>): Promise<void> => {
-    let flaw = await flawOf(memories)
+    let flaw = await findFlaw(memories)
     if (flaw !== undefined && !isRebuilt) {
       warn(`${flaw}: the tree is rebuilt from the log, to be sure`)
       isRebuilt = true
       await auditLog.rebuild()
-      flaw = await flawOf(memories)
+      flaw = await findFlaw(memories)
     }
     if (flaw !== undefined)
       throw new CheckpointRefused('inconsistent', `${flaw}: the store is a restored backup, or was altered; nothing is signed`)

@@ -1,7 +1,7 @@
 import { messageOf } from '#index/derived'
 import { openCheckpoint } from '../notes/checkpoint.js'
 import type { Verifier } from '../notes/verifier.js'
-import type { CheckpointSink } from '../sink/checkpoint-sink.js'
+import type { CheckpointSink } from './sink.js'
 import { CheckpointRefused, type Remembered } from './continuity.js'
 import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 

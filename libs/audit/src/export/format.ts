@@ -1,6 +1,6 @@
-import { sha256, toBase64 } from '#audit/crypto'
-import type { RecordedEvent } from '#store/event'
+import { sha256, toBase64, areEqual } from '#audit/crypto'
 import type { Checkpoint, Leaf } from '#audit/verify'
+import type { RecordedEvent } from '#store/event'
 import type { ExportFilter } from './filter.js'
 
 // The lines of an export: docs/reference/export-format.md.
@@ -8,7 +8,7 @@ import type { ExportFilter } from './filter.js'
 /** Versions of the format that the verifier reads. The second can hold erased events; ledgers without erasures write the first. */
 export const exportVersions: readonly number[] = [1, 2]
 
-/** The first line: what was asked for. */
+/** The first line: the request. */
 export interface ExportHead {
   readonly roomLedgerExport: number
   readonly filtered: boolean
@@ -19,7 +19,7 @@ export interface ExportHead {
   readonly origin?: string
   /** The last line has a seal, so that a missing one is noticed. */
   readonly sealed?: boolean
-  /** Of one room: what is not known about it, in words. */
+  /** Of one room: gaps in the knowledge about it, in words. */
   readonly notes?: readonly string[]
 }
 
@@ -72,3 +72,45 @@ export const sealBody = (
 ): string => [origin, `export 1 of ${size} leaves`, `events ${events}`, `sha256 ${toBase64(lines)}`, leavesLine(hints)].join('\n')
 
 export const leavesLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
+
+/** Bytes of each leaf's hash that an export lists in its last line. */
+const hintSize = 4
+
+/** Collects the first bytes of the hash of each leaf. They are all that is held in memory for each event. */
+export const createHints = () => {
+  let held = new Uint8Array(1024 * hintSize)
+  let length = 0
+  return {
+    add: (leafHash: Uint8Array): void => {
+      if (length === held.length) {
+        const more = new Uint8Array(held.length * 2)
+        more.set(held)
+        held = more
+      }
+      held.set(leafHash.subarray(0, hintSize), length)
+      length += hintSize
+    },
+    count: (): number => length / hintSize,
+    bytes: (): Uint8Array => held.subarray(0, length),
+  }
+}
+
+/**
+ * Names the first difference between the leaves that an export lists and those that it holds; later leaves are not
+ * compared. Both are the first bytes of each leaf's hash.
+ * @returns its place, from 0, and what was done there; undefined when there is none
+ */
+export const firstDifference = (listed: Uint8Array, found: Uint8Array) => {
+  if (areEqual(listed, found)) return undefined
+  const [expected, actual] = [numbersIn(listed), numbersIn(found)]
+  const differs = expected.findIndex((hint, place) => hint !== actual[place])
+  const place = differs < 0 ? expected.length : differs
+  const [missing, extra] = [expected[place], actual[place]]
+  const isMissing = missing !== undefined && !actual.includes(missing)
+  const isExtra = extra !== undefined && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra))
+  if (isMissing) return { place, kind: isExtra ? 'altered' : 'removed' } as const
+  return { place, kind: isExtra ? 'inserted' : 'moved' } as const
+}
+
+/** A number for each, to compare them. */
+const numbersIn = (hints: Uint8Array): Uint32Array => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize))

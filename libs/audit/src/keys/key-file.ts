@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { rotationStatement } from '../notes/rotation-statement.js'
+import { rotationStatement } from '../notes/sign.js'
 import { verifierOf } from '../notes/verifier.js'
 import { replaceFile } from '../replace-file.js'
 

@@ -5,7 +5,7 @@ import { keysFrom, type VouchedKey } from '../notes/rotation.js'
 
 const keyStream = 'auditKeys'
 
-export interface AdoptedKey {
+interface AdoptedKey {
   readonly verifier: Verifier
   /** In which the key before vouches for this one; null for the first. */
   readonly statement: string | null
@@ -52,9 +52,8 @@ export const adoptKey = async ({ store, verifier, statements, now }: Adoption) =
     if (!next) return { ok: false, problem: 'bad-statement', current: current! } as const
     const { vkey } = next.verifier
     const data = { vkey, statement: next.statement ?? null }
-    const event = { type: 'AuditKeyAdopted', data, metadata: { schema: 1, recordedAt: now() } }
     // The next look shows the adopted key, whichever instance wrote it.
-    await writeAt(store, keyStream, keys.length, event, vkey)
+    await writeAt(store, keyStream, keys.length, { type: 'AuditKeyAdopted', data, recordedAt: now(), identity: vkey })
   }
   throw new Error(`${keyStream} keeps changing`)
 }

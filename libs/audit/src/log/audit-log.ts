@@ -1,7 +1,7 @@
 import type { EventLog } from '#store'
 import { keepDerivedFile, readDerivedFile, type FollowsLog } from '#index/derived'
 import { consistencyProof, inclusionProof } from '../merkle/proofs.js'
-import { rootAt, storedIndex } from '../merkle/nodes.js'
+import { rootAt, storedIndex } from '../merkle/tree.js'
 import { auditTables, growStoredTree, readStoredTree } from './stored-tree.js'
 
 export interface AuditLogOptions {
@@ -24,15 +24,12 @@ export interface AuditLogOptions {
 export type AuditLog = ReturnType<typeof readAuditLog>
 
 /**
- * Opens the tree; `start` makes it follow the log from where it stands. A file that cannot be trusted (missing, damaged, of
- * another version, read from another log) is rebuilt, and `log` says why.
+ * Opens the half that follows the log and writes; it may run in a thread of its own. `start` makes it follow the log from where it
+ * stands. A file that cannot be trusted (missing, damaged, of another version, read from another log) is rebuilt, and `log` says why.
  *
  * @throws StoreUnavailable
  * @throws Error when another process has the file open, or it cannot be written
  */
-export const openAuditLog = async (options: AuditLogOptions): Promise<AuditLog> => readAuditLog(await keepAuditLog(options), options)
-
-/** The half that follows the log and writes; it may run in a thread of its own. @throws as `openAuditLog` */
 export const keepAuditLog = (options: AuditLogOptions): Promise<FollowsLog> => {
   const { streams, log = () => undefined } = options
   return keepDerivedFile({

@@ -3,8 +3,7 @@ import type { RecordedEvent } from '#store'
 import { logCheckpointWriter, type DerivedTables } from '#index/derived'
 import { inTransaction } from '#store/sqlite-file'
 import { isCovered, leafOf } from '../leaf.js'
-import { createGrowingTree } from '../merkle/growing-tree.js'
-import { hashLeaf, hashSize, isCount, storedCount } from '../merkle/nodes.js'
+import { createGrowingTree, hashLeaf, hashSize, isCount, storedCount } from '../merkle/tree.js'
 
 export const auditTables: DerivedTables = {
   formatVersion: 1,

@@ -1,6 +1,6 @@
 import { toBase64, type Bytes } from '#audit/crypto'
 import { fromBase64 } from '../base64.js'
-import { hashSize } from '../merkle/nodes.js'
+import { hashSize } from '../merkle/tree.js'
 import { openNote } from './note.js'
 import type { Verifier } from './verifier.js'
 

@@ -7,12 +7,12 @@ import { isKeyName, keyIdIn, type Verifier } from './verifier.js'
  * - `bad-signature`: the signature of a known key does not match the text.
  * - `no-known-key`: signed, but by none of the verifiers.
  */
-export type NoteProblem = 'malformed' | 'bad-signature' | 'no-known-key'
+type NoteProblem = 'malformed' | 'bad-signature' | 'no-known-key'
 
-export type OpenedNote = { readonly ok: true; readonly body: string } | { readonly ok: false; readonly problem: NoteProblem }
+type OpenedNote = { readonly ok: true; readonly body: string } | { readonly ok: false; readonly problem: NoteProblem }
 
 /** Bytes. The notes of a log are far smaller; a larger text is not read. */
-const largest = 1_000_000
+const maxBytes = 1_000_000
 const maxSignatures = 100
 
 /**
@@ -24,7 +24,7 @@ export const openNote = (text: string, verifiers: readonly Verifier[]): OpenedNo
   const divide = text.lastIndexOf('\n\n')
   const body = text.slice(0, divide + 1)
   const rows = text.slice(divide + 2, -1).split('\n')
-  const isNote = bytesOf(text).length <= largest && divide >= 0 && isBody(text) && rows.length <= maxSignatures
+  const isNote = bytesOf(text).length <= maxBytes && divide >= 0 && isBody(text) && rows.length <= maxSignatures
   const signatures = isNote ? rows.map(signatureIn) : []
   if (signatures.length === 0 || signatures.includes(undefined)) return { ok: false, problem: 'malformed' }
   const matches = verifiers.flatMap(({ name, keyId, publicKey }) =>

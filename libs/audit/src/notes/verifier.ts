@@ -11,7 +11,7 @@ export interface Verifier {
   readonly publicKey: PublicKey
 }
 
-export type ReadVerifier = { readonly ok: true; readonly verifier: Verifier } | { readonly ok: false; readonly why: string }
+type ReadVerifier = { readonly ok: true; readonly verifier: Verifier } | { readonly ok: false; readonly why: string }
 
 /** The C2SP signature type of Ed25519. */
 const ed25519 = Uint8Array.of(1)

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { JsonObject, RecordedEvent } from '#store'
 import { leafOf } from '#audit'
 import { reportOf, say, writeCsv, writeNdjson, type ExportFilter, type ExportRow } from '../../src/export/index.js'
-import { createErasedLines } from '../../src/export/verify/erased-lines.js'
+import { createErasedLines } from '../../src/export/verify/erasures.js'
 import { ErasedSince } from '../../src/export/write/select-leaves.js'
 import { emptied, eventNo, eventsOf, ledgerOf, newKey, origin, signerOf, withErasure, type Ledger } from './support/export-fixture.js'
 

@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { canonicalJson, leafOf } from '#audit'
 import { rowLine, type ExportEnd, type ExportFilter, type ExportRow } from '../../src/export/index.js'
-import { firstDifference } from '../../src/export/leaf-hints.js'
+import { firstDifference } from '../../src/export/format.js'
 import { emptied, eventNo, eventsOf, ledgerOf, withErasure } from './support/export-fixture.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 

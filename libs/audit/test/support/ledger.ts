@@ -5,9 +5,10 @@ import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import type { EventStore, EventToAppend } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { adoptKey, hashLeaf, isCovered, leafOf, openAuditLog, verifierOf, type AuditLog } from '../../src/index.js'
+import { adoptKey, hashLeaf, isCovered, leafOf, verifierOf, type AuditLog } from '../../src/index.js'
 import type { AuditLogOptions } from '../../src/log/audit-log.js'
 import { grown } from '../given.js'
+import { openAuditLog } from './open-audit-log.js'
 
 export const origin = 'ledger.test/1'
 

@@ -1,7 +1,6 @@
 import { areEqual } from '#audit/crypto'
 import { fromBase64, openNote, type Checkpoint, type Verifier } from '#audit/verify'
-import { leavesLine, sealBody, type ExportEnd } from '../format.js'
-import { firstDifference } from '../leaf-hints.js'
+import { leavesLine, sealBody, firstDifference, type ExportEnd } from '../format.js'
 import type { Findings } from './findings.js'
 import type { ReadExport } from './read-export.js'
 import { openTrusted, type Trust } from './trust.js'

@@ -32,7 +32,7 @@ export interface Finding {
 }
 
 /** Findings that are kept; more are only counted. */
-export const maxFindings = 100
+const maxFindings = 100
 
 export const createFindings = () => {
   const kept: Finding[] = []

@@ -1,7 +1,7 @@
 import { tryParse } from '#formats'
 import { keysFrom, openCheckpoint, parseCheckpoint, readVerifier, type Verifier } from '#audit/verify'
 
-import { isObject } from './line-fields.js'
+import { isObject } from './read-line.js'
 import type { Code, Sentence } from './words.js'
 
 /** The keys that are trusted in a ledger of this origin. */

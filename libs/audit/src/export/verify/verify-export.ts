@@ -1,4 +1,4 @@
-import { areEqual } from '#audit/crypto'
+import { areEqual, toBase64 } from '#audit/crypto'
 import type { Checkpoint } from '#audit/verify'
 import { isWholeRoom } from '../filter.js'
 import { checkEnd } from './check-end.js'
@@ -74,5 +74,21 @@ const notesOn = ({ head, end, events }: ReadExport, older: Checkpoint | undefine
     ...(isSealed ? [{ code: 'sealed' } as const] : []),
     ...(isSealed ? (head.notes ?? []).map((note) => ({ code: 'of-this-room', values: { note } }) as const) : []),
     ...(older ? [{ code: 'continuation-open' } as const] : []),
+  ]
+}
+
+/** A verdict in sentences: the first says whether the export is verified. */
+export const reportOf = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }: Verdict): readonly Sentence[] => {
+  if (ok && checkpoint)
+    return [
+      { code: filtered ? 'verified-filtered' : 'verified', values: { events, origin: checkpoint.origin, size: checkpoint.size } },
+      { code: 'root', values: { root: toBase64(checkpoint.root) } },
+      ...(filtered ? [{ code: 'filter', values: { filter: JSON.stringify(filter) } } as const] : []),
+      ...notes,
+    ]
+  return [
+    { code: count === 1 ? 'one-wrong' : 'not-verified', values: { count } },
+    ...findings.map(({ sentence }) => sentence),
+    ...(count > findings.length ? [{ code: 'more', values: { count: count - findings.length } } as const] : []),
   ]
 }

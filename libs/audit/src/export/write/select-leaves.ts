@@ -2,8 +2,7 @@ import { setImmediate as pause } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
 import { roomStreamOf } from '#room'
 import { isCovered, type AuditLog } from '#audit'
-import { fieldOf, matches, type ExportFilter } from '../filter.js'
-import { createSelection } from '../selection.js'
+import { fieldOf, matches, createSelection, type ExportFilter } from '../filter.js'
 
 export interface ExportSource {
   readonly store: Pick<EventStore, 'readAll' | 'readStream'>
@@ -30,7 +29,7 @@ export const hasErasures = async ({ store, log }: ExportSource, size: number): P
 }
 
 /** Events between two pauses, in which the process serves others. */
-const inOneGo = 100
+const eventsPerTurn = 100
 
 /**
  * The events among the first `size` leaves that match a filter, in recorded order.
@@ -46,7 +45,7 @@ export async function* selectLeaves(source: ExportSource, size: number, filter: 
     last = selected.event
     if (isProof ? selection.takes(last) : matches(filter, last)) yield selected
     looked += 1
-    if (looked % inOneGo === 0) await pause()
+    if (looked % eventsPerTurn === 0) await pause()
   }
   if (!last || !selection.hasErased()) return
   const { position: after, stream, revision } = last

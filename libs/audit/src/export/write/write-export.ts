@@ -1,12 +1,11 @@
 import { createSum, toBase64 } from '#audit/crypto'
 import { canonicalJson, hashLeaf, leafOf, signNote, type Signer } from '#audit'
 import { isFiltered, type ExportFilter } from '../filter.js'
-import { rowLine, sealBody, type ExportEnd, type ExportHead } from '../format.js'
-import { createHints } from '../leaf-hints.js'
+import { rowLine, sealBody, createHints, type ExportEnd, type ExportHead } from '../format.js'
 import { csvHeader, csvLine } from './csv.js'
 import { hasErasures, selectLeaves, type ExportSource } from './select-leaves.js'
 
-export interface ExportRequest {
+interface ExportRequest {
   readonly filter: ExportFilter
   /** The tree that the export is made at, and that its last line proves it against. */
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }

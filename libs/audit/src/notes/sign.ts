@@ -1,5 +1,6 @@
 import { createPublicKey, sign, type KeyObject } from 'node:crypto'
 import { isBody } from './note.js'
+import { heading, parseRotation, type Rotation } from './rotation.js'
 import { verifierOf } from './verifier.js'
 
 export interface Signer {
@@ -19,4 +20,18 @@ export const signNote = (body: string, { name, privateKey }: Signer): string => 
   const { keyId } = verifierOf(name, createPublicKey(privateKey))
   const signature = Buffer.concat([Buffer.from(keyId, 'hex'), sign(null, Buffer.from(body), privateKey)])
   return `${body}\n\u2014 ${name} ${signature.toString('base64')}\n`
+}
+
+/**
+ * The old key vouches for the new one: a signed note that names both.
+ *
+ * @param old the key that `from` names
+ * @throws TypeError when it is another, or a field cannot be in a statement
+ */
+export const rotationStatement = ({ origin, from, to, at }: Rotation, old: Signer): string => {
+  const body = `${[heading, origin, from, to, at].join('\n')}\n`
+  if (!parseRotation(body)) throw new TypeError('no statement of rotation can be made of these fields')
+  if (verifierOf(old.name, createPublicKey(old.privateKey)).vkey !== from)
+    throw new TypeError('a rotation is signed by the key that it is from')
+  return signNote(body, old)
 }
