@@ -4,8 +4,8 @@ import { believed, roomIdOf, toRoomEvent, type Actor, type RoomEvent, type RoomE
 const authTypes = { account: 'app_user', apiClient: 'api_key', system: 'system' } as const
 
 /**
- * By CloudEvents' extension "Auth Context". An actor whom the vendor does not name is kept as `unknown` of the system. What others write
- * into a room's stream, straight into EventStoreDB, may have none, and must not end the feed for all.
+ * By CloudEvents' extension "Auth Context". An actor whom the vendor does not name is kept as `unknown` of the system. Events that other
+ * programs write straight into EventStoreDB may have none, and must not end the feed for all.
  */
 const authTypeOf = (actor: Actor | undefined): CloudEvent['authtype'] =>
   actor && !(actor.kind === 'system' && actor.id === 'unknown') ? (authTypes[actor.kind] ?? 'unknown') : 'unknown'

@@ -8,7 +8,7 @@ import { clockDifference, timeOf, type Marks } from './marks.js'
  * The time and a random number come first, always 24 characters: by them a client finds its copy of an event whose room has another
  * name since.
  */
-export interface Cursor {
+interface Cursor {
   readonly roomId: string
   readonly revision: number
   /** Milliseconds since 1970. */
@@ -69,14 +69,12 @@ export const createCursors = (store: EventStore, marks: Marks) => {
     const { seal: close } = (seal ??= await openSeal(store))
     return (event) => close(textOf(event))
   }
-  const firstOf = async (events: AsyncIterable<RecordedEvent>): Promise<RecordedEvent | undefined> => {
-    for await (const event of events) return event
-    return undefined
-  }
+  const placeOf = async (event: RecordedEvent): Promise<Place> => ({ position: event.position, cursor: (await writer())(event) })
 
   const isOfAnother = async ({ ids }: Cursor): Promise<boolean> => {
-    const first = ids && (await firstOf(store.readAll({ prefixes: [roomPrefix, emptiedPrefix], limit: 1 })))
-    return first !== undefined && !fits(ids![0], first)
+    if (!ids) return false
+    const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomPrefix, emptiedPrefix], limit: 1 }))
+    return first !== undefined && !fits(ids[0], first)
   }
   const isNamedBy = ({ revision, recordedAt, ids }: Cursor, event: RecordedEvent): boolean =>
     event.revision === revision && (ids ? fits(ids[1], event) : timeOf(event) === recordedAt)
@@ -85,10 +83,10 @@ export const createCursors = (store: EventStore, marks: Marks) => {
   const findErased = async (cursor: Cursor): Promise<Place | undefined> => {
     const { recordedAt } = cursor
     // Nothing leads from the former name to the event: at least once, all is given again.
-    if (recordedAt === undefined) return (await firstOf(store.readStream('erasures', { limit: 1 }))) && beginning
+    if (recordedAt === undefined) return (await Array.fromAsync(store.readStream('erasures', { limit: 1 })))[0] && beginning
     const after = await marks.positionOf(await marks.before(recordedAt))
     for await (const event of store.readAll({ after, prefixes: [roomPrefix, emptiedPrefix] })) {
-      if (isErased(event) && isNamedBy(cursor, event)) return { position: event.position, cursor: (await writer())(event) }
+      if (isErased(event) && isNamedBy(cursor, event)) return placeOf(event)
       if (timeOf(event) > recordedAt + clockDifference) return undefined
     }
     return undefined
@@ -100,19 +98,38 @@ export const createCursors = (store: EventStore, marks: Marks) => {
     /** @throws StoreUnavailable */
     locate: async (text: string): Promise<Located> => {
       if (text === start) return { ok: true, place: beginning }
-      const cursorOf = await writer()
+      seal ??= await openSeal(store)
       if (text === now) {
         const last = await store.last([roomPrefix])
-        return { ok: true, place: last ? { position: last.position, cursor: cursorOf(last) } : beginning }
+        return { ok: true, place: last ? await placeOf(last) : beginning }
       }
       const cursor = decodeCursor(text)
       // Another ledger may be open in this process too.
-      if (isSealedPlace(text) && seal?.open(text) === undefined) return { ok: false, problem: 'another-ledger' }
+      if (isSealedPlace(text) && seal.open(text) === undefined) return { ok: false, problem: 'another-ledger' }
       if (!cursor) return { ok: false, problem: 'unreadable' }
       if (await isOfAnother(cursor)) return { ok: false, problem: 'another-ledger' }
-      const event = await firstOf(store.readStream(roomStreamOf(cursor.roomId), { from: cursor.revision, limit: 1 }))
-      const place = event && isNamedBy(cursor, event) ? { position: event.position, cursor: cursorOf(event) } : await findErased(cursor)
+      const [event] = await Array.fromAsync(store.readStream(roomStreamOf(cursor.roomId), { from: cursor.revision, limit: 1 }))
+      const place = event && isNamedBy(cursor, event) ? await placeOf(event) : await findErased(cursor)
       return place ? { ok: true, place } : { ok: false, problem: 'not-in-ledger' }
+    },
+    /**
+     * @param time RFC 3339
+     * @returns the place directly before the first event that was recorded then or later; the end where there is none
+     * @throws StoreUnavailable
+     */
+    since: async (time: string): Promise<Place> => {
+      const wanted = Date.parse(time)
+      // The place is named by the event before it: further back each time until there is one.
+      for (let mark = await marks.before(wanted), step = 1; ; mark -= step, step *= 2) {
+        const after = await marks.positionOf(mark)
+        let last: RecordedEvent | undefined
+        for await (const event of store.readAll({ after, prefixes: [roomPrefix] })) {
+          if (timeOf(event) >= wanted) break
+          last = event
+        }
+        if (last) return placeOf(last)
+        if (after < 0n) return beginning
+      }
     },
   }
 }

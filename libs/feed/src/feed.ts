@@ -1,16 +1,14 @@
 import type { EventStore, RecordedEvent } from '#store'
 import { createCursors, type Place } from './cursor.js'
-import { eventsAfter } from './events-after.js'
-import type { FeedFilter } from './filter.js'
+import { eventsAfter, type FeedFilter } from './filter.js'
 import { createFollowing, type FollowOptions } from './follow.js'
 import { createMarks } from './marks.js'
 import { createPaging, type Page, type PageOptions } from './page.js'
 import { createStoreReading } from './read-on.js'
-import { createTimeSearch } from './recorded-since.js'
 import { createTail } from './tail.js'
 import { createWaitingCount } from './waiting.js'
 
-export interface FeedOptions {
+interface FeedOptions {
   readonly store: EventStore
   /** Of the service, without a slash at the end: where events say that their schema is. */
   readonly address?: () => string
@@ -27,8 +25,7 @@ export interface FeedOptions {
 export const createFeed = (options: FeedOptions) => {
   const { store, address = () => '', log = () => undefined, heartbeatMs = 15_000, maxEntries = 10_000 } = options
   const stopping = new AbortController()
-  const marks = createMarks(store, options.marks)
-  const cursors = createCursors(store, marks)
+  const cursors = createCursors(store, createMarks(store, options.marks))
   const tail = createTail({ store, cursors, log, maxEntries })
   const readStore = createStoreReading(store, cursors)
   const page = createPaging(tail, readStore, address)
@@ -37,7 +34,7 @@ export const createFeed = (options: FeedOptions) => {
   return {
     /** Finds what a cursor, `start` or `now` names. @throws StoreUnavailable */
     locate: cursors.locate,
-    since: createTimeSearch(store, cursors, marks),
+    since: cursors.since,
     /** @throws StoreUnavailable */
     page: (asked: PageOptions): Promise<Page> => page({ ...asked, signal: until(asked.signal) }),
     /** The text of an event stream, without end until the signal is given or the feed is stopped. @throws StoreUnavailable */

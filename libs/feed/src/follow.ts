@@ -10,7 +10,7 @@ import type { Tail } from './tail.js'
 const retryMs = 2_000
 
 /**
- * The beginning of a stream: what it says goes into effect before the first event.
+ * The beginning of a stream. It takes effect before the first event.
  * @param cursor where it begins. A client that asked for `now` and is cut before the first event comes back to this place, not
  *   to what is then `now`.
  */

@@ -5,9 +5,9 @@ import { createCollector, readRing, type StoreReading } from './read-on.js'
 import type { Tail } from './tail.js'
 
 /** One page looks at no more events than this: a filter that few events pass must not delay the answer forever. */
-const scanned = 50_000
+const maxScanned = 50_000
 const scannedAtOnce = 1_000
-const sizeOfPage = 4 * 1024 * 1024
+const maxPageSize = 4 * 1024 * 1024
 
 export interface PageOptions {
   readonly from: Place
@@ -26,21 +26,22 @@ export interface Page {
   readonly place: Place
 }
 
-export const createPaging = (tail: Tail, readStore: StoreReading, address: () => string) => {
-  return async ({ from, filter, limit, waitMs, signal }: PageOptions): Promise<Page> => {
+export const createPaging =
+  (tail: Tail, readStore: StoreReading, address: () => string) =>
+  async ({ from, filter, limit, waitMs, signal }: PageOptions): Promise<Page> => {
     const deadline = performance.now() + waitMs
     const collector = createCollector({
       filter,
       scan: scannedAtOnce,
       limit,
-      size: sizeOfPage,
+      size: maxPageSize,
       toText: (event, cursor) => JSON.stringify(toCloudEvent(event, cursor, address())),
     })
     const events = collector.texts
     let place = from
     // The ring is a moment behind the store: a client that has just written, and asks, shall find it.
     let confirmed = false
-    for (let looked = 0; looked < scanned;) {
+    for (let looked = 0; looked < maxScanned;) {
       const ring = await tail.join()
       const live = ring.reaches(place.position) && (confirmed || ring.last().position > place.position)
       const reached = live ? readRing(ring, place, collector) : await readStore(ring, place, collector)
@@ -58,4 +59,3 @@ export const createPaging = (tail: Tail, readStore: StoreReading, address: () =>
     }
     return { events, place }
   }
-}

@@ -1,11 +1,10 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
-import type { EventStore, RecordedEvent } from '#store'
+import { createTurns, type EventStore, type RecordedEvent } from '#store'
 import type { Cursors, Place } from './cursor.js'
-import { readAfter } from './events-after.js'
-import { wants, type FeedFilter } from './filter.js'
+import { readAfter, wants, type FeedFilter } from './filter.js'
 import type { Ring } from './ring.js'
 
-export interface CollectorOptions {
+interface CollectorOptions {
   readonly filter: FeedFilter
   /** The most events to look at in one reading. */
   readonly scan: number
@@ -56,14 +55,12 @@ export const readRing = (ring: Ring, from: Place, { wants, scan, take, isFull }:
 }
 
 export const createStoreReading = (store: EventStore, cursors: Cursors) => {
-  let queue: Promise<void> = Promise.resolve()
-  /** One stretch a round of the event loop, however many readers there are: in between, the process gets to its other work. */
-  const turn = (): Promise<void> => (queue = queue.then(() => nextRound()))
-
+  const { inTurn } = createTurns()
   /** @throws StoreUnavailable */
   return async (ring: Ring, from: Place, collector: Collector): Promise<Reached> => {
     const { wants, scan, take, isFull } = collector
-    await turn()
+    // One stretch a round of the event loop, however many readers there are: in between, the process gets to its other work.
+    await inTurn('read', nextRound)
     // Taken before the read begins: a reader that then reaches the end is past everything that the ring had seen.
     const seen = ring.last()
     let cursorOf: ((event: RecordedEvent) => string) | undefined

@@ -41,7 +41,7 @@ export const createRing = (from: Place, maxEntries: number) => {
     /** True if every event after the position is held, or has yet to come. */
     reaches: (position: bigint): boolean => position >= floor,
     *after(position: bigint): Generator<Entry> {
-      // Most who ask are near the end.
+      // Most readers are near the end.
       const first = entries.findLastIndex((entry) => entry.position <= position) + 1
       for (let index = first; index < entries.length; index += 1) yield entries[index]!
     },

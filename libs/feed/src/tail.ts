@@ -4,7 +4,7 @@ import { roomPrefix } from '#room'
 import { beginning, type Cursors } from './cursor.js'
 import { createRing, type Ring } from './ring.js'
 
-export interface TailOptions {
+interface TailOptions {
   readonly store: EventStore
   readonly cursors: Cursors
   readonly log: (message: string) => void

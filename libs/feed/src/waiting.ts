@@ -2,15 +2,14 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
 import { eventTypes, roomPrefix } from '#room'
 import type { Place } from './cursor.js'
-import { readAfter } from './events-after.js'
-import type { FeedFilter } from './filter.js'
+import { readAfter, type FeedFilter } from './filter.js'
 import type { Ring } from './ring.js'
 import type { Tail } from './tail.js'
 
 /** Counted so far; beyond that there are "at least" so many. */
 const maxCounted = 10_000
 /** Events that are looked at for each, however little is left. */
-const leastLooked = 100
+const minLooked = 100
 
 /** Limits the cost of counting for all readers together. A count that it cuts short is marked `isAtLeast`. */
 export interface Budget {
@@ -81,7 +80,7 @@ export const createWaitingCount = (store: EventStore, tail: Tail) => {
     let left = events
     for (const [index, reader] of readers.entries()) {
       if (reader.roomId === undefined) continue
-      const { looked, waiting } = await countInRoom(reader, Math.max(performance.now() < deadline ? left : 0, leastLooked))
+      const { looked, waiting } = await countInRoom(reader, Math.max(performance.now() < deadline ? left : 0, minLooked))
       answers[index] = waiting
       left -= looked
     }
@@ -96,13 +95,13 @@ export const createWaitingCount = (store: EventStore, tail: Tail) => {
         const wanted = new Set(types)
         let { count } = sum(tallies, types)
         let looked = 0
-        for await (const event of eventsAfter(ring, from.position, upTo, Math.max(left, leastLooked))) {
+        for await (const event of eventsAfter(ring, from.position, upTo, Math.max(left, minLooked))) {
           if (event.position > upTo) break
           tally(tallies, event)
           if (wanted.has(event.type)) count += 1
           looked += 1
           left -= 1
-          const isSpent = looked >= leastLooked && (left <= 0 || performance.now() >= deadline)
+          const isSpent = looked >= minLooked && (left <= 0 || performance.now() >= deadline)
           whole &&= count <= maxCounted && !isSpent
           if (count > maxCounted || isSpent) break
         }

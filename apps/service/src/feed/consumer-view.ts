@@ -1,7 +1,8 @@
-import { ownerOf, type Budget, type Consumers, type Feed, type Progress, type Registration, type Waiting } from '#feed'
+import { ownerOf, type Budget, type Consumers, type Feed, type Found, type Registration, type Waiting } from '#feed'
 import { holdsScope, type Requester } from '#platform'
 import type { Requester as RoomRequester } from '#room'
 import { shareAnswer } from '../health/share-answer.js'
+import { PathParameter } from '../path-parameter.js'
 import type { Refused } from '../refusals.js'
 
 /** Limits for counting the waiting events of one consumer, and of many together. */
@@ -9,10 +10,7 @@ export const budgets = { one: { events: 100_000, ms: 2_000 }, many: { events: 20
 /** Consumers that are read at a time. */
 const atOnce = 20
 
-export interface ConsumerView {
-  readonly registration: Registration
-  readonly progress: Progress
-}
+type ConsumerView = Pick<Found, 'registration' | 'progress'>
 export interface Located extends ConsumerView {
   /** Undefined where the ledger does not hold the event that it stands at. */
   readonly waiting: Waiting | undefined
@@ -22,13 +20,22 @@ export interface Located extends ConsumerView {
 export const mayUse = (consumer: Registration, by: Requester): boolean =>
   ownerOf(consumer) === ownerOf({ createdBy: { ...by } }) || holdsScope(by, 'admin')
 
-export const ownConsumer = async (consumers: Consumers, name: string, by: Requester): Promise<ConsumerView | Refused> => {
-  const view = await consumers.find(name)
-  if (!view) return { refused: 'unknown-consumer', name }
-  return mayUse(view.registration, by) ? view : { refused: 'consumer-of-another', name }
+/** The two kinds of named readers. Both are kept as consumers. */
+type Kind = 'consumer' | 'webhook'
+
+export const findOwn = async (kind: Kind, consumers: Consumers, name: string, by: Requester): Promise<Found | Refused> => {
+  const found = await consumers.find(name)
+  if (!found) return { refused: `unknown-${kind}`, name }
+  return mayUse(found.registration, by) ? found : { refused: `${kind}-of-another`, name }
 }
 
-/** How far consumers are. @throws StoreUnavailable */
+const nameRule = 'must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-"'
+
+/** The path parameter `name`. */
+export const NameOf = (kind: Kind) =>
+  PathParameter('name', `Name of the ${kind}: it ${nameRule}.`, (name) => (/^[\w.-]{1,64}$/.test(name) ? undefined : nameRule))
+
+/** Adds the events that wait for each consumer. @throws StoreUnavailable */
 export const withWaiting = async (feed: Feed, views: readonly ConsumerView[], budget: Budget): Promise<readonly Located[]> => {
   const located = await inParts(views, async ({ registration: { types, target }, progress }) => {
     const place = await feed.locate(progress.acked)
@@ -43,7 +50,7 @@ export const withWaiting = async (feed: Feed, views: readonly ConsumerView[], bu
 export const viewsOf = (consumers: Consumers, registrations: readonly Registration[]): Promise<ConsumerView[]> =>
   inParts(registrations, async (registration) => ({ registration, progress: await consumers.progressOf(registration) }))
 
-/** How far each named consumer is behind; those who ask at the same time share one answer. */
+/** The lag of each named consumer. Calls at the same time share one answer. */
 export const createConsumerLags = ({ feed, consumers }: { readonly feed: Feed; readonly consumers: Consumers }) =>
   shareAnswer(async () => withWaiting(feed, await viewsOf(consumers, await consumers.list()), budgets.many))
 export type ConsumerLags = ReturnType<typeof createConsumerLags>

@@ -11,16 +11,10 @@ import { eventTypes } from '#room'
 import { OptionalList, OptionalNumber, OptionalText, Text, usualLimit } from '../http/fields.js'
 import { CommandWith, QueryWith } from '../messages.js'
 import { FeedServices } from '../parts.js'
-import { PathParameter } from '../path-parameter.js'
 import { orProblem, type Refused } from '../refusals.js'
-import { budgets, mayUse, ownConsumer, presentConsumer, type PresentedConsumer, viewsOf, withWaiting } from './consumer-view.js'
+import { budgets, findOwn, mayUse, NameOf, presentConsumer, type PresentedConsumer, viewsOf, withWaiting } from './consumer-view.js'
 import { maxCursor, PageBounds, placeOf } from './events.controller.js'
 import { goneSignal, sendPage } from './send-page.js'
-
-const rule = 'must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-"'
-
-const ConsumerName = () =>
-  PathParameter('name', `Name of the consumer: it ${rule}.`, (name) => (/^[\w.-]{1,64}$/.test(name) ? undefined : rule))
 
 export class ConsumerBody {
   @Text(maxCursor, 'Where it begins: `start`, `now` (what comes after this request), behind the event of a cursor, or at a time.')
@@ -75,7 +69,7 @@ export class MoveConsumerHandler implements ICommandHandler<MoveConsumer> {
 
   async execute({ given: { name, how, to, by } }: MoveConsumer): Promise<MovedConsumer | Refused> {
     const { consumers, feed } = this.feedServices
-    const view = await ownConsumer(consumers, name, by)
+    const view = await findOwn('consumer', consumers, name, by)
     if (isRefusal(view)) return view
     const place = await placeOf(feed, to, how === 'seek' ? 'to' : 'cursor')
     if (isRefusal(place)) return place
@@ -92,7 +86,7 @@ export class RemoveConsumerHandler implements ICommandHandler<RemoveConsumer> {
 
   async execute({ given: { name, by } }: RemoveConsumer): Promise<Refused | undefined> {
     const { consumers } = this.feedServices
-    const view = await ownConsumer(consumers, name, by)
+    const view = await findOwn('consumer', consumers, name, by)
     if (isRefusal(view)) return view
     return (await consumers.remove(name, { ...by })) ? undefined : { refused: 'unknown-consumer', name }
   }
@@ -147,7 +141,7 @@ export class FindConsumerHandler implements IQueryHandler<FindConsumer> {
 
   async execute({ given: { name, by } }: FindConsumer): Promise<PresentedConsumer | Refused> {
     const { consumers, feed } = this.feedServices
-    const view = await ownConsumer(consumers, name, by)
+    const view = await findOwn('consumer', consumers, name, by)
     if (isRefusal(view)) return view
     const [located] = await withWaiting(feed, [view], budgets.one)
     return presentConsumer(located!)
@@ -169,7 +163,7 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
 
   async execute({ given: { name, query, by, gone } }: ReadConsumerEvents): Promise<EventsPage | Refused> {
     const { consumers, feed } = this.feedServices
-    const view = await ownConsumer(consumers, name, by)
+    const view = await findOwn('consumer', consumers, name, by)
     if (isRefusal(view)) return view
     const { registration, progress } = view
     const from = await placeOf(feed, progress.acked, 'position')
@@ -208,7 +202,7 @@ export class ConsumersController {
     description: '201 for a new one; 200, and nothing changes, where it is there with the same settings; 409 where they differ.',
   })
   async registerConsumer(
-    @ConsumerName() name: string,
+    @NameOf('consumer') name: string,
     @Body() body: ConsumerBody,
     @CurrentRequester() by: Requester,
     @Res({ passthrough: true }) reply: FastifyReply,
@@ -224,7 +218,7 @@ export class ConsumersController {
     description:
       '`position`: what is acknowledged. `delivered`: how far it was given events. `lag`: events behind `position`, of its types, up to 10,000; `lagIsAtLeast`: there may be more. `oldestWaiting`: when the first of them was recorded.',
   })
-  async getConsumer(@ConsumerName() name: string, @CurrentRequester() by: Requester) {
+  async getConsumer(@NameOf('consumer') name: string, @CurrentRequester() by: Requester) {
     return orProblem(await this.queries.execute(new FindConsumer({ name, by })))
   }
 
@@ -234,7 +228,7 @@ export class ConsumersController {
     description: 'The same events again until they are acknowledged with the `cursor` of the page, also where `events` is empty.',
   })
   async readConsumerEvents(
-    @ConsumerName() name: string,
+    @NameOf('consumer') name: string,
     @Query() query: PageBounds,
     @CurrentRequester() by: Requester,
     @Res() reply: FastifyReply,
@@ -248,7 +242,7 @@ export class ConsumersController {
     summary: 'Say that all up to an event is done with',
     description: 'Said again it changes nothing. It goes forward only, and no further than what was given out.',
   })
-  async acknowledgeEvents(@ConsumerName() name: string, @Body() { cursor }: AckBody, @CurrentRequester() by: Requester) {
+  async acknowledgeEvents(@NameOf('consumer') name: string, @Body() { cursor }: AckBody, @CurrentRequester() by: Requester) {
     return orProblem(await this.commands.execute(new MoveConsumer({ name, how: 'acknowledge', to: cursor, by })))
   }
 
@@ -258,14 +252,14 @@ export class ConsumersController {
     summary: 'Set a consumer to another place, forward or back',
     description: 'What follows is given out again. What was given out before can no longer be acknowledged: 409.',
   })
-  async seekConsumer(@ConsumerName() name: string, @Body() { to }: SeekBody, @CurrentRequester() by: Requester) {
+  async seekConsumer(@NameOf('consumer') name: string, @Body() { to }: SeekBody, @CurrentRequester() by: Requester) {
     return orProblem(await this.commands.execute(new MoveConsumer({ name, how: 'seek', to, by })))
   }
 
   @Delete(':name')
   @HttpCode(204)
   @ApiOperation({ summary: 'Remove a consumer', description: 'A later consumer of that name begins at its own `from`.' })
-  async deleteConsumer(@ConsumerName() name: string, @CurrentRequester() by: Requester): Promise<void> {
+  async deleteConsumer(@NameOf('consumer') name: string, @CurrentRequester() by: Requester): Promise<void> {
     orProblem(await this.commands.execute(new RemoveConsumer({ name, by })))
   }
 }

@@ -29,7 +29,7 @@ export const createStreams = ({
   const answers = new Set<FastifyReply['raw']>()
   return {
     open: quota.open,
-    /** How many of them have not yet taken what they were sent. */
+    /** Streams whose client has not yet read what it was sent. */
     behind: (): number => [...answers].filter(({ writableNeedDrain }) => writableNeedDrain).length,
     /**
      * Sends the text until it ends, the client goes, loses its credential, or takes nothing for too long.

@@ -7,13 +7,12 @@ import { isRefusal } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
 import { eventTypes } from '#room'
 import type { JsonObject } from '#store'
-import { mayUse } from '../feed/consumer-view.js'
+import { mayUse, NameOf } from '../feed/consumer-view.js'
 import { maxCursor, placeOf } from '../feed/events.controller.js'
 import { OptionalInteger, OptionalList, OptionalName, OptionalText, Text } from '../http/fields.js'
 import { CommandWith } from '../messages.js'
 import { Deliveries, FeedServices } from '../parts.js'
 import { orProblem, type Refused } from '../refusals.js'
-import { WebhookName } from './webhook-name.js'
 import { FindWebhook } from './webhooks.controller.js'
 
 export class WebhookBody {
@@ -81,7 +80,7 @@ export class SetWebhookController {
       '201 for a new one, with its `secret`, which is not shown again. 200 if it exists with the same settings: nothing changes. 409 if it exists with others. Events come as `application/cloudevents+json`, which `express.json()` skips.',
   })
   async setWebhook(
-    @WebhookName() name: string,
+    @NameOf('webhook') name: string,
     @Body() body: WebhookBody,
     @CurrentRequester() by: Requester,
     @Res({ passthrough: true }) reply: FastifyReply,

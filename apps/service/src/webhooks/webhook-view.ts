@@ -1,16 +1,8 @@
 import { failingLanes, settingsOf, standingOf, type Attempt } from '#feed/deliveries'
 import type { Consumers, Feed, Found, Registration } from '#feed'
-import type { Requester } from '#platform'
 import { roomIdOf, type Requester as RoomRequester } from '#room'
-import { budgets, mayUse, withWaiting } from '../feed/consumer-view.js'
-import type { Refused } from '../refusals.js'
+import { budgets, withWaiting } from '../feed/consumer-view.js'
 import { waitingFor } from './webhook-health.js'
-
-export const ownWebhook = async (registered: Consumers, name: string, by: Requester): Promise<Found | Refused> => {
-  const found = await registered.find(name)
-  if (!found) return { refused: 'unknown-webhook', name }
-  return mayUse(found.registration, by) ? found : { refused: 'webhook-of-another', name }
-}
 
 /** Writes that are searched for the last attempts. */
 const lookedThrough = 100

@@ -6,15 +6,14 @@ import { amend, type Attempt, newSecret, resumed, secretProblem, settingsOf, ski
 import { isRefusal, type Page } from '#ledger'
 import { CurrentRequester, type Requester, RequireOneScope } from '#platform'
 import { roomStreamOf } from '#room'
+import { findOwn, NameOf } from '../feed/consumer-view.js'
 import { AckBody, ConsumersQuery, pageByName, SeekBody } from '../feed/consumers.controller.js'
 import { placeOf } from '../feed/events.controller.js'
 import { OptionalNumber, OptionalText, usualLimit } from '../http/fields.js'
 import { CommandWith, QueryWith } from '../messages.js'
 import { Deliveries, FeedServices, SigningIn } from '../parts.js'
 import { orProblem, type Refused } from '../refusals.js'
-import { testEvent } from './test-event.js'
-import { WebhookName } from './webhook-name.js'
-import { attemptsOf, ownWebhook, type PresentedWebhook, presentWebhook } from './webhook-view.js'
+import { attemptsOf, presentWebhook, type PresentedWebhook } from './webhook-view.js'
 
 class ListWebhooks extends QueryWith<{ query: ConsumersQuery; by: Requester }, Page<PresentedWebhook> | Refused> {}
 
@@ -49,7 +48,7 @@ export class FindWebhookHandler implements IQueryHandler<FindWebhook> {
 
   async execute({ given: { name, by } }: FindWebhook): Promise<PresentedWebhook | Refused> {
     const { registered } = this.deliveries
-    const found = await ownWebhook(registered, name, by)
+    const found = await findOwn('webhook', registered, name, by)
     return isRefusal(found) ? found : presentWebhook({ feed: this.feedServices.feed, registered }, found)
   }
 }
@@ -62,7 +61,7 @@ export class ListAttemptsHandler implements IQueryHandler<ListAttempts> {
 
   async execute({ given: { name, limit, by } }: ListAttempts): Promise<readonly Attempt[] | Refused> {
     const { registered } = this.deliveries
-    const found = await ownWebhook(registered, name, by)
+    const found = await findOwn('webhook', registered, name, by)
     return isRefusal(found) ? found : attemptsOf(registered, found.registration, limit)
   }
 }
@@ -87,7 +86,7 @@ export class ChangeWebhookHandler implements ICommandHandler<ChangeWebhook> {
 
   async execute({ given: { name, change, by } }: ChangeWebhook): Promise<Refused | undefined> {
     const { registered, webhooks } = this.deliveries
-    const found = await ownWebhook(registered, name, by)
+    const found = await findOwn('webhook', registered, name, by)
     if (isRefusal(found)) return found
     const now = new Date().toISOString()
     switch (change.how) {
@@ -156,7 +155,7 @@ export class RenewSecretHandler implements ICommandHandler<RenewSecret> {
     const { secret = newSecret() } = body
     const weak = secretProblem(secret)
     if (weak) return { refused: 'bad-field', field: 'secret', message: weak }
-    const found = await ownWebhook(registered, name, by)
+    const found = await findOwn('webhook', registered, name, by)
     if (isRefusal(found)) return found
     const now = Date.now()
     const before = settingsOf(found.registration)
@@ -180,8 +179,8 @@ export class TestWebhookHandler implements ICommandHandler<TestWebhook> {
 
   async execute({ given: { name, by } }: TestWebhook): Promise<Attempt | Refused> {
     const { registered, webhooks } = this.deliveries
-    const found = await ownWebhook(registered, name, by)
-    return isRefusal(found) ? found : webhooks.test(found.registration, testEvent(name, this.signingIn.about.sdkAppId))
+    const found = await findOwn('webhook', registered, name, by)
+    return isRefusal(found) ? found : webhooks.test(found.registration, this.signingIn.about.sdkAppId)
   }
 }
 
@@ -207,14 +206,14 @@ export class WebhooksController {
 
   @Get(':name')
   @ApiOperation({ summary: 'A webhook: its state, what waits for it, and its last answers' })
-  async getWebhook(@WebhookName() name: string, @CurrentRequester() by: Requester) {
+  async getWebhook(@NameOf('webhook') name: string, @CurrentRequester() by: Requester) {
     return orProblem(await this.queries.execute(new FindWebhook({ name, by })))
   }
 
   @Get(':name/attempts')
   @ApiOperation({ summary: 'The last attempts to deliver, newest first' })
   async listWebhookAttempts(
-    @WebhookName() name: string,
+    @NameOf('webhook') name: string,
     @Query() { limit = usualLimit }: AttemptsQuery,
     @CurrentRequester() by: Requester,
   ) {
@@ -224,49 +223,49 @@ export class WebhooksController {
   @Post(':name/pause')
   @HttpCode(200)
   @ApiOperation({ summary: 'Pause deliveries until it is resumed; no event is lost' })
-  pauseWebhook(@WebhookName() name: string, @CurrentRequester() by: Requester) {
+  pauseWebhook(@NameOf('webhook') name: string, @CurrentRequester() by: Requester) {
     return this.change({ name, change: { how: 'pause' }, by })
   }
 
   @Post(':name/resume')
   @HttpCode(200)
   @ApiOperation({ summary: 'Resume a paused or failed webhook; what waits is tried at once' })
-  resumeWebhook(@WebhookName() name: string, @CurrentRequester() by: Requester) {
+  resumeWebhook(@NameOf('webhook') name: string, @CurrentRequester() by: Requester) {
     return this.change({ name, change: { how: 'resume' }, by })
   }
 
   @Post(':name/seek')
   @HttpCode(200)
   @ApiOperation({ summary: 'Continue from another place, later or earlier' })
-  seekWebhook(@WebhookName() name: string, @Body() { to }: SeekBody, @CurrentRequester() by: Requester) {
+  seekWebhook(@NameOf('webhook') name: string, @Body() { to }: SeekBody, @CurrentRequester() by: Requester) {
     return this.change({ name, change: { how: 'seek', to }, by })
   }
 
   @Post(':name/skip')
   @HttpCode(200)
   @ApiOperation({ summary: 'Skip an event that is never taken, and all earlier ones of its room' })
-  skipEvent(@WebhookName() name: string, @Body() { cursor }: AckBody, @CurrentRequester() by: Requester) {
+  skipEvent(@NameOf('webhook') name: string, @Body() { cursor }: AckBody, @CurrentRequester() by: Requester) {
     return this.change({ name, change: { how: 'skip', to: cursor }, by })
   }
 
   @Post(':name/secret')
   @HttpCode(200)
   @ApiOperation({ summary: 'Create a new secret, shown only here; the old one stays valid for 24 hours' })
-  async renewWebhookSecret(@WebhookName() name: string, @Body() body: SecretBody, @CurrentRequester() by: Requester) {
+  async renewWebhookSecret(@NameOf('webhook') name: string, @Body() body: SecretBody, @CurrentRequester() by: Requester) {
     return orProblem(await this.commands.execute(new RenewSecret({ name, body, by })))
   }
 
   @Post(':name/test')
   @HttpCode(200)
   @ApiOperation({ summary: 'Send an event of the type `room-ledger.Test`, and show the result' })
-  async testWebhook(@WebhookName() name: string, @CurrentRequester() by: Requester) {
+  async testWebhook(@NameOf('webhook') name: string, @CurrentRequester() by: Requester) {
     return orProblem(await this.commands.execute(new TestWebhook({ name, by })))
   }
 
   @Delete(':name')
   @HttpCode(204)
   @ApiOperation({ summary: 'Delete a webhook', description: 'A new one of that name begins at its own `from`.' })
-  async deleteWebhook(@WebhookName() name: string, @CurrentRequester() by: Requester): Promise<void> {
+  async deleteWebhook(@NameOf('webhook') name: string, @CurrentRequester() by: Requester): Promise<void> {
     orProblem(await this.commands.execute(new ChangeWebhook({ name, change: { how: 'remove' }, by })))
   }
 

@@ -4,9 +4,9 @@ import {
   createStreamHandler,
   createTurns,
   type EventStore,
+  type EventToAppend,
   type Json,
   type JsonObject,
-  type RecordedEvent,
 } from '#store'
 import { beginning, type Located, type Place } from '../cursor.js'
 import { acknowledge, deliver, progressOf, seek, type Progress } from './progress.js'
@@ -20,7 +20,7 @@ import {
   type Wanted,
 } from './registry.js'
 
-export interface ConsumersOptions {
+interface ConsumersOptions {
   readonly store: EventStore
   readonly locate: (cursor: string) => Promise<Located>
   /** RFC 3339. */
@@ -29,7 +29,7 @@ export interface ConsumersOptions {
   readonly streams?: ConsumerStreams
 }
 
-/** `unknown`: no consumer of that name. What is wrong with a cursor is about the one that the consumer stands at. */
+/** `unknown`: no consumer of that name. Problems of a cursor refer to the one that the consumer stands at. */
 type Problem = 'unknown' | 'backwards' | 'beyond-delivery' | Extract<Located, { ok: false }>['problem']
 export type Moved = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: Problem }
 
@@ -39,7 +39,7 @@ export interface Found {
   readonly revision: number
 }
 
-/** So often an append is tried against other writers. */
+/** Attempts to append while others write too. */
 const maxAttempts = 20
 
 /**
@@ -47,20 +47,18 @@ const maxAttempts = 20
  * and it goes along to another store. Nothing of it is held in memory but which consumers there are.
  */
 export const createConsumers = ({ store, locate, now, streams = feedStreams }: ConsumersOptions) => {
-  const registryStream = streams.registry
   const progressStream = (name: string): string => streams.progress + name
   const registry = createStreamHandler<Registry>({ store, initial: () => new Map(), evolve: evolveRegistry })
+  const decideOnRegistry = async <Result>(decide: (state: Registry) => { events: EventToAppend[]; result: Result }): Promise<Result> =>
+    (await registry.handle(streams.registry, decide)).result
   const { inTurn } = createTurns()
   /** None of the ledger's own events, so nothing is proven over it. */
   const event = (type: string, data: JsonObject) => bareEvent(type, data, now())
-  const lastOf = async (name: string): Promise<RecordedEvent | undefined> => {
-    const [last] = await Array.fromAsync(store.readStream(progressStream(name), { direction: 'backwards', limit: 1 }))
-    return last
-  }
+  const newest = (name: string, limit: number) => Array.fromAsync(store.readStream(progressStream(name), { direction: 'backwards', limit }))
   /** In this order: a consumer that wrote what is read is in the registry by then, and none is mistaken for a former one. */
   const look = async (name: string) => {
-    const last = await lastOf(name)
-    const registration = (await registry.load(registryStream)).state.get(name)
+    const [last] = await newest(name, 1)
+    const registration = (await registry.load(streams.registry)).state.get(name)
     return registration && { registration, last, progress: progressOf(registration, last) }
   }
 
@@ -101,48 +99,39 @@ export const createConsumers = ({ store, locate, now, streams = feedStreams }: C
      * @param wanted `types` in any order; `cursor` what `from` means now
      * @throws StoreUnavailable
      */
-    register: async (wanted: Wanted): Promise<ReturnType<typeof checkRegistration>> => {
-      const types = wanted.types && [...new Set(wanted.types)].toSorted()
-      const { name, from, cursor, target, push, createdBy: by } = wanted
-      const { result } = await registry.handle(registryStream, (state) => {
+    register: (wanted: Wanted): Promise<ReturnType<typeof checkRegistration>> =>
+      decideOnRegistry((state) => {
+        const types = wanted.types && [...new Set(wanted.types)].toSorted()
+        const { name, from, cursor, target, push, createdBy: by } = wanted
         const result = checkRegistration(state, { ...wanted, types })
-        const registered = () =>
-          event('ConsumerRegistered', { name, from, cursor, ...(types && { types }), ...(target && { target, push }), by })
-        return { events: result === 'new' ? [registered()] : [], result }
-      })
-      return result
-    },
+        const data = { name, from, cursor, ...(types && { types }), ...(target && { target, push }), by }
+        return { events: result === 'new' ? [event('ConsumerRegistered', data)] : [], result }
+      }),
     /** @returns whether there was one. @throws StoreUnavailable */
-    remove: async (name: string, by: Json): Promise<boolean> => {
-      const { result } = await registry.handle(registryStream, (state) => {
+    remove: (name: string, by: Json): Promise<boolean> =>
+      decideOnRegistry((state) => {
         const known = state.get(name)
         return { events: known ? [event('ConsumerRemoved', { name, registration: known.id, by })] : [], result: known !== undefined }
-      })
-      return result
-    },
+      }),
     /** Changes some of how events are pushed to a consumer. @returns whether there is one. @throws StoreUnavailable */
-    change: async (name: string, push: JsonObject, by: Json = null): Promise<boolean> => {
-      const { result } = await registry.handle(registryStream, (state) => {
-        const result = state.has(name)
-        return { events: result ? [event('ConsumerChanged', { name, push, by })] : [], result }
-      })
-      return result
-    },
+    change: (name: string, push: JsonObject, by: Json = null): Promise<boolean> =>
+      decideOnRegistry((state) => ({
+        events: state.has(name) ? [event('ConsumerChanged', { name, push, by })] : [],
+        result: state.has(name),
+      })),
     /** By name. @throws StoreUnavailable */
     list: async (): Promise<readonly Registration[]> =>
-      [...(await registry.load(registryStream)).state.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+      [...(await registry.load(streams.registry)).state.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     /** A consumer, how far it is, and the revision that `keep` needs; -1 where nothing was kept yet. @throws StoreUnavailable */
     find: async (name: string): Promise<Found | undefined> => {
       const found = await look(name)
       return found && { registration: found.registration, progress: found.progress, revision: found.last?.revision ?? -1 }
     },
     /** The records that were kept for a consumer, newest first. @throws StoreUnavailable */
-    past: async ({ id, name }: Registration, limit: number): Promise<readonly JsonObject[]> => {
-      const events = await Array.fromAsync(store.readStream(progressStream(name), { direction: 'backwards', limit }))
-      return events.map(({ data }) => data).filter(({ registration }) => registration === id)
-    },
-    /** How far one is that was listed. @throws StoreUnavailable */
-    progressOf: async (registration: Registration): Promise<Progress> => progressOf(registration, await lastOf(registration.name)),
+    past: async ({ id, name }: Registration, limit: number): Promise<readonly JsonObject[]> =>
+      (await newest(name, limit)).map(({ data }) => data).filter(({ registration }) => registration === id),
+    /** The progress of a listed consumer. @throws StoreUnavailable */
+    progressOf: async (registration: Registration): Promise<Progress> => progressOf(registration, (await newest(registration.name, 1))[0]),
     /**
      * To be called before what reaches up to a place is given out: then it may be acknowledged, whatever happens in between.
      * @param from where the reading began

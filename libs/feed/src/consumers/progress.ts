@@ -23,8 +23,8 @@ export const progressOf = ({ id, cursor }: Registration, last: RecordedEvent | u
     : { acked: cursor, delivered: cursor }
 
 /**
- * Everything up to a place is being given out. What was read from beyond `delivered` was asked for before the consumer was moved
- * back, and counts as nothing: what lies between is still to be given out.
+ * Everything up to a place is being given out. A read that began beyond `delivered` started before the consumer was moved
+ * back. It does not count: the events in between must still be given out.
  * @returns where the consumer is then; undefined where nothing changes
  */
 export const deliver = ({ acked, delivered }: Progress<Place>, from: Place, upTo: Place): Progress | undefined =>

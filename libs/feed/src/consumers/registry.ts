@@ -14,7 +14,7 @@ export const maxConsumers = 1_000
 /** Of one credential: fewer, so that none can keep the others out. */
 export const maxConsumersEach = 100
 
-/** A consumer as it was asked for. Under the same name there may have been others: what they did is not its own. */
+/** A consumer as it was asked for. Earlier consumers of the same name do not count. */
 export interface Registration {
   /** Tells it from others of the same name: the id of the event that it began with. */
   readonly id: string
@@ -30,7 +30,7 @@ export interface Registration {
   readonly createdBy: Json
   /** Of a consumer that does not fetch its events: where they are pushed to. */
   readonly target?: JsonObject | undefined
-  /** How they are: what may change. */
+  /** The settings of pushing that can change. */
   readonly push?: JsonObject | undefined
 }
 

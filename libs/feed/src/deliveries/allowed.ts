@@ -1,5 +1,5 @@
 import type { lookup as dnsLookup } from 'node:dns'
-import { BlockList, isIP, type LookupFunction } from 'node:net'
+import { isIP, type BlockList, type LookupFunction } from 'node:net'
 import ipaddr from 'ipaddr.js'
 
 /** Private hosts and networks that an operator allows deliveries to. */
@@ -8,8 +8,6 @@ export interface Allowed {
   readonly hosts: ReadonlySet<string>
   readonly networks: BlockList
 }
-
-export const nothingAllowed: Allowed = { hosts: new Set(), networks: new BlockList() }
 
 /** The part of IPv6 that is in use on the internet. Addresses outside it can stand for an IPv4 address (`::127.0.0.1`). */
 const internet = ipaddr.parseCIDR('2000::/3')

@@ -1,6 +1,5 @@
 import { bisect, type EventStore, type RecordedEvent } from '#store'
 import type { CallbackEvidence, CallbackRequest } from '#room'
-import { LostPlace } from './feed-source.js'
 import type { Item, Source } from './source.js'
 
 /** A callback as it is passed on. */
@@ -15,8 +14,8 @@ export const cursorOf = ({ stream, revision, metadata }: Pick<RecordedEvent, 'st
 /** A callback as people see it: without the time. */
 export const shown = (cursor: string): string => cursor.replace(/^\d+\.(?=\d+@)/, '')
 
-/** @returns undefined if it is not a cursor of a callback. Those that are shown, and those of earlier releases, have no time */
-export const readCursor = (cursor: string) => {
+/** @returns undefined if it is not a cursor of a callback. Shown cursors, and those of earlier releases, have no time */
+const readCursor = (cursor: string) => {
   const [, time, revision, stream] = /^(?:(\d{1,15})\.)?(\d{1,15})@(.+)$/s.exec(cursor) ?? []
   return stream === undefined
     ? undefined
@@ -36,11 +35,18 @@ export interface RecordedCallbacks {
   readonly since: (time: string) => Promise<{ readonly position: bigint }>
 }
 
+/** The event that a cursor names; undefined if the ledger does not hold it. */
+export const eventAt = async (store: EventStore, cursor: string): Promise<RecordedEvent | undefined> => {
+  const named = readCursor(cursor)
+  return named && (await Array.fromAsync(store.readStream(named.stream, { from: named.revision, limit: 1 })))[0]
+}
+
 /** @returns position of what a cursor names, or of something before it; undefined if the ledger does not hold it */
 export const locateCallback = async ({ store, since }: RecordedCallbacks, cursor: string): Promise<bigint | undefined> => {
   if (cursor === first) return -1n
-  const { stream, revision, recordedAt } = readCursor(cursor) ?? {}
-  if (stream !== undefined) for await (const { position } of store.readStream(stream, { from: revision!, limit: 1 })) return position
+  const event = await eventAt(store, cursor)
+  if (event) return event.position
+  const recordedAt = readCursor(cursor)?.recordedAt
   return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
 }
 
@@ -51,7 +57,7 @@ export const callbackSource = (callbacks: RecordedCallbacks): Source<SentOn> => 
   const locate = async (cursor: string): Promise<bigint> => {
     if (cursor === last.cursor) return last.position
     const position = await locateCallback(callbacks, cursor)
-    if (position === undefined) throw new LostPlace(`the ledger does not hold ${cursor}`)
+    if (position === undefined) throw new Error(`the ledger does not hold ${cursor}`)
     return position
   }
   /** @returns revision of the first event of a lane after a cursor */

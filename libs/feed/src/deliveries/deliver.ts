@@ -1,49 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Consumers, Found, Registration } from '#feed'
 import { ConcurrencyExhausted, createBackoff, type JsonObject } from '#store'
+import { isTaken, type Answer } from './post.js'
 import { isFull, push, type PusherOptions } from './pusher.js'
+import type { Item, Outcome } from './source.js'
 import { begin, isResting, type Standing } from './standing.js'
-
-/** The stored state of the deliveries. */
-export interface Looked {
-  /** Increases with each write. */
-  readonly revision: number
-  /** The instance that delivers; null: the first that tries. */
-  readonly by: string | null
-}
-
-interface TurnOptions<Found extends Looked> {
-  /** @returns undefined if the target no longer exists */
-  readonly look: () => Promise<Found | undefined>
-  /** True if the instance whose turn it is has work to do. */
-  readonly isDue: (found: Found) => Promise<boolean>
-  /** This instance; undefined where there can be no other. */
-  readonly me: string | undefined
-  readonly signal: AbortSignal
-}
-
-/** Milliseconds between checks. */
-const lookEvery = 1_000
-/** Milliseconds without a write, while there is work, after which an instance counts as dead. A live one writes every two seconds. */
-const patience = 6_000
-
-/**
- * Waits until it is this instance's turn to deliver: no other instance delivers, or the one that did has stopped writing although it
- * has work. Clocks are not compared, and nothing is written while there is no work.
- * @returns undefined if the target no longer exists, or the signal aborted
- */
-const waitForTurn = async <Found extends Looked>({ look, isDue, me, signal }: TurnOptions<Found>): Promise<Found | undefined> => {
-  let silence: { readonly revision: number; readonly since: number } | undefined
-  while (!signal.aborted) {
-    const found = await look()
-    if (!found || me === undefined || found.by === null || found.by === me) return found
-    if (!(await isDue(found))) silence = undefined
-    else if (silence?.revision !== found.revision) silence = { revision: found.revision, since: performance.now() }
-    else if (performance.now() - silence.since >= patience) return found
-    await sleep(lookEvery, undefined, { signal }).catch(() => undefined)
-  }
-  return undefined
-}
 
 /** An attempt to deliver, as it is stored. */
 export interface Attempt {
@@ -58,18 +19,34 @@ export interface Attempt {
   readonly ms: number
 }
 
-interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'keep'> {
+/** The attempt that ends now with this answer. @param begun milliseconds since 1970 */
+export const attemptOf = (answer: Answer, begun: number, eventId: string, events: number): Attempt => ({
+  at: new Date(begun).toISOString(),
+  eventId,
+  events,
+  ok: isTaken(answer),
+  answer: 'status' in answer ? String(answer.status) : answer.failure,
+  ms: Date.now() - begun,
+})
+
+interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'keep' | 'send'> {
   readonly consumers: Consumers
   readonly registration: Registration
   /** This instance; undefined where there can be no other. */
   readonly me: string | undefined
-  /** Attempts since the last call. They are stored with the place. */
-  readonly attempts: () => readonly Attempt[]
+  /** Sends items in one request. Does not throw. */
+  readonly send: (items: readonly Item<Payload>[]) => Promise<Answer>
+  /** Names an item in the stored attempts. */
+  readonly idOf: (item: Item<Payload>) => string
+  /** Attempts that are stored with one write: the last ones. */
+  readonly maxAttempts: number
   readonly log: (message: string) => void
 }
 
 /** Milliseconds between checks whether the consumer was changed, by this instance or another. */
 const watchEvery = 1_000
+/** Milliseconds without a write, while there is work, after which an instance counts as dead. A live one writes every two seconds. */
+const takeOverMs = 6_000
 
 export const standingOf = ({ progress: { acked, standing } }: Pick<Found, 'progress'>): Standing => ({
   ...begin(acked),
@@ -106,36 +83,61 @@ export const amend = async <Reason extends string = never>(
 }
 
 /** Delivers to one consumer while it is this instance's turn, until the signal aborts. */
-export const deliver = async <Payload>(options: DeliveryOptions<Payload>, signal: AbortSignal): Promise<void> => {
-  const { consumers, registration, me, source, attempts, log } = options
+export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOptions<Payload>): Promise<void> => {
+  const { consumers, registration, me, source, idOf, maxAttempts, log } = options
   const backoff = createBackoff(250, 10_000)
+  /** Since the last write. They are stored with the place. */
+  let attempts: Attempt[] = []
 
-  const look = async () => {
-    const found = await consumers.find(registration.name)
-    if (found?.registration.id !== registration.id) return undefined
-    const standing = standingOf(found)
-    return { standing, revision: found.revision, by: standing.by }
+  const send = async (items: readonly Item<Payload>[]): Promise<Outcome> => {
+    const begun = Date.now()
+    const answer = await options.send(items)
+    const attempt = attemptOf(answer, begun, idOf(items[0]!), items.length)
+    attempts = [...attempts.slice(1 - maxAttempts), attempt]
+    const { ok, answer: why } = attempt
+    return ok ? { ok } : { ok, why, isFinal: why === '410', retryAfter: answer.retryAfter }
   }
-  const isDue = async ({ standing }: { readonly standing: Standing }): Promise<boolean> => {
+  const isDue = async (standing: Standing): Promise<boolean> => {
     if (isResting(standing, new Date().toISOString())) return false
     const hasCome = ({ retryAt }: { readonly retryAt: string }): boolean => Date.parse(retryAt) <= Date.now()
     if (Object.values(standing.lanes).some(hasCome)) return true
     if (isFull(standing)) return false
     return (await source.read({ after: standing.place, limit: 1, waitMs: 0, signal })).items.length > 0
   }
+  /**
+   * Waits until no other instance delivers, or the one that did has stopped writing although it has work. Clocks are not compared, and
+   * nothing is written while there is no work.
+   * @returns undefined if the consumer no longer exists, or the signal aborted
+   */
+  const waitForTurn = async (): Promise<Found | undefined> => {
+    let silence: { readonly revision: number; readonly since: number } | undefined
+    while (!signal.aborted) {
+      const found = await consumers.find(registration.name)
+      if (found?.registration.id !== registration.id) return undefined
+      const standing = standingOf(found)
+      if (me === undefined || standing.by === null || standing.by === me) return found
+      if (!(await isDue(standing))) silence = undefined
+      else if (silence?.revision !== found.revision) silence = { revision: found.revision, since: performance.now() }
+      else if (performance.now() - silence.since >= takeOverMs) return found
+      await sleep(watchEvery, undefined, { signal }).catch(() => undefined)
+    }
+    return undefined
+  }
   const work = async (): Promise<void> => {
-    const found = await waitForTurn({ look, isDue, me, signal })
+    const found = await waitForTurn()
     if (!found) return
     let revision: number | undefined = found.revision
     let isKeeping = false
     const keep = async (standing: Standing): Promise<boolean> => {
       isKeeping = true
-      if (revision !== undefined) revision = await keepStanding(consumers, registration, { ...standing, attempts: attempts() }, revision)
+      if (revision !== undefined)
+        revision = await keepStanding(consumers, registration, { ...standing, attempts: attempts.splice(0) }, revision)
       isKeeping = false
       return revision !== undefined
     }
-    const mine = { ...found.standing, by: me ?? null }
-    if (me !== undefined && found.by !== me && !(await keep(mine))) return
+    const standing = standingOf(found)
+    const mine = { ...standing, by: me ?? null }
+    if (me !== undefined && standing.by !== me && !(await keep(mine))) return
     const superseded = new AbortController()
     const lookForOthers = async (): Promise<void> => {
       const known = revision
@@ -143,9 +145,8 @@ export const deliver = async <Payload>(options: DeliveryOptions<Payload>, signal
       if (now?.registration.id !== registration.id || (!isKeeping && known === revision && now.revision !== known)) superseded.abort()
     }
     const watching = setInterval(() => void lookForOthers().catch(() => undefined), watchEvery)
-    const reached = await push(mine, { ...options, keep }, AbortSignal.any([signal, superseded.signal])).finally(() =>
-      clearInterval(watching),
-    )
+    const ended = AbortSignal.any([signal, superseded.signal])
+    const reached = await push(mine, { ...options, send, keep }, ended).finally(() => clearInterval(watching))
     backoff.reset()
     // Lets another instance take over at once, and stores the last attempts.
     if (signal.aborted) await keep({ ...reached, by: null })

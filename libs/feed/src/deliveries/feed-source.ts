@@ -9,12 +9,9 @@ export interface FeedEvent {
   readonly text: string
 }
 
-/** The place of a consumer is not in this ledger: it must be moved. */
-export class LostPlace extends Error {}
-
 /**
  * The events of the feed that match a filter. Each room is a lane, named by its stream, because a room id may be `constructor`.
- * @throws LostPlace
+ * @throws Error when the place of the consumer is not in this ledger: it must be moved
  */
 export const feedSource = (feed: Feed, filter: FeedFilter): Source<FeedEvent> => {
   /** To find a place, the store must be read. Usually it is the place that was reached last. */
@@ -22,7 +19,7 @@ export const feedSource = (feed: Feed, filter: FeedFilter): Source<FeedEvent> =>
   const locate = async (cursor: string): Promise<Place> => {
     if (last?.cursor === cursor) return last
     const found = await feed.locate(cursor)
-    if (!found.ok) throw new LostPlace(`the cursor ${cursor} is ${found.problem}`)
+    if (!found.ok) throw new Error(`the cursor ${cursor} is ${found.problem}`)
     return found.place
   }
   return {

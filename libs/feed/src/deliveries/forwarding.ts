@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto'
 import type { Consumers, ConsumerStreams, Registration } from '#feed'
 import { callbackSource, cursorOf, first, type RecordedCallbacks, type SentOn } from './callback-source.js'
-import { deliver, type Attempt } from './deliver.js'
+import { deliver } from './deliver.js'
 import { createPassOn } from './pass-on.js'
 import { createPost, isTaken, type Answered } from './post.js'
 
 /** Places of the backends in LIVE_CALLBACK_FORWARD_URL. */
 export const forwardStreams: ConsumerStreams = { registry: 'forwards', progress: 'forward-' }
 
-export interface ForwardingOptions extends RecordedCallbacks {
+interface ForwardingOptions extends RecordedCallbacks {
   readonly urls: readonly string[]
   readonly consumers: Consumers
   readonly me: string | undefined
@@ -24,13 +24,11 @@ export interface ForwardTarget {
   readonly url: string
 }
 
-const patience = { first: 1_000, max: 60_000 }
+const retryDelays = { first: 1_000, max: 60_000 }
 /** Milliseconds that the vendor may wait for the answer to a before-hook. */
-const hookPatience = 1_500
+const hookTimeoutMs = 1_500
 /** Bytes of that answer. */
 const maxAnswer = 64 * 1024
-/** Attempts that are stored with one write: the last ones. */
-const maxAttempts = 5
 
 /** The name of a backend in metrics, logs and the API. It shows no query. */
 const nameOf = (url: string): string =>
@@ -46,44 +44,28 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
   const targets = urls.map((url) => {
     const name = nameOf(url)
     const sender = createPost(undefined)
-    const send = ({ query, headers, body }: SentOn, patienceMs?: number) =>
-      sender.post(withQuery(url, query), headers, body, { patienceMs })
+    const send = ({ query, headers, body }: SentOn, timeoutMs?: number) => sender.post(withQuery(url, query), headers, body, { timeoutMs })
     return { url, name, sender, send, passOn: createPassOn(send, (result) => onAttempt?.(name, result), stopping.signal) }
   })
   const hooks = createPost(undefined)
   const registrations = new Map<string, Registration>()
 
-  const follow = ({ name, send }: (typeof targets)[number], registration: Registration, signal: AbortSignal): Promise<void> => {
-    let attempts: Attempt[] = []
-    return deliver(
-      {
-        consumers,
-        registration,
-        me,
-        patience,
-        source: callbackSource(callbacks),
-        onEnd: () => undefined,
-        log: (message) => log(`forwarding to ${name}: ${message}`),
-        attempts: () => {
-          const some = attempts
-          attempts = []
-          return some
-        },
-        send: async ([item]) => {
-          const { payload, cursor } = item!
-          const begun = Date.now()
-          const answer = await send(payload)
-          const ok = isTaken(answer)
-          const why = 'status' in answer ? String(answer.status) : answer.failure
-          onAttempt?.(name, ok ? 'taken' : 'failed')
-          const attempt = { at: new Date(begun).toISOString(), eventId: cursor, events: 1, ok, answer: why, ms: Date.now() - begun }
-          attempts = [...attempts.slice(1 - maxAttempts), attempt]
-          return ok ? { ok } : { ok, why, retryAfter: answer.retryAfter }
-        },
+  const follow = ({ name, send }: (typeof targets)[number], registration: Registration, signal: AbortSignal): Promise<void> =>
+    deliver(signal, {
+      consumers,
+      registration,
+      me,
+      retryDelays,
+      maxAttempts: 5,
+      source: callbackSource(callbacks),
+      idOf: ({ cursor }) => cursor,
+      log: (message) => log(`forwarding to ${name}: ${message}`),
+      send: async ([item]) => {
+        const answer = await send(item!.payload)
+        onAttempt?.(name, isTaken(answer) ? 'taken' : 'failed')
+        return answer
       },
-      signal,
-    )
-  }
+    })
 
   let pausing = new AbortController()
   let following: readonly Promise<void>[] = []
@@ -111,7 +93,7 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
       }
     },
     start,
-    /** Forwards nothing of what is recorded meanwhile, and reads anew how far each backend is: what is kept of that names rooms. */
+    /** Pauses forwarding during the work, then reads the progress of each backend again: it names rooms, which the work may rename. */
     pausedFor: async (work: () => Promise<void>): Promise<void> => {
       pausing.abort()
       await Promise.all(following)
@@ -127,7 +109,7 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
       if (!backend) return undefined
       for (const { passOn } of others) passOn.send(callback)
       const { query, headers, body } = callback
-      const answer = await hooks.post(withQuery(backend.url, query), headers, body, { patienceMs: hookPatience, readMost: maxAnswer })
+      const answer = await hooks.post(withQuery(backend.url, query), headers, body, { timeoutMs: hookTimeoutMs, maxBodyBytes: maxAnswer })
       onAttempt?.(backend.name, isTaken(answer) ? 'taken' : 'lost')
       return isTaken(answer) && answer.said && answer.said.body.length > 0 ? answer.said : undefined
     },

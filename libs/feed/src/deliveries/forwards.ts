@@ -1,12 +1,11 @@
-import type { RecordedEvent } from '#store'
 import type { Consumers } from '#feed'
-import { callbackSource, cursorOf, locateCallback, readCursor, shown, type RecordedCallbacks } from './callback-source.js'
+import { callbackSource, cursorOf, eventAt, locateCallback, shown, type RecordedCallbacks } from './callback-source.js'
 import { amend, standingOf, type Attempt } from './deliver.js'
 import type { ForwardTarget } from './forwarding.js'
 import { skip, type NotSkipped } from './skip.js'
 import { failingLanes } from './standing.js'
 
-export interface ForwardsOptions extends RecordedCallbacks {
+interface ForwardsOptions extends RecordedCallbacks {
   readonly targets: readonly ForwardTarget[]
   readonly consumers: Consumers
 }
@@ -16,21 +15,10 @@ const pageSize = 500
 /** The state of the backends that callbacks are forwarded to, and how an administrator skips a callback that is never taken. */
 export const createForwards = ({ targets, consumers, ...callbacks }: ForwardsOptions) => {
   const { store, prefixes } = callbacks
-  const eventAt = async (cursor: string): Promise<RecordedEvent | undefined> => {
-    const { stream, revision } = readCursor(cursor) ?? {}
-    if (stream !== undefined) for await (const event of store.readStream(stream, { from: revision!, limit: 1 })) return event
-    return undefined
-  }
   /** Cursor of the next callback after another one, in one stream or in all. */
   const nextAfter = async (after: string, lane?: string): Promise<string | null> => {
     const { signal } = new AbortController()
-    const { items } = await callbackSource(callbacks).read({
-      after,
-      ...(lane !== undefined && { lane }),
-      limit: pageSize,
-      waitMs: 0,
-      signal,
-    })
+    const { items } = await callbackSource(callbacks).read({ after, lane, limit: pageSize, waitMs: 0, signal })
     return items[0] ? shown(items[0].cursor) : null
   }
 
@@ -47,7 +35,7 @@ export const createForwards = ({ targets, consumers, ...callbacks }: ForwardsOpt
         const { place, lanes } = standingOf(found)
         const next = await nextAfter(place)
         const times = Object.values(lanes).map(({ since }) => since)
-        if (next !== null) times.push(String((await eventAt(next))?.metadata['recordedAt']))
+        if (next !== null) times.push(String((await eventAt(store, next))?.metadata['recordedAt']))
         const seconds = times.map((time) => (Date.now() - Date.parse(time)) / 1000)
         all.push({ name, seconds: Math.max(0, ...seconds) })
       }
@@ -84,7 +72,7 @@ export const createForwards = ({ targets, consumers, ...callbacks }: ForwardsOpt
      */
     skip: async (name: string, cursor: string): Promise<'target' | 'callback' | NotSkipped | undefined> => {
       if (!targets.some((target) => target.name === name)) return 'target'
-      const skipped = cursor === 'now' ? await store.last(prefixes) : await eventAt(cursor)
+      const skipped = cursor === 'now' ? await store.last(prefixes) : await eventAt(store, cursor)
       if (!skipped || !prefixes.some((prefix) => skipped.stream.startsWith(prefix))) return cursor === 'now' ? undefined : 'callback'
       const event = { ...skipped, cursor: cursorOf(skipped) }
       const rest = () => store.readStream(event.stream, { from: event.revision + 1 })
@@ -96,4 +84,3 @@ export const createForwards = ({ targets, consumers, ...callbacks }: ForwardsOpt
   }
 }
 export type Forwards = ReturnType<typeof createForwards>
-export interface PresentedForward extends Readonly<Awaited<ReturnType<Forwards['list']>>[number]> {}

@@ -15,7 +15,7 @@ const overhead = 4 * 1024
  * @param stopping once aborted, a callback gets one attempt only
  */
 export const createPassOn = (
-  send: (callback: SentOn, patienceMs: number) => Promise<Answer>,
+  send: (callback: SentOn, timeoutMs: number) => Promise<Answer>,
   onResult: (result: 'taken' | 'failed' | 'lost') => void,
   stopping: AbortSignal,
 ) => {

@@ -4,7 +4,7 @@ import { Agent, buildConnector, request } from 'undici'
 import { type Allowed, checkHost, lookupAllowed } from './allowed.js'
 
 /** Milliseconds. A target that asks for more is tried after an hour. */
-const maxMs = 3_600_000
+const maxRetryAfterMs = 3_600_000
 
 /**
  * How long a target wants to be left alone: `Retry-After` with 429 or 503, in seconds or as a date (RFC 9110, section 10.2.3;
@@ -16,7 +16,7 @@ const readRetryAfter = (status: number, headers: IncomingHttpHeaders): number | 
   if (value === undefined || (status !== 429 && status !== 503)) return undefined
   // Compared with the time of the answer, so that the clock there may be wrong.
   const ms = /^\d+$/.test(value) ? Number(value) * 1000 : readDate(value) - (readDate(headers.date ?? '') || Date.now())
-  return ms > 0 ? Math.min(ms, maxMs) : undefined
+  return ms > 0 ? Math.min(ms, maxRetryAfterMs) : undefined
 }
 
 /** Of the three forms of an HTTP date, one does not name its zone, which is GMT (RFC 9110, section 5.6.7). */
@@ -28,7 +28,7 @@ export interface Answered {
   readonly headers: Readonly<Record<string, string>>
   readonly body: Buffer
 }
-/** An answer, or why there is none. `said`: only if `readMost` was set. `retryAfter`: milliseconds for which the target wants no request. */
+/** An answer, or why there is none. `said`: only if `maxBodyBytes` was set. `retryAfter`: milliseconds for which the target wants no request. */
 export type Answer = ({ readonly status: number; readonly said?: Answered } | { readonly failure: string }) & {
   readonly retryAfter?: number | undefined
 }
@@ -37,7 +37,7 @@ export const isTaken = (answer: Answer): answer is Extract<Answer, { status: num
   'status' in answer && answer.status >= 200 && answer.status < 300
 
 /** Milliseconds for the whole attempt, from the DNS lookup to the end of the answer. */
-const patience = 10_000
+const defaultTimeoutMs = 10_000
 /** Milliseconds that a target that hangs may delay the end of the service. */
 const graceMs = 2_000
 /** Bytes of an answer that are read and dropped, so that the connection can be reused. */
@@ -45,12 +45,12 @@ const maxRead = 64 * 1024
 
 interface PostOptions {
   /** Milliseconds for the whole attempt. Default: 10,000. */
-  readonly patienceMs?: number | undefined
+  readonly timeoutMs?: number | undefined
   /** Maximum bytes of the answer to return. Default: none. */
-  readonly readMost?: number
+  readonly maxBodyBytes?: number
 }
 
-export interface Surroundings {
+export interface NetworkOptions {
   /** Default: that of Node. */
   readonly lookup?: typeof dnsLookup
   /** Certificate authorities to trust. Default: those of Node. */
@@ -61,14 +61,14 @@ export interface Surroundings {
  * Sends POST requests. Redirects are not followed.
  * @param allowed exceptions to the check of each address that is connected to; undefined: no check, an operator has chosen the address
  */
-export const createPost = (allowed: Allowed | undefined, { lookup = dnsLookup, ca }: Surroundings = {}) => {
+export const createPost = (allowed: Allowed | undefined, { lookup = dnsLookup, ca }: NetworkOptions = {}) => {
   // A target needs nothing of HTTP/2, which would give it more ways to use up resources.
-  const usual = { timeout: patience, allowH2: false, ca }
+  const usual = { timeout: defaultTimeoutMs, allowH2: false, ca }
   const connect = buildConnector(allowed ? { ...usual, lookup: lookupAllowed(allowed, lookup) } : usual)
   const agent = new Agent({
     connections: 32,
-    headersTimeout: patience,
-    bodyTimeout: patience,
+    headersTimeout: defaultTimeoutMs,
+    bodyTimeout: defaultTimeoutMs,
     connect: (options, done) => {
       try {
         if (allowed) checkHost(options.hostname, allowed)
@@ -86,20 +86,20 @@ export const createPost = (allowed: Allowed | undefined, { lookup = dnsLookup, c
       body: string | Uint8Array,
       options: PostOptions = {},
     ): Promise<Answer> => {
-      const { patienceMs = patience, readMost = 0 } = options
+      const { timeoutMs = defaultTimeoutMs, maxBodyBytes = 0 } = options
       // undici does not abort a request that waits for a connection: the wait ends here, and the request is not sent later.
       const overdue = Promise.withResolvers<never>()
       const stopping = new AbortController()
       const timer = setTimeout(() => {
-        const reason = new Error(`no answer within ${patienceMs / 1000} s`)
+        const reason = new Error(`no answer within ${timeoutMs / 1000} s`)
         overdue.reject(reason)
         stopping.abort(reason)
-      }, patienceMs)
+      }, timeoutMs)
       const { signal } = stopping
       try {
         const answering = request(url, { dispatcher: agent, method: 'POST', headers, body, signal })
         const { statusCode: status, headers: given, body: answer } = await Promise.race([answering, overdue.promise])
-        if (readMost > 0) return { status, said: { headers: aboutBody(given), body: await firstOf(answer, readMost) } }
+        if (maxBodyBytes > 0) return { status, said: { headers: aboutBody(given), body: await readAtMost(answer, maxBodyBytes) } }
         await answer.dump({ limit: maxRead, signal }).catch(() => undefined)
         return { status, retryAfter: readRetryAfter(status, given) }
       } catch (error) {
@@ -127,7 +127,7 @@ const aboutBody = (headers: IncomingHttpHeaders): Readonly<Record<string, string
 })
 
 /** @throws Error when there is more */
-const firstOf = async (answer: AsyncIterable<Buffer>, max: number): Promise<Buffer> => {
+const readAtMost = async (answer: AsyncIterable<Buffer>, max: number): Promise<Buffer> => {
   const parts: Buffer[] = []
   let size = 0
   for await (const part of answer) {

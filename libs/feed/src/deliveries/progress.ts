@@ -2,7 +2,7 @@ import type { Item } from './source.js'
 import { isResting, passedLanes, waitingFrom, type Failing, type Standing, type Waiting } from './standing.js'
 
 /**
- * How far the items of a source are delivered. Those that were read are held until they are delivered, or until the place passes them
+ * How far the items of a source are delivered. Items that were read are held until they are delivered, or until the place passes them
  * because their lane waits.
  * @param onChange called with what must be stored
  */

@@ -1,18 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Item, Outcome, Source } from './source.js'
-import { createKeeper, maxPause, type KeeperOptions } from './keeper.js'
 import { createProgress } from './progress.js'
-import { failedAgain, isResting, recovered, type Patience, type Standing } from './standing.js'
+import type { Item, Outcome, Source } from './source.js'
+import { failedAgain, isResting, recovered, type RetryDelays, type Standing } from './standing.js'
 
-export interface PusherOptions<Payload> extends Pick<KeeperOptions, 'keep'> {
+export interface PusherOptions<Payload> {
+  /** Stores the standing. @returns false if another writer has changed it, and has taken over. @throws StoreUnavailable */
+  readonly keep: (standing: Standing) => Promise<boolean>
   readonly source: Source<Payload>
   /** Delivers items of one lane, or of several where `batch` is more than 1. Does not throw. */
   readonly send: (items: readonly Item<Payload>[]) => Promise<Outcome>
-  /** Called once, and awaited, when the target answers 410 or a failure has lasted for `giveUpMs`. */
-  readonly onEnd: (end: 'gone' | 'failed') => void | Promise<void>
+  /** Called once, and awaited, when the target answers 410 or a failure has lasted for `giveUpMs`. Without it, 410 is a failure like any other. */
+  readonly onEnd?: (end: 'gone' | 'failed') => void | Promise<void>
   /** Items in one delivery. Default: 1. */
   readonly batch?: number | undefined
-  readonly patience: Patience
+  readonly retryDelays: RetryDelays
   /** Milliseconds. Default: never. */
   readonly giveUpMs?: number | undefined
 }
@@ -26,19 +27,21 @@ const maxWaiting = 100
 export const isFull = ({ lanes }: Standing): boolean => Object.keys(lanes).length >= maxWaiting
 /** Milliseconds between checks of the lanes that wait. */
 const lookEvery = 250
+/** Milliseconds between writes. Other instances take over when nothing was written for longer. */
+const maxPause = 2_000
 
 /**
  * Delivers the items of a source to one target, at least once and in order within each lane, until the signal aborts or another
  * instance takes over. A lane whose delivery fails waits; the others continue. Memory holds up to two pages and the `Standing`.
  * @returns the last standing
- * @throws StoreUnavailable what was delivered since the last write is delivered again
+ * @throws StoreUnavailable items since the last write are delivered again
  */
 export const push = async <Payload>(begun: Standing, options: PusherOptions<Payload>, stopping: AbortSignal): Promise<Standing> => {
-  const { source, send, keep, onEnd, batch = 1, patience, giveUpMs = Infinity } = options
+  const { source, send, keep, onEnd, batch = 1, retryDelays, giveUpMs = Infinity } = options
   const ending = new AbortController()
   const signal = AbortSignal.any([stopping, ending.signal])
   const failure = Promise.withResolvers<never>()
-  const keeper = createKeeper({ keep, onLost: () => ending.abort(), onError: failure.reject, signal })
+  const keeper = createKeeper(async (standing) => (await keep(standing)) || ending.abort(), failure.reject, signal)
   const progress = createProgress<Payload>(begun, keeper.save)
   const busy = new Map<string, Promise<void>>()
   /** Lanes that failed, in a batch perhaps because of others. They are sent by themselves until they succeed. */
@@ -46,14 +49,15 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
 
   let ended: void | Promise<void> | undefined
   const end = (how: 'gone' | 'failed'): void => {
-    if (!ending.signal.aborted) ended = onEnd(how)
+    if (!ending.signal.aborted) ended = onEnd?.(how)
     ending.abort()
   }
   /** Milliseconds since 1970 of the first failure after the last success. At the start no success is known. */
   let failedSince: number | undefined = 0
   const succeed = (items: readonly Item<Payload>[]): void => {
     const since = failedSince
-    if (since !== undefined && Date.now() - since >= patience.first) progress.schedule((standing) => recovered(standing, since, timeNow()))
+    if (since !== undefined && Date.now() - since >= retryDelays.first)
+      progress.schedule((standing) => recovered(standing, since, timeNow()))
     failedSince = undefined
     for (const { lane } of items) alone.delete(lane)
     progress.taken(items)
@@ -68,7 +72,7 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
     // If several lanes were sent together, the failing one is unknown: each is tried by itself, at once.
     if (items.some(({ lane }) => lane !== first!.lane)) return
     progress.failed(first!, timeNow(), (before) => {
-      const failing = failedAgain(before, why, Date.now(), patience, chance, retryAfter)
+      const failing = failedAgain(before, why, Date.now(), retryDelays, chance, retryAfter)
       if (Date.now() - Date.parse(failing.since) > giveUpMs) end('failed')
       return failing
     })
@@ -78,7 +82,7 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
     const outcome = await send(items)
     if (outcome.ok) succeed(items)
     else fail(items, outcome)
-    if (!outcome.ok && outcome.isFinal) end('gone')
+    if (!outcome.ok && outcome.isFinal && onEnd) end('gone')
     return outcome.ok
   }
   /** Delivers to a lane that waits what the place has passed. */
@@ -120,7 +124,7 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
       await work
       for (const lane of lanes) busy.delete(lane)
       sendMore()
-      // Nothing more comes for now: what was delivered is stored without delay.
+      // Nothing more comes for now: the progress is stored without delay.
       if (busy.size === 0) keeper.hurry()
     }
     const done = free().catch(failure.reject)
@@ -159,7 +163,7 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
   const look = async (): Promise<void> => {
     let slow: string | undefined
     for (let looks = 1; !signal.aborted; looks += 1) {
-      await sleep(Math.min(lookEvery, patience.first), undefined, { signal }).catch(() => undefined)
+      await sleep(Math.min(lookEvery, retryDelays.first), undefined, { signal }).catch(() => undefined)
       sendMore()
       if (looks % (maxPause / lookEvery) > 0) continue
       // A lane that holds back the place for long waits from then on, and the others continue.
@@ -180,3 +184,32 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
 }
 
 const timeNow = (): string => new Date().toISOString()
+
+/** Writes a standing as it changes, until the signal aborts. Changes during a write, or the pause after it, share the next one. */
+const createKeeper = (keep: (standing: Standing) => Promise<unknown>, onError: (error: unknown) => void, signal: AbortSignal) => {
+  let next: Standing | undefined
+  let writing: Promise<void> | undefined
+  let pause = new AbortController()
+  const write = async (): Promise<void> => {
+    while (next && !signal.aborted) {
+      const standing = next
+      next = undefined
+      pause = new AbortController()
+      await keep(standing)
+      // The more lanes wait, the more there is to write.
+      const ms = Math.min(maxPause, 100 + 20 * Object.keys(standing.lanes).length)
+      await sleep(ms, undefined, { signal: AbortSignal.any([signal, pause.signal]) }).catch(() => undefined)
+    }
+    writing = undefined
+  }
+  return {
+    save: (standing: Standing): void => {
+      next = standing
+      writing ??= write().catch(onError)
+    },
+    /** Ends the pause, if there is one. */
+    hurry: (): void => pause.abort(),
+    /** Ends when the last write has. */
+    ended: async (): Promise<void> => writing,
+  }
+}

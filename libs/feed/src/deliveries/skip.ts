@@ -1,12 +1,12 @@
 import type { RecordedEvent } from '#store'
-import { passedLanes, type Standing } from './standing.js'
+import { passedLanes, waitingFrom, type Standing } from './standing.js'
 
 /** An event that is never taken. It is skipped with all earlier ones of its stream. */
-export interface Skipped extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
+interface Skipped extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
   readonly cursor: string
 }
 
-export interface SkipOptions {
+interface SkipOptions {
   /** Position of what a cursor names; undefined where the ledger does not hold it. */
   readonly locate: (cursor: string) => Promise<bigint | undefined>
   /** Events to deliver after a position, in recorded order. */
@@ -30,7 +30,6 @@ export type NotSkipped = 'lost' | 'too-far'
 export const skip = async (standing: Standing, skipped: Skipped, options: SkipOptions): Promise<Standing | NotSkipped> => {
   const { locate, after, rest, now } = options
   const { stream, revision, position, cursor } = skipped
-  const afresh = { failures: 0, since: now, retryAt: now, why: '' }
   const place = await locate(standing.place)
   if (place === undefined) return 'lost'
   const isAhead = position > place
@@ -39,7 +38,7 @@ export const skip = async (standing: Standing, skipped: Skipped, options: SkipOp
     const max = lanes.size + maxPassed + 1
     for await (const event of after(place)) {
       if (event.position > position) break
-      const lane = lanes.get(event.stream) ?? { ...afresh, after: standing.place, upTo: -1, waiting: 0 }
+      const lane = lanes.get(event.stream) ?? waitingFrom(standing.place, now)
       if (event.revision > lane.upTo) lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
       if (lanes.size > max) return 'too-far'
     }
@@ -52,7 +51,7 @@ export const skip = async (standing: Standing, skipped: Skipped, options: SkipOp
       if (event.revision > lane.upTo) break
       left += 1
     }
-  if (left > 0) lanes.set(stream, { ...lane, ...afresh, after: cursor, waiting: left })
+  if (left > 0) lanes.set(stream, { ...waitingFrom(cursor, now), upTo: lane.upTo, waiting: left })
   else lanes.delete(stream)
   return { ...standing, place: isAhead ? cursor : standing.place, lanes: Object.fromEntries(lanes) }
 }

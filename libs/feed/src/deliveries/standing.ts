@@ -8,7 +8,7 @@ export interface Failing {
   readonly why: string
 }
 
-/** A lane that waits while the others continue. What they have passed, up to `upTo`, it reads again. */
+/** A lane that waits while the others continue. It reads its passed items again, up to `upTo`. */
 export interface Waiting extends Failing {
   /** Cursor: the lane is delivered up to here. */
   readonly after: string
@@ -80,7 +80,7 @@ export const failingLanes = ({ lanes }: Standing): readonly (Waiting & { readonl
     .toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since))
 
 /** Gaps between attempts, in milliseconds. They double up to the longest, and are shortened at random. */
-export interface Patience {
+export interface RetryDelays {
   readonly first: number
   readonly max: number
 }
@@ -95,12 +95,12 @@ export const failedAgain = (
   before: Failing,
   why: string,
   now: number,
-  patience: Patience,
+  retryDelays: RetryDelays,
   chance: number,
   retryAfter?: number,
 ): Failing => {
   const failures = before.failures + 1
-  const usual = Math.min(patience.max, patience.first * 2 ** Math.min(failures - 1, 30)) * (1 - chance / 4)
-  const gap = retryAfter === undefined ? usual : Math.max(retryAfter, patience.first)
+  const usual = Math.min(retryDelays.max, retryDelays.first * 2 ** Math.min(failures - 1, 30)) * (1 - chance / 4)
+  const gap = retryAfter === undefined ? usual : Math.max(retryAfter, retryDelays.first)
   return { failures, since: failures > 1 ? before.since : new Date(now).toISOString(), retryAt: new Date(now + gap).toISOString(), why }
 }

@@ -1,12 +1,11 @@
-import { createHash } from 'node:crypto'
-import type { JsonObject } from '#store'
+import { createHash, randomUUID } from 'node:crypto'
+import { createTurns } from '#store'
 import type { Consumers, ConsumerStreams, Feed, Registration } from '#feed'
-import { deliver, type Attempt } from './deliver.js'
+import { attemptOf, deliver, type Attempt } from './deliver.js'
 import { feedSource, type FeedEvent } from './feed-source.js'
-import type { Post } from './post.js'
+import { isTaken, type Answer, type Post } from './post.js'
 import { signedHeaders } from './signature.js'
-import type { Item, Outcome } from './source.js'
-import type { Patience } from './standing.js'
+import type { RetryDelays } from './standing.js'
 
 /** The settings of a webhook that cannot change. */
 export interface WebhookTarget {
@@ -35,7 +34,7 @@ export type WebhookSettings = WebhookTarget & WebhookState
 
 export const settingsOf = ({ target, push }: Registration): WebhookSettings => ({ ...target, ...push }) as unknown as WebhookSettings
 
-export interface WebhooksOptions {
+interface WebhooksOptions {
   /** The consumers of `webhookStreams`. */
   readonly consumers: Consumers
   readonly feed: Feed
@@ -44,19 +43,16 @@ export interface WebhooksOptions {
   readonly log: (message: string) => void
   readonly onAttempt?: (name: string, isTaken: boolean) => void
   /** Gaps between attempts. Default: 5 s to 1 h. */
-  readonly patience?: Patience
+  readonly retryDelays?: RetryDelays
   /** Milliseconds after which a webhook that keeps failing is given up. Default: three days. */
   readonly giveUpMs?: number
 }
 
-const minute = 60_000
-const hour = 60 * minute
-const usualPatience: Patience = { first: 5_000, max: hour }
+const hour = 3_600_000
+const defaultRetryDelays: RetryDelays = { first: 5_000, max: hour }
 const threeDays = 72 * hour
 /** Milliseconds between checks of the list of webhooks. */
 const lookEvery = 1_000
-/** Attempts that are stored with one write. */
-const maxAttempts = 20
 
 const endingOf = {
   gone: { state: 'paused', why: 'the target answered 410' },
@@ -70,39 +66,18 @@ interface Running {
 }
 
 export const createWebhooks = (options: WebhooksOptions) => {
-  const { consumers, feed, post, me, log, onAttempt, patience = usualPatience, giveUpMs = threeDays } = options
+  const { consumers, feed, post, me, log, onAttempt, retryDelays = defaultRetryDelays, giveUpMs = threeDays } = options
   const running = new Map<string, Running>()
 
-  /** @param items events of the feed, or a test event */
-  const send = async (
-    settings: WebhookSettings,
-    items: readonly Pick<Item<FeedEvent>, 'payload'>[],
-  ): Promise<Attempt & { outcome: Outcome }> => {
-    const { url, batch, secrets } = settings
-    const texts = items.map(({ payload }) => payload.text)
-    const ids = items.map(({ payload }) => payload.id)
+  const send = ({ url, batch, secrets }: WebhookSettings, events: readonly FeedEvent[]): Promise<Answer> => {
+    const texts = events.map(({ text }) => text)
+    const ids = events.map(({ id }) => id)
     const body = batch === undefined ? texts[0]! : `[${texts.join(',')}]`
     const id = batch === undefined ? ids[0]! : `batch-${createHash('sha256').update(ids.join()).digest('hex').slice(0, 32)}`
     const now = Date.now()
     const valid = secrets.filter(({ until }) => until === null || Date.parse(until) > now).map(({ secret }) => secret)
     const type = batch === undefined ? 'application/cloudevents+json' : 'application/cloudevents-batch+json'
-    const headers = {
-      'content-type': type,
-      'user-agent': 'room-ledger',
-      ...signedHeaders(valid, id, Math.floor(now / 1000), body),
-    }
-    const answer = await post(url, headers, body)
-    const ok = 'status' in answer && answer.status >= 200 && answer.status < 300
-    const said = 'status' in answer ? String(answer.status) : answer.failure
-    return {
-      at: new Date(now).toISOString(),
-      eventId: ids[0]!,
-      events: ids.length,
-      ok,
-      answer: said,
-      ms: Date.now() - now,
-      outcome: ok ? { ok } : { ok, why: said, isFinal: said === '410', retryAfter: answer.retryAfter },
-    }
+    return post(url, { 'content-type': type, 'user-agent': 'room-ledger', ...signedHeaders(valid, id, Math.floor(now / 1000), body) }, body)
   }
 
   /** @param before the previous run, which may still wait for an answer: it ends first */
@@ -110,7 +85,6 @@ export const createWebhooks = (options: WebhooksOptions) => {
     const settings = settingsOf(registration)
     const stopping = new AbortController()
     const { name, types } = registration
-    let attempts: Attempt[] = []
     const end = async (how: 'gone' | 'failed'): Promise<void> => {
       try {
         await consumers.change(name, endingOf[how])
@@ -121,31 +95,25 @@ export const createWebhooks = (options: WebhooksOptions) => {
       }
     }
     const start = () =>
-      deliver(
-        {
-          consumers,
-          registration,
-          me,
-          patience,
-          giveUpMs,
-          source: feedSource(feed, { types, roomId: settings.roomId }),
-          batch: settings.batch,
-          onEnd: end,
-          log: (message) => log(`webhook ${name}: ${message}`),
-          attempts: () => {
-            const some = attempts
-            attempts = []
-            return some
-          },
-          send: async (items) => {
-            const { outcome, ...attempt } = await send(settings, items)
-            onAttempt?.(name, outcome.ok)
-            attempts = [...attempts.slice(1 - maxAttempts), attempt]
-            return outcome
-          },
+      deliver(stopping.signal, {
+        consumers,
+        registration,
+        me,
+        retryDelays,
+        giveUpMs,
+        maxAttempts: 20,
+        source: feedSource(feed, { types, roomId: settings.roomId }),
+        batch: settings.batch,
+        idOf: ({ payload }) => payload.id,
+        onEnd: end,
+        log: (message) => log(`webhook ${name}: ${message}`),
+        send: async (items) => {
+          const events = items.map(({ payload }) => payload)
+          const answer = await send(settings, events)
+          onAttempt?.(name, isTaken(answer))
+          return answer
         },
-        stopping.signal,
-      )
+      })
     const done = (before ?? Promise.resolve()).then(start).finally(() => {
       if (running.get(registration.id)?.stopping === stopping) running.delete(registration.id)
     })
@@ -165,14 +133,14 @@ export const createWebhooks = (options: WebhooksOptions) => {
     for (const registration of wanted.values()) run(registration, running.get(registration.id)?.done)
   }
 
-  let looking = Promise.resolve()
-  const lookAgain = (): Promise<void> => (looking = looking.then(look).catch((error: Error) => log(`webhooks: ${error.message}`)))
+  const { inTurn } = createTurns()
+  const lookAgain = (): Promise<void> => inTurn('look', look).catch((error: Error) => log(`webhooks: ${error.message}`))
   let timer: NodeJS.Timeout | undefined
   return {
     start: (): void => void (timer = setInterval(() => void lookAgain(), lookEvery)),
     /** Applies a change that this instance has made at once. */
     changed: lookAgain,
-    /** Delivers nothing meanwhile, and reads anew how far each webhook is: what is kept of that names rooms. */
+    /** Pauses deliveries during the work, then reads the progress of each webhook again: it names rooms, which the work may rename. */
     pausedFor: async (work: () => Promise<void>): Promise<void> => {
       isPaused = true
       await lookAgain()
@@ -182,16 +150,25 @@ export const createWebhooks = (options: WebhooksOptions) => {
         return lookAgain()
       })
     },
-    /** Sends an event that is not in the ledger. */
-    test: async (registration: Registration, event: JsonObject): Promise<Attempt> => {
-      const payload = { id: String(event['id']), text: JSON.stringify(event) }
-      const { outcome: _, ...attempt } = await send(settingsOf(registration), [{ payload }])
-      return attempt
+    /** Sends a CloudEvent that is not in the ledger. It shows whether the receiver can be reached, and accepts the signature. */
+    test: async (registration: Registration, sdkAppId: number): Promise<Attempt> => {
+      const { name } = registration
+      const [id, begun] = [randomUUID(), Date.now()]
+      const text = JSON.stringify({
+        specversion: '1.0',
+        id,
+        source: `/sdk-apps/${sdkAppId}`,
+        type: 'room-ledger.Test',
+        subject: name,
+        time: new Date(begun).toISOString(),
+        datacontenttype: 'application/json',
+        data: { webhook: name },
+      })
+      return attemptOf(await send(settingsOf(registration), [{ id, text }]), begun, id, 1)
     },
     stop: async (): Promise<void> => {
       clearInterval(timer)
-      await looking
-      for (const { stopping } of running.values()) stopping.abort()
+      await inTurn('look', async () => running.forEach(({ stopping }) => stopping.abort()))
       await Promise.all([...running.values()].map(({ done }) => done))
     },
   }

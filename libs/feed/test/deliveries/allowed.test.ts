@@ -1,6 +1,7 @@
 import { BlockList } from 'node:net'
 import { describe, expect, it } from 'vitest'
-import { addressProblem, nothingAllowed } from '../../src/deliveries/allowed.js'
+import { addressProblem } from '../../src/deliveries/allowed.js'
+import { nothingAllowed } from './nothing-allowed.js'
 
 const networks = new BlockList()
 networks.addSubnet('10.0.0.0', 8, 'ipv4')

@@ -63,8 +63,8 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
       silentSince = Date.now()
       return true
     }
-    const patience = { first: 1_000, max: 8_000 }
-    const done = push(kept, { source: log.source, send, keep, onEnd: () => undefined, batch, patience }, stopping.signal)
+    const retryDelays = { first: 1_000, max: 8_000 }
+    const done = push(kept, { source: log.source, send, keep, onEnd: () => undefined, batch, retryDelays }, stopping.signal)
     done.catch((error: Error) => ending === 'storeless' || broken.add(error.message))
     return async (how: Ending): Promise<void> => {
       ending = how

@@ -83,7 +83,7 @@ describe('deliveries in simulated time', () => {
     }
     const keep = async () => written.push(Date.now()) > 0
     const stopping = new AbortController()
-    const options = { source, send, keep, onEnd: () => undefined, patience: { first: 1_000, max: 8_000 } }
+    const options = { source, send, keep, onEnd: () => undefined, retryDelays: { first: 1_000, max: 8_000 } }
     const done = push(standing, options, stopping.signal)
     await pass(18_000)
     stopping.abort()

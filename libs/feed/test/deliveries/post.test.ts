@@ -4,8 +4,9 @@ import { createServer as createTlsServer } from 'node:https'
 import { BlockList, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { makeCertificate } from '../../../../test/double/certificate.js'
-import { nothingAllowed, type Allowed } from '../../src/deliveries/allowed.js'
-import { createPost, type Surroundings } from '../../src/deliveries/post.js'
+import type { Allowed } from '../../src/deliveries/allowed.js'
+import { createPost, type NetworkOptions } from '../../src/deliveries/post.js'
+import { nothingAllowed } from './nothing-allowed.js'
 
 const networks = new BlockList()
 networks.addAddress('127.0.0.1')
@@ -25,10 +26,10 @@ const listen = async (server: Server): Promise<number> => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return (server.address() as AddressInfo).port
 }
-const posting = (allowed = loopback, surroundings: Surroundings = {}) => {
+const posting = (allowed = loopback, surroundings: NetworkOptions = {}) => {
   const { post, closeAfter } = createPost(allowed, surroundings)
   closing.push(() => closeAfter(Promise.resolve()))
-  return (url: string, patienceMs = 5_000) => post(url, {}, '{}', { patienceMs })
+  return (url: string, timeoutMs = 5_000) => post(url, {}, '{}', { timeoutMs })
 }
 /** A target that says what it likes. */
 const target = async (answer: (socket: Socket) => void) => {

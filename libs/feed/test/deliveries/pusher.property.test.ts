@@ -33,8 +33,8 @@ const firstSent = async (source: Source<number>, standing: Standing): Promise<re
     return { ok: true } as const
   }
   const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
-  const patience = { first: 1, max: 4 }
-  await push(standing, { source, send, keep: async () => true, onEnd: () => undefined, patience }, signal)
+  const retryDelays = { first: 1, max: 4 }
+  await push(standing, { source, send, keep: async () => true, onEnd: () => undefined, retryDelays }, signal)
   return sent
 }
 
@@ -72,7 +72,7 @@ describe('deliveries to a target', () => {
               return true
             }
             const looking = setInterval(() => isAll() && stopping.abort(), 2)
-            await push(kept, { source, send, keep, onEnd: () => undefined, batch, patience: { first: 1, max: 4 } }, stopping.signal)
+            await push(kept, { source, send, keep, onEnd: () => undefined, batch, retryDelays: { first: 1, max: 4 } }, stopping.signal)
             clearInterval(looking)
           }
           expect(isAll()).toBe(true)
@@ -101,9 +101,9 @@ describe('deliveries to a target', () => {
       if (arrived.size === lanes.length) stopping.abort()
       return ok ? ({ ok } as const) : ({ ok, why: '500' } as const)
     }
-    const patience = { first: 1, max: 4 }
+    const retryDelays = { first: 1, max: 4 }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(10_000)])
-    await push(begin('0'), { source: logOf(lanes), send, keep: async () => true, onEnd: () => undefined, patience }, signal)
+    await push(begin('0'), { source: logOf(lanes), send, keep: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(arrived.size).toBe(lanes.length)
   })
 
@@ -118,9 +118,9 @@ describe('deliveries to a target', () => {
       stopping.abort()
       return true
     }
-    const patience = { first: 3_600_000, max: 3_600_000 }
+    const retryDelays = { first: 3_600_000, max: 3_600_000 }
     const source = logOf(['a', 'a', 'a'])
-    await push(begin('0'), { source, send, keep, onEnd: () => undefined, batch: 10, patience }, stopping.signal)
+    await push(begin('0'), { source, send, keep, onEnd: () => undefined, batch: 10, retryDelays }, stopping.signal)
     expect(tried).toEqual(['0,1,2'])
   })
 
@@ -143,8 +143,8 @@ describe('deliveries to a target', () => {
       if (taken.length === 2 && standing.place === '2' && Object.keys(standing.lanes).length === 0) stopping.abort()
       return true
     }
-    const patience = { first: 1, max: 4 }
-    await push(begin('0'), { source, send, keep, onEnd: () => undefined, patience }, stopping.signal)
+    const retryDelays = { first: 1, max: 4 }
+    await push(begin('0'), { source, send, keep, onEnd: () => undefined, retryDelays }, stopping.signal)
     expect(taken).toEqual(['well', 'slow'])
     expect(kept).toMatchObject({ place: '2', lanes: {} })
   })
@@ -164,9 +164,9 @@ describe('deliveries to a target', () => {
         stopping.abort()
         return { ok: true } as const
       }
-      const patience = { first: 3_600_000, max: 3_600_000 }
+      const retryDelays = { first: 3_600_000, max: 3_600_000 }
       const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
-      await push(begin('0'), { source, send, keep: async () => true, onEnd: () => undefined, patience }, signal)
+      await push(begin('0'), { source, send, keep: async () => true, onEnd: () => undefined, retryDelays }, signal)
       expect(taken).toEqual(['well'])
     },
   )
@@ -183,9 +183,9 @@ describe('deliveries to a target', () => {
       if (lane === 'b') setTimeout(() => stopping.abort(), 50)
       return lane === 'a' ? ({ ok: false, why: '500' } as const) : ({ ok: true } as const)
     }
-    const patience = { first: 10, max: 3_600_000 }
+    const retryDelays = { first: 10, max: 3_600_000 }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
-    await push(standing, { source: logOf(['a', 'b', 'c', 'd']), send, keep: async () => true, onEnd: () => undefined, patience }, signal)
+    await push(standing, { source: logOf(['a', 'b', 'c', 'd']), send, keep: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(tried.toSorted()).toEqual(['a', 'b', 'c', 'd'])
   })
   it('given a source that finds nothing of a room at the first look, then what the room waits for is not lost', async () => {
@@ -232,8 +232,8 @@ describe('deliveries to a target', () => {
       return { ok: true } as const
     }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
-    const patience = { first: 1, max: 4 }
-    await push(standing, { source, send, keep: async () => true, onEnd: () => undefined, patience }, signal)
+    const retryDelays = { first: 1, max: 4 }
+    await push(standing, { source, send, keep: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(arrived.size).toBe(101)
   })
   it('given many rooms that wait, and a target that hangs for them, then the event of another room does not wait', async () => {
@@ -252,9 +252,9 @@ describe('deliveries to a target', () => {
       )
       return { ok: true } as const
     }
-    const patience = { first: 1, max: 4 }
+    const retryDelays = { first: 1, max: 4 }
     const source = logOf([...hanging, 'well'])
-    await push(standing, { source, send, keep: async () => true, onEnd: () => undefined, patience }, stopping.signal)
+    await push(standing, { source, send, keep: async () => true, onEnd: () => undefined, retryDelays }, stopping.signal)
     expect(unanswered).toEqual([])
   })
 })

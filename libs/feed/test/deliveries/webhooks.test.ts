@@ -5,7 +5,7 @@ import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { recorded, write } from '../given.js'
 import { amend, createWebhooks, newSecret, resumed, settingsOf, webhookStreams } from '../../src/deliveries/index.js'
 
-/** A webhook for all events of a store, with little patience. */
+/** A webhook for all events of a store, with short retry delays. */
 const given = async (store: EventStore, answer: (eventId: string) => number, retryAfter?: number) => {
   const { timestamp: now } = createClock()
   const feed = createFeed({ store })
@@ -22,7 +22,7 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
     },
     me: undefined,
     log: () => undefined,
-    patience: { first: 5, max: 20 },
+    retryDelays: { first: 5, max: 20 },
     giveUpMs: 200,
   })
   const push = { secrets: [{ secret: newSecret(), until: null }], state: 'active' }
