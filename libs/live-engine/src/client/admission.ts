@@ -4,7 +4,7 @@ import { createRateLimiter, type Admission } from './rate-limiter.js'
 
 type BreakerState = 'closed' | 'open' | 'probing'
 
-/** So many calls in a row without an answer, and the vendor counts as away. */
+/** Calls in a row without an answer after which the vendor counts as unavailable. */
 export const missesToOpen = 10
 const firstPauseMs = 1000
 const maxPauseMs = 5000
@@ -52,9 +52,9 @@ export const createBreaker = (now: () => number = () => performance.now()) => {
 }
 type Breaker = ReturnType<typeof createBreaker>
 
-/** The longest that a call may wait for its turn, in milliseconds: later it would be later than its caller's patience. */
+/** Milliseconds that a call may wait for its turn: after that its caller has given up. */
 export const maxQueueMs = 2000
-/** And the longest that one waits to hear whether the vendor is back. */
+/** Milliseconds that a call waits to hear whether the vendor is back. */
 const maxProbeMs = 2000
 /** The vendor's own limit on pages of the list (trtc 63405); on all others that we call it is 200. */
 const listPerSecond = 10

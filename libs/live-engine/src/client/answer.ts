@@ -38,7 +38,7 @@ export const readAnswer = (transported: Transported, secrets: readonly string[])
   if (!parsed?.ok) return { outcome: 'unknown', cause: unread }
   const envelope = new FieldReader(parsed.value)
   const status = envelope.text('ActionStatus')
-  const vendor = readWords(envelope, secrets)
+  const vendor = readVendorAnswer(envelope, secrets)
   const { errorCode } = vendor
   const unknown = (cause: string): Answer => ({ outcome: 'unknown', cause, ...(Object.keys(vendor).length > 0 && { vendor }) })
 
@@ -52,7 +52,7 @@ export const readAnswer = (transported: Transported, secrets: readonly string[])
   return { outcome: errorClass === 'throttled' ? 'throttled' : 'configuration', vendor }
 }
 
-const readWords = (envelope: FieldReader, secrets: readonly string[]): VendorAnswer => {
+const readVendorAnswer = (envelope: FieldReader, secrets: readonly string[]): VendorAnswer => {
   const words = (name: string): string | undefined =>
     secrets
       .reduce((left, secret) => left?.replaceAll(secret, '[hidden]'), envelope.textOrDigits(name))

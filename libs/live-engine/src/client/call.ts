@@ -13,28 +13,28 @@ import { createTransport, shutdown } from './transport.js'
  * The attempts that a call has left. Only reads are repeated when their outcome is unknown: a write that may have been done is never sent
  * twice. A call that the vendor refused undone (throttled, signature) may be sent again in either case.
  */
-const newPatience = (isRead: boolean) => ({ throttled: 3, unknown: isRead ? 2 : 0, renewals: 1 })
+const newRetryBudget = (isRead: boolean) => ({ throttled: 3, unknown: isRead ? 2 : 0, renewals: 1 })
 
 /** The next step after an answer: try again after so many milliseconds, perhaps with a new UserSig; undefined: give up. */
 const nextTry = (
   { outcome, vendor }: VendorResult,
-  patience: ReturnType<typeof newPatience>,
+  left: ReturnType<typeof newRetryBudget>,
 ): { readonly waitMs: number; readonly renew?: true } | undefined => {
   const code = vendor?.errorCode ?? 0
-  if (outcome === 'unknown' && (patience.unknown -= 1) >= 0) return { waitMs: spread(100 * 2 ** (1 - patience.unknown)) }
-  if (outcome === 'throttled' && (patience.throttled -= 1) >= 0) return { waitMs: throttledWait(code, 200 * 2 ** (2 - patience.throttled)) }
+  if (outcome === 'unknown' && (left.unknown -= 1) >= 0) return { waitMs: withJitter(100 * 2 ** (1 - left.unknown)) }
+  if (outcome === 'throttled' && (left.throttled -= 1) >= 0) return { waitMs: throttledWait(code, 200 * 2 ** (2 - left.throttled)) }
   const isOfSignature = outcome === 'configuration' && ['resign', 'ambiguous'].includes(classifyErrorCode(code))
-  return isOfSignature && (patience.renewals -= 1) >= 0 ? { waitMs: 0, renew: true } : undefined
+  return isOfSignature && (left.renewals -= 1) >= 0 ? { waitMs: 0, renew: true } : undefined
 }
 
 /** One room id may be created once a second (100012); a UserSig that was refused too often is barred for a minute (70050). */
 const throttledWait = (code: number, usual: number): number => {
   if (code === errorCodes.userSigRefusedTooOften) return 60_000
-  return spread(code === errorCodes.createdTooOften ? Math.max(1000, usual) : usual)
+  return withJitter(code === errorCodes.createdTooOften ? Math.max(1000, usual) : usual)
 }
 
 /** Up to a quarter more, so that callers who were turned away together do not come back together. */
-const spread = (ms: number): number => ms * (1 + Math.random() / 4)
+const withJitter = (ms: number): number => ms * (1 + Math.random() / 4)
 
 export interface LiveEngineSettings {
   /** For example `https://adminapisgp.im.qcloud.com`; the host depends on the application's region (trtc 63398). */
@@ -121,15 +121,15 @@ export const createCaller = (settings: LiveEngineSettings) => {
     if (cut.signal.aborted || (isRead && breaker.state() !== 'closed')) return false
     return (await reserve(command, background).permit?.take()) === 'go'
   }
-  const repeatedly = async (command: string, body: object, options: CallOptions): Promise<Answer> => {
+  const callWithRetries = async (command: string, body: object, options: CallOptions): Promise<Answer> => {
     const text = JSON.stringify(body)
-    const patience = newPatience(options.isRead)
+    const left = newRetryBudget(options.isRead)
     const deadline = performance.now() + timeoutMs
     const remaining = (): number => deadline - performance.now()
     for (;;) {
       // A write that is cut off by the deadline has an unknown outcome, where the vendor would have said it a moment later.
       const answer = await attempt(command, text, options.isRead ? remaining() : timeoutMs)
-      const next = nextTry(answer, patience)
+      const next = nextTry(answer, left)
       if (!next || !(await mayRepeat(command, next.waitMs, remaining(), options)) || remaining() <= 0) return answer
       if (next.renew) userSigs.renew()
     }
@@ -147,7 +147,7 @@ export const createCaller = (settings: LiveEngineSettings) => {
         settings.onHeld?.(command, 'busy')
         return { outcome: 'held', cause: 'busy', retryAfterMs: 1000 }
       }
-      const result = await repeatedly(command, body, options)
+      const result = await callWithRetries(command, body, options)
       if (isConfigurationFault(result) && result.vendor) faults.met(command, result.vendor)
       else if (result.outcome === 'ok' || result.outcome === 'refused') faults.gotThrough(command)
       return result

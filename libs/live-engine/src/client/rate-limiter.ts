@@ -21,7 +21,7 @@ export type Admission =
  * calls in a second than its limit.
  */
 const secondMs = 1050
-/** So many places at most are open at once after a rest: a twentieth of the figure. */
+/** The burst after a rest is a twentieth of the limit. */
 const burstShare = 20
 
 /**

@@ -7,7 +7,7 @@ export type Transported =
 export const shutdown = Symbol('shutdown')
 
 /** More than any answer of the vendor; a bigger one is not read to its end. */
-const largestAnswer = 1024 * 1024
+const maxAnswerBytes = 1024 * 1024
 
 /**
  * Posts JSON over a pool of connections that are kept alive, as the vendor recommends (trtc 63398).
@@ -19,7 +19,7 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number) => {
   const { origin, pathname } = new URL(baseUrl)
   const prefix = pathname.replace(/\/+$/, '')
   // Deadlines are the signal's business; the pool has none of its own that could come first.
-  const limits = { headersTimeout: 0, bodyTimeout: 0, maxResponseSize: largestAnswer }
+  const limits = { headersTimeout: 0, bodyTimeout: 0, maxResponseSize: maxAnswerBytes }
   // HTTP/2 would put all calls on one connection, and lose them all with it.
   const pooling = { connections: 64, allowH2: false, connect: { timeout: connectTimeoutMs } }
   // Loaded here, since threads and commands that call no vendor load this file too.
