@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+
 /** A clock for one process: its readings may repeat, but never fall. */
 export interface Clock {
   /** Unix milliseconds. */
@@ -83,3 +85,6 @@ export const createThrottle = (call: () => void, pauses: Backoff): Throttle => {
     },
   }
 }
+
+/** Waits so many milliseconds, or until the signal is given. It never fails. */
+export const pauseFor = (ms: number, signal: AbortSignal): Promise<void> => sleep(ms, undefined, { signal }).catch(() => undefined)

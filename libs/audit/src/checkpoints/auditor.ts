@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import { createTurns, type EventStore } from '#store'
+import { createTurns, pauseFor, type EventStore } from '#store'
 import { messageOf } from '#index/derived'
 import { readAdoptedKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
@@ -104,7 +104,7 @@ export const createAuditor = (options: AuditorOptions) => {
   const stopping = new AbortController()
   const { signal } = stopping
   const run = async (): Promise<void> => {
-    while (!signal.aborted) await pause(await round(), undefined, { signal }).catch(() => undefined)
+    while (!signal.aborted) await pauseFor(await round(), signal)
     await lastRound()
   }
   let running: Promise<void> | undefined

@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Consumers, Found, Registration } from '#feed'
-import { ConcurrencyExhausted, createBackoff, type JsonObject } from '#store'
+import { ConcurrencyExhausted, createBackoff, pauseFor, type JsonObject } from '#store'
 import { isTaken, type Answer } from './post.js'
 import { isFull, push, type PusherOptions } from './pusher.js'
 import type { Item, Outcome } from './source.js'
@@ -119,7 +118,7 @@ export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOpt
       if (!(await isDue(standing))) silence = undefined
       else if (silence?.revision !== found.revision) silence = { revision: found.revision, since: performance.now() }
       else if (performance.now() - silence.since >= takeOverMs) return found
-      await sleep(watchEvery, undefined, { signal }).catch(() => undefined)
+      await pauseFor(watchEvery, signal)
     }
     return undefined
   }
@@ -158,6 +157,6 @@ export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOpt
     } catch (error) {
       log((error as Error).message)
     }
-    await sleep(backoff.next(), undefined, { signal }).catch(() => undefined)
+    await pauseFor(backoff.next(), signal)
   }
 }

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { pauseFor } from '#store'
 import type { SentOn } from './callback-source.js'
 import { isTaken, type Answer } from './post.js'
 
@@ -31,7 +31,7 @@ export const createPassOn = (
       const end = begins[index + 1] ?? overMs
       if (notBefore >= end) continue
       const waitMs = Math.max(begin, notBefore) - passed()
-      if (waitMs > 0) await sleep(waitMs, undefined, { signal: stopping }).catch(() => undefined)
+      if (waitMs > 0) await pauseFor(waitMs, stopping)
       if (index > 0 && stopping.aborted) break
       const answer = await send(callback, end - Math.max(begin, notBefore))
       if (isTaken(answer)) return onResult('taken')

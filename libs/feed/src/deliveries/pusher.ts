@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { pauseFor } from '#store'
 import { createProgress } from './progress.js'
 import type { Item, Outcome, Source } from './source.js'
 import { failedAgain, isResting, recovered, type RetryDelays, type Standing } from './standing.js'
@@ -163,7 +163,7 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
   const look = async (): Promise<void> => {
     let slow: string | undefined
     for (let looks = 1; !signal.aborted; looks += 1) {
-      await sleep(Math.min(lookEvery, retryDelays.first), undefined, { signal }).catch(() => undefined)
+      await pauseFor(Math.min(lookEvery, retryDelays.first), signal)
       sendMore()
       if (looks % (maxPause / lookEvery) > 0) continue
       // A lane that holds back the place for long waits from then on, and the others continue.
@@ -198,7 +198,7 @@ const createKeeper = (keep: (standing: Standing) => Promise<unknown>, onError: (
       await keep(standing)
       // The more lanes wait, the more there is to write.
       const ms = Math.min(maxPause, 100 + 20 * Object.keys(standing.lanes).length)
-      await sleep(ms, undefined, { signal: AbortSignal.any([signal, pause.signal]) }).catch(() => undefined)
+      await pauseFor(ms, AbortSignal.any([signal, pause.signal]))
     }
     writing = undefined
   }

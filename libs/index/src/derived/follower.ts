@@ -1,5 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises'
-import { createBackoff, type EventLog, type RecordedEvent, type Rewriting } from '#store'
+import { createBackoff, pauseFor, type EventLog, type RecordedEvent, type Rewriting } from '#store'
 import { messageOf } from './message-of.js'
 import type { Progress } from './progress.js'
 
@@ -53,7 +52,7 @@ export const createFollower = (parts: FollowerParts): Follower => {
         if (progress.position !== before) pauses.reset()
         const waitMs = pauses.next()
         log(`reading the log failed (${messageOf(error)}); it is read on from ${progress.position} in ${waitMs} ms`)
-        await pause(waitMs, undefined, { signal: stopped }).catch(() => undefined)
+        await pauseFor(waitMs, stopped)
       }
     }
   }

@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Directory } from '#index'
-import { nextPause } from '#store'
+import { nextPause, pauseFor } from '#store'
 import { decideObservation, type NewEvent, type Observation, openOperations, type RecordedFact, type RoomState } from '#room'
 import { type ReconcileParts, reconcileUnasked, type Unasked } from '../settlement/settle.js'
 import type { Doubts } from './doubts.js'
@@ -76,8 +75,7 @@ export const createDrift = (parts: DriftParts) => {
   let roundBegan: number | undefined
   let roundMs: number | undefined
 
-  const until = (at: number): Promise<unknown> =>
-    sleep(Math.min(maxTimer, Math.max(0, at - performance.now())), undefined, { signal: stopping.signal }).catch(() => undefined)
+  const until = (at: number): Promise<unknown> => pauseFor(Math.min(maxTimer, Math.max(0, at - performance.now())), stopping.signal)
 
   const backOff = (lookBegan: number): void => {
     // Looks that were under way together fail together, and count as one.

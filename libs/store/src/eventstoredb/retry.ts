@@ -1,6 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { NotLeaderError } from '@eventstore/db-client'
-import { createBackoff, StoreUnavailable } from '#store'
+import { createBackoff, pauseFor, StoreUnavailable } from '#store'
 import type { Connection } from './connection.js'
 import { asPortError, faultOf, mayPass } from './fault.js'
 
@@ -10,7 +9,7 @@ export const createPauses = (signal: AbortSignal) => {
   return {
     /** Ends early when the signal is given. */
     next: async (): Promise<void> => {
-      await delay(backoff.next() * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined)
+      await pauseFor(backoff.next() * (0.5 + Math.random() / 2), signal)
     },
     reset: backoff.reset,
   }

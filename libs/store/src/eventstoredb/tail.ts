@@ -1,5 +1,13 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { createGrowthSignal, followLog, LogReplaced, StoreUnavailable, type FollowOptions, type LogBatch, type RecordedEvent } from '#store'
+import {
+  createGrowthSignal,
+  followLog,
+  LogReplaced,
+  pauseFor,
+  StoreUnavailable,
+  type FollowOptions,
+  type LogBatch,
+  type RecordedEvent,
+} from '#store'
 import type { Connection } from './connection.js'
 import { drain } from './drain.js'
 import { faultOf } from './fault.js'
@@ -90,7 +98,7 @@ export const createTail = (connection: Connection, reader: Pick<Reader, 'log' | 
       do {
         hasGrown = false
         growth.grown()
-        await delay(gatherMs, undefined, { signal: closing }).catch(() => undefined)
+        await pauseFor(gatherMs, closing)
         await readings.idle()
       } while (hasGrown && !closing.aborted)
       isPolling = false
@@ -113,7 +121,7 @@ export const createTail = (connection: Connection, reader: Pick<Reader, 'log' | 
         } catch (error) {
           // The reader has been patient already.
           if (!ended.aborted && !(error instanceof StoreUnavailable)) throw error
-          await delay(patienceBetween, undefined, { signal: ended }).catch(() => undefined)
+          await pauseFor(patienceBetween, ended)
         }
       }
       return { events: [], position, caughtUp: false }
