@@ -42,7 +42,7 @@ import { createCallbackConfigCheck } from './callbacks/config-check.js'
 import { createConsumerLags } from './feed/consumer-view.js'
 import { countLook, measureDrift, measureFeed, measureProgress, measureConfirmed } from './health/ledger-metrics.js'
 import { createStreams } from './feed/send-stream.js'
-import { countForward, forwardsCheck, measureForwards } from './forwards/forward-metrics.js'
+import { countForward, forwardsCheck, measureForwards } from './health/forward-metrics.js'
 import { createChecks, driftCheck } from './health/checks.js'
 import { createIndexLag } from './health/lag.js'
 import { measureVendor } from './health/vendor-metrics.js'
@@ -50,7 +50,7 @@ import { createForgetting } from './operating/forgetting.js'
 import { createReviver } from './operating/revive-projections.js'
 import { createStatus } from './operating/status.js'
 import type { Audit, Callbacks, Deliveries, FeedServices, Operations, Rooms } from './parts.js'
-import { countAttempt, createWebhookStates, measureWebhooks, webhooksCheck } from './webhooks/webhook-health.js'
+import { countAttempt, createWebhookStates, measureWebhooks, webhooksCheck } from './health/webhook-health.js'
 
 /**
  * Calls that the vendor has not answered so long after the order to stop stay open for the next start: ten seconds are promised for all.

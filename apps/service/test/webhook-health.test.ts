@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findFailing } from '../src/webhooks/webhook-health.js'
+import { findFailing } from '../src/health/webhook-health.js'
 
 it('given webhooks in every state, then those that fail or were given up are named, the one that has waited longest first', async () => {
   const states = async () => [

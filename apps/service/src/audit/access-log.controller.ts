@@ -6,7 +6,7 @@ import type { PresentedAccess } from '#ledger'
 import { type Authenticated, RequireScopes } from '#platform'
 import { OptionalBoolean, OptionalChoice, OptionalNumber, OptionalText, OptionalTime, usualLimit } from '../http/fields.js'
 import { Audit } from '../parts.js'
-import { orProblem } from '../refusals.js'
+import { orProblem } from '../http/refusals.js'
 
 const columns: { readonly [name: string]: (access: PresentedAccess) => unknown } = {
   at: ({ at }) => at,

@@ -18,9 +18,9 @@ import {
   usualLimit,
 } from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
-import { CommandWith, QueryWith } from '../messages.js'
+import { CommandWith, QueryWith } from '../http/messages.js'
 import { Audit, Rooms } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { findKept } from './tree.js'
 
 /** Milliseconds. */

@@ -6,9 +6,9 @@ import type { Page } from '#ledger'
 import { RequireScopes } from '#platform'
 import { fromOpaque, toOpaque } from '#store'
 import { OptionalNumber, OptionalText, usualLimit } from '../http/fields.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Audit } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { checkpointNow } from './tree.js'
 
 class CheckpointsQuery {

@@ -5,9 +5,9 @@ import { isRefusal, positionOf } from '#ledger'
 import { RequireScopes } from '#platform'
 import type { CallbackEvidence } from '#room'
 import type { JsonObject } from '#store'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Audit } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { findKept } from './tree.js'
 
 interface KeptEvent {

@@ -5,9 +5,9 @@ import { IsString, MaxLength, MinLength } from 'class-validator'
 import { isRefusal } from '#ledger'
 import { RequireScopes } from '#platform'
 import { OptionalNumber } from '../http/fields.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Audit } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { checkpointNow, findLeaf } from './tree.js'
 
 class InclusionQuery {

@@ -5,7 +5,7 @@ import { RequireScopes } from '#platform'
 import { readAdoptedKeys, type Verifier } from '#audit'
 import { OptionalChoice } from '../http/fields.js'
 import { Audit } from '../parts.js'
-import { orProblem } from '../refusals.js'
+import { orProblem } from '../http/refusals.js'
 import { pageOf, ShortListQuery } from '../http/short-list.js'
 
 class PublicKeyQuery {

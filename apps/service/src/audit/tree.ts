@@ -2,7 +2,7 @@ import { type Auditor, CheckpointRefused, findEvent, type SignedCheckpoint } fro
 import { isRefusal } from '#ledger'
 import type { RecordedEvent } from '#store'
 import type { Audit } from '../parts.js'
-import type { Refused } from '../refusals.js'
+import type { Refused } from '../http/refusals.js'
 
 /** Milliseconds for the tree to take in the newest events. */
 const catchUpMs = 5_000

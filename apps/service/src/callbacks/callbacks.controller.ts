@@ -5,7 +5,7 @@ import { Body, Controller, Get, HttpCode, Post, Req } from '@nestjs/common'
 import type { FastifyRequest } from 'fastify'
 import type { ImportResult } from '#ledger'
 import { RequireScopes } from '#platform'
-import { CommandWith } from '../messages.js'
+import { CommandWith } from '../http/messages.js'
 import { Callbacks } from '../parts.js'
 
 /** Lines in one call. They are recorded together, and other writes wait meanwhile. */

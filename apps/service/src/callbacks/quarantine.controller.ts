@@ -4,9 +4,9 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { Page, QuarantinedCallback, Refusal, Replayed } from '#ledger'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
 import { PageQuery, usualLimit } from '../http/fields.js'
-import { CommandWith, QueryWith } from '../messages.js'
+import { CommandWith, QueryWith } from '../http/messages.js'
 import { Callbacks } from '../parts.js'
-import { orProblem } from '../refusals.js'
+import { orProblem } from '../http/refusals.js'
 
 class ListQuarantine extends QueryWith<PageQuery, Page<QuarantinedCallback> | Refusal> {}
 

@@ -2,8 +2,8 @@ import { ownerOf, type Budget, type Consumers, type Feed, type Found, type Regis
 import { holdsScope, type Requester } from '#platform'
 import type { Requester as RoomRequester } from '#room'
 import { shareAnswer } from '../health/share-answer.js'
-import { PathParameter } from '../path-parameter.js'
-import type { Refused } from '../refusals.js'
+import { PathParameter } from '../http/path-parameter.js'
+import type { Refused } from '../http/refusals.js'
 
 /** Limits for counting the waiting events of one consumer, and of many together. */
 export const budgets = { one: { events: 100_000, ms: 2_000 }, many: { events: 20_000, ms: 1_000 } } as const

@@ -8,9 +8,9 @@ import { isRefusal, toUtc } from '#ledger'
 import { type Authenticated, KeyInQuery, Optional, RequireScopes } from '#platform'
 import { eventTypes } from '#room'
 import { OptionalChoices, OptionalNumber, OptionalText, usualLimit } from '../http/fields.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { FeedServices } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { goneSignal, sendPage } from './send-page.js'
 
 /** Finds what a cursor names; a time stands for the place before the first event that was recorded then or later. */

@@ -3,8 +3,8 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { RequireScopes } from '#platform'
 import { Text } from '../http/fields.js'
 import { Deliveries } from '../parts.js'
-import { PathParameter } from '../path-parameter.js'
-import { orProblem } from '../refusals.js'
+import { PathParameter } from '../http/path-parameter.js'
+import { orProblem } from '../http/refusals.js'
 
 /** Characters, enough for the longest room id, escaped or not. */
 const maxCallback = 1_000

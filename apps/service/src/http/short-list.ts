@@ -1,7 +1,7 @@
 import { decodeCursor, encodeCursor } from '#store'
 import { type Page } from '#ledger'
 import { OptionalNumber, OptionalText, usualLimit } from './fields.js'
-import type { Refused } from '../refusals.js'
+import type { Refused } from './refusals.js'
 
 /** Options of a list that is built whole for each page. */
 export class ShortListQuery {

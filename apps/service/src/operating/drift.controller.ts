@@ -5,9 +5,9 @@ import { IsIn } from 'class-validator'
 import { type DriftDecision, driftDecisions, type DriftState } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
 import { OptionalTime } from '../http/fields.js'
-import { CommandWith } from '../messages.js'
+import { CommandWith } from '../http/messages.js'
 import { Operations, Rooms } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 
 export interface DriftReport extends DriftState {
   /** How many rooms of `hold` are not recorded as gone: after `accept` the number falls. `null`: there never was a hold. */

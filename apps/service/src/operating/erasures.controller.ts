@@ -5,9 +5,9 @@ import type { FastifyReply } from 'fastify'
 import type { ErasureCounts, ErasureRequest, RecordedErasure } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
 import { Name, OptionalBoolean } from '../http/fields.js'
-import { CommandWith } from '../messages.js'
+import { CommandWith } from '../http/messages.js'
 import { Operations } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { pageOf, ShortListQuery } from '../http/short-list.js'
 
 interface Remaining {

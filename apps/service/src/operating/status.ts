@@ -5,12 +5,12 @@ import type { Adapters } from '../startup/adapters.js'
 import type { CallbackMonitor } from '../callbacks/callback-monitor.js'
 import type { ConsumerLags } from '../feed/consumer-view.js'
 import { shareAnswer } from '../health/share-answer.js'
-import { countBackends } from '../forwards/forward-metrics.js'
+import { countBackends } from '../health/forward-metrics.js'
 import { lagOf } from '../health/lag.js'
 import { version } from '../package.js'
 import type { DriftHold, Retention } from '#ledger'
 import type { Forwards } from '#feed/deliveries'
-import { countStates, findFailing, type WebhookStates } from '../webhooks/webhook-health.js'
+import { countStates, findFailing, type WebhookStates } from '../health/webhook-health.js'
 
 interface Parts extends Pick<Adapters, 'store' | 'projections' | 'directory' | 'auditLog' | 'live'> {
   readonly settings: Settings

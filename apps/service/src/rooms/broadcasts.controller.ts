@@ -6,7 +6,7 @@ import { isRefusal } from '#ledger'
 import { RequireScopes, type Authenticated } from '#platform'
 import type { Broadcast } from '#room'
 import { Audit, Rooms } from '../parts.js'
-import { orProblem } from '../refusals.js'
+import { orProblem } from '../http/refusals.js'
 import { broadcastsAsCsv } from './broadcasts-as-csv.js'
 import { BroadcastsQuery, ListBroadcasts, SumBroadcasts, SummaryQuery } from './broadcasts.js'
 

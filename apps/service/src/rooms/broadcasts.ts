@@ -15,9 +15,9 @@ import {
   usualLimit,
 } from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Rooms } from '../parts.js'
-import type { Refused } from '../refusals.js'
+import type { Refused } from '../http/refusals.js'
 import { daysBetween } from './days.js'
 import { readRecordedUntil, type RecordedUntil } from './rooms.js'
 

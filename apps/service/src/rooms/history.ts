@@ -4,7 +4,7 @@ import type { JsonText } from '#formats'
 import { isRefusal, openRoom, readHistoryPage, type Refusal } from '#ledger'
 import { eventTypes, type HistoryFact } from '#room'
 import { OptionalChoice, OptionalChoices, OptionalTime, PageQuery, usualLimit } from '../http/fields.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Rooms } from '../parts.js'
 import { TwoTimes } from './rooms.js'
 

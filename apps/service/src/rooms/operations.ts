@@ -4,7 +4,7 @@ import { isRefusal, type Page, type Refusal } from '#ledger'
 import type { OperationStatus } from '#room'
 import { OptionalChoices, OptionalText, OptionalTime, PageQuery, usualLimit, type FreshQuery } from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Rooms } from '../parts.js'
 import { presentOperation, type PresentedOperation } from './present.js'
 

@@ -14,7 +14,7 @@ import {
 import type { OwnerTrailEntry } from '#room'
 import { PageQuery, usualLimit } from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Rooms } from '../parts.js'
 import { TwoTimes } from './rooms.js'
 

@@ -16,7 +16,7 @@ import {
   usualLimit,
 } from '../http/fields.js'
 import type { IndexLag } from '../health/lag.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Rooms } from '../parts.js'
 import { presentRoom, type PresentedRoom } from './present.js'
 

@@ -2,7 +2,7 @@ import { QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Found } from '#index'
 import type { IndexLag } from '../health/lag.js'
 import { OptionalNumber, Text } from '../http/fields.js'
-import { QueryWith } from '../messages.js'
+import { QueryWith } from '../http/messages.js'
 import { Rooms } from '../parts.js'
 
 export class SearchQuery {

@@ -29,7 +29,7 @@ export interface RunningService {
   stop(): Promise<void>
 }
 
-const loadApp = () => Promise.all([import('../compose.js'), import('../create-app.js')])
+const loadApp = () => Promise.all([import('../compose.js'), import('../http/create-app.js')])
 
 /**
  * Starts the service.

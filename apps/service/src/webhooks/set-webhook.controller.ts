@@ -10,9 +10,9 @@ import type { JsonObject } from '#store'
 import { mayUse, NameOf } from '../feed/consumer-view.js'
 import { maxCursor, placeOf } from '../feed/events.controller.js'
 import { OptionalInteger, OptionalList, OptionalName, OptionalText, Text } from '../http/fields.js'
-import { CommandWith } from '../messages.js'
+import { CommandWith } from '../http/messages.js'
 import { Deliveries, FeedServices } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { FindWebhook } from './webhooks.controller.js'
 
 export class WebhookBody {

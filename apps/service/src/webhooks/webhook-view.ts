@@ -2,7 +2,7 @@ import { failingLanes, settingsOf, standingOf, type Attempt } from '#feed/delive
 import type { Consumers, Feed, Found, Registration } from '#feed'
 import { roomIdOf, type Requester as RoomRequester } from '#room'
 import { budgets, withWaiting } from '../feed/consumer-view.js'
-import { waitingFor } from './webhook-health.js'
+import { waitingFor } from '../health/webhook-health.js'
 
 /** Writes that are searched for the last attempts. */
 const lookedThrough = 100

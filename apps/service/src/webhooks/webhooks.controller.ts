@@ -10,9 +10,9 @@ import { findOwn, NameOf } from '../feed/consumer-view.js'
 import { AckBody, ConsumersQuery, pageByName, SeekBody } from '../feed/consumers.controller.js'
 import { placeOf } from '../feed/events.controller.js'
 import { OptionalNumber, OptionalText, usualLimit } from '../http/fields.js'
-import { CommandWith, QueryWith } from '../messages.js'
+import { CommandWith, QueryWith } from '../http/messages.js'
 import { Deliveries, FeedServices, SigningIn } from '../parts.js'
-import { orProblem, type Refused } from '../refusals.js'
+import { orProblem, type Refused } from '../http/refusals.js'
 import { attemptsOf, presentWebhook, type PresentedWebhook } from './webhook-view.js'
 
 class ListWebhooks extends QueryWith<{ query: ConsumersQuery; by: Requester }, Page<PresentedWebhook> | Refused> {}

@@ -9,10 +9,10 @@ import { type Authenticated, RequireScopes } from '#platform'
 import { eventTypes, foldRoom, notesOnOwners, readOwnerTrail, roomStreamOf, toRoomEvent, trailEntryOf } from '#room'
 import type { EventStore } from '#store'
 import { OptionalBoolean, OptionalChoice, OptionalChoices, OptionalNumber, OptionalText, OptionalTime } from '../../http/fields.js'
-import { QueryWith } from '../../messages.js'
+import { QueryWith } from '../../http/messages.js'
 import { Audit } from '../../parts.js'
-import { orProblem, type Refused } from '../../refusals.js'
-import { checkRoomId } from '../../path-parameter.js'
+import { orProblem, type Refused } from '../../http/refusals.js'
+import { checkRoomId } from '../../http/path-parameter.js'
 import { checkpointNow } from '../tree.js'
 
 /** All types under the tree: events of rooms, callbacks that were set aside, accesses, reviews and erasures. */

@@ -23,19 +23,19 @@ import {
   type Connections,
   type Settings,
 } from '#platform'
-import type { Log } from './startup/adapters.js'
-import { consoleFolder, readDocument } from './package.js'
-import { AppModule } from './app.module.js'
-import { createAccessRecorder } from './audit/record-access.js'
-import { createAdmission } from './callbacks/admission.js'
-import { callbackRoutes } from './callbacks/callbacks.plugin.js'
-import { corsFor } from './http/cors.js'
-import type { Service } from './compose.js'
-import { consolePages, showUnknownPages } from './console/pages.plugin.js'
-import { createSigningIn } from './console/signing-in.js'
-import { listen } from './http/listen.js'
+import type { Log } from '../startup/adapters.js'
+import { consoleFolder, readDocument } from '../package.js'
+import { AppModule } from '../app.module.js'
+import { createAccessRecorder } from '../audit/record-access.js'
+import { createAdmission } from '../callbacks/admission.js'
+import { callbackRoutes } from '../callbacks/callbacks.plugin.js'
+import { corsFor } from './cors.js'
+import type { Service } from '../compose.js'
+import { consolePages, showUnknownPages } from '../console/pages.plugin.js'
+import { createSigningIn } from '../console/signing-in.js'
+import { listen } from './listen.js'
 import { orProblem } from './refusals.js'
-import type { Tracing } from './tracing/tracing.js'
+import type { Tracing } from '../tracing/tracing.js'
 
 export interface HttpParts {
   readonly settings: Settings

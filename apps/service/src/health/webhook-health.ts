@@ -2,7 +2,7 @@ import { failingLanes, settingsOf, standingOf } from '#feed/deliveries'
 import type { Consumers, Feed } from '#feed'
 import { counter, gauges, type HealthCheck } from '#platform'
 import { budgets, viewsOf, withWaiting, type Located } from '../feed/consumer-view.js'
-import { shareAnswer } from '../health/share-answer.js'
+import { shareAnswer } from './share-answer.js'
 
 const attempts = counter('room_ledger_webhook_attempts_total', 'Deliveries that were tried: taken, or failed (it is tried again)', [
   'webhook',

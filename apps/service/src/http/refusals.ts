@@ -3,7 +3,7 @@ import { maxConsumers, maxConsumersEach, type Located } from '#feed'
 import { isRefusal, type DriftState, type Refusal } from '#ledger'
 import { Problem, type ProblemParts, type ProblemType } from '#platform'
 import type { RefusalKind } from '#audit'
-import { lookProblem } from './http/vendor-problem.js'
+import { lookProblem } from './vendor-problem.js'
 
 /** Details of the refusals of the feed, the webhooks and the audit. */
 interface More {
