@@ -12,6 +12,7 @@ import { forwards } from './forwards.js'
 import { longPasts } from './past.js'
 import { reads } from './reads.js'
 import { rebuild } from './rebuild.js'
+import { scale } from './scale.js'
 import { callbackShapes } from './shapes.js'
 import { soak, soakOfRooms } from './soak.js'
 import { start } from './start.js'
@@ -27,6 +28,7 @@ export const parts: Readonly<Record<string, Part>> = {
   rebuild,
   start,
   reads,
+  scale,
   broadcasts: manyBroadcasts,
   erasure,
   'catch-up': catchUp,

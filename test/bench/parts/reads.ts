@@ -23,9 +23,12 @@ interface Creation {
   readonly RoomInfo: { readonly RoomId: string; readonly Owner_Account: string }
 }
 
-/** A thousand rooms of all ages, from all over the ledger, each as it was created. */
-const samplesOf = ({ series }: Ledger): readonly Creation[] =>
-  Array.from({ length: 1000 }, (_, index) => callbackAt(series, (index * 7919) % series.rooms) as unknown as Creation)
+/** The addresses of a page, for a thousand rooms of all ages from all over the ledger. */
+export const pathsOf = ({ series }: Ledger, page: string): readonly string[] =>
+  Array.from({ length: 1000 }, (_, index) => {
+    const { RoomInfo } = callbackAt(series, (index * 7919) % series.rooms) as unknown as Creation
+    return pages[page]!(RoomInfo.RoomId, RoomInfo.Owner_Account)
+  })
 
 /** What a read costs must hardly depend on how much there is. */
 export const reads = async (bench: Bench): Promise<readonly Figure[]> => {
@@ -35,11 +38,8 @@ export const reads = async (bench: Bench): Promise<readonly Figure[]> => {
     const { url, secret, pid, caughtUp } = await bench.service(ledger.folder)
     await caughtUp()
     await untilIdle(pid)
-    const samples = samplesOf(ledger)
-    return (page: string, connections: number) => (): Promise<Load> => {
-      const paths = samples.map(({ RoomInfo }) => pages[page]!(RoomInfo.RoomId, RoomInfo.Owner_Account))
-      return generator.run({ url, secret, paths, connections, seconds })
-    }
+    return (page: string, connections: number) => (): Promise<Load> =>
+      generator.run({ url, secret, paths: pathsOf(ledger, page), connections, seconds })
   }
   const [small, large] = [await bench.ledger('small'), await bench.ledger('large')]
   const fromSmall = await readerOf(small)

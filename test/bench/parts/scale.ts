@@ -1,0 +1,47 @@
+import { cp } from 'node:fs/promises'
+import type { Bench } from '../bench.js'
+import { callbackSender } from '../callback-load.js'
+import type { Figure } from '../figure.js'
+import type { Load } from '../generator/index.js'
+import { untilIdle } from '../idle.js'
+import type { Ledger } from '../ledger.js'
+import { alternate } from '../rounds.js'
+import { pathsOf } from './reads.js'
+
+/** Callbacks and reads must hardly depend on how much there is: the large ledger beside the one of middle size. */
+export const scale = async (bench: Bench): Promise<readonly Figure[]> => {
+  const generator = bench.generator()
+  const loadsOn = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<Load>>>> => {
+    const folder = await bench.folder('scale')
+    // With their times: a file with another one is taken for altered.
+    await cp(ledger.folder, folder, { recursive: true, preserveTimestamps: true })
+    const service = await bench.service(folder)
+    await service.caughtUp()
+    await untilIdle(service.pid)
+    const { url, secret } = service
+    const rooms = bench.isQuick ? 2_000 : 20_000
+    const send = callbackSender(bench, service, { run: 'more', shape: 'lives', rooms, startedAt: Date.now() })
+    await send({ connections: 32, count: rooms, seconds: 60 })
+    const read = (page: string) => () =>
+      generator.run({ url, secret, paths: pathsOf(ledger, page), connections: 32, seconds: bench.seconds / 2 })
+    const reads = ['room', 'page of the history', 'list of rooms', 'rooms of an owner'].map((page) => [page, read(page)])
+    return { ...Object.fromEntries(reads), callbacks: () => send({ connections: 32 }) }
+  }
+  const [middle, large] = [await bench.ledger('middle'), await bench.ledger('large')]
+  const [onMiddle, onLarge] = [await loadsOn(middle), await loadsOn(large)]
+  const [fewer, many] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
+
+  const figures: Figure[] = []
+  for (const what of Object.keys(onLarge)) {
+    const loads = await alternate(bench.rounds, { large: onLarge[what]!, middle: onMiddle[what]! })
+    const [values, floor] = [loads.large, loads.middle].map((each) => each.map(({ rate }) => rate))
+    figures.push({
+      what: `${what}, ${many}`,
+      unit: '/s',
+      values: values!,
+      floor: { name: fewer!, values: floor! },
+      target: { atLeast: 0.83 },
+    })
+  }
+  return figures
+}
