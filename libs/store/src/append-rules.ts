@@ -54,16 +54,11 @@ const conflict: AppendCheck = { kind: 'conflict' }
  */
 export const checkAppend = (expected: ExpectedRevision, head: number, known: readonly (number | undefined)[]): AppendCheck => {
   const [first] = known
-  const held = holds(expected, head)
+  const held = expected === 'any' || (expected === 'exists' ? head >= 0 : head === (expected === 'noStream' ? -1 : expected))
   if (first === undefined) return held && known.every((revision) => revision === undefined) ? append : conflict
   const standTogether = known.every((revision, index) => revision === first + index)
   const whereExpected = held || first === (expected === 'noStream' ? 0 : Number(expected) + 1)
   return standTogether && whereExpected ? { kind: 'idempotent', revision: first + known.length - 1 } : conflict
-}
-
-const holds = (expected: ExpectedRevision, head: number): boolean => {
-  if (expected === 'any') return true
-  return expected === 'exists' ? head >= 0 : head === (expected === 'noStream' ? -1 : expected)
 }
 
 /** Limits of one append: far below EventStoreDB's (1 MiB), whatever a text becomes as JSON within JSON. */

@@ -3,28 +3,27 @@ import { JsonText } from '#formats'
 import { positionIn } from '#ledger'
 import { viewOfRoom, type Operation, type RoomInfo, type RoomState, type RoomView, type Uncertain } from '#room'
 
-/** Held with the state, which is another one after each event: most reads are of rooms that have not changed. */
-const presented = new WeakMap<RoomState, PresentedRoom>()
+/** Computes a value once for each object, and holds it for as long as that lives. */
+const memoize = <Key extends object, Rest extends unknown[], Value>(compute: (key: Key, ...rest: Rest) => Value) => {
+  const known = new WeakMap<Key, Value>()
+  return (key: Key, ...rest: Rest): Value => {
+    if (!known.has(key)) known.set(key, compute(key, ...rest))
+    return known.get(key)!
+  }
+}
+
+/** A state is another one after each event: most reads are of rooms that have not changed. */
+const presentOnce = memoize((state: RoomState, roomId: string) => present(roomId, state, []))
 
 /**
  * The room as `GET /v1/rooms/{roomId}` shows it; undefined while no fact is known.
  * @param uncertain what of it is not known: those fields are `null`
  */
-export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly Uncertain[] = []): PresentedRoom | undefined => {
-  if (uncertain.length > 0) return present(roomId, state, uncertain)
-  if (presented.has(state)) return presented.get(state)
-  const room = present(roomId, state, uncertain)
-  if (room) presented.set(state, room)
-  return room
-}
+export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly Uncertain[] = []): PresentedRoom | undefined =>
+  uncertain.length > 0 ? present(roomId, state, uncertain) : presentOnce(state, roomId)
 
-const texts = new WeakMap<PresentedRoom, JsonText<PresentedRoom>>()
-
-/** The same as it is sent; held with it. */
-export const textOf = (room: PresentedRoom): JsonText<PresentedRoom> => {
-  if (!texts.has(room)) texts.set(room, new JsonText(room))
-  return texts.get(room)!
-}
+/** The same as it is sent. */
+export const textOf = memoize((room: PresentedRoom) => new JsonText(room))
 
 const present = (roomId: string, state: RoomState, uncertain: readonly Uncertain[]) => {
   const room = viewOfRoom(roomId, state)
@@ -69,13 +68,8 @@ export const etagOf = ({ revision, pendingOperations, statistics, statisticsSour
   return `"${revision}.p${hash('sha256', JSON.stringify([pendingOperations, ofCommand, erasures])).slice(0, 8)}"`
 }
 
-const tagsOfLists = new WeakMap<JsonText<unknown>, string>()
-
 /** The `ETag` of a list: a hash of its text, so that it stays while other rooms change. `If-Match` takes none of these for a room's. */
-export const etagOfList = (page: JsonText<unknown>): string => {
-  if (!tagsOfLists.has(page)) tagsOfLists.set(page, `"list.${hash('sha256', page.text).slice(0, 24)}"`)
-  return tagsOfLists.get(page)!
-}
+export const etagOfList = memoize((page: JsonText<unknown>) => `"list.${hash('sha256', page.text).slice(0, 24)}"`)
 
 /** The revision in the value of an entity tag; undefined where it is no tag of a room. */
 export const revisionIn = (value: string): number | undefined => {

@@ -73,7 +73,7 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
     if (roomId === undefined || fact === undefined || body.problems.size > 0)
       return withEvidence(unrecognised(command, [...body.problems].join('; ')))
     if (!moment) return { kind: 'refused', why: withoutTime }
-    const { callback } = withEvidence({ command })
+    const callback = toEvidence(sent, text, command, parsed.value)
     const ids = identify({ sdkAppId, command, roomId, body: parsed.value, callback })
     const ours = actor.kind === 'apiClient' && actor.id === adminAccount
     return { kind: 'fact', fact: { ...ids, fact, ...moment, ignored: [...body.ignored], source: 'callback', actor, ours, callback } }
