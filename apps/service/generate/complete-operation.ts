@@ -12,7 +12,7 @@ const none = {}
 /** Adds what Nest does not know. @returns the problems that may come, by status: each a response that operations share */
 export const complete = (operation: Operation, byMethod: Answers['byMethod'], named: Named): (readonly ProblemType[])[] => {
   const id = operation.operationId!
-  const { answers, problems = [], mediaType = 'application/json', texts = none, takes = [] } = operations[id] ?? {}
+  const { kind, answers, problems = [], mediaType = 'application/json', texts = none, takes = [] } = operations[id] ?? {}
   const { parameters = [], requestBody } = operation
   const isOpen = operation.security === undefined
   const asksFor = new Set(parameters.map((parameter) => 'name' in parameter && parameter.name))
@@ -34,7 +34,7 @@ export const complete = (operation: Operation, byMethod: Answers['byMethod'], na
   const schema = withoutText(byMethod.get(id))
   const contentOf = (status: number) => ({
     ...(schema && {
-      [mediaType]: { schema, example: { ...(exampleOf(schema, named, '', id) as object), ...ofCommand(id, status, asked?.example) } },
+      [mediaType]: { schema, example: { ...(exampleOf(schema, named, '', id) as object), ...ofCommand(kind, status, asked?.example) } },
     }),
     ...Object.fromEntries(Object.entries(texts).map(([type, example]) => [type, { schema: { type: 'string' }, example }])),
   })
@@ -76,13 +76,10 @@ const descriptions: Readonly<Record<string, string>> = {
 const withoutText = (schema: JsonSchema | undefined): JsonSchema | undefined =>
   [schema, ...((schema?.['anyOf'] as JsonSchema[] | undefined) ?? [])].find((one) => one && one['type'] !== 'string' && !one['anyOf'])
 
-const kinds = ['createRoom', 'updateRoom', 'changeOwner', 'destroyRoom']
-
 /** What the example of an operation has of the command. */
-const ofCommand = (id: string, status: number, body: unknown): object => {
-  if (!kinds.includes(id)) return {}
+const ofCommand = (kind: string | undefined, status: number, body: unknown): object => {
+  if (kind === undefined) return {}
   const { roomId: _, reason: __, ...parameters } = (body ?? {}) as Readonly<Record<string, unknown>>
-  const kind = id.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)
   return { kind, parameters, ...(status === 202 && { status: 'accepted', confirmation: null }) }
 }
 

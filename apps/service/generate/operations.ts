@@ -1,8 +1,11 @@
 import type { ProblemType } from '#platform'
+import type { OperationKind } from '#room'
 import { checkpoint, pem, vkey } from './examples.js'
 
 type HeaderName = keyof typeof headers
 interface Details {
+  /** Of the operation that a command records. */
+  readonly kind?: OperationKind
   /** Status → headers. Default: the one that Nest answers with, and no headers. */
   readonly answers?: { readonly [status: number]: readonly HeaderName[] }
   /** Beside those that many have. */
@@ -102,10 +105,10 @@ const tree: readonly ProblemType[] = ['ledger-inconsistent', 'not-caught-up']
 
 /** What the code does not say by its types, by operation. The end-to-end tests hold every answer against it. */
 export const operations: { readonly [operationId: string]: Details } = {
-  createRoom: command,
-  updateRoom: command,
-  changeOwner: command,
-  destroyRoom: command,
+  createRoom: { ...command, kind: 'create-room' },
+  updateRoom: { ...command, kind: 'update-room' },
+  changeOwner: { ...command, kind: 'change-owner' },
+  destroyRoom: { ...command, kind: 'destroy-room' },
   listRooms: { answers: { 200: ['ETag'], 304: ['ETag'] }, takes: ['If-None-Match'] },
   getRoom: { ...asOf, answers: { 200: ['ETag', 'Ledger-Position'], 304: ['ETag', 'Ledger-Position'] }, takes: ['If-None-Match'] },
   getRoomHistory: asOf,

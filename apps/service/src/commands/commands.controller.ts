@@ -23,7 +23,7 @@ class Reasoned {
   reason?: string
 }
 
-/** The attributes of a room that a command can set; limits as in live-engine.md §1.2 and §1.4. */
+/** The attributes of a room that a command can set, within the vendor's limits. */
 class RoomInfoFields {
   @OptionalBytes(100, 'Name of the room') roomName?: string
   @OptionalInteger('How many members fit in', { ...integers, minimum: 1 }) maxMemberCount?: number
@@ -93,7 +93,7 @@ export class CreateRoomBody extends IntersectionType(NewRoomFields, OmitType(Roo
 export class CreateRoom extends CommandWith<{ body: CreateRoomBody; asked: Asked }, Operation | Refusal> {}
 
 @CommandHandler(CreateRoom)
-export class CreateRoomHandler implements ICommandHandler<CreateRoom> {
+class CreateRoomHandler implements ICommandHandler<CreateRoom> {
   constructor(private readonly operations: Operations) {}
 
   execute({ given: { body, asked } }: CreateRoom) {
@@ -108,7 +108,7 @@ export class UpdateRoomBody extends IntersectionType(RoomInfoFields, Reasoned) {
 class UpdateRoom extends CommandWith<{ roomId: string; body: UpdateRoomBody; asked: Asked }, Operation | Refused> {}
 
 @CommandHandler(UpdateRoom)
-export class UpdateRoomHandler implements ICommandHandler<UpdateRoom> {
+class UpdateRoomHandler implements ICommandHandler<UpdateRoom> {
   constructor(private readonly operations: Operations) {}
 
   async execute({ given: { roomId, body, asked } }: UpdateRoom): Promise<Operation | Refused> {
@@ -125,7 +125,7 @@ export class ChangeOwnerBody extends Reasoned {
 export class ChangeOwner extends CommandWith<{ roomId: string; body: ChangeOwnerBody; asked: Asked }, Operation | Refusal> {}
 
 @CommandHandler(ChangeOwner)
-export class ChangeOwnerHandler implements ICommandHandler<ChangeOwner> {
+class ChangeOwnerHandler implements ICommandHandler<ChangeOwner> {
   constructor(private readonly operations: Operations) {}
 
   execute({ given: { roomId, body, asked } }: ChangeOwner) {
@@ -138,7 +138,7 @@ export class ChangeOwnerHandler implements ICommandHandler<ChangeOwner> {
 export class DestroyRoom extends CommandWith<{ roomId: string; query: Reasoned; asked: Asked }, Operation | Refusal> {}
 
 @CommandHandler(DestroyRoom)
-export class DestroyRoomHandler implements ICommandHandler<DestroyRoom> {
+class DestroyRoomHandler implements ICommandHandler<DestroyRoom> {
   constructor(private readonly operations: Operations) {}
 
   execute({ given: { roomId, query, asked } }: DestroyRoom) {
@@ -146,6 +146,8 @@ export class DestroyRoomHandler implements ICommandHandler<DestroyRoom> {
     return this.operations.run({ ...asked, kind: 'destroy-room', roomId, reason: query.reason, parameters: {}, call })
   }
 }
+
+export const commandHandlers = [CreateRoomHandler, UpdateRoomHandler, ChangeOwnerHandler, DestroyRoomHandler]
 
 /** Commands: each becomes an operation, is sent to the vendor, and answers with that operation. */
 @ApiTags('commands')

@@ -1,8 +1,5 @@
 import { Module } from '@nestjs/common'
-import { ChangeOwnerHandler, CommandsController, CreateRoomHandler, DestroyRoomHandler, UpdateRoomHandler } from './commands.controller.js'
+import { commandHandlers, CommandsController } from './commands.controller.js'
 
-@Module({
-  controllers: [CommandsController],
-  providers: [CreateRoomHandler, UpdateRoomHandler, ChangeOwnerHandler, DestroyRoomHandler],
-})
+@Module({ controllers: [CommandsController], providers: commandHandlers })
 export class CommandsModule {}

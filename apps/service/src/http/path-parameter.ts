@@ -18,7 +18,7 @@ export const PathParameter =
     ApiParam({ name, type: String, description })(target, method!, Object.getOwnPropertyDescriptor(target, method!)!)
   }
 
-/** The vendor's limit for a room id, in bytes of UTF-8 (live-engine.md §1.2). */
+/** The vendor's limit for a room id, in bytes of UTF-8. */
 const maxRoomId = 48
 
 /** Says why a text cannot be a room id; undefined: it can. */

@@ -31,7 +31,7 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
   if (kind === 'change-owner') return life?.owner !== parameters.newOwner
   if (kind !== 'update-room') return true
   const missing = fieldsAsked(operation).filter((field) => !seen.includes(field))
-  // The vendor's update callback carries all that a command can set, but in no known edition `notice` (live-engine.md §2.4).
+  // The vendor's update callback carries all that a command can set, but in no known edition `notice`.
   return missing.some((field) => field !== 'notice' && !sameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]))
 }
 
