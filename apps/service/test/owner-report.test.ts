@@ -82,6 +82,7 @@ describe("a room's owner report", () => {
   it('given a life, then it tells each owner and the end, with who, why and how late, and where no reason was given', async () => {
     const text = textOf(await reportOf(life))
     for (const said of [
+      'Owners of room Morning show',
       'Name Morning show Status destroyed Last owner carl',
       'The chain of owners is continuous',
       'anna first owner known from: 2026-03-26T17:00:00.000Z until: 2026-03-26T18:00:00.000Z by anna Reason: none given',

@@ -35,6 +35,23 @@ describe('following the log', () => {
     expect(itemsOf(directory.listRooms({ limit: 9 }))).toHaveLength(1)
   })
 
+  it('given a stream that was deleted at the store, then its room is gone, and the others stay', async () => {
+    const memory = createMemoryStore()
+    const reporting: EventStore = {
+      ...memory,
+      async *follow(options) {
+        for await (const batch of memory.follow(options))
+          yield batch.events.some(({ stream }) => stream === 'room-r2') ? { ...batch, deleted: ['room-r1'] } : batch
+      },
+    }
+    await recordRoom(memory, 'r1')
+    const directory = await following(reporting)
+    await caughtUp(directory)
+    await recordRoom(memory, 'r2')
+    await caughtUp(directory)
+    expect(itemsOf(directory.listRooms({ limit: 9 })).map(({ roomId }) => roomId)).toEqual(['r2'])
+  })
+
   it('given an empty log, when caught up, then the lists are empty', async () => {
     const directory = await following(await storeForTest())
     await caughtUp(directory)

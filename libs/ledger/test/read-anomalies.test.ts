@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
-import type { Anomaly } from '#room'
+import { usualLateMs, type Anomaly } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createAnomalies } from '../src/anomalies/read-anomalies.js'
 import { isRefusal } from '../src/refusal.js'
@@ -86,5 +86,19 @@ describe('a walk for callbacks that the index lacks', () => {
   it('given no room, then there is nothing', async () => {
     const { walk } = await given({})
     expect(eventsOf(await walk(50))).toEqual([])
+  })
+})
+
+describe('anomalies of a room without facts', () => {
+  /** The index has one anomaly of the room `asked-for`, and none of the kind that is asked about. */
+  const anomalies = createAnomalies(createMemoryStore(), {
+    roomIds: () => [],
+    listAnomalies: ({ roomId, kinds }) => ({ items: roomId === 'asked-for' && !kinds ? [{} as Anomaly] : [], nextCursor: null, total: {} }),
+  })
+  const ask = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: usualLateMs, limit: 10 })
+
+  it('given that it has an anomaly of another kind, then the list is empty; given none, then the room is not known', async () => {
+    expect(await ask('asked-for')).toMatchObject({ items: [] })
+    expect(await ask('other')).toEqual({ refused: 'unknown-room', roomId: 'other' })
   })
 })

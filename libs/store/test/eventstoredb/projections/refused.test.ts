@@ -4,6 +4,10 @@ import { checkDefinition } from '../../../../../test/double/projections/engine/c
 import { startDouble, type DoubleOptions } from '../../../../../test/double/index.js'
 import { within } from '../../store-fixture.js'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
+import type { Connection } from '../../../src/eventstoredb/connection.js'
+import { ProjectionsRefused } from '../../../src/eventstoredb/projections/refusal.js'
+import type { ProjectionServer } from '../../../src/eventstoredb/projections/server.js'
+import { requireByCategory } from '../../../src/eventstoredb/projections/system-projections.js'
 import { counting } from './workbench.js'
 
 const onADouble = async (options: DoubleOptions, urlOf: (double: Awaited<ReturnType<typeof startDouble>>) => string = ({ url }) => url) => {
@@ -21,6 +25,17 @@ describe('a server that cannot run our projections as it stands', () => {
     const { running, close } = await onADouble({ projections: 'none' })
     await expect(within('an answer', running.start())).rejects.toThrow(/EVENT_STORE_URL.*EVENTSTORE_RUN_PROJECTIONS=All/)
     await close()
+  })
+
+  it('given one that is still making its index of categories, then that is enabled as soon as it is there, and once', async () => {
+    const states = [undefined, 'Stopped', 'Stopped', 'Running']
+    const enabled: string[] = []
+    const server = {
+      status: async () => ({ status: states.shift() ?? (await Promise.reject(new ProjectionsRefused('NotFound'))) }),
+      enable: async (name: string) => void enabled.push(name),
+    } as unknown as ProjectionServer
+    await requireByCategory(server, { closing: new AbortController().signal } as Connection)
+    expect(enabled).toEqual(['$by_category'])
   })
 
   it('given one whose own projections were not started, when ours are started, then its index of categories is enabled', async () => {
