@@ -1,5 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { latestAheadMs, unreportedChanges, type RecordedFact, type RoomState, type UnreportedChange } from '#room'
+import { mayMoveOwnerships } from './ownerships.js'
 
 /** Writes which changes no callback has reported, and when a callback last came. */
 export const createUnreportedWriter = (db: DatabaseSync) => {
@@ -44,10 +45,11 @@ const addedTo = (previous: RoomState | undefined, state: RoomState): readonly Re
   return state.sorted.filter(({ revision }) => revision > (previous?.factRevision ?? -1))
 }
 
-/** Most facts come in their order, by callbacks: they concern no change that was found a while before. */
+/** Facts that come in their order, by callbacks, concern no change that was found a while before, unless they tell of owners. */
 const isUnaffected = (before: readonly UnreportedChange[], previous: RoomState, state: RoomState): boolean => {
   const added = addedTo(previous, state)
-  if (!isExtended(previous, state) || added.some(({ metadata }) => metadata.source === 'reconciliation')) return false
+  if (!isExtended(previous, state) || mayMoveOwnerships(previous, state)) return false
+  if (added.some(({ metadata }) => metadata.source === 'reconciliation')) return false
   const from = Date.parse(added[0]?.metadata.occurredAt ?? '')
   return (
     before.length === 0 ||

@@ -185,6 +185,18 @@ const newestKnownFirst = (a: Anomaly, b: Anomaly): number => {
 const newestFirst = (a: Operation, b: Operation): number =>
   `${b.requestedAt}${b.operationId}` < `${a.requestedAt}${a.operationId}` ? -1 : 1
 
+const telling = (event: Told, second: number, found = false) =>
+  ({ kind: 'tell', told: ['r1', event] as [string, Told], second, loose: false, mine: false, found }) as const
+/** A callback of the same millisecond as a look names the owner before it: only then is the owner of the look a change. */
+const tiedWithLook = [
+  telling({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 0),
+  { kind: 'wait' } as const,
+  telling(tell.ownerChanged('r1', undefined, 'berta'), 10, true),
+  telling(tell.accepted('r1-op-1'), 0),
+  telling({ type: 'RoomObserved', data: { roomId: 'r1', exists: false } }, 0),
+  telling(tell.ownerChanged('r1', 'anna', 'anna'), 10),
+]
+
 describe('the index of any log', () => {
   it('given any streams, batches, restarts, crashes and rebuilds, when caught up, then the rows are those folded by hand', async () => {
     const folder = folderForTest()
@@ -242,7 +254,7 @@ describe('the index of any log', () => {
           }
         },
       ),
-      { numRuns: casesOf(400) },
+      { numRuns: casesOf(400), examples: [[tiedWithLook, 1, 1, undefined]] },
     )
   })
 })
