@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readLines, type Line } from '../src/import/read-records.js'
+import { readLines, readRecords, type Line } from '../src/import/read-records.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 let folder: string
@@ -70,4 +70,13 @@ describe('reading a file line by line', () => {
       ['two', undefined],
     ])
   })
+})
+
+it('given objects in an array, then each says at which byte it ends: the progress of an import is counted by that', async () => {
+  writeFileSync(file, '[{"a":"é"},\n {"b":2}]')
+  const records = await Array.fromAsync(await readRecords(file, { bytes: 0, lines: 0 }))
+  expect(records.map(({ text, end }) => [text, end])).toEqual([
+    ['{"a":"é"}', 11],
+    ['{"b":2}', 21],
+  ])
 })
