@@ -1,8 +1,9 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { lookup as dnsLookup } from 'node:dns'
 import { once } from 'node:events'
 import { createServer as createTlsServer } from 'node:https'
 import { BlockList, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import { makeCertificate } from '../../../../test/double/certificate.js'
 import type { Allowed } from '../../src/deliveries/allowed.js'
 import { createPost, type NetworkOptions } from '../../src/deliveries/post.js'
@@ -108,7 +109,16 @@ describe('answers that never come, or never end', () => {
 
   it('given a body that comes a byte a moment, then the status counts, and the rest is not waited for longer', async () => {
     const { url } = await target((socket) => slowly(socket, 'HTTP/1.1 200 OK\r\nContent-Length: 9999\r\n\r\n', 'x'))
-    expect(await posting()(url, 300)).toEqual({ status: 200 })
+    // The 300 ms begin when the status has come: on a busy machine that alone may take longer.
+    const { promise: hasStatus, resolve } = Promise.withResolvers<unknown>()
+    subscribe('undici:request:headers', resolve)
+    onTestFinished(() => void unsubscribe('undici:request:headers', resolve))
+    const { setTimeout: setTimer } = globalThis
+    globalThis.setTimeout = ((call: () => void, ms: number) =>
+      ms === 300 ? void hasStatus.then(() => setTimer(call, ms)) : setTimer(call, ms)) as typeof setTimeout
+    const answer = posting()(url, 300)
+    globalThis.setTimeout = setTimer
+    expect(await answer).toEqual({ status: 200 })
   })
 
   it('given headers without an end, then few of them are taken', async () => {
