@@ -47,8 +47,8 @@ const addedTo = (previous: RoomState | undefined, state: RoomState): readonly Re
 
 /** Facts that come in their order, by callbacks, concern no change that was found a while before, unless they tell of owners. */
 const isUnaffected = (before: readonly UnreportedChange[], previous: RoomState, state: RoomState): boolean => {
-  const added = addedTo(previous, state)
   if (!isExtended(previous, state) || mayMoveOwnerships(previous, state)) return false
+  const added = addedTo(previous, state)
   if (added.some(({ metadata }) => metadata.source === 'reconciliation')) return false
   const from = Date.parse(added[0]?.metadata.occurredAt ?? '')
   return (

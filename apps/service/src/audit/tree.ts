@@ -9,7 +9,9 @@ const catchUpMs = 5_000
 
 /** The index of an event in the tree, also of one that was written just before. */
 export const findLeaf = async ({ log }: Audit, eventId: string): Promise<number | Refused> => {
-  const isComplete = log.indexOf(eventId) !== undefined || (await log.catchUp(catchUpMs))
+  const index = log.indexOf(eventId)
+  if (index !== undefined) return index
+  const isComplete = await log.catchUp(catchUpMs)
   return log.indexOf(eventId) ?? (isComplete ? { refused: 'not-under-tree', eventId } : { refused: 'tree-behind' })
 }
 

@@ -99,7 +99,11 @@ export const createApp = async ({ settings, service, apiKeys, log, tracing }: Ht
     metrics: metricsScope,
     docs: docsScope,
     admit: createRequestsInWork(),
-    onKnown: forgetting && (async () => void ((await forgetting.isCurrent()) || orProblem({ refused: 'not-caught-up' } as const))),
+    onKnown:
+      forgetting &&
+      (async () => {
+        if (!(await forgetting.isCurrent())) orProblem({ refused: 'not-caught-up' } as const)
+      }),
     accessLog,
   })
   registerStrictJson(fastify)

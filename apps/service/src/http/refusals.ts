@@ -34,6 +34,16 @@ interface More {
 /** Why a use case refused a request. */
 export type Refused = Refusal | { readonly [Kind in keyof More]: { readonly refused: Kind } & More[Kind] }[keyof More]
 
+const unknownReader = (kind: string, name: string): ProblemParts => ({
+  type: 'not-found',
+  detail: `There is no ${kind} ${JSON.stringify(name)}.`,
+})
+
+const readerOfAnother = (kind: string, name: string): ProblemParts => ({
+  type: 'forbidden',
+  detail: `The ${kind} ${JSON.stringify(name)} belongs to another credential: only that one, or one with the scope admin, may use it.`,
+})
+
 const invalid = (field: string, message: string, detail = `${field} ${message}.`): ProblemParts => ({
   type: 'invalid-request',
   detail,
@@ -121,11 +131,8 @@ const problems: { readonly [Kind in Refused['refused']]: (refusal: Extract<Refus
   }),
 
   'bad-place': ({ field, problem }) => ({ ...invalid(field, places[problem].message), type: places[problem].type }),
-  'unknown-consumer': ({ name }) => ({ type: 'not-found', detail: `There is no consumer ${JSON.stringify(name)}.` }),
-  'consumer-of-another': ({ name }) => ({
-    type: 'forbidden',
-    detail: `The consumer ${JSON.stringify(name)} belongs to another credential: only that one, or one with the scope admin, may use it.`,
-  }),
+  'unknown-consumer': ({ name }) => unknownReader('consumer', name),
+  'consumer-of-another': ({ name }) => readerOfAnother('consumer', name),
   // The same text for every owner: the settings of others are not shown.
   'consumer-exists': ({ name }) => ({
     type: 'consumer-exists',
@@ -136,11 +143,8 @@ const problems: { readonly [Kind in Refused['refused']]: (refusal: Extract<Refus
     detail: ofOne ? `One credential may have ${maxConsumersEach} consumers.` : `There are ${maxConsumers} consumers already.`,
     retryAfter: 60,
   }),
-  'unknown-webhook': ({ name }) => ({ type: 'not-found', detail: `There is no webhook ${JSON.stringify(name)}.` }),
-  'webhook-of-another': ({ name }) => ({
-    type: 'forbidden',
-    detail: `The webhook ${JSON.stringify(name)} belongs to another credential: only that one, or one with the scope admin, may use it.`,
-  }),
+  'unknown-webhook': ({ name }) => unknownReader('webhook', name),
+  'webhook-of-another': ({ name }) => readerOfAnother('webhook', name),
   'webhook-exists': ({ name }) => ({
     type: 'webhook-exists',
     detail: `The webhook ${JSON.stringify(name)} has other settings, or belongs to another credential. Delete it first, or use another name.`,
