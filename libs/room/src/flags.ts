@@ -3,22 +3,16 @@ import { followsGap, livesIn, ownersOf } from './as-of.js'
 import { isUnexplained } from './observation.js'
 import { isOdd } from './operations.js'
 import { momentOf, placeFacts } from './timeline.js'
-import { isOwnerRequested, ownersFoundByLooks, type FoundOwner } from './unreported.js'
+import { isOwnerRequested, ownersFoundByLooks } from './unreported.js'
 import type { RoomState } from './room-state.js'
 
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 
-/** Flags that follow from the facts alone. */
-export interface FactFlags {
-  readonly gap: boolean
-  readonly late: boolean
-  readonly anomaly: boolean
-  /** An anomaly too, unless a request of ours explains it. */
-  readonly foundOwners: readonly FoundOwner[]
-}
-
-/** Takes time in proportion to the facts that are held. */
-export const flagsOfFacts = ({ sorted, past }: Pick<RoomState, 'sorted' | 'past'>): FactFlags => {
+/**
+ * Flags that follow from the facts alone. `foundOwners` are an anomaly too, unless a request of ours explains them. Takes time in
+ * proportion to the facts that are held.
+ */
+export const flagsOfFacts = ({ sorted, past }: Pick<RoomState, 'sorted' | 'past'>) => {
   const placed = placeFacts(sorted, momentOf, past?.from)
   const isNew = (at: string): boolean => !past || at > past.until
   const added = placed.filter(({ at }) => isNew(at))
@@ -48,7 +42,9 @@ export const flagsOfFacts = ({ sorted, past }: Pick<RoomState, 'sorted' | 'past'
   }
 }
 
-export const flagsOf = (state: RoomState, { gap, late, anomaly, foundOwners } = flagsOfFacts(state)): readonly RoomFlag[] => {
+/** The marks of a room in a list. */
+export const flagsOf = (state: RoomState): readonly RoomFlag[] => {
+  const { gap, late, anomaly, foundOwners } = flagsOfFacts(state)
   const { operations } = state
   const flags: Readonly<Record<RoomFlag, boolean>> = {
     gap,

@@ -71,13 +71,23 @@ export const lastHeard = (facts: readonly RecordedFact[], before: Pick<RoomState
 export const foldOperations = (facts: readonly RecordedFact[], calls: readonly RoomEvent[]): readonly Operation[] =>
   operationsOf([...calls, ...facts].toSorted((a, b) => a.revision - b.revision))
 
-/** A fact as it is held: with the times that are believed, and without the callback's body, which is most of the memory. */
-const toFolded = (fact: RecordedFact): RecordedFact => {
-  const { callback, ...metadata } = fact.metadata
-  const knownByBytes = callback !== undefined && callback.contentSha256 === undefined
+/**
+ * A fact as it is held: with the times that are believed, and only with the metadata that the domain reads. The rest, above all the
+ * callback's body, is most of the memory. All have one shape, which makes each look at them faster.
+ */
+export const toFolded = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
+  const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata
+  const { occurredAt, recordedAt, timeSource, claimedAt } = believed(metadata)
   const { receivedAt, receivedFrom } = callback ?? {}
-  const backfilled = receivedAt !== undefined ? { receivedAt } : receivedFrom === 'import' ? {} : undefined
-  return { ...fact, metadata: believed(metadata), ...(knownByBytes && { knownByBytes }), ...(backfilled && { backfilled }) }
+  return {
+    id,
+    type,
+    data,
+    revision,
+    metadata: { occurredAt, recordedAt, timeSource, claimedAt, occurredAfter, source, actor, operationId, attribution, erasure },
+    knownByBytes: (callback && callback.contentSha256 === undefined) || undefined,
+    backfilled: receivedAt !== undefined || receivedFrom === 'import' ? { receivedAt } : undefined,
+  } as RecordedFact
 }
 
 type Facts = Pick<RoomState, 'sorted' | 'life'>

@@ -24,7 +24,7 @@ export interface FoundOwner {
 
 /** The owners that only looks found, by all that is known now: a late callback takes the place of the look whose change it reports. */
 export const ownersFoundByLooks = (placed: readonly Placed<RecordedFact>[]): readonly FoundOwner[] =>
-  livesIn(placed).flatMap((life) =>
+  (placed.some(({ fact }) => fact.type === 'RoomObserved' || isFound(fact)) ? livesIn(placed) : []).flatMap((life) =>
     ownersOf(life).flatMap(({ value, link, sinceWithin, by: { fact, at } }, index, spans) => {
       const before = spans[index - 1]
       // The beginning of what a callback reports is known.

@@ -5,6 +5,7 @@ import {
   evolveRoom,
   foldFacts,
   foldRoom,
+  toFolded,
   initialRoom,
   type IncomingFact,
   type RecordedFact,
@@ -60,7 +61,7 @@ describe('folding', () => {
       fc.property(shuffled, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
         const atOnce = foldRoom(again)
         // Without the short cut for facts that are newer than all before.
-        expect({ sorted: atOnce.sorted, life: atOnce.life }).toEqual(foldFacts(again))
+        expect({ sorted: atOnce.sorted, life: atOnce.life }).toEqual(foldFacts(again.map(toFolded)))
         expect(again.reduce((state, fact) => evolveRoom(state, [fact]), initialRoom)).toEqual(atOnce)
         let state = initialRoom
         for (let start = 0, i = 0; start < again.length; i += 1) {

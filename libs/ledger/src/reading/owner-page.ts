@@ -127,6 +127,6 @@ const placeOf = (all: readonly OwnerTrailItem[], room: RoomState, cursor: string
   // Cursors of release 965de60 hold the id of the event and its link, those of 9db1f1e the id alone.
   const [eventId, link]: readonly (string | undefined)[] = decodeCursor(cursor, ['text', 'text']) ?? decodeCursor(cursor, ['text']) ?? []
   const found = all.findIndex((item) => item.eventId === eventId && (link === undefined || item.link === link)) + 1
-  const isErased = eventId !== undefined && room.sorted.some(({ metadata }) => 'erasure' in metadata)
+  const isErased = eventId !== undefined && room.sorted.some(({ metadata }) => metadata.erasure)
   return found > 0 || isErased ? found : undefined
 }
