@@ -64,9 +64,9 @@ describe('what broadcasts came to together', () => {
           const rooms = all.map((facts, n) => ({ roomId: `room ${n}`, facts: facts.filter(isPossible).map(overDays).map(withTotals) }))
           for (const { roomId, facts } of rooms) {
             const half = foldRoom(facts.slice(0, facts.length / 2))
-            writer.write(roomId, half, undefined)
+            writer.write({ roomId, state: half, previous: undefined })
             reader.loadBroadcasts()
-            writer.write(roomId, foldRoom([...facts, ...facts.slice(0, 3)]), half)
+            writer.write({ roomId, state: foldRoom([...facts, ...facts.slice(0, 3)]), previous: half })
           }
           const rows = rooms.flatMap(({ roomId, facts }) => referenceBroadcasts(facts).map((row) => ({ roomId, ...row })))
           const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) => {

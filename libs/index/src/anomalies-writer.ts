@@ -1,11 +1,12 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { anomaliesAdded, anomaliesOf, usualLateMs, type Anomaly, type RoomState } from '#room'
+import { anomaliesAdded, anomaliesOf, usualLateMs, type Anomaly } from '#room'
+import type { TableWriter } from './writer.js'
 
 const options = { lateMs: usualLateMs }
 
 /** Writes what an auditor should look at. */
-export const createAnomaliesWriter = (db: DatabaseSync) => {
-  const find = db.prepare('SELECT event_id, kind, view FROM anomalies WHERE room_id = ?')
+export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
+  const find = db.prepare('SELECT event_id AS eventId, kind, view FROM anomalies WHERE room_id = ?')
   const drop = db.prepare('DELETE FROM anomalies WHERE room_id = ? AND event_id = ? AND kind = ?')
   const put = db.prepare('INSERT INTO anomalies VALUES (?, ?, ?, ?, ?, ?, ?)')
   const write = (anomaly: Anomaly, view = JSON.stringify(anomaly)): void => {
@@ -15,34 +16,21 @@ export const createAnomaliesWriter = (db: DatabaseSync) => {
     drop.run(roomId, eventId, kind)
     put.run(roomId, eventId, kind, knownAt, occurredAt, Number(reviews !== undefined), view)
   }
-  return {
-    /** @param previous the room as the rows show it so far; undefined when there are none */
-    write: (roomId: string, state: RoomState, previous: RoomState | undefined): void => {
-      const added = previous && anomaliesAdded(roomId, previous, state, options)
-      if (added) return added.forEach((anomaly) => write(anomaly))
-      // Of a long room, only what is held can have changed.
-      const rows = !previous
-        ? []
-        : state.past
-          ? anomaliesOf(roomId, previous, options).map(viewOf)
-          : find.all(roomId).map((row) => toView(String(row['event_id']), String(row['kind']), String(row['view'])))
-      const written = new Map(rows.map((row) => [row.key, row]))
-      for (const anomaly of anomaliesOf(roomId, state, options)) {
-        const { key, view } = viewOf(anomaly)
-        if (written.get(key)?.view !== view) write(anomaly, view)
-        written.delete(key)
-      }
-      for (const { eventId, kind } of written.values()) drop.run(roomId, eventId, kind)
-    },
+  return ({ roomId, state, previous }) => {
+    const added = previous && anomaliesAdded(roomId, previous, state, options)
+    if (added) return added.forEach((anomaly) => write(anomaly))
+    // Of a long room, only what is held can have changed.
+    const rows = !previous ? [] : state.past ? anomaliesOf(roomId, previous, options).map(toRow) : (find.all(roomId) as unknown as Row[])
+    const written = new Map(rows.map((row) => [keyOf(row), row]))
+    for (const anomaly of anomaliesOf(roomId, state, options)) {
+      const row = toRow(anomaly)
+      if (written.get(keyOf(row))?.view !== row.view) write(anomaly, row.view)
+      written.delete(keyOf(row))
+    }
+    for (const { eventId, kind } of written.values()) drop.run(roomId, eventId, kind)
   }
 }
 
-interface View {
-  readonly key: string
-  readonly eventId: string
-  readonly kind: string
-  readonly view: string
-}
-
-const toView = (eventId: string, kind: string, view: string): View => ({ key: `${eventId} ${kind}`, eventId, kind, view })
-const viewOf = (anomaly: Anomaly): View => toView(anomaly.eventIds.at(-1)!, anomaly.kind, JSON.stringify(anomaly))
+type Row = Readonly<Record<'eventId' | 'kind' | 'view', string>>
+const toRow = (anomaly: Anomaly): Row => ({ eventId: anomaly.eventIds.at(-1)!, kind: anomaly.kind, view: JSON.stringify(anomaly) })
+const keyOf = ({ eventId, kind }: Row): string => `${eventId} ${kind}`

@@ -12,17 +12,10 @@ import {
   type RoomState,
   type VendorAnswer,
 } from '#room'
+import type { RoomChange } from './writer.js'
 
-export interface FoldedRoom {
+export interface FoldedRoom extends RoomChange, Folded<RoomState> {
   readonly stream: string
-  readonly state: RoomState
-  /** As it was before the batch; undefined for a room that begins with it. */
-  readonly previous: RoomState | undefined
-  /** Of the last event in `state`. */
-  readonly revision: number
-  readonly position: bigint
-  /** When the newest of the events was recorded that were folded now. */
-  readonly recordedAt: string
 }
 
 /** RFC 3339; empty where another program wrote the event and left it out. */
@@ -52,9 +45,9 @@ export const createRoomFolder = (
 
   const foldOn = (stream: string, events: readonly RecordedEvent[], previous?: RoomState): FoldedRoom => {
     const state = evolveRoom(previous ?? initialRoom, readRoomEvents(events, deniesRoom))
-    const recordedAt = events.map(recordedAtOf).reduce((newest, time) => (time > newest ? time : newest))
+    const recordedAt = events.map(recordedAtOf).reduce(latestOf)
     const { revision, position } = events.at(-1)!
-    return { stream, state, previous, revision, position, recordedAt }
+    return { stream, roomId: roomIdOf(stream), state, previous, revision, position, recordedAt }
   }
   const readUpTo = async (stream: string, revision: number, from = 0): Promise<readonly RecordedEvent[]> =>
     revision < from

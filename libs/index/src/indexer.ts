@@ -1,10 +1,11 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { EventLog, RecordedEvent } from '#store'
-import { readLogCheckpoint } from '#index/derived'
+import { logCheckpointWriter, readLogCheckpoint } from '#index/derived'
 import { roomIdOf, roomPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createRoomFolder, recordedAtOf, type FoldedRoom, type FolderOptions } from './fold-rooms.js'
 import { createRoomStates } from './room-states.js'
+import { newestRecordedAtSql } from './schema.js'
 import { createWriter } from './writer.js'
 
 /** Facts of the rooms that one transaction writes while the index is built: all of them are in memory. */
@@ -15,9 +16,12 @@ export const createIndexer = (db: DatabaseSync, store: EventLog, options: Folder
   const writer = createWriter(db)
   const states = createRoomStates(db)
   const folder = createRoomFolder(store, options, states.read)
+  const writeCheckpoint = logCheckpointWriter(db)
+  const raise = db.prepare('UPDATE room_views SET recorded_at = :recordedAt WHERE room_id = :roomId AND recorded_at < :recordedAt')
+  const findAbsent = db.prepare('SELECT value FROM json_each(?) WHERE NOT EXISTS (SELECT 1 FROM room_views WHERE room_id = value)')
   /** An index without a checkpoint is built up to here first. */
   let builtTo = readLogCheckpoint(db) && -1n
-  let newest = writer.newestRecordedAt()
+  let newest = String(db.prepare(newestRecordedAtSql).get()?.['recorded_at'] ?? '')
 
   /**
    * Events whose time is older than that of one before them in the log: instances have clocks of their own. They count as recorded
@@ -36,10 +40,10 @@ export const createIndexer = (db: DatabaseSync, store: EventLog, options: Folder
   const write = (folded: readonly FoldedRoom[], behind: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
     const reduced = folded.map((room) => ({ ...room, state: folder.reduce(room.state) }))
     inTransaction(db, () => {
-      for (const { stream, state, previous, recordedAt } of folded) writer.writeRoom(roomIdOf(stream), state, previous, recordedAt)
-      for (const room of reduced) if (room.state.past && room.state.past !== room.previous?.past) states.write(roomIdOf(room.stream), room)
-      for (const [stream, recordedAt] of behind) writer.raiseRecordedAt(roomIdOf(stream), recordedAt)
-      if (checkpoint) writer.writeCheckpoint(checkpoint)
+      writer.write(folded)
+      for (const room of reduced) if (room.state.past && room.state.past !== room.previous?.past) states.write(room.roomId, room)
+      for (const [stream, recordedAt] of behind) raise.run({ roomId: roomIdOf(stream), recordedAt })
+      if (checkpoint) writeCheckpoint(checkpoint)
     })
     // Rooms that are written whole, as in a rebuild, are mostly old: they would only fill the memory.
     if (checkpoint) folder.keep(reduced)
@@ -51,7 +55,7 @@ export const createIndexer = (db: DatabaseSync, store: EventLog, options: Folder
   const build = async (events: readonly RecordedEvent[], end: bigint): Promise<void> => {
     const first = new Map(events.toReversed().map(({ stream, revision }) => [stream, revision]))
     // Of a stream that was truncated at the store, the first event is gone.
-    const absent = new Set(writer.absentAmong([...first.keys()].map(roomIdOf)))
+    const absent = new Set(findAbsent.all(JSON.stringify([...first.keys()].map(roomIdOf))).map(({ value }) => value))
     const streams = [...first].filter(([stream, revision]) => revision === 0 || absent.has(roomIdOf(stream))).map(([stream]) => stream)
     await writeWhole(streams, end)
     const last = events.at(-1)!
@@ -60,7 +64,7 @@ export const createIndexer = (db: DatabaseSync, store: EventLog, options: Folder
 
   const remove = (streams: readonly string[]): void => {
     inTransaction(db, () => {
-      for (const stream of streams) writer.removeRoom(roomIdOf(stream))
+      for (const stream of streams) writer.remove(roomIdOf(stream))
     })
     for (const stream of streams) folder.forget(stream)
   }

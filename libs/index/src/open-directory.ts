@@ -16,7 +16,7 @@ export interface DirectoryOptions {
   readonly deniesRoom?: (answer: VendorAnswer) => boolean
   /** Events taken in by one transaction at the most. */
   readonly batchSize?: number
-  /** Facts and operations of folded rooms that are held in memory, a few hundred bytes each. Default 50,000. */
+  /** Facts and operations of folded rooms that are held in memory, a few hundred bytes each. Default 100,000. */
   readonly cacheSize?: number
   /** How many facts of each room are held. */
   readonly held?: Held
@@ -34,7 +34,7 @@ export const openDirectory = async (options: DirectoryOptions): Promise<Director
 
 /** The half that follows the log and writes; it may run in a thread of its own. @throws as `openDirectory` */
 export const openIndexWriter = (options: DirectoryOptions): Promise<FollowsLog> => {
-  const { store, log = () => undefined, deniesRoom = () => false, cacheSize = 50_000, held } = options
+  const { store, log = () => undefined, deniesRoom = () => false, cacheSize = 100_000, held } = options
   return keepDerivedFile({
     ...options,
     log,

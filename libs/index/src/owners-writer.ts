@@ -1,18 +1,19 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { ownershipsOf, type RoomState } from '#room'
-import { namedOwners } from './ownerships.js'
+import { ownershipsOf, ownersIn, type RecordedFact, type RoomState } from '#room'
+import type { TableWriter } from './writer.js'
 
-/** Rows by their keys, as far as they are written. */
-interface Rows {
-  readonly ownerships: ReadonlyMap<string, readonly [account: string, since: string, roomId: string, eventId: string, view: string]>
-  readonly named: ReadonlyMap<
-    string,
-    readonly [account: string, roomId: string, knownAt: string, since: string | null, until: string | null]
-  >
+/** An account that facts of a room name as an owner, whatever came of it: seen from another time it may have owned the room. */
+interface NamedOwner {
+  /** When it was first recorded that it is named. */
+  knownAt: string
+  /** By all that is known it did not own the room before (`''`: nobody knows since when; `null`: it never did). */
+  since: string | null
+  /** Nor from then on (`null`: it still does, or never did). */
+  until: string | null
 }
 
 /** Writes whose a room was. With each fact one or two intervals of a hundred change: only those are written. */
-export const createOwnersWriter = (db: DatabaseSync) => {
+export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   const dropOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
   const putOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?)')
   const putNamed = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
@@ -22,37 +23,50 @@ export const createOwnersWriter = (db: DatabaseSync) => {
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),
        until = CASE WHEN excluded.since IS NULL THEN until ELSE excluded.until END`,
   )
-  return {
-    /** @param previous the room as the rows show it so far; undefined when there are none */
-    write: (roomId: string, state: RoomState, previous: RoomState | undefined): void => {
-      const before = previous && toRows(roomId, previous)
-      const { ownerships, named } = toRows(roomId, state)
-      for (const [key, [account, since, , eventId]] of before?.ownerships ?? [])
-        if (!ownerships.has(key)) dropOwnership.run(account, since, roomId, eventId)
-      for (const [key, row] of ownerships) if (before?.ownerships.get(key)?.[4] !== row[4]) putOwnership.run(...row)
-      // An account that was once named stays so.
-      for (const [account, row] of named) if (!isSame(before?.named.get(account), row)) (state.past ? widenNamed : putNamed).run(...row)
-    },
+  return ({ roomId, state, previous }) => {
+    if (previous && !mayMoveOwnerships(previous, state)) return
+    const before = previous && toRows(roomId, previous)
+    const { ownerships, named } = toRows(roomId, state)
+    for (const [key, { account, since, eventId }] of before?.ownerships ?? [])
+      if (!ownerships.has(key)) dropOwnership.run(account, since, roomId, eventId)
+    for (const [key, { account, since, eventId, view }] of ownerships)
+      if (before?.ownerships.get(key)?.view !== view) putOwnership.run(account, since, roomId, eventId, view)
+    // An account that was once named stays so.
+    for (const [account, { knownAt, since, until }] of named) {
+      const row = before?.named.get(account)
+      if (row?.knownAt !== knownAt || row.since !== since || row.until !== until)
+        (state.past ? widenNamed : putNamed).run(account, roomId, knownAt, since, until)
+    }
   }
 }
 
-const isSame = (one: readonly unknown[] | undefined, other: readonly unknown[]): boolean =>
-  one !== undefined && one.every((value, index) => value === other[index])
-
-const toRows = (roomId: string, state: RoomState): Rows => {
-  const ownerships = ownershipsOf(roomId, state)
-  return {
-    ownerships: new Map(
-      ownerships.map(({ account, ...ownership }) => {
-        const { eventId, since } = ownership
-        return [JSON.stringify([account, since, eventId]), [account, since ?? '', roomId, eventId, JSON.stringify(ownership)]]
-      }),
-    ),
-    named: new Map(
-      namedOwners(state.sorted, ownerships).map(({ account, knownAt, owned }) => [
-        account,
-        [account, roomId, knownAt, owned?.since ?? null, owned?.until ?? null],
-      ]),
-    ),
+const toRows = (roomId: string, state: RoomState) => {
+  const ownerships = new Map<string, Readonly<Record<'account' | 'since' | 'eventId' | 'view', string>>>()
+  const named = new Map<string, NamedOwner>()
+  for (const fact of state.sorted) {
+    const { from, to } = ownersIn(fact)
+    const { recordedAt: knownAt } = fact.metadata
+    // The facts stand in the order in which they happened, not in that in which they were recorded.
+    for (const account of [from, to])
+      if (account !== undefined && knownAt <= (named.get(account)?.knownAt ?? knownAt))
+        named.set(account, { knownAt, since: null, until: null })
   }
+  for (const { account, ...ownership } of ownershipsOf(roomId, state)) {
+    const { eventId, since, sinceWithin, until, untilWithin } = ownership
+    ownerships.set(`${since} ${eventId} ${account}`, { account, since: since ?? '', eventId, view: JSON.stringify(ownership) })
+    const owner = named.get(account)!
+    const [first, last] = [since ?? sinceWithin?.after ?? '', until ?? untilWithin?.by ?? null]
+    if (owner.since === null || last === null || (owner.until !== null && owner.until < last)) owner.until = last
+    if (owner.since === null || first < owner.since) owner.since = first
+  }
+  return { ownerships, named }
+}
+
+const tellOfOwners = new Set<RecordedFact['type']>(['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
+
+/** Whether the facts that came in since can have moved an interval: those of another kind, at the end, cannot. */
+const mayMoveOwnerships = ({ sorted: before }: RoomState, { sorted }: RoomState): boolean => {
+  if (sorted.length === before.length) return false
+  const onlyAtTheEnd = before.length > 0 && sorted[before.length - 1] === before.at(-1)
+  return !onlyAtTheEnd || sorted.slice(before.length).some(({ type }) => tellOfOwners.has(type))
 }

@@ -1,7 +1,8 @@
 import { hash } from 'node:crypto'
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
-import { cutsIn, type Cut, type RoomState } from '#room'
+import { cutsIn, type Cut } from '#room'
 import { isDoubtful } from './schema.js'
+import type { TableWriter } from './writer.js'
 
 /** Events between two cuts that are kept, at the least. */
 const spacing = 25
@@ -24,27 +25,23 @@ export interface PartRequest {
 }
 
 /** Keeps where the streams of rooms can be cut. */
-export const createCutsWriter = (db: DatabaseSync) => {
+export const createCutsWriter = (db: DatabaseSync): TableWriter => {
   const put = db.prepare('INSERT OR REPLACE INTO room_cuts VALUES (?, ?, ?, ?, ?)')
   const findLast = db.prepare('SELECT max(revision) AS revision FROM room_cuts WHERE room_id = ?')
   const drop = db.prepare('DELETE FROM room_cuts WHERE room_id = ? AND created_at >= ?')
-  return {
-    /** @param previous the room as the rows show it so far; undefined when there are none */
-    write: (roomId: string, state: RoomState, previous: RoomState | undefined): void => {
-      if (!previous && (state.life?.life ?? 0) < 2) return
-      const added = state.sorted.filter(({ revision }) => revision > (previous?.factRevision ?? -1))
-      const [earliest] = added
-      if (!earliest) return
-      if (earliest.metadata.occurredAt <= (previous?.sorted.at(-1)?.metadata.occurredAt ?? ''))
-        drop.run(roomId, earliest.metadata.occurredAt)
-      if (!added.some(({ type }) => type === 'RoomCreated')) return
-      let last = Number(findLast.get(roomId)?.['revision'] ?? 0)
-      for (const { revision, life, createdAt } of cutsIn(state)) {
-        if (revision < last + spacing) continue
-        put.run(roomId, revision, life, createdAt, checksumOf(roomId, revision, life, createdAt))
-        last = revision
-      }
-    },
+  return ({ roomId, state, previous }) => {
+    if (!previous && (state.life?.life ?? 0) < 2) return
+    const added = state.sorted.filter(({ revision }) => revision > (previous?.factRevision ?? -1))
+    const [earliest] = added
+    if (!earliest) return
+    if (earliest.metadata.occurredAt <= (previous?.sorted.at(-1)?.metadata.occurredAt ?? '')) drop.run(roomId, earliest.metadata.occurredAt)
+    if (!added.some(({ type }) => type === 'RoomCreated')) return
+    let last = Number(findLast.get(roomId)?.['revision'] ?? 0)
+    for (const { revision, life, createdAt } of cutsIn(state)) {
+      if (revision < last + spacing) continue
+      put.run(roomId, revision, life, createdAt, checksumOf(roomId, revision, life, createdAt))
+      last = revision
+    }
   }
 }
 

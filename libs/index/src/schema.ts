@@ -59,11 +59,9 @@ const tables = `
   ) STRICT, WITHOUT ROWID;
   CREATE INDEX doubtful_ownerships ON ownerships (room_id) WHERE ${isDoubtful};
 
-  CREATE TABLE broadcasts (
-    id INTEGER PRIMARY KEY, room_id TEXT NOT NULL, life INTEGER NOT NULL, change INTEGER NOT NULL, view TEXT NOT NULL, UNIQUE (room_id, life)
-  ) STRICT;
+  CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, view TEXT, UNIQUE (room_id, life)) STRICT;
   CREATE TABLE broadcast_figures (
-    change INTEGER PRIMARY KEY, broadcast INTEGER NOT NULL, owners TEXT, room_id TEXT, life INTEGER NOT NULL,
+    change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners TEXT, room_id TEXT, life INTEGER,
     from_ms, to_ms, earliest_ms, latest_ms, seconds, cause TEXT, leader TEXT,
     viewers, gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms
   );
@@ -105,7 +103,7 @@ export const tablesOfRooms = [
 ]
 
 /** The version grows with every change of the tables above, or of what belongs into them. */
-export const directoryTables: DerivedTables = { formatVersion: 16, tables }
+export const directoryTables: DerivedTables = { formatVersion: 17, tables }
 
 /** Whatever is recorded later counts as recorded then or later. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -21,7 +21,7 @@ describe('where a room can be cut', () => {
   }
   beforeEach(() => {
     db = createDerivedFile(':memory:', directoryTables)
-    createCutsWriter(db).write('r', foldRoom(facts), undefined)
+    createCutsWriter(db)({ roomId: 'r', state: foldRoom(facts), previous: undefined, recordedAt: '' })
   })
 
   it('given lives, when some events are asked for, then the part around them begins and ends between two lives', () => {
@@ -38,7 +38,7 @@ describe('where a room can be cut', () => {
 
   it('given a fact that comes late, then there is no cut behind it any more', () => {
     const late = updated({ roomName: 'late' }).at(44_500, {}, { revision: 100 })
-    createCutsWriter(db).write('r', foldRoom([...facts, late]), foldRoom(facts))
+    createCutsWriter(db)({ roomId: 'r', state: foldRoom([...facts, late]), previous: foldRoom(facts), recordedAt: '' })
     expect(partAround()).toEqual([30, undefined])
   })
 })
