@@ -12,7 +12,7 @@ const rootOf = ({ readNode }: ReturnType<typeof readStoredTree>, size: number): 
 
 it('given a batch that fails in the middle, then nothing of it is kept, and the next batch finds the tree complete', () => {
   const db = createDerivedFile(':memory:', auditTables)
-  const { grow: take } = growStoredTree(db, ['room-'])
+  const { take } = growStoredTree(db, ['room-'])
   const tree = readStoredTree(db)
   const first = Array.from({ length: 200 }, (_, n) => event(n))
   take(first)
@@ -32,7 +32,7 @@ it('given a batch that fails in the middle, then nothing of it is kept, and the 
 
 it('given a size, then it is taken when the tree has so many leaves, and refused when it has not or none could', () => {
   const db = createDerivedFile(':memory:', auditTables)
-  growStoredTree(db, ['room-']).grow([event(0), event(1)])
+  growStoredTree(db, ['room-']).take([event(0), event(1)])
   const { within } = readStoredTree(db)
   expect([0, 1, 2].map(within)).toEqual([0, 1, 2])
   for (const size of [3, -1, 0.5]) expect(() => within(size)).toThrow(RangeError)

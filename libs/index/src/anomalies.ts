@@ -38,21 +38,11 @@ export const totalsSql = (filter: AnomalyFilter): string => {
 
 /** Lists what an auditor should look at. */
 export const createAnomalyReader = (db: DatabaseSync) => ({
-  listAnomalies: ({ limit, cursor, ...filter }: AnomalyFilter & PageRequest): AnomaliesPage | { readonly refused: 'bad-cursor' } => {
+  listAnomalies: (filter: AnomalyFilter & PageRequest): AnomaliesPage | { readonly refused: 'bad-cursor' } => {
     const where = anomalyConditions(filter)
-    const page = readPage<Anomaly>({
-      db,
-      table: 'anomalies',
-      where,
-      ...anomalyOrder,
-      carrying: 'view',
-      toItem: ({ view }) => JSON.parse(String(view)) as Anomaly,
-      limit,
-      cursor,
-    })
+    const page = readPage<Anomaly>(db, filter, { table: 'anomalies', where, ...anomalyOrder })
     if ('refused' in page) return page
     const totals = db.prepare(totalsSql(filter)).all(...where.flatMap(([, ...values]) => values))
     return { ...page, total: Object.fromEntries(totals.map(({ kind, total }) => [kind, total])) }
   },
 })
-export type AnomalyReader = ReturnType<typeof createAnomalyReader>

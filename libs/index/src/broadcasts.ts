@@ -4,7 +4,7 @@ import { createBroadcastColumns, type BroadcastColumns } from './broadcast-colum
 import type { SumBy } from './add-broadcasts.js'
 import { createSums, type GrowingSums, type Stretch, type SumFilter } from './broadcast-sums.js'
 import { createFirstOfMany } from './first-of-many.js'
-import { cursorAfter, keyIn, type Listed, type PageRequest } from './paging.js'
+import { cursorAfter, fromView, keyIn, type Listed, type PageRequest } from './paging.js'
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
@@ -74,7 +74,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const page = found.slice(0, limit)
     const end = page.at(-1)
     return {
-      items: page.map((broadcast) => JSON.parse(String(view.get(broadcast)?.['view'])) as Broadcast),
+      items: page.map((broadcast) => fromView<Broadcast>(view.get(broadcast)!)),
       nextCursor: end !== undefined && found.length > limit ? cursorAfter(list, [valueOf(end), roomIdOf(end), life[end]]) : null,
     }
   }
@@ -105,7 +105,6 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     },
   }
 }
-export type BroadcastReader = ReturnType<typeof createBroadcastReader>
 
 const compareTexts = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 

@@ -1,11 +1,4 @@
-import type { AnomalyReader } from './anomalies.js'
-import type { BroadcastSum } from './broadcast-sums.js'
-import type { BroadcastReader } from './broadcasts.js'
-import type { Listed, PageRequest } from './paging.js'
-import type { PartRequest, RoomPart } from './room-cuts.js'
-import type { Folded } from '#store'
-import type { ReadsFile } from '#index/derived'
-import type { Operation, OperationStatus, Ownership, RoomFlag, RoomState, RoomView, Standpoint } from '#room'
+import type { OperationStatus, RoomFlag, RoomView } from '#room'
 
 export interface RoomFilter {
   readonly status?: 'active' | 'destroyed'
@@ -31,13 +24,6 @@ export interface OperationFilter {
   readonly requestedBy?: string
   /** RFC 3339 UTC with milliseconds. */
   readonly since?: string
-}
-
-/** A part of a list of room ids, in their order. */
-export interface IdsRequest {
-  readonly limit: number
-  /** The last room of the page before; it need not be there any more. */
-  readonly after?: string | undefined
 }
 
 /** A room as the index has it. */
@@ -85,60 +71,3 @@ export interface UnreportedChange {
   readonly eventId: string
   readonly foundAt: string
 }
-
-/** The queries of the index. */
-export interface Reader extends AnomalyReader, BroadcastReader {
-  /** Rooms that facts are known of. */
-  listRooms(query: RoomFilter & PageRequest): Listed<IndexedRoom>
-  /** A long room without its past, as it was at a revision: the events after it make it the room of today. */
-  storedRoom(roomId: string, onDamaged?: () => void): Folded<RoomState> | undefined
-  /** The shortest part of a room that holds what is asked for. */
-  roomPart(roomId: string, request: PartRequest): RoomPart
-  /** Revision of the newest fact that the index has of a room; -1: none. */
-  newestFactOf(roomId: string): number
-  /** Lives of a room of which an owner, or the end, is only known within bounds, in their order. */
-  doubtfulLives(roomId: string): readonly number[]
-  /** Whatever is recorded of a room from now on, `recordedSince` finds it with this time; undefined while there is no room. */
-  recordedUntil(): string | undefined
-  findOperation(operationId: string): { readonly roomId: string } | undefined
-  /** Newest first. */
-  listOperations(query: OperationFilter & PageRequest): Listed<Operation>
-  /** Rooms and accounts by a part of what somebody remembers. @param limit of each */
-  search(text: string, limit: number): Found
-  /** Neither confirmed nor rejected, oldest first. @param query.after the last operation of the page before */
-  openOperations(query: {
-    readonly limit: number
-    readonly after?: Pick<Operation, 'requestedAt' | 'operationId'> | undefined
-  }): readonly Operation[]
-  /** Rooms with a fact after their end that no look at the vendor has explained yet. */
-  roomsToAskAbout(query: IdsRequest): readonly string[]
-  /** Rooms that a fact is known of, or that a command was about. */
-  roomIds(query: IdsRequest): readonly string[]
-  /** @param since RFC 3339 UTC with milliseconds: those that were found later are counted */
-  unreported(since: string): Unreported
-  /** The newest of them. */
-  listUnreported(since: string, limit: number): readonly UnreportedChange[]
-  /** Rooms that the ledger holds to be there. */
-  activeRooms(query: IdsRequest): readonly string[]
-  /** How many of these rooms it holds to be there. */
-  countActive(roomIds: readonly string[]): number
-  /** A random one of them; undefined when there is none. */
-  anyActiveRoom(): string | undefined
-  /** By `since`, newest first; those whose beginning was not seen come last. */
-  ownerships(account: string, page: PageRequest): Listed<Ownership>
-  /**
-   * Rooms of which an account may have been the owner, seen from another time, by id: those of which it was, and some more.
-   * @param query.from the first id that may be among them
-   */
-  roomsNaming(account: string, query: Standpoint & { readonly from: string; readonly limit: number }): readonly string[]
-}
-
-/** The search index over rooms, operations and ownerships: follows the log, can be rebuilt from it, is never the truth. */
-export type Directory = Omit<Reader, 'loadBroadcasts' | 'sumBroadcasts'> &
-  Omit<ReadsFile<unknown>, 'ask'> & {
-    /** Brings the figures of all broadcasts into memory, bit by bit: otherwise the first list or sum does it at once, and all else waits. */
-    loadBroadcasts(): Promise<void>
-    /** Has all rows of a room computed again from its events, in the background. */
-    repairRoom(roomId: string): void
-    sumBroadcasts(...query: Parameters<Reader['sumBroadcasts']>): Promise<readonly BroadcastSum[]>
-  }

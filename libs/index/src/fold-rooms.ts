@@ -22,11 +22,12 @@ export interface FoldedRoom extends RoomChange, Folded<RoomState> {
 export const recordedAtOf = ({ metadata: { recordedAt } }: RecordedEvent): string => (typeof recordedAt === 'string' ? recordedAt : '')
 
 export interface FolderOptions {
-  /** Facts and operations of the rooms used last that are held together. */
-  readonly cacheSize: number
-  readonly deniesRoom: (answer: VendorAnswer) => boolean
+  /** Facts and operations of the rooms used last that are held together, a few hundred bytes each. Default 100,000. */
+  readonly cacheSize?: number
+  /** Whether an answer says that the vendor has no such room: the room is then to be asked about. Default: none says so. */
+  readonly deniesRoom?: (answer: VendorAnswer) => boolean
   /** How many facts of each room are held. */
-  readonly held?: Held | undefined
+  readonly held?: Held
 }
 
 /** An event takes many times the memory of its fact. */
@@ -35,7 +36,7 @@ const eventsAFold = 2_000
 /** Folds batches of the log, room by room. @param stored a room without its past, as it was stored last */
 export const createRoomFolder = (
   store: EventLog,
-  { cacheSize, deniesRoom, held }: FolderOptions,
+  { cacheSize = 100_000, deniesRoom = () => false, held }: FolderOptions,
   stored: (roomId: string) => Folded<RoomState> | undefined,
 ) => {
   const rooms = new LRUCache<string, Pick<FoldedRoom, 'state' | 'revision'>>({

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { EventLog, RecordedEvent } from '#store'
-import { logCheckpointWriter, readLogCheckpoint } from '#index/derived'
+import type { RecordedEvent } from '#store'
+import { logCheckpointWriter, readLogCheckpoint, type DerivedWriter, type KeepOptions } from '#index/derived'
 import { roomIdOf, roomPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createRoomFolder, recordedAtOf, type FoldedRoom, type FolderOptions } from './fold-rooms.js'
@@ -12,7 +12,8 @@ import { createWriter } from './writer.js'
 const factsAtOnce = 5_000
 
 /** Writes what events of the log make of their rooms. */
-export const createIndexer = (db: DatabaseSync, store: EventLog, options: FolderOptions) => {
+export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOptions): DerivedWriter => {
+  const { store, log } = options
   const writer = createWriter(db)
   const states = createRoomStates(db)
   const folder = createRoomFolder(store, options, states.read)
@@ -85,14 +86,17 @@ export const createIndexer = (db: DatabaseSync, store: EventLog, options: Folder
   }
 
   return {
-    remove,
+    remove: (streams) => {
+      remove(streams)
+      log?.(`the store reports streams as deleted; their rooms are gone: ${streams.join(', ')}`)
+    },
     /** Forgets rooms whose events are others now, and writes anew those that are still there. */
-    rewrite: async (streams: readonly string[]): Promise<void> => {
+    rewrite: async ({ streams }) => {
       const rooms = streams.filter((stream) => stream.startsWith(roomPrefix))
       remove(rooms)
       await writeWhole(rooms, readLogCheckpoint(db)!.position)
     },
-    take: async (events: readonly RecordedEvent[]): Promise<void> => {
+    take: async (events) => {
       const end = (builtTo ??= (await store.last([roomPrefix]))!.position)
       const old = events.filter(({ position }) => position <= end)
       const recent = events.slice(old.length)

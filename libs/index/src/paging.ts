@@ -19,47 +19,43 @@ export type Condition = readonly [sql: string, ...values: SQLInputValue[]]
 /** A condition where a value is asked for. */
 export const when = (value: SQLInputValue | undefined, sql: string): Condition[] => (value === undefined ? [] : [[sql, value]])
 
-export interface PagedQuery<T> {
-  readonly db: DatabaseSync
+export interface PagedQuery {
   readonly table: string
   readonly where: readonly Condition[]
   /** The columns that order the rows, together unique among those that `where` leaves. */
   readonly order: readonly string[]
   readonly descending: boolean
-  /** A column that `toItem` needs beside those of the order. */
-  readonly carrying?: string
-  readonly toItem: (row: Record<string, SQLOutputValue>) => T
-  readonly limit: number
-  readonly cursor?: string | undefined
+  /** Where the item is, as JSON. */
+  readonly view?: string
 }
+
+/** The item that a row holds as JSON. */
+export const fromView = <Item>({ view }: Record<string, SQLOutputValue>): Item => JSON.parse(String(view)) as Item
 
 /**
  * Pages by key, not by offset: rows that come or go meanwhile neither repeat nor hide others. A row whose own key
  * changes (a room that is updated, in the order of updates) stands at its new place.
  */
-export const readPage = <T>(query: PagedQuery<T>): Listed<T> => {
-  const { db, table, order, descending, toItem, limit, cursor } = query
+export const readPage = <Item>(db: DatabaseSync, { limit, cursor }: PageRequest, query: PagedQuery): Listed<Item> => {
+  const { table, order, descending } = query
   const list = `${table}:${descending ? '-' : ''}${order.join()}`
   const after = cursor === undefined ? undefined : keyIn(cursor, list, order.length)
   if (cursor !== undefined && !after) return { refused: 'bad-cursor' }
-  const { sql, values } = pageSql(query, after)
+  const { sql, values } = pageSql({ view: 'view', ...query }, after)
   // One more than asked for shows whether there is another page.
   const found = db.prepare(sql).all(...values, limit + 1)
   const rows = found.slice(0, limit)
   const last = rows.at(-1)
   const key = last && found.length > limit && order.map((column) => last[column])
-  return { items: rows.map(toItem), nextCursor: key ? cursorAfter(list, key) : null }
+  return { items: rows.map(fromView<Item>), nextCursor: key ? cursorAfter(list, key) : null }
 }
 
 /** The values are those of all question marks but the last, the limit. */
-export const pageSql = (
-  { table, where, order, descending, carrying }: Pick<PagedQuery<unknown>, 'table' | 'where' | 'order' | 'descending' | 'carrying'>,
-  after: readonly string[] = [],
-): { readonly sql: string; readonly values: readonly SQLInputValue[] } => {
+export const pageSql = ({ table, where, order, descending, view }: PagedQuery, after: readonly string[] = []) => {
   const beyond: Condition[] =
     after.length === 0 ? [] : [[`(${order.join()}) ${descending ? '<' : '>'} (${order.map(() => '?').join()})`, ...after]]
   const conditions = [...where, ...beyond]
-  const columns = carrying === undefined ? order : [...order, carrying]
+  const columns = view === undefined ? order : [...order, view]
   const sql = `
     SELECT ${columns.join()} FROM ${table}
     ${conditions.length === 0 ? '' : `WHERE ${conditions.map(([condition]) => condition).join(' AND ')}`}

@@ -1,16 +1,14 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
-import type { Operation, Ownership } from '#room'
-import type { IndexedRoom, Reader, RoomSort, Unreported, UnreportedChange } from './directory.js'
+import type { Operation, Ownership, Standpoint } from '#room'
+import type { IndexedRoom, OperationFilter, RoomFilter, RoomSort, Unreported, UnreportedChange } from './directory.js'
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, roomConditions } from './filters.js'
-import { readPage } from './paging.js'
+import { fromView, readPage, type PageRequest } from './paging.js'
 import { createCutsReader } from './room-cuts.js'
 import { createRoomStates } from './room-states.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createSearch } from './search.js'
-
-const fromView = <T>(row: Record<string, SQLOutputValue> | undefined): T => JSON.parse(String(row?.['view'])) as T
 
 /** Both come in their order and are merged, so that a page costs no more than itself. */
 export const roomIdsSql = `
@@ -36,7 +34,14 @@ const unreportedListSql = `
   SELECT room_id AS roomId, event_id AS eventId, recorded_at AS foundAt FROM unreported_changes
   WHERE recorded_at > ? ORDER BY recorded_at DESC LIMIT ?`
 
-export const createReader = (db: DatabaseSync): Reader => {
+/** A part of a list of room ids, in their order. `after`: the last room of the page before; it need not be there any more. */
+type IdsRequest = { readonly limit: number; readonly after?: string | undefined }
+type OpenRequest = { readonly limit: number; readonly after?: Pick<Operation, 'requestedAt' | 'operationId'> | undefined }
+
+const idsOf = (rows: readonly Record<string, SQLOutputValue>[]): readonly string[] => rows.map((row) => String(row['room_id']))
+
+/** The queries of the index. */
+export const createReader = (db: DatabaseSync) => {
   const newest = db.prepare(newestRecordedAtSql)
   const find = db.prepare('SELECT room_id FROM operations WHERE operation_id = ?')
   const open = db.prepare(
@@ -57,64 +62,53 @@ export const createReader = (db: DatabaseSync): Reader => {
     ...createSearch(db),
     ...createCutsReader(db),
     storedRoom: createRoomStates(db).read,
-    listRooms: ({ limit, cursor, sort = '-updatedAt', ...filter }) =>
-      readPage<IndexedRoom>({
-        db,
+    /** Rooms that facts are known of. */
+    listRooms: ({ sort = '-updatedAt', ...query }: RoomFilter & PageRequest) =>
+      readPage<IndexedRoom>(db, query, {
         table: 'rooms',
-        where: roomConditions(filter),
+        where: roomConditions(query),
         ...roomOrder(sort),
         // Within the statement: one for each room would take and give back SQLite's locks each time.
-        carrying: '(SELECT view FROM room_views WHERE room_views.room_id = rooms.room_id) AS view',
-        toItem: fromView,
-        limit,
-        cursor,
+        view: '(SELECT view FROM room_views WHERE room_views.room_id = rooms.room_id) AS view',
       }),
+    /** Whatever is recorded of a room from now on, `recordedSince` finds it with this time; undefined while there is no room. */
     recordedUntil: () => (newest.get()?.['recorded_at'] as string | null) ?? undefined,
-    findOperation: (operationId) => {
+    findOperation: (operationId: string) => {
       const row = find.get(operationId)
       return row && { roomId: String(row['room_id']) }
     },
-    listOperations: ({ limit, cursor, ...filter }) =>
-      readPage<Operation>({
-        db,
-        table: 'operations',
-        where: operationConditions(filter),
-        order: ['requested_at', 'operation_id'],
-        descending: true,
-        carrying: 'view',
-        toItem: fromView,
-        limit,
-        cursor,
-      }),
-    openOperations: ({ limit, after }) =>
-      open.all(after?.requestedAt ?? '', after?.operationId ?? '', limit).map((row) => fromView<Operation>(row)),
-    roomsToAskAbout: ({ limit, after = '' }) => toAskAbout.all(after, limit).map((row) => String(row['room_id'])),
-    roomIds: ({ limit, after = '' }) => ids.all({ after, limit }).map((row) => String(row['room_id'])),
-    unreported: (since) => ({ ...(unreported.get(since) as unknown as Unreported) }),
-    listUnreported: (since, limit) => unreportedList.all(since, limit) as unknown as readonly UnreportedChange[],
-    activeRooms: ({ limit, after = '' }) => active.all(after, limit).map((row) => String(row['room_id'])),
-    countActive: (roomIds) => Number(activeAmong.get(JSON.stringify(roomIds))?.['n']),
-    anyActiveRoom: () => {
-      const row = activeAt.get(Math.floor(Math.random() * Number(activeCount.get()?.['n'])))
-      return row && String(row['room_id'])
-    },
-    ownerships: (account, { limit, cursor }) =>
-      readPage<Ownership>({
-        db,
-        table: 'ownerships',
-        where: [['account = ?', account]],
-        order: ['since', 'room_id', 'event_id'],
-        descending: true,
-        carrying: 'view',
-        toItem: fromView,
-        limit,
-        cursor,
-      }),
-    roomsNaming: (account, { at = null, knownAt = null, from, limit }) =>
-      naming.all({ account, from, limit, at: knownAt === null ? at : null, knownAt }).map((row) => String(row['room_id'])),
+    /** Newest first. */
+    listOperations: (query: OperationFilter & PageRequest) =>
+      readPage<Operation>(db, query, { table: 'operations', where: operationConditions(query), ...operationOrder }),
+    /** Neither confirmed nor rejected, oldest first. `after`: the last operation of the page before. */
+    openOperations: ({ limit, after }: OpenRequest): readonly Operation[] =>
+      open.all(after?.requestedAt ?? '', after?.operationId ?? '', limit).map(fromView<Operation>),
+    /** Rooms with a fact after their end that no look at the vendor has explained yet. */
+    roomsToAskAbout: ({ limit, after = '' }: IdsRequest) => idsOf(toAskAbout.all(after, limit)),
+    /** Rooms that a fact is known of, or that a command was about. */
+    roomIds: ({ limit, after = '' }: IdsRequest) => idsOf(ids.all({ after, limit })),
+    /** @param since RFC 3339 UTC with milliseconds: those that were found later are counted */
+    unreported: (since: string): Unreported => ({ ...(unreported.get(since) as unknown as Unreported) }),
+    /** The newest of them. */
+    listUnreported: (since: string, limit: number) => unreportedList.all(since, limit) as unknown as readonly UnreportedChange[],
+    /** Rooms that the ledger holds to be there. */
+    activeRooms: ({ limit, after = '' }: IdsRequest) => idsOf(active.all(after, limit)),
+    /** How many of these rooms it holds to be there. */
+    countActive: (roomIds: readonly string[]) => Number(activeAmong.get(JSON.stringify(roomIds))?.['n']),
+    /** A random one of them; undefined when there is none. */
+    anyActiveRoom: (): string | undefined => idsOf(activeAt.all(Math.floor(Math.random() * Number(activeCount.get()?.['n']))))[0],
+    /** By `since`, newest first; those whose beginning was not seen come last. */
+    ownerships: (account: string, page: PageRequest) =>
+      readPage<Ownership>(db, page, { table: 'ownerships', where: [['account = ?', account]], ...ownershipOrder }),
+    /** Rooms of which an account may have been the owner, seen from another time, from an id on: those of which it was, and some more. */
+    roomsNaming: (account: string, { at, knownAt, from, limit }: Standpoint & { readonly from: string; readonly limit: number }) =>
+      idsOf(naming.all({ account, from, limit, at: knownAt === undefined ? (at ?? null) : null, knownAt: knownAt ?? null })),
   }
 }
+export type Reader = ReturnType<typeof createReader>
 
+const operationOrder = { order: ['requested_at', 'operation_id'], descending: true }
+const ownershipOrder = { order: ['since', 'room_id', 'event_id'], descending: true }
 const columns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
 
 export const roomOrder = (sort: RoomSort): { order: readonly string[]; descending: boolean } => {

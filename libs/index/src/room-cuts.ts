@@ -45,7 +45,6 @@ export const createCutsWriter = (db: DatabaseSync): TableWriter => {
   }
 }
 
-/** Lives of which an owner, or the end of the room, is only known within bounds. */
 export const doubtfulLivesSql = `
   SELECT DISTINCT json_extract(view, '$.life') AS life FROM ownerships WHERE room_id = ? AND ${isDoubtful} ORDER BY life`
 
@@ -76,6 +75,7 @@ export const createCutsReader = (db: DatabaseSync) => {
       to: firstOf(roomId, after[by].iterate(roomId, last, until)),
     }),
     newestFactOf: (roomId: string): number => Number(view.get(roomId)?.['revision'] ?? -1),
+    /** Lives of a room of which an owner, or the end, is only known within bounds, in their order. */
     doubtfulLives: (roomId: string): readonly number[] => doubtful.all(roomId).map(({ life }) => Number(life)),
   }
 }

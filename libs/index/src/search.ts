@@ -2,6 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import type { RoomView } from '#room'
 import type { Found } from './directory.js'
 import { containsText, foldText } from './filters.js'
+import { fromView } from './paging.js'
 
 const [containsIt] = containsText('')
 
@@ -21,15 +22,13 @@ export const createSearch = (db: DatabaseSync) => {
   const named = db.prepare('SELECT account FROM named_owners WHERE account = ? LIMIT 1')
   const owned = db.prepare(`SELECT count(*) AS n FROM rooms WHERE owner = ? AND status = 'active'`)
   return {
+    /** Rooms and accounts. @param limit of each */
     search: (text: string, limit: number): Found => {
       const [, ...values] = containsText(text)
       const roomIds = new Set([text])
       for (const statement of [active, destroyed])
         if (roomIds.size <= limit) for (const row of statement.all(...values, limit)) roomIds.add(String(row['room_id']))
-      const rooms = [...roomIds].flatMap((roomId) => {
-        const row = view.get(roomId)
-        return row ? [JSON.parse(String(row['view'])) as RoomView] : []
-      })
+      const rooms = [...roomIds].flatMap((roomId) => view.all(roomId).map(fromView<RoomView>))
       const found = [...named.all(text), ...accounts.all(text, foldText(text), limit)].map((row) => String(row['account']))
       return {
         rooms: rooms.slice(0, limit).map(({ roomId, owner, status, info }) => ({ roomId, roomName: info.roomName ?? null, owner, status })),

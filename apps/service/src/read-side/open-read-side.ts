@@ -1,37 +1,27 @@
 import { MessageChannel, Worker } from 'node:worker_threads'
-import { openIndexReader, type Directory } from '#index'
-import type { EventStore } from '#store'
+import { readAuditLog } from '#audit'
+import { openIndexReader } from '#index'
+import { serveFollowers, startFollowers, type Log, type Thread } from '#index/derived'
 import { evidenceStreams } from '#ledger'
-import { derivedFile, serveFollowers, startFollowers, type ServeTools, type Thread } from '#index/derived'
-import { readAuditLog, type AuditLog } from '#audit'
-import { openReadSide, type ReadSideSettings } from './thread.js'
-
-/** The derived files, as the main thread sees them: it only reads, and the other thread writes. */
-export interface ReadSide {
-  readonly directory: Directory
-  readonly auditLog: AuditLog
-  /** To be called when all readers have stopped. */
-  stop(): Promise<void>
-}
+import type { EventStore } from '#store'
+import { fileOf, followersOf, type ReadSideSettings } from './thread.js'
 
 /**
  * Starts the thread that follows the log: what rebuilds, indexes and hashes must not make callbacks wait.
  * @throws StoreUnavailable
  * @throws Error when another process has a file open, or nothing can be written there
  */
-export const startReadSide = async (settings: ReadSideSettings, store: EventStore, log: ServeTools['log']): Promise<ReadSide> => {
-  const followers = await startFollowers(() => spawn(settings), log)
-  const at = (name: string) => ({
-    file: derivedFile(settings.dataDir, name),
-    store,
-    log: (message: string) => log('warn', `${name}: ${message}`),
-  })
+export const startReadSide = async (settings: ReadSideSettings, store: EventStore, log: Log) => {
+  const { follower, stop } = await startFollowers(() => spawn(settings), log)
   return {
-    directory: openIndexReader(followers.follower('directory'), at('directory')),
-    auditLog: readAuditLog(followers.follower('audit'), { ...at('audit'), streams: evidenceStreams }),
-    stop: followers.stop,
+    directory: openIndexReader(follower('directory'), fileOf('directory', settings, store, log)),
+    auditLog: readAuditLog(follower('audit'), { ...fileOf('audit', settings, store, log), streams: evidenceStreams }),
+    /** To be called when all readers have stopped. */
+    stop,
   }
 }
+/** The derived files, as the main thread sees them: it only reads, and the other thread writes. */
+export type ReadSide = Awaited<ReturnType<typeof startReadSide>>
 
 /** A thread loads built files alone: from the sources, as tests run them, the followers share the thread with what asks. */
 const spawn = (readSide: ReadSideSettings): Thread => (import.meta.url.endsWith('.ts') ? besideUs(readSide) : inThread(readSide))
@@ -44,21 +34,11 @@ const inThread = (readSide: ReadSideSettings): Thread => {
   })
   let failure: Error | undefined
   worker.on('error', (error) => (failure = error as Error))
-  return {
-    postMessage: (message) => worker.postMessage(message),
-    on: (event, listener) => worker.on(event, listener),
-    ended: new Promise((resolve) => worker.once('exit', () => resolve(failure))),
-    end: () => worker.terminate(),
-  }
+  return { port: worker, ended: new Promise((resolve) => worker.once('exit', () => resolve(failure))), end: () => worker.terminate() }
 }
 
 const besideUs = (readSide: ReadSideSettings): Thread => {
   const { port1, port2 } = new MessageChannel()
-  void serveFollowers(port2, (tools) => openReadSide(readSide, tools))
-  return {
-    postMessage: (message) => port1.postMessage(message),
-    on: (event, listener) => port1.on(event, listener),
-    ended: new Promise((resolve) => port1.once('close', () => resolve(undefined))),
-    end: async () => port1.close(),
-  }
+  serveFollowers(port2, followersOf(readSide))
+  return { port: port1, ended: new Promise((resolve) => port1.once('close', () => resolve(undefined))), end: async () => port1.close() }
 }

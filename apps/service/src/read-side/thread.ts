@@ -3,35 +3,34 @@ import { openIndexWriter } from '#index'
 import { evidenceStreams } from '#ledger'
 import { deniesRoom } from '#live-engine'
 import type { Settings } from '#platform/settings'
-import { derivedFile, serveFollowers, type Served, type ServeTools } from '#index/derived'
+import { derivedFile, serveFollowers, type Log, type OpenFollowers } from '#index/derived'
 import { openEventLog } from '#ledger/open'
 import { keepAuditLog } from '#audit'
+import type { EventLog } from '#store'
 
 /** The settings that the thread needs. */
 export type ReadSideSettings = Pick<Settings, 'eventStore' | 'dataDir'>
 
+/** What both threads open a derived file with. */
+export const fileOf = (name: string, { dataDir }: ReadSideSettings, store: EventLog, log: Log) => ({
+  file: derivedFile(dataDir, name),
+  store,
+  log: (message: string) => log('warn', `${name}: ${message}`),
+})
+
 /** Opens all that follows the log: the search index and the tree. */
-export const openReadSide = async ({ eventStore, dataDir }: ReadSideSettings, { log, changed }: ServeTools): Promise<Served> => {
-  const store = await openEventLog(eventStore, log)
-  const opened: { close(): Promise<unknown> }[] = [store]
-  const at = (name: string) => ({
-    file: derivedFile(dataDir, name),
-    store,
-    log: (message: string) => log('warn', `${name}: ${message}`),
-    changed: () => changed(name),
-  })
-  try {
-    const directory = await openIndexWriter({ ...at('directory'), deniesRoom })
-    opened.push({ close: directory.stop })
+export const followersOf =
+  (settings: ReadSideSettings): OpenFollowers =>
+  async (log, changed) => {
+    await using opening = new AsyncDisposableStack()
+    const store = opening.adopt(await openEventLog(settings.eventStore, log), (opened) => opened.close())
+    const at = (name: string) => ({ ...fileOf(name, settings, store, log), changed: () => changed(name) })
+    const directory = opening.adopt(await openIndexWriter({ ...at('directory'), deniesRoom }), (opened) => opened.stop())
     const audit = await keepAuditLog({ ...at('audit'), streams: evidenceStreams })
-    opened.push({ close: audit.stop })
+    opening.move()
     return { followers: { directory, audit }, close: store.close }
-  } catch (error) {
-    for (const one of opened.toReversed()) await one.close()
-    throw error
   }
-}
 
 const given = workerData as { readonly readSide?: ReadSideSettings } | null
 // Loaded as a thread of its own; tests load it beside what asks.
-if (given?.readSide && parentPort) void serveFollowers(parentPort, (tools) => openReadSide(given.readSide!, tools))
+if (given?.readSide && parentPort) serveFollowers(parentPort, followersOf(given.readSide))

@@ -1,20 +1,11 @@
-import type { EventLog } from '#store'
-import { keepDerivedFile, readDerivedFile, type FollowsLog } from '#index/derived'
+import { keepDerivedFile, readDerivedFile, type FollowsLog, type KeepOptions } from '#index/derived'
 import { consistencyProof, inclusionProof } from '../merkle/proofs.js'
 import { rootAt, storedIndex } from '../merkle/tree.js'
 import { auditTables, growStoredTree, readStoredTree } from './stored-tree.js'
 
-export interface AuditLogOptions {
-  /** SQLite file of the tree; it and its directory are made when missing. One process alone can have it open. */
-  readonly file: string
-  readonly store: EventLog
+export interface AuditLogOptions extends KeepOptions {
   /** The streams whose events are leaves; a name that ends in `-` stands for all streams that begin so. */
   readonly streams: readonly string[]
-  readonly log?: (message: string) => void
-  /** Events in one transaction at the most. */
-  readonly batchSize?: number
-  /** Called after each change of the status. */
-  readonly changed?: () => void
 }
 
 /**
@@ -30,25 +21,12 @@ export type AuditLog = ReturnType<typeof readAuditLog>
  * @throws StoreUnavailable
  * @throws Error when another process has the file open, or it cannot be written
  */
-export const keepAuditLog = (options: AuditLogOptions): Promise<FollowsLog> => {
-  const { streams, log = () => undefined } = options
-  return keepDerivedFile({
-    ...options,
-    log,
-    tables: auditTables,
-    prefixes: streams,
-    open: (db) => growStoredTree(db, streams),
-    take: (tree, events) => tree.grow(events),
-    rewrite: (tree, { ids }) => tree.rename(ids),
-  })
-}
+export const keepAuditLog = (options: AuditLogOptions): Promise<FollowsLog> =>
+  keepDerivedFile(options, auditTables, options.streams, (db) => growStoredTree(db, options.streams))
 
 /** The half that answers. @param keeper the other half, which ends with this one */
-export const readAuditLog = (
-  keeper: FollowsLog,
-  { file, store, streams, log = () => undefined }: Pick<AuditLogOptions, 'file' | 'store' | 'streams' | 'log'>,
-) => {
-  const { ask, status, ...following } = readDerivedFile(keeper, { file, store, log, open: readStoredTree })
+export const readAuditLog = (keeper: FollowsLog, { streams, ...options }: AuditLogOptions) => {
+  const { ask, status, ...following } = readDerivedFile(keeper, options, readStoredTree)
   return {
     ...following,
     streams,

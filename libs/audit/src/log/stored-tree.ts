@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { RecordedEvent } from '#store'
+import type { RecordedEvent, Rewriting } from '#store'
 import { logCheckpointWriter, type DerivedTables } from '#index/derived'
 import { inTransaction } from '#store/sqlite-file'
 import { isCovered, leafOf } from '../leaf.js'
@@ -100,9 +100,9 @@ export const growStoredTree = (db: DatabaseSync, streams: readonly string[]) => 
     }
   }
   return {
-    grow,
+    take: grow,
     /** Events have other ids now; their leaves are the same. */
-    rename: (ids: readonly (readonly [before: string, now: string])[]): void =>
+    rewrite: ({ ids }: Rewriting): void =>
       inTransaction(db, () => {
         for (const [before, now] of ids) renamePlace.run(keyOf(now), keyOf(before))
       }),

@@ -1,26 +1,23 @@
-import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { inTransaction, isBusy, isSqliteError, lockFile, writeCleanMark } from '#store/sqlite-file'
-import type { DerivedFileOptions, DerivedTables } from './derived-tables.js'
-import { findFlaw } from './find-flaw.js'
-import { logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
+import type { EventLog } from '#store'
+import { inTransaction, isBusy, isSqliteError, lockFile, takeCleanMark, writeCleanMark } from '#store/sqlite-file'
+import { isComputedFrom, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
 
-/** A file that is computed from the log, open for writing: by one thread of one process. Others of the process may read it. */
-export interface DerivedFile {
-  readonly db: DatabaseSync
-  /** Another one for each file that has stood at this place: a reader sees by it that it must open the file again. */
-  readonly id: string
-  /** Gives it another id: whatever was read from it is outdated. */
-  renew(): void
-  /** Puts an empty file in the place of this one. */
-  replace(): void
-  /**
-   * Closes it in good order, so that the next start need not check all of it.
-   * @param isTrusted false: the next start must not trust what is in it
-   */
-  close(isTrusted: boolean): void
+/** The tables of a derived file, beside its checkpoint. */
+export interface DerivedTables {
+  /** Grows with every change of the tables, or of what belongs into them: a file of another version is rebuilt. */
+  readonly formatVersion: number
+  /** SQL that makes them. */
+  readonly tables: string
+}
+
+export interface DerivedFileOptions {
+  /** It and its directory are made when missing. One process alone can have it open. */
+  readonly file: string
+  readonly store: EventLog
+  readonly log?: (message: string) => void
 }
 
 /**
@@ -29,30 +26,26 @@ export interface DerivedFile {
  * the reason.
  *
  * @throws StoreUnavailable
- * @throws Error when it is a database of something else, another process has it open, or nothing can be written there
+ * @throws Error when another process has it open, or nothing can be written there
  */
-export const openDerivedFile = async (options: DerivedFileOptions): Promise<DerivedFile> => {
-  const { file, tables } = options
+export const openDerivedFile = async (options: DerivedFileOptions, tables: DerivedTables) => {
+  const { file } = options
   mkdirSync(dirname(file), { recursive: true })
   using opening = new DisposableStack()
   opening.use(lock(file))
-  let db = (await openTrusted(options)) ?? createDerivedFile(file, tables)
-  let id = randomUUID()
+  let db = (await openTrusted(options, tables)) ?? createDerivedFile(file, tables)
   const opened = opening.move()
   return {
     get db() {
       return db
     },
-    get id() {
-      return id
-    },
-    renew: () => void (id = randomUUID()),
-    replace: () => {
+    /** Puts an empty file in the place of this one. */
+    replace: (): void => {
       if (db.isOpen) db.close()
       db = createDerivedFile(file, tables)
-      id = randomUUID()
     },
-    close: (isTrusted) => {
+    /** @param isTrusted false: the next start must check all of it */
+    close: (isTrusted: boolean): void => {
       // A replacement that failed has left it closed.
       if (db.isOpen) {
         db.close()
@@ -74,36 +67,53 @@ const lock = (file: string): Disposable => {
 }
 
 /** @returns undefined where there is none that can be used */
-const openTrusted = async ({ file, tables, store, log }: DerivedFileOptions): Promise<DatabaseSync | undefined> => {
+const openTrusted = async ({ file, store, log }: DerivedFileOptions, tables: DerivedTables): Promise<DatabaseSync | undefined> => {
   if (!existsSync(file)) return undefined
   let db: DatabaseSync | undefined
   try {
     db = new DatabaseSync(file)
-    const flaw = await findFlaw(db, { file, tables, store })
+    const flaw = await findFlaw(db, file, tables, store)
     // Without a checkpoint it is empty, or was not built to its end.
     if (flaw === undefined && readLogCheckpoint(db)) {
       db.exec(settings)
       return db
     }
-    if (flaw !== undefined) log(`${file} ${flaw}; it is rebuilt from the log`)
+    if (flaw !== undefined) log?.(`${file} ${flaw}; it is rebuilt from the log`)
     db.close()
   } catch (error) {
     if (db?.isOpen) db.close()
     if (!isSqliteError(error)) throw error
-    log(`${file} cannot be read (${error.message}); it is rebuilt from the log`)
+    log?.(`${file} cannot be read (${error.message}); it is rebuilt from the log`)
   }
   return undefined
 }
 
+/** Says why a file has to be rebuilt; undefined when it can be used. */
+const findFlaw = async (db: DatabaseSync, file: string, { formatVersion, tables }: DerivedTables, store: EventLog) => {
+  const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
+  // Locked first: the mark of a file that another process has open belongs to that process.
+  const version = pragma('user_version')
+  const mark = takeCleanMark(file)
+  if (mark === 'altered') return 'was altered since it was closed'
+  if (version !== formatVersion) return `has format ${String(version)}, not ${formatVersion}`
+  using intended = new DatabaseSync(':memory:')
+  intended.exec(logCheckpointTable + tables)
+  if (tablesIn(db) !== tablesIn(intended)) return 'has other tables than it should'
+  const check = mark === 'intact' ? 'ok' : pragma('integrity_check(1)')
+  if (check !== 'ok') return `is damaged (${String(check)})`
+  return (await isComputedFrom(store, db)) ? undefined : 'was computed from another log'
+}
+
+const tablesIn = (db: DatabaseSync): string =>
+  JSON.stringify(db.prepare('SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all())
+
 /** Deletes what is there and makes an empty file. */
-export const createDerivedFile = (file: string, { formatVersion, tables, applicationId = 0 }: DerivedTables): DatabaseSync => {
+export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedTables): DatabaseSync => {
   for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) rmSync(file + suffix, { force: true })
   const db = new DatabaseSync(file)
   try {
     db.exec(settings)
-    inTransaction(db, () =>
-      db.exec(`${logCheckpointTable} ${tables} PRAGMA application_id = ${applicationId}; PRAGMA user_version = ${formatVersion}`),
-    )
+    inTransaction(db, () => db.exec(`${logCheckpointTable} ${tables} PRAGMA user_version = ${formatVersion}`))
     return db
   } catch (error) {
     db.close()

@@ -7,9 +7,6 @@ export interface FollowerStatus {
   readonly caughtUp: boolean
   /** Of the file that it keeps: another one after each time that the file was replaced, or its rows were rewritten. */
   readonly fileId: string
-  readonly state: 'Running' | 'Stopped' | 'Faulted'
-  /** Why it is faulted, or what it waits for; `null` when there is nothing to say. */
-  readonly reason: string | null
 }
 
 /** Something that follows the log and keeps what it computes in a file, in this thread or in another one. */

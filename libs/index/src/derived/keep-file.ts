@@ -1,11 +1,10 @@
+import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as pause } from 'node:timers/promises'
-import { createTurns, LogReplaced, type RecordedEvent, type Rewriting } from '#store'
+import { createBackoff, createTurns, LogReplaced, pauseFor, type RecordedEvent, type Rewriting } from '#store'
 import { isDamage } from '#store/sqlite-file'
-import { openDerivedFile } from './derived-file.js'
-import type { DerivedFileOptions } from './derived-tables.js'
-import { createFollower, type FollowerParts } from './follower.js'
-import type { FollowsLog } from './follows-log.js'
+import { openDerivedFile, type DerivedFileOptions, type DerivedTables } from './derived-file.js'
+import type { FollowerStatus, FollowsLog } from './follows-log.js'
 import { readLogCheckpoint } from './log-checkpoint.js'
 import { messageOf } from './message-of.js'
 import { createProgress } from './progress.js'
@@ -19,128 +18,171 @@ const maxWaitMs = 10_000
  */
 const walPages = { following: 1_000, catchingUp: 15_000 }
 
-export interface KeepOptions<Writer> extends DerivedFileOptions, Pick<FollowerParts, 'prefixes' | 'batchSize'> {
-  /** Prepares what writes into the file. Called again whenever the file was replaced. */
-  readonly open: (db: DatabaseSync) => Writer
+/** Writes into a derived file. */
+export interface DerivedWriter {
   /** Writes what the events bring, together with the last of them as checkpoint, all or nothing. */
-  readonly take: (writer: Writer, events: readonly RecordedEvent[]) => void | Promise<void>
-  /** Forgets what streams brought that were deleted at the store. Default: it stays. */
-  readonly remove?: (writer: Writer, streams: readonly string[]) => void
+  take(events: readonly RecordedEvent[]): void | Promise<void>
   /** See `FollowsLog.rewrite`; rows are there for all events up to the checkpoint. */
-  readonly rewrite: (writer: Writer, change: Rewriting) => void | Promise<void>
+  rewrite(change: Rewriting): void | Promise<void>
+  /** Forgets what streams brought that were deleted at the store. Default: it stays. */
+  remove?(streams: readonly string[]): void
+}
+
+export interface KeepOptions extends DerivedFileOptions {
+  /** Events taken in by one transaction at the most. Default 2,000: more would take memory, and hardly any time less. */
+  readonly batchSize?: number
   /** Called after each change of the status. */
-  readonly changed?: (() => void) | undefined
+  readonly changed?: () => void
 }
 
 /**
  * Keeps a derived file (see `openDerivedFile`) at the end of the log, once it is started. It is read through `readDerivedFile`.
  *
+ * @param prefixes of the streams that it is computed from
+ * @param open called again whenever the file was replaced
  * @throws StoreUnavailable
  * @throws Error when another process has the file open, or nothing can be written there
  */
-export const keepDerivedFile = async <Writer>(options: KeepOptions<Writer>): Promise<FollowsLog> => {
-  const { open, take, remove, rewrite, changed, log } = options
-  const file = await openDerivedFile(options)
+export const keepDerivedFile = async (
+  options: KeepOptions,
+  tables: DerivedTables,
+  prefixes: readonly string[],
+  open: (db: DatabaseSync) => DerivedWriter,
+): Promise<FollowsLog> => {
+  const { store, batchSize = 2_000, changed, log } = options
+  const file = await openDerivedFile(options, tables)
   let writer = open(file.db)
-  const progress = createProgress(readLogCheckpoint(file.db)?.position, changed)
+  let status: FollowerStatus = { position: readLogCheckpoint(file.db)?.position ?? -1n, caughtUp: false, fileId: randomUUID() }
+  const progress = createProgress(status.position)
   let isClosed = false
   /** The file has to be replaced before the log is read on; that may fail, and is then tried again. */
   let isUnusable = false
-  let reason: string | null = null
 
+  const report = (change: Partial<FollowerStatus>): void => {
+    status = { ...status, ...change }
+    progress.set(status.position)
+    changed?.()
+  }
   const replace = (): void => {
     isUnusable = true
     file.replace()
     writer = open(file.db)
     isUnusable = false
-    progress.set(-1n, false)
+    report({ position: -1n, caughtUp: false, fileId: randomUUID() })
   }
-  const follower = createFollower({
-    ...options,
-    progress,
-    prepare: () => void (isUnusable && replace()),
-    take: (events) => {
-      file.db.exec(`PRAGMA wal_autocheckpoint = ${progress.caughtUp ? walPages.following : walPages.catchingUp}`)
-      return take(writer, events)
-    },
-    remove: remove && ((streams) => remove(writer, streams)),
-    rewrite: async (change) => {
-      // Half of it would be wrong for good, and so would rows without a checkpoint: of those nobody knows what they hold.
-      const isWhole = readLogCheckpoint(file.db) !== undefined
-      isUnusable = true
-      if (!isWhole) throw new Error('events were rewritten while it was built')
-      await rewrite(writer, change)
-      isUnusable = false
-      file.renew()
-    },
-    failed: (error) => {
-      isUnusable ||= isDamage(error) || error instanceof LogReplaced
-      reason = messageOf(error)
-    },
-  })
+  const rewrite = async (change: Rewriting): Promise<void> => {
+    // Half of it would be wrong for good, and so would rows without a checkpoint: of those nobody knows what they hold.
+    isUnusable = true
+    if (!readLogCheckpoint(file.db)) throw new Error('events were rewritten while it was built')
+    await writer.rewrite(change)
+    isUnusable = false
+    report({ fileId: randomUUID() })
+  }
 
-  /** Does something with the file between two batches of the log. */
-  const between = async (work: () => void | Promise<void>): Promise<void> => {
-    if (isClosed) return
-    const wasFollowing = await follower.stop()
-    try {
-      await work()
-    } finally {
-      if (wasFollowing) follower.start()
+  const takeBatches = async (signal: AbortSignal): Promise<void> => {
+    let gathered: RecordedEvent[] = []
+    const takeFirst = async (count: number): Promise<void> => {
+      const some = gathered.splice(0, count)
+      file.db.exec(`PRAGMA wal_autocheckpoint = ${status.caughtUp ? walPages.following : walPages.catchingUp}`)
+      await writer.take(some)
+      report({ position: some.at(-1)!.position })
+    }
+    for await (const { events, position, caughtUp, deleted = [], rewritten } of store.follow({
+      after: status.position,
+      prefixes,
+      signal,
+    })) {
+      if (rewritten && !signal.aborted && gathered.length > 0) await takeFirst(gathered.length)
+      if (signal.aborted) return
+      if (rewritten) await rewrite(rewritten)
+      gathered = gathered.concat(events)
+      if (writer.remove && deleted.length > 0) {
+        gathered = gathered.filter(({ stream }) => !deleted.includes(stream))
+        writer.remove(deleted)
+      }
+      // While there is more, it is gathered: a large transaction costs less than many small ones.
+      while (gathered.length >= (caughtUp ? 1 : batchSize)) {
+        await takeFirst(batchSize)
+        if (signal.aborted) return
+      }
+      if (gathered.length === 0) report({ position, caughtUp: status.caughtUp || caughtUp })
+    }
+    if (!signal.aborted) throw new Error('the store ended the subscription')
+  }
+  /** After a failure it reads on from where it was, with growing pauses. */
+  const follow = async (stopped: AbortSignal): Promise<void> => {
+    const pauses = createBackoff(200, 10_000)
+    while (!stopped.aborted) {
+      const attempt = new AbortController()
+      const before = status.position
+      try {
+        if (isUnusable) replace()
+        await takeBatches(AbortSignal.any([stopped, attempt.signal]))
+      } catch (error) {
+        // This subscription must not go on reading beside the next one.
+        attempt.abort()
+        if (stopped.aborted) return
+        isUnusable ||= isDamage(error) || error instanceof LogReplaced
+        report({ caughtUp: false })
+        if (status.position !== before) pauses.reset()
+        const waitMs = pauses.next()
+        log?.(`reading the log failed (${messageOf(error)}); it is read on from ${status.position} in ${waitMs} ms`)
+        await pauseFor(waitMs, stopped)
+      }
     }
   }
 
+  let stopping = new AbortController()
+  let following: Promise<void> | undefined
+  const start = (): void => void (following ??= follow((stopping = new AbortController()).signal))
   // Never two of these at a time: rows that one forgets must not be written on by what another has begun.
   const { inTurn } = createTurns()
+  /** Does something with the file between two batches of the log. */
+  const between = (work: (wasFollowing: boolean) => void | Promise<void>): Promise<void> =>
+    inTurn('', async () => {
+      if (isClosed) return
+      const wasFollowing = following !== undefined
+      stopping.abort()
+      await following
+      following = undefined
+      try {
+        await work(wasFollowing)
+      } finally {
+        if (wasFollowing && !isClosed) start()
+      }
+    })
+
   return {
-    start: () => inTurn('life', async () => void (isClosed || follower.start())),
-    stop: () =>
-      inTurn('life', async () => {
-        if (isClosed) return
+    start: () => inTurn('', async () => void (isClosed || start())),
+    stop: () => {
+      // First of all: those who wait keep others from ending.
+      progress.endWaits()
+      return between(() => {
         isClosed = true
-        // First of all: those who wait keep others from ending.
         progress.endWaits()
-        await follower.stop()
         file.close(!isUnusable)
-      }),
-    status: () => {
-      const { position, caughtUp } = progress
-      return { position, caughtUp, fileId: file.id, state: isClosed ? 'Stopped' : 'Running', reason: caughtUp ? null : reason }
+      })
     },
-    waitFor: async (position, timeoutMs) => progress.waitFor(position, isClosed ? 0 : timeoutMs),
-    rebuild: () =>
-      inTurn('life', async () => {
-        if (isClosed) return
-        const wasFollowing = await follower.stop()
-        isUnusable = true
-        if (wasFollowing) follower.start()
-        else replace()
-      }),
+    status: () => status,
+    waitFor: (position, timeoutMs) => progress.waitFor(position, isClosed ? 0 : timeoutMs),
+    // One that follows the log tries again where the file cannot be replaced now.
+    rebuild: () => between((wasFollowing) => (wasFollowing ? void (isUnusable = true) : replace())),
     rewrite: (change) =>
-      inTurn('life', () =>
-        between(async () => {
-          try {
-            if (!isUnusable && readLogCheckpoint(file.db)) await rewrite(writer, change)
-            else replace()
-          } catch (error) {
-            // Half of it would be wrong for good.
-            replace()
-            log(`${options.file}: what was rewritten in the log could not be worked out (${messageOf(error)}); it is rebuilt from the log`)
-          }
-          file.renew()
-          progress.set(progress.position, progress.caughtUp)
-        }),
-      ),
+      between(async () => {
+        if (isUnusable || !readLogCheckpoint(file.db)) return replace()
+        await rewrite(change).catch((error: unknown) => {
+          replace()
+          log?.(`${options.file}: what was rewritten in the log could not be worked out (${messageOf(error)}); it is rebuilt from the log`)
+        })
+      }),
     compact: async () => {
       // The checkpoint may name a stream that was rewritten, until the next event takes its place.
-      await progress.waitFor(await options.store.head(), maxWaitMs)
-      await inTurn('life', () =>
-        between(async () => {
-          file.db.exec('VACUUM')
-          // Until nobody reads from the write-ahead log.
-          while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) await pause(20)
-        }),
-      )
+      await progress.waitFor(await store.head(), maxWaitMs)
+      await between(async () => {
+        file.db.exec('VACUUM')
+        // Until nobody reads from the write-ahead log.
+        while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) await pause(20)
+      })
     },
   }
 }

@@ -1,35 +1,17 @@
-/** How far a reader of the log has come, and who waits for it. */
-export interface Progress {
-  /** Everything in the log up to here has been looked at; -1n before the first event. */
-  readonly position: bigint
-  /** It was at the end of the log when it last read. */
-  readonly caughtUp: boolean
-  /** Resolves the waits for that position. */
-  set(position: bigint, caughtUp: boolean): void
-  /** Resolves `true` when the position is reached, `false` after the time, or when `endWaits` is called first. Without a time limit it waits on. */
-  waitFor(position: bigint, timeoutMs?: number): Promise<boolean>
-  /** Answers all that wait now: the reader does not go on. */
-  endWaits(): void
-}
-
-/** @param changed called after each `set` */
-export const createProgress = (position = -1n, changed = (): void => undefined): Progress => {
+/**
+ * How far a reader of the log has come, and who waits for it.
+ * @param position everything in the log up to here has been looked at; -1n before the first event
+ */
+export const createProgress = (position: bigint) => {
   const waits = new Set<{ readonly wanted: bigint; readonly end: (reached: boolean) => void }>()
-  let caughtUp = false
   return {
-    get position() {
-      return position
-    },
-    get caughtUp() {
-      return caughtUp
-    },
-    set: (reached, hasCaughtUp) => {
+    /** Resolves the waits for that position. */
+    set: (reached: bigint): void => {
       position = reached
-      caughtUp = hasCaughtUp
       for (const { wanted, end } of waits) if (wanted <= reached) end(true)
-      changed()
     },
-    waitFor: async (wanted, timeoutMs) => {
+    /** Resolves `true` when the position is reached, `false` after the time, or when `endWaits` is called first. Without a time it waits on. */
+    waitFor: async (wanted: bigint, timeoutMs?: number): Promise<boolean> => {
       if (position >= wanted) return true
       const { promise, resolve } = Promise.withResolvers<boolean>()
       const wait = { wanted, end: resolve }
@@ -42,7 +24,8 @@ export const createProgress = (position = -1n, changed = (): void => undefined):
         waits.delete(wait)
       }
     },
-    endWaits: () => {
+    /** Answers all that wait now: the reader does not go on. */
+    endWaits: (): void => {
       for (const { end } of waits) end(false)
     },
   }

@@ -1,45 +1,42 @@
-import type { DatabaseSync } from 'node:sqlite'
-import type { EventLog } from '#store'
+import { DatabaseSync } from 'node:sqlite'
+import { StoreUnavailable } from '#store'
 import { isDamage } from '#store/sqlite-file'
-import { createFileReader } from './file-reader.js'
-import type { FollowerStatus, FollowsLog } from './follows-log.js'
+import type { DerivedFileOptions } from './derived-file.js'
+import type { FollowsLog } from './follows-log.js'
 import { messageOf } from './message-of.js'
-
-export interface ReadOptions<Reader> {
-  readonly file: string
-  readonly store: Pick<EventLog, 'head'>
-  readonly log: (message: string) => void
-  /** Prepares what reads the file. Called again whenever the file was replaced. */
-  readonly open: (db: DatabaseSync) => Reader
-}
-
-/** A derived file as those see it that ask for what is in it. */
-export interface ReadsFile<Reader> extends Omit<FollowsLog, 'status'> {
-  status(): Pick<FollowerStatus, 'position' | 'caughtUp'>
-  /** Another one after each time that the file was replaced. */
-  fileId(): string
-  /** Reads the content. Where the file turns out to be damaged, the call fails and the file is rebuilt. */
-  ask<T>(question: (reader: Reader) => T): T
-  /**
-   * Waits for what is in the log at this moment; `false` when it is not in within so many milliseconds.
-   * @throws StoreUnavailable
-   */
-  catchUp(timeoutMs: number): Promise<boolean>
-}
 
 /**
  * Reads a derived file over a connection of its own, beside the one that keeps it, perhaps in another thread.
  * @param keeper keeps the file; it ends with the reader
+ * @param open prepares what reads the file; called again whenever the file was replaced
  */
-export const readDerivedFile = <Reader>(keeper: FollowsLog, { file, store, log, open }: ReadOptions<Reader>): ReadsFile<Reader> => {
-  const reader = createFileReader(file, () => keeper.status().fileId, open)
+export const readDerivedFile = <Reader>(
+  keeper: FollowsLog,
+  { file, store, log }: DerivedFileOptions,
+  open: (db: DatabaseSync) => Reader,
+) => {
+  let opened: { readonly db: DatabaseSync; readonly reader: Reader; readonly fileId: string } | undefined
+  let isClosed = false
   let isRebuilding = false
 
+  const close = (): void => {
+    opened?.db.close()
+    opened = undefined
+  }
+  const currentReader = (): Reader => {
+    if (isClosed) throw new StoreUnavailable(`${file} was closed`)
+    const { fileId } = keeper.status()
+    if (opened?.fileId === fileId) return opened.reader
+    close()
+    const db = new DatabaseSync(file, { readOnly: true, timeout: 2_000 })
+    opened = { db, reader: open(db), fileId }
+    return opened.reader
+  }
   const rebuild = async (why: string): Promise<void> => {
     if (isRebuilding) return
     isRebuilding = true
-    log(`${file} is damaged (${why}); it is rebuilt from the log`)
-    await keeper.rebuild().catch((error: unknown) => log(`rebuilding ${file} failed (${messageOf(error)})`))
+    log?.(`${file} is damaged (${why}); it is rebuilt from the log`)
+    await keeper.rebuild().catch((error: unknown) => log?.(`rebuilding ${file} failed (${messageOf(error)})`))
     isRebuilding = false
   }
 
@@ -49,16 +46,20 @@ export const readDerivedFile = <Reader>(keeper: FollowsLog, { file, store, log, 
       const { position, caughtUp } = keeper.status()
       return { position, caughtUp: caughtUp && !isRebuilding }
     },
-    fileId: () => keeper.status().fileId,
-    catchUp: async (timeoutMs) => keeper.waitFor(await store.head(), timeoutMs),
-    stop: async () => {
+    /** Another one after each time that the file was replaced. */
+    fileId: (): string => keeper.status().fileId,
+    /** Waits for what is in the log at this moment; `false` when it is not in within so many milliseconds. @throws StoreUnavailable */
+    catchUp: async (timeoutMs: number): Promise<boolean> => keeper.waitFor(await store.head(), timeoutMs),
+    stop: async (): Promise<void> => {
       // First, so that the keeper closes the file as the last one and in good order.
-      reader.close()
+      isClosed = true
+      close()
       await keeper.stop()
     },
-    ask: (question) => {
+    /** Reads the content. Where the file turns out to be damaged, the call fails and the file is rebuilt. */
+    ask: <Answer>(question: (reader: Reader) => Answer): Answer => {
       try {
-        return question(reader.today())
+        return question(currentReader())
       } catch (error) {
         if (isDamage(error)) void rebuild(messageOf(error))
         throw error

@@ -1,0 +1,49 @@
+import type { MessagePort } from 'node:worker_threads'
+import type { Rewriting } from '#store'
+import type { FollowerStatus, FollowsLog } from './follows-log.js'
+import { messageOf } from './message-of.js'
+
+export type Log = (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void
+
+/** A call of the main thread. `close` ends all followers, and what they read from. */
+export type Call =
+  | { readonly name: string; readonly method: 'start' | 'stop' | 'rebuild' | 'compact' | 'rewrite'; readonly change?: Rewriting }
+  | { readonly method: 'close' }
+
+export type FromThread =
+  /** The answer with id 0 says whether the followers could be opened. */
+  | { readonly id: number; readonly error?: Pick<Error, 'name' | 'message'> }
+  | { readonly name: string; readonly status: FollowerStatus }
+  | { readonly log: Parameters<Log> }
+
+/** Opens the followers in the thread. @param changed to be called after each change of a follower's status */
+export type OpenFollowers = (log: Log, changed: (name: string) => void) => Promise<Served>
+
+interface Served {
+  readonly followers: Readonly<Record<string, FollowsLog>>
+  /** Closes what the followers read from. */
+  close(): Promise<void>
+}
+
+/** Opens followers of the log and does what the other end of the port asks of them (`startFollowers`). */
+export const serveFollowers = (port: MessagePort, open: OpenFollowers): void => {
+  const send = (message: FromThread): void => port.postMessage(message)
+  const answer = (id: number, work: Promise<unknown>) =>
+    work.then(
+      () => send({ id }),
+      (error: unknown) => send({ id, error: { name: error instanceof Error ? error.name : '', message: messageOf(error) } }),
+    )
+  let served: Served
+  const changed = (name: string): void => send({ name, status: served.followers[name]!.status() })
+  const carryOut = async (call: Call): Promise<void> => {
+    if (call.method !== 'close') return served.followers[call.name]![call.method](call.change!)
+    await Promise.all(Object.values(served.followers).map((follower) => follower.stop()))
+    await served.close()
+  }
+  const begin = async (): Promise<void> => {
+    served = await open((...log) => send({ log }), changed)
+    Object.keys(served.followers).forEach(changed)
+    port.on('message', ({ id, ...call }: Call & { readonly id: number }) => answer(id, carryOut(call)))
+  }
+  void answer(0, begin())
+}

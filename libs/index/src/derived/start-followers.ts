@@ -1,0 +1,116 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import type { MessagePort, Worker } from 'node:worker_threads'
+import { createBackoff, StoreUnavailable } from '#store'
+import type { FollowerStatus, FollowsLog } from './follows-log.js'
+import { messageOf } from './message-of.js'
+import { createProgress } from './progress.js'
+import type { Call, FromThread, Log } from './serve-followers.js'
+
+/** A thread that serves followers, or what stands in for one. */
+export interface Thread {
+  readonly port: Worker | MessagePort
+  /** Resolves when it has ended, with what ended it if it was not told to. */
+  readonly ended: Promise<Error | undefined>
+  end(): Promise<unknown>
+}
+
+/**
+ * Starts the thread that follows the log. When it ends by itself, that is logged, it is started again, and its followers go on from their
+ * checkpoints; meanwhile they have not caught up.
+ *
+ * @throws what the thread could not open at first
+ */
+export const startFollowers = async (spawn: () => Thread, log: Log) => {
+  const known = new Map<string, { status: FollowerStatus; readonly progress: ReturnType<typeof createProgress> }>()
+  const started = new Set<string>()
+  const pending = new Map<number, PromiseWithResolvers<void>>()
+  let asked = 0
+  let thread: Thread
+  let isOpen = false
+  let isStopping = false
+
+  const answerTo = (id: number): Promise<void> => pending.set(id, Promise.withResolvers()).get(id)!.promise
+  const ask = async (call: Call): Promise<void> => {
+    if (!isOpen) throw new Error('the thread that reads the log is being started again')
+    asked += 1
+    thread.port.postMessage({ ...call, id: asked })
+    return answerTo(asked)
+  }
+  const hear = (message: FromThread): void => {
+    if ('log' in message) return log(...message.log)
+    if ('status' in message) {
+      const { name, status } = message
+      const progress = known.get(name)?.progress ?? createProgress(-1n)
+      known.set(name, { status, progress })
+      return progress.set(status.position)
+    }
+    const { id, error } = message
+    if (error) pending.get(id)?.reject(new (error.name === 'StoreUnavailable' ? StoreUnavailable : Error)(error.message))
+    else pending.get(id)?.resolve()
+    pending.delete(id)
+  }
+
+  const open = async (): Promise<void> => {
+    thread = spawn()
+    thread.port.on('message', hear)
+    const { ended, end } = thread
+    try {
+      await Promise.race([answerTo(0), ended.then((error) => Promise.reject(error ?? new Error('the thread that reads the log ended')))])
+    } catch (error) {
+      await end()
+      throw error
+    }
+    isOpen = true
+    void ended.then((error) => (isStopping ? undefined : openAgain(error)))
+  }
+  const openAgain = async (cause: Error | undefined): Promise<void> => {
+    const why = `the thread that reads the log ended (${cause?.message ?? 'no reason given'}); it is started again`
+    log('error', why)
+    isOpen = false
+    for (const { reject } of pending.values()) reject(new Error(why))
+    pending.clear()
+    for (const one of known.values()) one.status = { ...one.status, caughtUp: false }
+    const pauses = createBackoff(200, 10_000)
+    while (!isStopping && !isOpen) {
+      await pause(pauses.next())
+      await open().catch((error: unknown) => log('error', `the thread that reads the log could not be started again: ${messageOf(error)}`))
+    }
+    // Should it end meanwhile, it is started again from there.
+    if (isOpen)
+      await Promise.all([...started].map((name) => ask({ name, method: 'start' }))).catch((error: unknown) =>
+        log('error', messageOf(error)),
+      )
+  }
+
+  await open()
+  return {
+    /** @param name one of those that the thread serves */
+    follower: (name: string): FollowsLog => {
+      const { progress } = known.get(name)!
+      return {
+        start: async () => {
+          started.add(name)
+          // A thread that is being started again starts it too.
+          if (isOpen) await ask({ name, method: 'start' })
+        },
+        stop: async () => {
+          started.delete(name)
+          progress.endWaits()
+          // One that has ended with its thread needs no stopping.
+          if (isOpen) await ask({ name, method: 'stop' })
+        },
+        status: () => known.get(name)!.status,
+        waitFor: (position, timeoutMs) => progress.waitFor(position, started.has(name) ? timeoutMs : 0),
+        rebuild: () => ask({ name, method: 'rebuild' }),
+        rewrite: (change) => ask({ name, method: 'rewrite', change }),
+        compact: () => ask({ name, method: 'compact' }),
+      }
+    },
+    /** Closes their files in good order and ends the thread. */
+    stop: async (): Promise<void> => {
+      isStopping = true
+      if (isOpen) await Promise.race([ask({ method: 'close' }), thread.ended])
+      await thread.end()
+    },
+  }
+}
