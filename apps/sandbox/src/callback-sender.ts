@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent, request } from 'undici'
 import { callbackAddress, callbackCommands, memberStateChanged } from '#live-engine/wire'
 import type { Faults } from './control/faults.js'
-import type { Actor, CallbackBody } from './rooms/world.js'
+import type { Actor } from './rooms/room.js'
+import type { SandboxSettings } from './settings.js'
 
 export const sentCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChanged]
 
@@ -27,14 +28,8 @@ export interface Delivery {
   httpStatus?: number
 }
 
-interface SenderOptions {
-  readonly target: CallbackTarget
-  readonly faults: Faults
-  readonly sdkAppId: number
-  readonly now: () => number
-  /** Time for one answer in ms; the Chat webhooks' 2 s (trtc 34354). */
-  readonly timeoutMs: number
-}
+/** The JSON of a callback. Fields are those of live-engine §2. */
+type CallbackBody = Readonly<{ CallbackCommand: string; EventTime: number; [field: string]: unknown }>
 
 const LOG_LENGTH = 1000
 const SHUFFLE_WINDOW_MS = 500
@@ -51,7 +46,7 @@ interface Callback {
  * Sends callbacks the way the vendor does: after the REST answer, over kept connections, with a time limit and without a second
  * try. One room's callbacks follow one another in the order of what happened, unless a fault is set; rooms do not wait for each other.
  */
-export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs }: SenderOptions) {
+export function createCallbackSender(settings: SandboxSettings, target: CallbackTarget, faults: Faults, now: () => number) {
   const agent = new Agent({ connections: 64, pipelining: 1 })
   const lanes = new Map<string, Promise<void>>()
   const held = new Map<string, Callback[]>()
@@ -88,8 +83,7 @@ export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs 
       await actor.answered
       const wait = notBefore - now()
       if (wait > 0) await sleep(wait, undefined, { signal, ref: false })
-      for (let left = faults.settings().callbacks.retry; ; left -= 1) {
-        if (signal.aborted) break
+      for (let left = faults.settings().callbacks.retry; !signal.aborted; left -= 1) {
         delivery.attempts += 1
         const status = await post(delivery.command, json, actor, signal)
         if (status !== undefined) delivery.httpStatus = status
@@ -111,7 +105,7 @@ export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs 
   const post = async (command: string, json: string, actor: Actor, signal: AbortSignal): Promise<number | undefined> => {
     if (target.url === undefined) return undefined
     const address = callbackAddress(target.url, {
-      sdkAppId,
+      sdkAppId: settings.sdkAppId,
       command,
       requestTime: Math.floor(now() / 1000),
       token: target.tokenEnabled ? target.token : undefined,
@@ -123,7 +117,7 @@ export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs 
         headers: { 'content-type': 'application/json' },
         body: json,
         dispatcher: agent,
-        signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+        signal: AbortSignal.any([signal, AbortSignal.timeout(settings.callbackTimeoutMs)]),
       })
       await answer.body.dump()
       return answer.statusCode
@@ -141,6 +135,7 @@ export function createCallbackSender({ target, faults, sdkAppId, now, timeoutMs 
   }
 
   return {
+    /** Returns at once. */
     send(body: CallbackBody, roomId: string, actor: Actor): void {
       const { CallbackCommand: command, EventTime: eventTime } = body
       if (target.url === undefined || !target.commands.includes(command)) return

@@ -1,26 +1,30 @@
+/** Not a secret: printed in the documentation, so that anyone can sign calls to a sandbox. */
+export const SANDBOX_SECRET_KEY = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
+
+export const defaultSettings = {
+  port: 3001,
+  host: '127.0.0.1',
+  sdkAppId: 1400000000,
+  adminAccounts: ['administrator'] as readonly string[],
+  secretKey: SANDBOX_SECRET_KEY,
+  // The rest has no variable: only a test has reason to change it.
+  /** Calls of one API a second, as at the vendor. */
+  rateLimit: 200,
+  /** Pause between two creates of one room id, as at the vendor. */
+  createIntervalMs: 1000,
+  /** How long a call that a fault leaves unanswered is kept open. */
+  hangMs: 30_000,
+  /** Time for the answer to a callback; the Chat webhooks' 2 s (trtc 34354). */
+  callbackTimeoutMs: 2000,
+}
+
 /** The sandbox's settings. Only main.ts reads the environment. */
-export interface SandboxSettings {
-  readonly port: number
-  readonly host: string
-  readonly sdkAppId: number
-  readonly adminAccounts: readonly string[]
-  readonly secretKey: string
+export interface SandboxSettings extends Readonly<typeof defaultSettings> {
   readonly callbackUrl?: string
   readonly callbackToken?: string
   readonly stateFile?: string
   /** Only these (and the administrators) may own rooms; unset = every account counts as imported. */
   readonly importedAccounts?: readonly string[]
-}
-
-/** Not a secret: printed in the documentation, so that anyone can sign calls to a sandbox. */
-export const SANDBOX_SECRET_KEY = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
-
-export const defaultSettings: SandboxSettings = {
-  port: 3001,
-  host: '127.0.0.1',
-  sdkAppId: 1400000000,
-  adminAccounts: ['administrator'],
-  secretKey: SANDBOX_SECRET_KEY,
 }
 
 /**
@@ -45,6 +49,7 @@ export function readSettings(env: NodeJS.ProcessEnv): { settings: SandboxSetting
   const callbackUrl = text('SANDBOX_CALLBACK_URL')
   if (callbackUrl !== undefined && !isHttpUrl(callbackUrl)) problems.push('SANDBOX_CALLBACK_URL must be an http or https address')
   const settings: SandboxSettings = {
+    ...defaultSettings,
     // PORT is for platforms that hand every program its port; a service that forks us has a PORT of its own in the environment.
     port: integer(text('SANDBOX_PORT') === undefined ? 'PORT' : 'SANDBOX_PORT', defaultSettings.port, 65535),
     // Not HOST, which says where a service is open to others: here nobody is asked for a credential.

@@ -1,104 +1,81 @@
+import { randomBytes } from 'node:crypto'
 import { configService, restPlatform, roomService } from '#live-engine/wire'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { authenticate, type CallQuery } from './authentication.js'
-import type { CallbackTarget } from './callback-sender.js'
+import { authenticate, createRateLimit } from './authentication.js'
 import { configCommands } from './commands/callback-config.js'
+import { roomCommands } from './commands/table.js'
 import { isObject, readObject } from './read-json.js'
-import { roomCommands, writes } from './commands/table.js'
-import type { Faults } from './control/faults.js'
-import { envelope, refuse, type Refusal } from './outcome.js'
+import { Refusal } from './refusal.js'
 import { withoutEffect, type World } from './rooms/world.js'
-import type { SandboxSettings } from './settings.js'
 
-interface VendorContext {
-  readonly settings: SandboxSettings
-  readonly world: World
-  readonly target: CallbackTarget
-  readonly faults: Faults
-  readonly withinRateLimit: (command: string) => boolean
-  readonly hangMs: number
-  readonly changed: () => void
-}
+type Call = { Params: { command: string }; Querystring: Record<string, unknown> }
 
-const wrongPath = refuse(60009, 'request path is wrong')
+const wrongPath = new Refusal(60009, 'request path is wrong')
 
 /** The vendor's paths. Every answer is HTTP 200 with an envelope, unless a fault breaks the network. */
-export function vendorRoutes(app: FastifyInstance, context: VendorContext): void {
+export function vendorRoutes(app: FastifyInstance, world: World): void {
   // The vendor reads every body as JSON, whatever the header calls it; and what cannot be read is for its envelope to say.
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body))
   app.setErrorHandler((error: FastifyError, request, reply) => {
+    if (error instanceof Refusal) return reply.send(failed(error))
     // A refusal by Fastify itself (a body beyond its limit, say) is a format error to the vendor's callers; the rest is a defect.
     if (request.url.startsWith('/v4/') && (error.statusCode ?? 500) < 500)
-      return reply.code(200).send(envelope(refuse(60003, error.message)))
+      return reply.code(200).send(failed(new Refusal(60003, error.message)))
     return reply.send(error)
   })
 
-  app.all('/v4/*', async (_request, reply) => reply.send(envelope(wrongPath)))
-  app.post<{ Params: { command: string } }>(`/v4/${roomService}/:command`, async (request, reply) =>
-    roomCall(context, request.params.command, request, reply),
-  )
-  app.post<{ Params: { command: string } }>(`/v4/${configService}/:command`, async (request, reply) => {
+  const countCall = createRateLimit(world)
+  /** Checks path, signature, rate and JSON, in this order. */
+  const admit = <Command>(commands: ReadonlyMap<string, Command>, request: FastifyRequest<Call>) => {
+    const run = commands.get(request.params.command)
+    if (!run) throw wrongPath
+    const account = authenticate(world, request.query)
+    countCall(request.params.command)
+    const body = readObject(request.body)
+    if (!body) throw new Refusal(60003, 'request body is not a JSON object')
+    return { run, account, body }
+  }
+
+  app.all('/v4/*', async () => failed(wrongPath))
+  app.post<Call>(`/v4/${configService}/:command`, async (request) => {
+    const { run, body } = admit(configCommands, request)
+    world.changed()
+    return succeeded(run(world.target, body))
+  })
+  app.post<Call>(`/v4/${roomService}/:command`, async (request, reply) => {
+    const { run, account, body } = admit(roomCommands, request)
     const { command } = request.params
-    const config = configCommands.get(command)
-    if (!config) return reply.send(envelope(wrongPath))
-    const call = admit(context, command, request)
-    if (!('body' in call)) return reply.send(envelope(call))
-    const outcome = config(context.target, call.body)
-    context.changed()
-    return reply.send(envelope(outcome))
+    const writes = !command.startsWith('get_')
+    const { RoomId: roomId } = isObject(body['RoomInfo']) ? body['RoomInfo'] : body
+    const fault = world.faults.forCall(command, String(roomId), writes)
+    if (fault.kind === 'http502') return reply.code(502).type('text/html').send('<html><body>502 Bad Gateway</body></html>')
+    if (fault.kind === 'timeout') return hang(reply, world.settings.hangMs)
+    if (fault.kind === 'failWith') throw new Refusal(fault.code, 'refused by a fault of the sandbox')
+    const lost = fault.kind === 'acceptThenTimeout'
+    if (lost) hang(reply, world.settings.hangMs)
+    if (writes) world.changed()
+    const actor = { account, platform: restPlatform, clientIp: request.ip, answered: lost ? Promise.resolve() : answered(reply) }
+    return succeeded(run(fault.kind === 'acceptWithoutEffect' ? withoutEffect(world) : world, actor, body))
   })
 }
 
-async function roomCall(context: VendorContext, command: string, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
-  const known = roomCommands.get(command)
-  if (!known) return reply.send(envelope(wrongPath))
-  const call = admit(context, command, request)
-  if (!('body' in call)) return reply.send(envelope(call))
+let sequence = 0
+/** It has the look of the vendor's, and never repeats. */
+const requestId = (): string => `Id-${randomBytes(16).toString('hex')}-O-Seq-${(sequence += 1)}`
 
-  const fault = context.faults.forCall(command, roomIdOf(call.body), writes(command))
-  if (fault.kind === 'http502') return reply.code(502).type('text/html').send('<html><body>502 Bad Gateway</body></html>')
-  if (fault.kind === 'timeout') return hang(reply, context.hangMs)
-  if (fault.kind === 'failWith') return reply.send(envelope(refuse(fault.code, 'refused by a fault of the sandbox')))
-
-  const lost = fault.kind === 'acceptThenTimeout'
-  const actor = {
-    account: call.identifier,
-    platform: restPlatform,
-    clientIp: request.ip,
-    answered: lost ? Promise.resolve() : answered(reply),
-  }
-  const world = fault.kind === 'acceptWithoutEffect' ? withoutEffect(context.world) : context.world
-  const outcome = known(world, actor, call.body)
-  if (writes(command)) context.changed()
-  return lost ? hang(reply, context.hangMs) : reply.send(envelope(outcome))
-}
-
-type Call = { readonly identifier: string; readonly body: Record<string, unknown> }
-
-/** Checks signature, rate and JSON, in this order. */
-function admit(context: VendorContext, command: string, request: FastifyRequest): Call | Refusal {
-  const caller = authenticate(request.query as CallQuery, context.settings, context.world.now)
-  if (!('identifier' in caller)) return caller
-  if (!context.withinRateLimit(command)) return refuse(60007, 'API is called too frequently')
-  const body = readObject(request.body)
-  return body ? { identifier: caller.identifier, body } : refuse(60003, 'request body is not a JSON object')
-}
-
-function roomIdOf(body: Record<string, unknown>): string {
-  const info = body['RoomInfo']
-  return String(isObject(info) ? info['RoomId'] : body['RoomId'])
-}
+// The envelope around every answer: HTTP status is 200 whatever became of the call (trtc 63398).
+const succeeded = (Response: object | void) => ({ ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0, RequestId: requestId(), Response })
+const failed = ({ code, message }: Refusal) => ({ ActionStatus: 'FAIL', ErrorInfo: message, ErrorCode: code, RequestId: requestId() })
 
 /** Settles when the answer is out, or the caller gone: the callback is sent in either case. */
 function answered(reply: FastifyReply): Promise<void> {
   return new Promise((resolve) => void reply.raw.once('finish', resolve).once('close', resolve))
 }
 
-/** Leaves the caller without an answer, and cuts the line in the end. */
-function hang(reply: FastifyReply, ms: number): FastifyReply {
+/** Leaves the caller without an answer, whatever the route returns or throws, and cuts the line in the end. */
+function hang(reply: FastifyReply, ms: number): void {
   reply.hijack()
   const cut = setTimeout(() => reply.raw.destroy(), ms).unref()
   reply.raw.once('close', () => clearTimeout(cut))
-  return reply
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createCallbackSender } from '../src/callback-sender.js'
 import { createFaults } from '../src/control/faults.js'
-import type { Sandbox } from '../src/index.js'
+import { defaultSettings, type Sandbox } from '../src/index.js'
 import { eventually, startReceiver, type Receiver } from './support/receiver.js'
 import { startSandbox, type Vendor } from './support/vendor.js'
 
@@ -222,7 +222,7 @@ describe('callbacks', () => {
 
   it('holds a callback back until the caller has its answer', async () => {
     const target = { url: receiver.url, commands: ['x'], tokenEnabled: false }
-    const sender = createCallbackSender({ target, faults: createFaults(), sdkAppId: 1, now: Date.now, timeoutMs: 60_000 })
+    const sender = createCallbackSender({ ...defaultSettings, callbackTimeoutMs: 60_000 }, target, createFaults(), Date.now)
     const { promise, resolve } = Promise.withResolvers<void>()
     sender.send({ CallbackCommand: 'x', EventTime: 1 }, 'r', {
       account: 'a',

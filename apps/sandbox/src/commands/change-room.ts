@@ -1,17 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
 import { callbackCommands } from '#live-engine/wire'
-import { done, illegal, type Outcome } from '../outcome.js'
+import { illegal } from '../refusal.js'
 import { readInfo, updateFields } from '../rooms/info-rules.js'
-import { show, statistic, type Room } from '../rooms/room.js'
-import { inRoom, checkOperator, readAccount, sendCallback, type Action, type Actor, type World } from '../rooms/world.js'
+import { show, statistic, type Actor, type Room } from '../rooms/room.js'
+import { inRoom, assertOperator, readAccount, sendCallback, type Action, type World } from '../rooms/world.js'
 import { isObject } from '../read-json.js'
 
 /**
  * `update_room_info`: the fields that are there, the others stay (tc 1071/76886). The vendor does not document an update that
  * changes nothing; the sandbox sends no callback for it, so that clients cannot come to rely on one.
  */
-export const updateRoom: Action = (world, actor, { RoomInfo: given }) =>
-  isObject(given) ? updateInfo(world, actor, given) : illegal('RoomInfo is missing')
+export const updateRoom: Action = (world, actor, { RoomInfo: given }) => {
+  if (!isObject(given)) throw illegal('RoomInfo is missing')
+  updateInfo(world, actor, given)
+}
 
 /**
  * The documentation does not say whether the callback's RoomInfo holds the changed fields or a snapshot. Its sample shows every
@@ -21,32 +23,30 @@ const shownByUpdate = `RoomId RoomName MaxMemberCount IsMessageDisabled CoverURL
   CustomInfo`
 
 const updateInfo = inRoom((world, actor, room, given) => {
-  const read = readInfo(given, updateFields)
-  if (!('fields' in read)) return read
-  const refusal = checkOperator(world, actor, room)
-  if (refusal) return refusal
-  const after = { ...room.info, ...read.fields }
-  if (isDeepStrictEqual(after, room.info)) return done()
+  const after = { ...room.info, ...readInfo(given, updateFields) }
+  assertOperator(world, actor, room)
+  if (isDeepStrictEqual(after, room.info)) return
   room.info = after
-  return sendCallback(world, actor, room, callbackCommands.updated, { RoomInfo: show(room, shownByUpdate) })
+  sendCallback(world, actor, room, callbackCommands.updated, { RoomInfo: show(room, shownByUpdate) })
 })
 
 /** `change_room_owner` (tc 1071/76884). The same owner again is no change, and causes no callback. */
 export const changeOwner = inRoom((world, actor, room, body) => {
   const next = readAccount(world, body['NewOwner_Account'], 'NewOwner_Account')
-  if (!('account' in next)) return next
-  const refusal = checkOperator(world, actor, room)
-  if (refusal) return refusal
-  if (next.account === room.owner) return done()
-  const owners = { CurrentOwner_Account: next.account, OriginalOwner_Account: room.owner }
-  room.owner = next.account
+  assertOperator(world, actor, room)
+  if (next === room.owner) return
+  const owners = { CurrentOwner_Account: next, OriginalOwner_Account: room.owner }
+  room.owner = next
   // The waits of rules 2 and 3 are about the owner, and that is somebody else now.
   room.ownerLeftAt = room.ownerLostAt = null
-  return sendCallback(world, actor, room, callbackCommands.ownerChanged, { RoomId: room.roomId, ...owners })
+  sendCallback(world, actor, room, callbackCommands.ownerChanged, { RoomId: room.roomId, ...owners })
 })
 
 /** `destroy_room`, with the totals that newer editions return (cn 647/110040). Again: 100004. */
-export const destroyRoom = inRoom((world, actor, room) => checkOperator(world, actor, room) ?? endRoom(world, actor, room, 'DestroyByUser'))
+export const destroyRoom = inRoom((world, actor, room) => {
+  assertOperator(world, actor, room)
+  return endRoom(world, actor, room, 'DestroyByUser')
+})
 
 const shownByDestroy = `RoomName RoomType Owner_Account IsSeatEnabled TakeSeatMode MaxMemberCount MaxSeatCount Category CustomInfo
   IsMessageDisabled CoverURL ActivityStatus IsPublicVisible ViewCount BackgroundURL IsUnlimitedRoomEnabled`
@@ -55,11 +55,11 @@ const shownByDestroy = `RoomName RoomType Owner_Account IsSeatEnabled TakeSeatMo
  * Ends a room's life. No member callbacks follow for those still inside (trtc 64424).
  * @param cause `DestroyByUser` (a client or the REST API) or `DestroyBySystem`; no third value is documented
  */
-export function endRoom(world: World, actor: Actor, room: Room, cause: string): Outcome {
+export function endRoom(world: World, actor: Actor, room: Room, cause: string) {
   const at = world.rooms.stamp(room.roomId)
   room.destroyed = { at, cause, operator: actor.account }
   world.rooms.markDestroyed(room)
   const fields = { RoomId: room.roomId, EventType: cause, RoomInfo: show(room, shownByDestroy), Statistic: statistic(room) }
   sendCallback(world, actor, room, callbackCommands.destroyed, fields, at)
-  return done({ Statistic: fields.Statistic })
+  return { Statistic: fields.Statistic }
 }

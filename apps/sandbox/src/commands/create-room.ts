@@ -1,43 +1,23 @@
 import { callbackCommands } from '#live-engine/wire'
-import { illegal, refuse, type Outcome } from '../outcome.js'
+import { illegal, Refusal } from '../refusal.js'
 import { createFields, readInfo, readRoomId } from '../rooms/info-rules.js'
-import { show, type Room, type RoomInfo } from '../rooms/room.js'
-import { readAccount, sendCallback, type Action, type Actor, type World } from '../rooms/world.js'
+import { show, type Actor, type Room, type RoomInfo } from '../rooms/room.js'
+import { readAccount, sendCallback, type Action, type World } from '../rooms/world.js'
 import { isObject } from '../read-json.js'
-
-/** `create_room` (tc 1071/76885). */
-export const createRoom: Action = (world, actor, body) => {
-  const given = body['RoomInfo']
-  if (!isObject(given)) return illegal('RoomInfo is missing')
-  const id = readRoomId(given['RoomId'])
-  if (!('roomId' in id)) return id
-  if (typeof given['RoomType'] !== 'string') return illegal('RoomType is missing')
-  if (given['RoomType'] !== 'Live') return refuse(100015, 'RoomType must be Live')
-  if (given['SeatTemplate'] === undefined || given['SeatTemplate'] === '') return illegal('SeatTemplate is missing')
-  const read = readInfo(given, createFields)
-  if (!('fields' in read)) return read
-  const owner = readAccount(world, given['Owner_Account'] === undefined ? actor.account : given['Owner_Account'], 'Owner_Account')
-  if (!('account' in owner)) return owner
-  return checkIdFree(world, actor, id.roomId, owner.account) ?? begin(world, actor, id.roomId, owner.account, read.fields)
-}
-
-/**
- * The id's guard (100012) stands before all else: two creates within a second are too frequent whatever stands at the id.
- * The documents do not say if 100010 means the caller or the requested owner: either will do here.
- */
-function checkIdFree(world: World, actor: Actor, roomId: string, owner: string): Outcome | undefined {
-  const last = world.rooms.lastCreated(roomId)
-  if (last !== undefined && world.now() - last < world.createIntervalMs) return refuse(100012, 'room is created too frequently')
-  const room = world.rooms.get(roomId)
-  if (!room) return undefined
-  if (room.owner === owner || room.owner === actor.account) return refuse(100010, 'room id has been used and the operator is its owner')
-  return refuse(100003, 'room id already exists')
-}
 
 const shownByCreate = `RoomId RoomName RoomType Owner_Account MaxMemberCount IsMessageDisabled CustomInfo IsSeatEnabled TakeSeatMode
   MaxSeatCount CreateTime IsPublicVisible CoverURL Category`
 
-function begin(world: World, actor: Actor, roomId: string, owner: string, info: Partial<RoomInfo>): Outcome {
+/** `create_room` (tc 1071/76885). */
+export const createRoom: Action = (world, actor, { RoomInfo: given }) => {
+  if (!isObject(given)) throw illegal('RoomInfo is missing')
+  const roomId = readRoomId(given['RoomId'])
+  if (typeof given['RoomType'] !== 'string') throw illegal('RoomType is missing')
+  if (given['RoomType'] !== 'Live') throw new Refusal(100015, 'RoomType must be Live')
+  if (given['SeatTemplate'] === undefined || given['SeatTemplate'] === '') throw illegal('SeatTemplate is missing')
+  const info = readInfo(given, createFields)
+  const owner = readAccount(world, given['Owner_Account'] === undefined ? actor.account : given['Owner_Account'], 'Owner_Account')
+  assertIdFree(world, actor, roomId, owner)
   const at = world.rooms.stamp(roomId)
   const room: Room = {
     roomId,
@@ -58,7 +38,21 @@ function begin(world: World, actor: Actor, roomId: string, owner: string, info: 
   }
   world.rooms.add(room)
   // EventTime stands at top level, as the table has it; the vendor's samples also show it left out or inside RoomInfo.
-  return sendCallback(world, actor, room, callbackCommands.created, { RoomInfo: show(room, shownByCreate) }, at)
+  sendCallback(world, actor, room, callbackCommands.created, { RoomInfo: show(room, shownByCreate) }, at)
+}
+
+/**
+ * The id's guard (100012) stands before all else: two creates within a second are too frequent whatever stands at the id.
+ * The documents do not say if 100010 means the caller or the requested owner: either will do here.
+ */
+function assertIdFree(world: World, actor: Actor, roomId: string, owner: string): void {
+  const last = world.rooms.lastCreated(roomId)
+  if (last !== undefined && world.now() - last < world.settings.createIntervalMs)
+    throw new Refusal(100012, 'room is created too frequently')
+  const room = world.rooms.get(roomId)
+  if (!room) return
+  if (room.owner === owner || room.owner === actor.account) throw new Refusal(100010, 'room id has been used and the operator is its owner')
+  throw new Refusal(100003, 'room id already exists')
 }
 
 /** Defaults of the create page where it names one; 300 members is the figure of the vendor's sample. */

@@ -1,5 +1,5 @@
 import { limits } from '#live-engine/wire'
-import { done, illegal } from '../outcome.js'
+import { illegal } from '../refusal.js'
 import { show } from '../rooms/room.js'
 import { inRoom, type Action } from '../rooms/world.js'
 
@@ -8,24 +8,20 @@ const shownAlone = `RoomId RoomName RoomType Owner_Account CreateTime IsSeatEnab
 const shownInList = 'RoomName RoomId Owner_Account CoverURL Category CreateTime ActivityStatus ViewCount'
 
 /** `get_room_info` (tc 1071/76887): the only place where a notice can be read. */
-export const getRoomInfo = inRoom((_world, _actor, room) => done({ RoomInfo: show(room, shownAlone) }))
+export const getRoomInfo = inRoom((_world, _actor, room) => ({ RoomInfo: show(room, shownAlone) }))
 
 /**
  * `get_room_list` (tc 1071/76888): public rooms only, most viewed first, at most 20 a page, `Next: ""` at the end. The cursor
  * is an offset, so rooms that rise or fall between two calls are seen twice or not at all, as at the vendor.
  */
-export const getRoomList: Action = (world, _actor, body) => {
-  const { Next: next, Count: count } = body
-  if (typeof next !== 'string' || !/^\d{0,9}$/.test(next)) return illegal('Next must be a cursor of an earlier answer, or empty')
-  if (typeof count !== 'number' || !Number.isSafeInteger(count) || count < 1) return illegal('Count must be a positive integer')
+export const getRoomList: Action = (world, _actor, { Next: next, Count: count }) => {
+  if (typeof next !== 'string' || !/^\d{0,9}$/.test(next)) throw illegal('Next must be a cursor of an earlier answer, or empty')
+  if (typeof count !== 'number' || !Number.isSafeInteger(count) || count < 1) throw illegal('Count must be a positive integer')
   const listed = world.rooms
     .living()
     .filter((room) => room.info.IsPublicVisible)
     .toSorted((a, b) => b.entries - a.entries || (a.roomId < b.roomId ? -1 : 1))
   const from = Number(next)
   const to = from + Math.min(count, limits.roomListCount)
-  return done({
-    Next: to < listed.length ? String(to) : '',
-    RoomList: listed.slice(from, to).map((room) => show(room, shownInList)),
-  })
+  return { Next: to < listed.length ? String(to) : '', RoomList: listed.slice(from, to).map((room) => show(room, shownInList)) }
 }

@@ -20,6 +20,3 @@ export const roomCommands: ReadonlyMap<string, Action> = new Map([
   [commands.getRoomMetadata, getMetadata],
   [commands.getAdminList, getAdmins],
 ])
-
-/** True if a command can change a room. */
-export const writes = (command: string): boolean => !command.startsWith('get_')

@@ -1,6 +1,5 @@
 import { changeOwner, destroyRoom, updateRoom } from '../commands/change-room.js'
 import { createRoom } from '../commands/create-room.js'
-import type { Outcome } from '../outcome.js'
 import { updateFields } from '../rooms/info-rules.js'
 import { addBot, enter, leave, loseHeartbeat, removeBot, resumeHeartbeat } from '../rooms/presence.js'
 import type { Action, World } from '../rooms/world.js'
@@ -17,30 +16,30 @@ const newRoom = (act: Act): Act => ({
   RoomInfo: { ...info(act), RoomType: 'Live', SeatTemplate: act['seatTemplate'] ?? 'VideoDynamicGrid9Seats' },
 })
 const bot = (act: Act): Act => ({ Robot_Account: act['bot'] ?? act['account'] })
-const nothing = (): Act => ({})
 
 /** Actions of a client, with the fields that the vendor's own client would send beside the room's id. */
-const actions = new Map<unknown, readonly [Action, (act: Act) => Act]>([
+const actions = new Map<unknown, readonly [Action, ((act: Act) => Act)?]>([
   ['create', [createRoom, newRoom]],
-  ['enter', [enter, nothing]],
-  ['leave', [leave, nothing]],
-  ['loseHeartbeat', [loseHeartbeat, nothing]],
-  ['resumeHeartbeat', [resumeHeartbeat, nothing]],
+  ['enter', [enter]],
+  ['leave', [leave]],
+  ['loseHeartbeat', [loseHeartbeat]],
+  ['resumeHeartbeat', [resumeHeartbeat]],
   ['addBot', [addBot, bot]],
   ['removeBot', [removeBot, bot]],
   ['transferOwner', [changeOwner, (act) => ({ NewOwner_Account: act['newOwner'] })]],
   ['rename', [updateRoom, ({ roomId, roomName }) => ({ RoomInfo: { RoomId: roomId, RoomName: roomName } })]],
   ['update', [updateRoom, (act) => ({ RoomInfo: info(act) })]],
-  ['dissolve', [destroyRoom, nothing]],
+  ['dissolve', [destroyRoom]],
 ])
 
 /**
  * Plays a client's action: `{roomId, account, action, platform?, clientIp?, …}`. The account is the operator of what follows, the
  * platform (default Android) its OptPlatform. `bot` names a bot; without it the account itself is one. `action` was once called
  * `deed`, which is still taken.
- * @returns the vendor's outcome, or what is wrong with the request itself
+ * @returns the vendor's response, or what is wrong with the request itself
+ * @throws Refusal
  */
-export function act(world: World, body: Act): Outcome | { errors: Record<string, string> } {
+export function act(world: World, body: Act): { response: object | void } | { errors: Record<string, string> } {
   const { account, platform = 'Android', clientIp = '127.0.0.1' } = body
   const name = body['action'] ?? body['deed']
   const known = actions.get(name)
@@ -52,5 +51,6 @@ export function act(world: World, body: Act): Outcome | { errors: Record<string,
   if (!known || Object.keys(errors).length > 0) return { errors }
   const [action, wireBody] = known
   const actor = { account: String(account), platform: String(platform), clientIp: String(clientIp), answered: Promise.resolve() }
-  return action(world, actor, { RoomId: body['roomId'], ...wireBody(body) })
+  world.changed()
+  return { response: action(world, actor, { RoomId: body['roomId'], ...wireBody?.(body) }) }
 }

@@ -46,9 +46,10 @@ export function createFaults() {
   return {
     settings: () => present,
     /** Replaces the settings and starts the dice again. */
-    replace(settings: FaultSettings): void {
-      present = settings
+    replace(settings: FaultSettings): FaultSettings {
       roll = createDice(settings.seed)
+      present = settings
+      return present
     },
     // All dice are cast each time, so that setting one fault does not change whom another one hits.
     forCallback(roomId: string) {

@@ -1,33 +1,21 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
-import type { CallbackSender } from '../callback-sender.js'
 import { readObject } from '../read-json.js'
+import { Refusal } from '../refusal.js'
 import { readTimers, type Timers } from '../rooms/auto-destroy.js'
 import { describe } from '../rooms/room.js'
 import type { World } from '../rooms/world.js'
 import { act } from './act.js'
-import { noFaults, readFaults, type Faults } from './faults.js'
-
-interface ControlContext {
-  readonly world: World
-  readonly faults: Faults
-  readonly sender: CallbackSender
-  readonly timers: Timers
-  readonly changed: () => void
-}
+import { noFaults, readFaults } from './faults.js'
 
 /** The stand-in's own paths, `/_sandbox/…`: plain JSON, no credential, real status codes. Nothing of this exists at the vendor. */
-export function controlRoutes(app: FastifyInstance, { world, faults, sender, timers, changed }: ControlContext): void {
+export function controlRoutes(app: FastifyInstance, world: World, timers: Timers): void {
+  const { faults, sender, changed } = world
   app.get('/_sandbox/faults', async () => faults.settings())
   app.put('/_sandbox/faults', async (request, reply) => {
     const read = withObject(request.body, readFaults)
-    if ('errors' in read) return malformed(reply, read.errors)
-    faults.replace(read.settings)
-    return faults.settings()
+    return 'errors' in read ? malformed(reply, read.errors) : faults.replace(read.settings)
   })
-  app.delete('/_sandbox/faults', async () => {
-    faults.replace(noFaults)
-    return faults.settings()
-  })
+  app.delete('/_sandbox/faults', async () => faults.replace(noFaults))
 
   app.get('/_sandbox/timers', async () => timers)
   app.put('/_sandbox/timers', async (request, reply) => {
@@ -39,12 +27,13 @@ export function controlRoutes(app: FastifyInstance, { world, faults, sender, tim
   })
 
   app.post('/_sandbox/act', async (request, reply) => {
-    const result = withObject(request.body, (body) => act(world, body))
-    if ('errors' in result) return malformed(reply, result.errors)
-    changed()
-    return result.ok
-      ? { ok: true, ...result.response }
-      : reply.code(409).send({ ok: false, errorCode: result.code, errorInfo: result.info })
+    try {
+      const result = withObject(request.body, (body) => act(world, body))
+      return 'errors' in result ? malformed(reply, result.errors) : { ok: true, ...result.response }
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error
+      return reply.code(409).send({ ok: false, errorCode: error.code, errorInfo: error.message })
+    }
   })
 
   app.get('/_sandbox/rooms', async () => ({ items: [...world.rooms.living(), ...world.rooms.destroyed()].map(describe) }))

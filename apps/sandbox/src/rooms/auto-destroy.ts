@@ -1,7 +1,7 @@
 import { systemOperator } from '#live-engine/wire'
 import { endRoom } from '../commands/change-room.js'
-import type { Room } from './room.js'
-import type { Actor, World } from './world.js'
+import type { Actor, Room } from './room.js'
+import type { World } from './world.js'
 
 /** The three waits of live-engine §6 in ms; null = that rule is off. The vendor's own ranges are not enforced, so that a test need not wait. */
 export interface Timers {
@@ -56,16 +56,14 @@ export function createAutoDestroy(world: World, timers: Timers, ended: () => voi
 
   const sweep = () => {
     alarmAt = Infinity
-    let next = Infinity
     for (const room of world.rooms.living()) {
       const due = dueAt(room, timers)
-      if (due > world.now()) next = Math.min(next, due)
+      if (due > world.now()) set(due)
       else {
-        endRoom(world, platform(), room, 'DestroyBySystem')
+        endRoom(world, platform, room, 'DestroyBySystem')
         ended()
       }
     }
-    if (next < Infinity) set(next)
   }
 
   return {
@@ -76,4 +74,4 @@ export function createAutoDestroy(world: World, timers: Timers, ended: () => voi
 }
 
 /** ClientIP and OptPlatform of a system destroy are not documented; the list of platforms has `Unknown` for such cases. */
-const platform = (): Actor => ({ account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', answered: Promise.resolve() })
+const platform: Actor = { account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', answered: Promise.resolve() }

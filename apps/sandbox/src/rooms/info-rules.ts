@@ -1,21 +1,24 @@
 import { fitsBytes, limits } from '#live-engine/wire'
-import { illegal, refuse, type Refusal } from '../outcome.js'
+import { illegal, Refusal } from '../refusal.js'
 import type { RoomInfo } from './room.js'
 
-type Rule = (value: unknown, name: string) => Refusal | undefined
+/** Throws the refusal of a value that does not fit. */
+type Rule = (value: unknown, name: string) => void
 
 const text =
   (limit: number): Rule =>
   (value, name) => {
-    if (typeof value !== 'string') return illegal(`${name} must be a string`)
-    return !fitsBytes(value, limit) ? illegal(`${name} is longer than ${limit} bytes`) : undefined
+    if (typeof value !== 'string') throw illegal(`${name} must be a string`)
+    if (!fitsBytes(value, limit)) throw illegal(`${name} is longer than ${limit} bytes`)
   }
-const flag: Rule = (value, name) => (typeof value === 'boolean' ? undefined : illegal(`${name} must be a boolean`))
-const isInteger = (value: unknown) => typeof value === 'number' && Number.isSafeInteger(value)
+const flag: Rule = (value, name) => {
+  if (typeof value !== 'boolean') throw illegal(`${name} must be a boolean`)
+}
 const integer =
   (lowest: number): Rule =>
-  (value, name) =>
-    isInteger(value) && Number(value) >= lowest ? undefined : illegal(`${name} must be an integer of at least ${lowest}`)
+  (value, name) => {
+    if (!Number.isSafeInteger(value) || Number(value) < lowest) throw illegal(`${name} must be an integer of at least ${lowest}`)
+  }
 
 /** Limits in bytes as the create and update pages print them (tc 647/63401, cn 647/110037); none is printed for CustomInfo. */
 const rules: { readonly [Name in keyof RoomInfo]: Rule } = {
@@ -32,11 +35,12 @@ const rules: { readonly [Name in keyof RoomInfo]: Rule } = {
   IsPublicVisible: flag,
   IsSeatEnabled: flag,
   IsUnlimitedRoomEnabled: flag,
-  TakeSeatMode: (value, name) =>
-    value === 'FreeToTake' || value === 'ApplyToTake' ? undefined : illegal(`${name} must be FreeToTake or ApplyToTake`),
+  TakeSeatMode: (value, name) => {
+    if (value !== 'FreeToTake' && value !== 'ApplyToTake') throw illegal(`${name} must be FreeToTake or ApplyToTake`)
+  },
   Category: (value, name) => {
-    if (!Array.isArray(value) || !value.every(isInteger)) return illegal(`${name} must be an array of integers`)
-    return value.length > limits.categoryItems ? refuse(100009, `${name} has more than ${limits.categoryItems} tags`) : undefined
+    if (!Array.isArray(value) || !value.every(Number.isSafeInteger)) throw illegal(`${name} must be an array of integers`)
+    if (value.length > limits.categoryItems) throw new Refusal(100009, `${name} has more than ${limits.categoryItems} tags`)
   },
 }
 
@@ -46,14 +50,15 @@ const fixed: readonly (keyof RoomInfo)[] = ['BackgroundURL', 'SeatTemplate', 'Ma
 export const updateFields = allFields.filter((name) => !fixed.includes(name))
 
 /** Takes the named fields that are there, checked. Fields of other names are passed over, as the vendor does with what it does not know. */
-export function readInfo(source: Record<string, unknown>, names: readonly (keyof RoomInfo)[]): { fields: Partial<RoomInfo> } | Refusal {
+export function readInfo(source: Record<string, unknown>, names: readonly (keyof RoomInfo)[]): Partial<RoomInfo> {
   const given = names.filter((name) => source[name] !== undefined)
-  const refusal = given.map((name) => rules[name](source[name], name)).find((found) => found !== undefined)
-  return refusal ?? { fields: Object.fromEntries(given.map((name) => [name, source[name]])) }
+  for (const name of given) rules[name](source[name], name)
+  return Object.fromEntries(given.map((name) => [name, source[name]]))
 }
 
 /** RoomId: 1 to 48 bytes of printable ASCII (trtc 60027, code -2105). */
-export function readRoomId(value: unknown): { roomId: string } | Refusal {
-  if (typeof value !== 'string') return illegal('RoomId must be a string')
-  return /^[\x20-\x7e]{1,48}$/.test(value) ? { roomId: value } : illegal('RoomId must be 1 to 48 bytes of printable ASCII')
+export function readRoomId(value: unknown): string {
+  if (typeof value !== 'string') throw illegal('RoomId must be a string')
+  if (!/^[\x20-\x7e]{1,48}$/.test(value)) throw illegal('RoomId must be 1 to 48 bytes of printable ASCII')
+  return value
 }

@@ -1,40 +1,40 @@
 import { memberStateChanged } from '#live-engine/wire'
-import { done, refuse } from '../outcome.js'
-import type { Room } from './room.js'
-import { inRoom, readAccount, sendCallback, type Actor, type World } from './world.js'
+import { Refusal } from '../refusal.js'
+import type { Actor, Room } from './room.js'
+import { inRoom, readAccount, sendCallback, type World } from './world.js'
 
 const member = (room: Room, account: string) => room.members.find((one) => one.account === account)
-const notMember = () => refuse(100005, 'not a member of the room')
+const notMember = () => new Refusal(100005, 'not a member of the room')
 
 /** Every entry counts as a view, repeated ones too. Entering once more while inside is a second entry (another device). */
 export const enter = inRoom((world, actor, room) => {
   const known = member(room, actor.account)
-  if (!known && room.members.length >= room.info.MaxMemberCount) return refuse(100008, 'room is full')
+  if (!known && room.members.length >= room.info.MaxMemberCount) throw new Refusal(100008, 'room is full')
   if (known) known.online = true
   else room.members.push({ account: actor.account, online: true })
   room.entries += 1
   if (actor.account === room.owner) room.ownerLeftAt = room.ownerLostAt = null
-  return announce(world, actor, room, 'Enter')
+  announce(world, actor, room, 'Enter')
 })
 
 export const leave = inRoom((world, actor, room) => {
-  if (!member(room, actor.account)) return notMember()
+  if (!member(room, actor.account)) throw notMember()
   room.members = room.members.filter((one) => one.account !== actor.account)
   if (actor.account === room.owner) {
     room.ownerLeftAt = world.now()
     room.ownerLostAt = null
   }
-  return announce(world, actor, room, 'Leave')
+  announce(world, actor, room, 'Leave')
 })
 
 const heartbeat = (isHeard: boolean) =>
   inRoom((world, actor, room) => {
     const known = member(room, actor.account)
-    if (!known) return notMember()
-    if (known.online === isHeard) return done()
+    if (!known) throw notMember()
+    if (known.online === isHeard) return
     known.online = isHeard
     if (actor.account === room.owner) room.ownerLostAt = isHeard ? null : world.now()
-    return announce(world, actor, room, isHeard ? 'HeartbeatRecover' : 'HeartbeatInterrupt')
+    announce(world, actor, room, isHeard ? 'HeartbeatRecover' : 'HeartbeatInterrupt')
   })
 
 /** The moment at which the vendor notices; in real life 90 to 110 s after the connection is gone (cn 269/125793). */
@@ -46,7 +46,7 @@ const announce = (world: World, actor: Actor, room: Room, cause: 'Enter' | 'Leav
   const someone = room.members.some((one) => one.online)
   room.emptySince = someone ? null : (room.emptySince ?? world.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
-  return sendCallback(world, actor, room, memberStateChanged, {
+  sendCallback(world, actor, room, memberStateChanged, {
     // The one callback without an operator.
     Operator_Account: undefined,
     RoomId: room.roomId,
@@ -59,13 +59,11 @@ const announce = (world: World, actor: Actor, room: Room, cause: 'Enter' | 'Leav
 /** Bots come and go without a callback (trtc 69079 names none). */
 const bot = (change: (bots: string[], account: string) => string[]) =>
   inRoom((world, _actor, room, body) => {
-    const read = readAccount(world, body['Robot_Account'], 'Robot_Account')
-    if (!('account' in read)) return read
+    const account = readAccount(world, body['Robot_Account'], 'Robot_Account')
     const exempt = room.bots.length > 0
-    room.bots = change(room.bots, read.account)
+    room.bots = change(room.bots, account)
     // The wait of rule 1 begins when nothing exempts the room any more, not when people left.
     if (exempt && room.bots.length === 0 && room.emptySince !== null) room.emptySince = world.now()
-    return done()
   })
 
 export const addBot = bot((bots, account) => (bots.includes(account) ? bots : [...bots, account]))

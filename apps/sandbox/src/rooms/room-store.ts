@@ -7,14 +7,10 @@ const DESTROYED_KEPT = 10_000
 export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
   const rooms = new Map<string, Room>()
   let destroyed: Room[] = []
-  const newest = new Map<string, { life: number; createdAt: number; lastEventAt: number }>()
+  const newest = new Map<string, Room>()
 
-  const remember = (room: Room) => {
-    const known = newest.get(room.roomId)
-    if (!known || known.life <= room.life) newest.set(room.roomId, room)
-  }
   for (const room of kept) {
-    remember(room)
+    if ((newest.get(room.roomId)?.life ?? 0) <= room.life) newest.set(room.roomId, room)
     if (room.destroyed) destroyed.push(room)
     else rooms.set(room.roomId, room)
   }
@@ -25,7 +21,7 @@ export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
     destroyed: (): readonly Room[] => destroyed,
     add(room: Room): void {
       rooms.set(room.roomId, room)
-      remember(room)
+      newest.set(room.roomId, room)
     },
     markDestroyed(room: Room): void {
       rooms.delete(room.roomId)

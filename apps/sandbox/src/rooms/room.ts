@@ -4,10 +4,13 @@ type NotSettable = 'RoomId' | 'RoomType' | 'Owner_Account' | 'CreateTime' | 'Vie
 /** The attributes of a room, in the wire's own names and units. */
 export type RoomInfo = Required<Omit<VendorRoomInfo, NotSettable>>
 
-export interface Member {
+/** The account that does something, and its client. `platform` is the callback's OptPlatform. */
+export interface Actor {
   readonly account: string
-  /** false from the moment the vendor notices a lost heartbeat until it is back. */
-  online: boolean
+  readonly platform: string
+  readonly clientIp: string
+  /** Settles when the caller has its answer: no callback leaves before it. */
+  readonly answered: Promise<void>
 }
 
 /** One life of a room id. Moments are Unix milliseconds. Plain JSON, so that it can be kept in a file. */
@@ -19,7 +22,8 @@ export interface Room {
   info: RoomInfo
   admins: string[]
   metadata: { Key: string; Value: string }[]
-  members: Member[]
+  /** `online` is false from the moment the vendor notices a lost heartbeat until it is back. */
+  members: { readonly account: string; online: boolean }[]
   bots: string[]
   /** Entries, those of the same person counted again (`ViewCount`, `TotalViewers`). */
   entries: number

@@ -1,70 +1,57 @@
-import { done, illegal, refuse, type Outcome, type Refusal } from '../outcome.js'
+import type { CallbackSender, CallbackTarget } from '../callback-sender.js'
+import type { Faults } from '../control/faults.js'
+import { illegal, Refusal } from '../refusal.js'
+import type { SandboxSettings } from '../settings.js'
 import { readRoomId } from './info-rules.js'
-import type { Room } from './room.js'
+import type { Actor, Room } from './room.js'
 import type { RoomStore } from './room-store.js'
 
-/** The account that does something, and its client. `platform` is the callback's OptPlatform. */
-export interface Actor {
-  readonly account: string
-  readonly platform: string
-  readonly clientIp: string
-  /** Settles when the caller has its answer: no callback leaves before it. */
-  readonly answered: Promise<void>
-}
-
-/** The JSON of a callback; every one names its command. Fields are those of live-engine §2. */
-export interface CallbackBody {
-  readonly CallbackCommand: string
-  readonly EventTime: number
-  readonly [field: string]: unknown
-}
-
+/** The state of one application at the vendor, which commands and routes work on. */
 export interface World {
+  readonly settings: SandboxSettings
   readonly rooms: RoomStore
-  readonly adminAccounts: readonly string[]
-  readonly importedAccounts?: readonly string[]
-  /** One create of a room id per this many ms (vendor: 1000). */
-  readonly createIntervalMs: number
+  readonly target: CallbackTarget
+  readonly faults: Faults
+  readonly sender: CallbackSender
   now(): number
-  /** Hands a callback to the sender; returns at once. */
-  send(body: CallbackBody, roomId: string, actor: Actor): void
+  /** Schedules the write of the state and the check for rooms that are due. Both run later, so it may precede the change. */
+  changed(): void
 }
 
 type Body = Readonly<Record<string, unknown>>
 
-/** A vendor command: reads its own body, changes the world or refuses. */
-export type Action = (world: World, actor: Actor, body: Body) => Outcome
+/** A vendor command: reads its own body and changes the world. @returns the `Response` of the answer, if it has one @throws Refusal */
+export type Action = (world: World, actor: Actor, body: Body) => object | void
 
 /** An action on the room that the body names. */
 export const inRoom =
-  (act: (world: World, actor: Actor, room: Room, body: Body) => Outcome): Action =>
+  (act: (world: World, actor: Actor, room: Room, body: Body) => object | void): Action =>
   (world, actor, body) => {
-    const read = readRoomId(body['RoomId'])
-    if (!('roomId' in read)) return read
-    const room = world.rooms.get(read.roomId)
-    return room ? act(world, actor, room, body) : refuse(100004, 'room does not exist or has been dissolved')
+    const room = world.rooms.get(readRoomId(body['RoomId']))
+    if (!room) throw new Refusal(100004, 'room does not exist or has been dissolved')
+    return act(world, actor, room, body)
   }
 
 /** Sends the callback of something that happens to a room now. @param at its EventTime, where that is known already */
 export function sendCallback(world: World, actor: Actor, room: Room, command: string, fields: object, at = world.rooms.stamp(room.roomId)) {
-  world.send({ CallbackCommand: command, Operator_Account: actor.account, ...fields, EventTime: at }, room.roomId, actor)
-  return done()
+  world.sender.send({ CallbackCommand: command, Operator_Account: actor.account, ...fields, EventTime: at }, room.roomId, actor)
 }
 
 /** 100006 is for operators that are neither the owner nor a root admin, and every REST caller is a root admin. */
-export function checkOperator(world: World, actor: Actor, room: Room): Refusal | undefined {
-  if (actor.account === room.owner || world.adminAccounts.includes(actor.account)) return undefined
-  return refuse(100006, 'operator is neither the owner of the room nor an App admin')
+export function assertOperator(world: World, actor: Actor, room: Room): void {
+  if (actor.account === room.owner || world.settings.adminAccounts.includes(actor.account)) return
+  throw new Refusal(100006, 'operator is neither the owner of the room nor an App admin')
 }
 
 /** An account that may own a room: a string (60015), not empty, and imported (70107) where imports are kept. */
-export function readAccount(world: World, value: unknown, name: string): { account: string } | Refusal {
-  if (value === undefined || value === null) return illegal(`${name} is missing`)
-  if (typeof value !== 'string') return refuse(60015, `${name} must be a string`)
-  if (value === '') return illegal(`${name} is empty`)
-  const imported = world.importedAccounts
-  if (imported && !imported.includes(value) && !world.adminAccounts.includes(value)) return refuse(70107, `${name} has not been imported`)
-  return { account: value }
+export function readAccount({ settings }: World, value: unknown, name: string): string {
+  if (value === undefined || value === null) throw illegal(`${name} is missing`)
+  if (typeof value !== 'string') throw new Refusal(60015, `${name} must be a string`)
+  if (value === '') throw illegal(`${name} is empty`)
+  const imported = settings.importedAccounts
+  if (imported && !imported.includes(value) && !settings.adminAccounts.includes(value))
+    throw new Refusal(70107, `${name} has not been imported`)
+  return value
 }
 
 /** The same world, in which nothing lasts: a command answers as ever (its refusals too), and no room changes and no callback leaves. */
@@ -78,5 +65,5 @@ export const withoutEffect = (world: World): World => ({
     // The real one dates the room's last event.
     stamp: () => world.now(),
   },
-  send: () => {},
+  sender: { ...world.sender, send: () => {} },
 })

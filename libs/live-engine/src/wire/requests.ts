@@ -1,14 +1,5 @@
 import type { RoomInfo, Statistics } from '#room'
 
-/** The body around every answer of the vendor. HTTP status is 200 whatever became of the call; the truth is here (trtc 63398). */
-export interface VendorEnvelope<Response = unknown> {
-  readonly ActionStatus: 'OK' | 'FAIL'
-  readonly ErrorCode: number
-  readonly ErrorInfo: string
-  readonly RequestId?: string
-  readonly Response?: Response
-}
-
 /** The vendor's name of an attribute is ours with a capital, and `URL` in capitals. */
 type VendorName<Name extends string> = Name extends `${infer Start}Url` ? `${Capitalize<Start>}URL` : Capitalize<Name>
 
