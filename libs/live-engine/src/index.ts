@@ -8,9 +8,8 @@ export {
   type ReadCallback,
   type SentCallback,
 } from './callbacks/read-callback.js'
-export { maxQueueMs } from './client/admission.js'
 export type { VendorFailure, VendorResult } from './client/answer.js'
-export type { LiveEngineSettings } from './client/call.js'
+export { maxQueueMs, type LiveEngineSettings } from './client/call.js'
 export type { ConfigurationFault } from './client/configuration-faults.js'
 export { createLiveEngine, type LiveEngine, type VendorCallResult, type WriteCommand } from './client/live-engine.js'
 export type { Admission, Permit } from './client/rate-limiter.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createBreaker, missesToOpen } from '../src/client/admission.js'
+import { createBreaker, missesToOpen } from '../src/client/breaker.js'
 
 const given = () => {
   let now = 0

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ConfigurationFault, LiveEngine } from '#live-engine'
-import { missesToOpen } from '../src/client/admission.js'
+import { missesToOpen } from '../src/client/breaker.js'
 import { clientOf } from './support/client.js'
 import { fail, ok, type Behaviour } from './support/vendor-server.js'
 

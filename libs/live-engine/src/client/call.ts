@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { pathOfCommand, restCommands } from '../wire/commands.js'
 import { classifyErrorCode, errorCodes } from '../wire/error-codes.js'
 import { signUserSig } from '../wire/user-sig.js'
-import { createAdmission, createBreaker } from './admission.js'
 import { type Answer, isConfigurationFault, readAnswer, type VendorResult } from './answer.js'
+import { createBreaker } from './breaker.js'
 import { type ConfigurationFault, createConfigurationFaults } from './configuration-faults.js'
-import type { Admission, Permit } from './rate-limiter.js'
+import { type Admission, createRateLimiter, type Permit } from './rate-limiter.js'
 import { createTransport, shutdown } from './transport.js'
 
 /**
@@ -64,6 +64,14 @@ interface CallOptions {
   readonly permit?: Permit | undefined
 }
 
+/** Milliseconds that a call may wait for its turn: after that its caller has given up. */
+export const maxQueueMs = 2000
+/** Milliseconds that a call waits to hear whether the vendor is back. */
+const maxProbeMs = 2000
+/** The vendor's own limit on pages of the list (trtc 63405); on all others that we call it is 200. */
+const listPerSecond = 10
+/** A day: the least that the vendor recommends (trtc 69883). */
+const userSigSeconds = 86_400
 /** A room that does not exist: read where it only matters whether an answer comes. */
 const noRoom = { RoomId: 'room-ledger-health' }
 
@@ -73,15 +81,25 @@ export type Caller = ReturnType<typeof createCaller>
 export const createCaller = (settings: LiveEngineSettings) => {
   const { sdkAppId, adminAccount, secretKey, timeoutMs, rateLimit = 200, now = Date.now } = settings
   const transport = createTransport(settings.baseUrl, timeoutMs)
-  const userSigs = createUserSigCache(settings, now)
-  const faults = createConfigurationFaults((fault) => settings.onConfigurationFault?.(fault), now)
+  const faults = createConfigurationFaults(settings.onConfigurationFault, now)
   const breaker = createBreaker()
+  const limiters = new Map<string, ReturnType<typeof createRateLimiter>>()
   const cut = new AbortController()
   let inFlight = 0
   let lastFailure: CallFailure | undefined
+  let signed: { readonly time: number; readonly userSig: string } | undefined
+
+  /** The vendor lets a UserSig be used until it expires (trtc 63398): it is kept for half of its life. */
+  const currentUserSig = (): string => {
+    const time = Math.floor(now() / 1000)
+    // A clock that was set back would make it look issued in the future.
+    if (!signed || time < signed.time || time - signed.time >= userSigSeconds / 2)
+      signed = { time, userSig: signUserSig({ sdkAppId, identifier: adminAccount, secretKey, time, expire: userSigSeconds }) }
+    return signed.userSig
+  }
 
   const attempt = async (command: string, body: string, remainingMs: number, isProbe = false): Promise<Answer> => {
-    const userSig = userSigs.current()
+    const userSig = currentUserSig()
     const query = new URLSearchParams({
       sdkappid: String(sdkAppId),
       identifier: adminAccount,
@@ -97,19 +115,30 @@ export const createCaller = (settings: LiveEngineSettings) => {
     if (transported.ok || !meansAway(transported.cause)) breaker.heard()
     else breaker.missed(isProbe)
     const answer = readAnswer(transported, [userSig, secretKey])
-    if (answer.outcome !== 'ok' && answer.outcome !== 'refused') lastFailure = describeFailure(command, answer, now())
+    if (answer.outcome !== 'ok' && answer.outcome !== 'refused') {
+      const cause = 'cause' in answer ? answer.cause : answer.outcome
+      const errorCode = answer.vendor?.errorCode
+      lastFailure = { at: new Date(now()).toISOString(), command, cause, ...(errorCode !== undefined && { errorCode }) }
+    }
     settings.onAnswer?.(command, answer.outcome, performance.now() - startedAt)
     return answer
+  }
+  /** Each API has a queue of its own. Unlike `admit`, this does not ask whether the vendor is available. */
+  const reserve = (command: string, background: boolean): Admission => {
+    const perSecond = command === restCommands.getRoomList ? Math.min(listPerSecond, rateLimit) : rateLimit
+    if (!limiters.has(command)) limiters.set(command, createRateLimiter(perSecond, maxQueueMs, cut.signal))
+    return limiters.get(command)!.reserve(background)
   }
   const probe = async (): Promise<void> => {
     const { permit } = reserve(restCommands.getRoomInfo, false)
     if ((await permit?.take()) === 'go') await attempt(restCommands.getRoomInfo, JSON.stringify(noRoom), timeoutMs, true)
     else breaker.missed(true)
   }
-  const { admit: ask, reserve, queues } = createAdmission(breaker, rateLimit, cut.signal, probe)
   /** Asks for a place for one call: see `LiveEngine.admit`. */
   const admit = async (command: string, background = false): Promise<Admission> => {
-    const admission = await ask(command, background)
+    if (breaker.claimProbe()) await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
+    const admission: Admission =
+      breaker.state() === 'closed' ? reserve(command, background) : { refused: 'away', retryAfterMs: breaker.retryAfterMs() }
     if (admission.refused) settings.onHeld?.(command, admission.refused)
     return admission
   }
@@ -131,7 +160,7 @@ export const createCaller = (settings: LiveEngineSettings) => {
       const answer = await attempt(command, text, options.isRead ? remaining() : timeoutMs)
       const next = nextTry(answer, left)
       if (!next || !(await mayRepeat(command, next.waitMs, remaining(), options)) || remaining() <= 0) return answer
-      if (next.renew) userSigs.renew()
+      if (next.renew) signed = undefined
     }
   }
 
@@ -157,7 +186,12 @@ export const createCaller = (settings: LiveEngineSettings) => {
      * finds out whether it is back. `queues`: calls that wait for their turn, by command. `configurationFault`: the newest that holds.
      * `lastFailure`: of a call that the vendor neither carried out nor refused.
      */
-    status: () => ({ breaker: breaker.state(), queues: queues(), inFlight, configurationFault: faults.last(), lastFailure }),
+    status: () => {
+      const queues: Readonly<Record<string, number>> = Object.fromEntries(
+        [...limiters].map(([command, limiter]) => [command, limiter.waiting()]),
+      )
+      return { breaker: breaker.state(), queues, inFlight, configurationFault: faults.last(), lastFailure }
+    },
     /** Waits no longer for answers: calls in flight, and any made later, end as `unknown` with the cause `shutdown`. */
     cutOff: (): void => cut.abort(shutdown),
     /** Waits for the calls in flight. */
@@ -175,36 +209,5 @@ export interface CallFailure {
   readonly errorCode?: number
 }
 
-const describeFailure = (command: string, answer: Exclude<Answer, { readonly outcome: 'ok' }>, at: number): CallFailure => ({
-  at: new Date(at).toISOString(),
-  command,
-  cause: 'cause' in answer ? answer.cause : answer.outcome,
-  ...(answer.vendor?.errorCode !== undefined && { errorCode: answer.vendor.errorCode }),
-})
-
 /** Signs of a line that is lost or a host that hangs; not of an answer that we do not understand, nor of our own stop. */
 const meansAway = (cause: string): boolean => /^(timeout|connection|truncated-answer|http-5\d\d)$/.test(cause)
-
-/** A day: the least that the vendor recommends (trtc 69883). */
-const lifetimeSeconds = 86_400
-
-/** Keeps one UserSig, since the vendor lets one be used until it expires (trtc 63398). @param now Unix milliseconds. */
-const createUserSigCache = (
-  { sdkAppId, adminAccount: identifier, secretKey }: { sdkAppId: number; adminAccount: string; secretKey: string },
-  now: () => number,
-) => {
-  let time = -Infinity
-  let userSig = ''
-  /** Signs a new one at once: the vendor thinks that the old one expired. */
-  const renew = (): string => {
-    time = Math.floor(now() / 1000)
-    return (userSig = signUserSig({ sdkAppId, identifier, secretKey, time, expire: lifetimeSeconds }))
-  }
-  /** The signature in use; a new one when half of its life is over. */
-  const current = (): string => {
-    const age = now() / 1000 - time
-    // A clock that was set back would make it look issued in the future.
-    return age >= 0 && age < lifetimeSeconds / 2 ? userSig : renew()
-  }
-  return { renew, current }
-}

@@ -18,7 +18,7 @@ const reportEveryMs = 60_000
  * Remembers what is wrong with the configuration, by command, until that command succeeds.
  * @param report called with a fault, for each code at most once a minute however many calls meet it.
  */
-export const createConfigurationFaults = (report: (fault: ConfigurationFault) => void, now: () => number) => {
+export const createConfigurationFaults = (report: ((fault: ConfigurationFault) => void) | undefined, now: () => number) => {
   const faults = new Map<string, ConfigurationFault>()
   const reported = new Map<number, number>()
   return {
@@ -30,7 +30,7 @@ export const createConfigurationFaults = (report: (fault: ConfigurationFault) =>
       faults.set(command, fault)
       if (performance.now() - (reported.get(errorCode) ?? -Infinity) < reportEveryMs) return
       reported.set(errorCode, performance.now())
-      report(fault)
+      report?.(fault)
     },
     gotThrough: (command: string): void => void faults.delete(command),
     last: (): ConfigurationFault | undefined => [...faults.values()].at(-1),

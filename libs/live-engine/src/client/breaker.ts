@@ -1,0 +1,48 @@
+type BreakerState = 'closed' | 'open' | 'probing'
+
+/** Calls in a row without an answer after which the vendor counts as unavailable. */
+export const missesToOpen = 10
+const firstPauseMs = 1000
+const maxPauseMs = 5000
+
+/**
+ * Tells from the calls if the vendor can be reached at all. One for the whole vendor: the faults it guards against, a lost
+ * line or a host that hangs, strike all APIs alike. Time is taken from the monotonic clock: a clock that is set back must not
+ * prolong a pause.
+ * @param now milliseconds.
+ */
+export const createBreaker = (now: () => number = () => performance.now()) => {
+  let misses = 0
+  let probing = false
+  let pauseMs = firstPauseMs
+  let until = 0
+  const isOpen = (): boolean => misses >= missesToOpen
+  const state = (): BreakerState => (isOpen() ? (probing ? 'probing' : 'open') : 'closed')
+  return {
+    state,
+    /** The vendor said something, whatever it was. */
+    heard: (): void => {
+      misses = 0
+      probing = false
+      pauseMs = firstPauseMs
+    },
+    /** The vendor could not be reached, did not answer in time, or a gateway answered in its place. @param probe it was the probe's. */
+    missed: (probe = false): void => {
+      // Calls from before the opening that fail later say nothing new.
+      if (isOpen() && !probe) return
+      misses += 1
+      if (!isOpen()) return
+      if (probe) pauseMs = Math.min(maxPauseMs, pauseMs * 2)
+      probing = false
+      until = now() + pauseMs
+    },
+    /** True for one caller when the pause is over: a single call of its own is to show whether the vendor is back. */
+    claimProbe: (): boolean => {
+      if (state() !== 'open' || now() < until) return false
+      probing = true
+      return true
+    },
+    /** Milliseconds after which it is worth asking again; 0 while it is closed. */
+    retryAfterMs: (): number => (isOpen() ? Math.max(firstPauseMs, until - now()) : 0),
+  }
+}
