@@ -4,7 +4,7 @@ import { toTextOrDigits, type FieldReader } from '../translate/field-reader.js'
 import { callbackCommands, memberStateChanged, memberStateChangedOfOtherPages, otherCallbackCommands } from '../wire/commands.js'
 import type { VendorObject } from '../wire/json.js'
 
-export type RoomCommand = (typeof callbackCommands)[keyof typeof callbackCommands]
+type RoomCommand = (typeof callbackCommands)[keyof typeof callbackCommands]
 
 export interface Unrecognised {
   readonly kind: 'unrecognised'
@@ -15,10 +15,7 @@ export interface Unrecognised {
 }
 
 /** `other` = a command that states no fact about a room: of the vendor's list, or one that shall be kept. */
-export type Dispatched =
-  | { readonly kind: 'room'; readonly command: RoomCommand }
-  | { readonly kind: 'other'; readonly command: string }
-  | Unrecognised
+type Dispatched = { readonly kind: 'room'; readonly command: RoomCommand } | { readonly kind: 'other'; readonly command: string }
 
 /**
  * Finds out what a callback is about. The body's word counts; the address may differ from it only where the vendor's
@@ -32,13 +29,13 @@ export const dispatchCallback = (
   said: string | undefined,
   body: VendorObject,
   keep: readonly string[],
-): Dispatched => {
+): Dispatched | Unrecognised => {
   const command = canonical(said || addressed || '', said, body)
   if (command === '') return unrecognised(command, 'CallbackCommand is required')
   if (addressed && canonical(addressed, said, body) !== command)
     return unrecognised(command, 'the address names another CallbackCommand than the body')
   if (isRoomCommand(command)) return { kind: 'room', command }
-  if (isOther(command) || (isNamed(keep, command) && isStreamName(command))) return { kind: 'other', command }
+  if (others.has(command) || (isNamed(keep, command) && isStreamName(command))) return { kind: 'other', command }
   return unrecognised(command, 'unknown CallbackCommand')
 }
 
@@ -58,11 +55,9 @@ const canonical = (command: string, said: string | undefined, body: VendorObject
 
 const isSent = (value: unknown): boolean => value !== undefined && value !== null
 
-const roomCommands: ReadonlySet<string> = new Set(Object.values(callbackCommands))
-const isRoomCommand = (command: string): command is RoomCommand => roomCommands.has(command)
+const isRoomCommand = (command: string): command is RoomCommand => Object.hasOwn(readFact, command)
 
 const others: ReadonlySet<string> = new Set(otherCallbackCommands)
-const isOther = (command: string): boolean => others.has(command)
 
 /** A quarantined callback goes to a stream named after its command, so the name must be harmless. */
 const isStreamName = (command: string): boolean => /^[\w.-]{1,100}$/.test(command)
@@ -73,48 +68,57 @@ export const unrecognised = (command: string | undefined, why: string): Unrecogn
   why,
 })
 
-type FactOf<Type extends Fact['type']> = Extract<Fact, { type: Type }>
 /** Undefined after a problem; a fact that was read beside a problem is not to be used. */
 type ReadFact = (body: FieldReader, info: FieldReader, roomId: string) => Fact | undefined
 
-const created: ReadFact = (body, info, roomId) => {
-  if (!info.present) return body.problem('RoomInfo is required')
-  const owner = info.account('Owner_Account')
-  return { type: 'RoomCreated', data: { roomId, ...(owner !== undefined && { owner }), info: readRoomInfo(info) } }
+/** How the body of each command becomes a fact (trtc 64422, 67938, 72553, 64423, 68222, 68223, 72554). */
+export const readFact: Readonly<Record<RoomCommand, ReadFact>> = {
+  [callbackCommands.created]: (body, info, roomId) => {
+    if (!info.present) return body.problem('RoomInfo is required')
+    const owner = info.account('Owner_Account')
+    return { type: 'RoomCreated', data: { roomId, ...(owner !== undefined && { owner }), info: readRoomInfo(info) } }
+  },
+  [callbackCommands.updated]: (body, info, roomId) =>
+    info.present ? { type: 'RoomUpdated', data: { roomId, info: readRoomInfo(info) } } : body.problem('RoomInfo is required'),
+  [callbackCommands.ownerChanged]: (body, _info, roomId) => {
+    const to = body.account('CurrentOwner_Account')
+    const from = body.account('OriginalOwner_Account')
+    if (to === undefined) return body.problem('CurrentOwner_Account is required')
+    return { type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } }
+  },
+  // Editions of 2024 have no RoomInfo, those before 2025-11 no Statistic. That the room is gone is sure also where nothing says why.
+  [callbackCommands.destroyed]: (body, info, roomId) => {
+    const cause = body.text('EventType') || null
+    const statistics = readStatistics(body.object('Statistic'))
+    const lastInfo = readLastInfo(info)
+    return { type: 'RoomDestroyed', data: { roomId, cause, ...(statistics && { statistics }), ...(lastInfo && { lastInfo }) } }
+  },
+  // A key that comes twice holds what came last. `fromEntries` makes even `__proto__` a key of its own.
+  [callbackCommands.metadataSet]: (body, _info, roomId) => {
+    const list = body.objects('Metadata')
+    if (!list) return body.problem('Metadata is required')
+    const entries = list.flatMap((entry) => readEntry(entry) ?? [])
+    if (entries.length === 0 && list.length > 0) return body.problem('no entry of Metadata can be read')
+    return { type: 'RoomMetadataSet', data: { roomId, entries: Object.fromEntries(entries) } }
+  },
+  [callbackCommands.metadataDeleted]: (body, _info, roomId) => {
+    const keys = body.neededTexts('Keys')
+    return keys && { type: 'RoomMetadataDeleted', data: { roomId, keys } }
+  },
+  // The callback's page writes `opType`, the command's `OpType`; either will do, and so will any case of what it says.
+  [callbackCommands.adminsChanged]: (body, _info, roomId) => {
+    const admins = body.neededAccounts('Admin_Account')
+    const change = (body.text('opType') ?? body.text('OpType'))?.toLowerCase()
+    if (change !== 'add' && change !== 'delete') return body.problem('opType must be add or delete')
+    return admins && { type: 'RoomAdminsChanged', data: { roomId, change, admins } }
+  },
 }
 
-const updated: ReadFact = (body, info, roomId) =>
-  info.present ? { type: 'RoomUpdated', data: { roomId, info: readRoomInfo(info) } } : body.problem('RoomInfo is required')
-
-const ownerChanged: ReadFact = (body, _info, roomId) => {
-  const to = body.account('CurrentOwner_Account')
-  const from = body.account('OriginalOwner_Account')
-  if (to === undefined) return body.problem('CurrentOwner_Account is required')
-  return { type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } }
-}
-
-/** Editions of 2024 have no RoomInfo, those before 2025-11 no Statistic. That the room is gone is sure also where nothing says why. */
-const destroyed: ReadFact = (body, info, roomId) => {
-  const cause = body.text('EventType') || null
-  const statistics = readStatistics(body.object('Statistic'))
-  const lastInfo = readLastInfo(info)
-  return { type: 'RoomDestroyed', data: { roomId, cause, ...(statistics && { statistics }), ...(lastInfo && { lastInfo }) } }
-}
-
-const readLastInfo = (info: FieldReader): FactOf<'RoomDestroyed'>['data']['lastInfo'] => {
+const readLastInfo = (info: FieldReader) => {
   if (!info.present) return undefined
   const owner = info.account('Owner_Account')
   const viewCount = info.integer('ViewCount')
   return { ...readRoomInfo(info), ...(owner !== undefined && { owner }), ...(viewCount !== undefined && { viewCount }) }
-}
-
-/** A key that comes twice holds what came last. `fromEntries` makes even `__proto__` a key of its own. */
-const metadataSet: ReadFact = (body, _info, roomId) => {
-  const list = body.objects('Metadata')
-  if (!list) return body.problem('Metadata is required')
-  const entries = list.flatMap((entry) => readEntry(entry) ?? [])
-  if (entries.length === 0 && list.length > 0) return body.problem('no entry of Metadata can be read')
-  return { type: 'RoomMetadataSet', data: { roomId, entries: Object.fromEntries(entries) } }
 }
 
 /** Documented as a text. A flag or a number with a fraction can mean one thing only, and is kept as it is written. */
@@ -128,28 +132,4 @@ const readEntry = (entry: FieldReader): readonly [readonly [string, string]] | u
   const value = entry.value('Value', toMetadataValue)
   if (key === undefined) return entry.leaveOut('Key')
   return value === undefined ? entry.leaveOut('Value') : [[key, value]]
-}
-
-const metadataDeleted: ReadFact = (body, _info, roomId) => {
-  const keys = body.neededTexts('Keys')
-  return keys && { type: 'RoomMetadataDeleted', data: { roomId, keys } }
-}
-
-/** The callback's page writes `opType`, the command's `OpType`; either will do, and so will any case of what it says. */
-const adminsChanged: ReadFact = (body, _info, roomId) => {
-  const admins = body.neededAccounts('Admin_Account')
-  const change = (body.text('opType') ?? body.text('OpType'))?.toLowerCase()
-  if (change !== 'add' && change !== 'delete') return body.problem('opType must be add or delete')
-  return admins && { type: 'RoomAdminsChanged', data: { roomId, change, admins } }
-}
-
-/** How the body of each command becomes a fact (trtc 64422, 67938, 72553, 64423, 68222, 68223, 72554). */
-export const readFact: Readonly<Record<RoomCommand, ReadFact>> = {
-  [callbackCommands.created]: created,
-  [callbackCommands.updated]: updated,
-  [callbackCommands.ownerChanged]: ownerChanged,
-  [callbackCommands.destroyed]: destroyed,
-  [callbackCommands.metadataSet]: metadataSet,
-  [callbackCommands.metadataDeleted]: metadataDeleted,
-  [callbackCommands.adminsChanged]: adminsChanged,
 }

@@ -1,3 +1,4 @@
+import { parse } from 'node:querystring'
 import { createCallbackReader, createCallbackVerifier, type SenderRefusal } from '#live-engine'
 import { isPlausible, type Actor, type Fact, type TimeSource } from '#room'
 
@@ -95,10 +96,5 @@ export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: C
 const toRecord = (query: CallbackQuery): Readonly<Record<string, unknown>> => {
   if (typeof query === 'object' && !(query instanceof URLSearchParams)) return query
   const parameters = new URLSearchParams(typeof query === 'string' ? query.slice(query.indexOf('?') + 1) : query)
-  return Object.fromEntries(
-    [...parameters.keys()].map((name) => {
-      const values = parameters.getAll(name)
-      return [name, values.length === 1 ? values[0] : values]
-    }),
-  )
+  return parse(parameters.toString(), '&', '=', { maxKeys: 0 })
 }

@@ -43,9 +43,8 @@ export const signUserSig = ({ secretKey, ...parts }: UserSigParts & { readonly s
  */
 export const readUserSig = (userSig: string) => {
   if (!/^[A-Za-z0-9*\-_]+$/.test(userSig)) return undefined
-  const content = inflateJson(userSig)
-  if (typeof content !== 'object' || content === null) return undefined
-  const said = (name: string): unknown => (content as Record<string, unknown>)[`TLS.${name}`]
+  const content = inflateJson(userSig) as Readonly<Record<string, unknown>> | null | undefined
+  const said = (name: string): unknown => content?.[`TLS.${name}`]
   const [version, identifier, sig, userbuf] = ['ver', 'identifier', 'sig', 'userbuf'].map(said)
   const [sdkAppId, time, expire] = ['sdkappid', 'time', 'expire'].map(said)
   if (version !== '2.0' || typeof identifier !== 'string' || typeof sig !== 'string') return undefined
