@@ -1,8 +1,9 @@
 import { openStore } from '#ledger/open'
 import { readSettings } from '#platform/settings'
 import type { EventStore } from '#store'
-import { projectionDefinitions, type ProjectionLogLine, type Projections, type ProjectionStatus } from '#store/projections'
+import { projectionDefinitions, type Projections, type ProjectionStatus } from '#store/projections'
 import { complain, print, Refused, tableOf } from './run-command.js'
+import { readEnv } from './settings.js'
 import { refuseStore, checkStoreSettings } from './stores.js'
 
 const names = projectionDefinitions.map(({ name }) => name)
@@ -34,17 +35,11 @@ const headings = ['name', 'status', 'version', 'epoch', 'position', 'head', 'lag
 /** How many events are still to be read; 0 = none. (EventStoreDB counts the entries of the category that is read.) */
 const lagOf = ({ position, head, caughtUp }: ProjectionStatus): bigint => (caughtUp || position >= head ? 0n : head - position)
 
-const cellsOf = (state: ProjectionStatus): readonly string[] => [
-  state.name,
-  state.status,
-  String(state.version),
-  String(state.epoch),
+const cellsOf = (state: ProjectionStatus): readonly string[] => {
+  const { name, status, version, epoch, position, head, stateReason } = state
   // Before the first event there is no position.
-  state.position < 0n ? '-' : String(state.position),
-  state.head < 0n ? '-' : String(state.head),
-  String(lagOf(state)),
-  state.stateReason ?? '',
-]
+  return [name, status, version, epoch, position < 0n ? '-' : position, head < 0n ? '-' : head, lagOf(state), stateReason ?? ''].map(String)
+}
 
 /** The same for programs: positions as text, since they may not fit into a number. */
 const jsonOf = (states: readonly ProjectionStatus[]): string => {
@@ -61,7 +56,7 @@ const instead = 'runs the projections itself: ask it with GET /v1/projections, o
  * @throws Refused
  */
 const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {
-  const { settings, problems } = readSettings(process.env, { envFile: '.env' })
+  const { settings, problems } = readSettings(readEnv())
   const problem = problems.find(({ variable }) => variable === 'EVENT_STORE_URL')
   if (problem) throw new Refused(`${problem.variable} ${problem.message}`)
   const { eventStore } = settings
@@ -71,15 +66,13 @@ const withProjections = async <Result>(work: (projections: Projections, store: E
   const log = (_level: string, message: string): void => complain(message)
   const { store, projections: at } = await openStore(eventStore, { log }).catch(refuseStore(instead, 'EVENT_STORE_URL'))
   try {
-    const projections = at(report)
+    const projections = at(({ level, projection, message }) => {
+      // Details for a search for causes are not for the user.
+      if (level === 'info' || level === 'warn') complain(projection === undefined ? message : `${projection} ${message}`)
+    })
     if (store.engine === 'sqlite') await projections.start().catch(refuseStore(instead, 'DATA_DIR'))
     return await work(projections, store).finally(() => projections.stop())
   } finally {
     await store.close()
   }
-}
-
-/** Details for a search for causes are not for the user. */
-const report = ({ level, projection, message }: ProjectionLogLine): void => {
-  if (level === 'info' || level === 'warn') complain(projection === undefined ? message : `${projection} ${message}`)
 }

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { readSettings } from '#platform/settings'
+import { readSettings, withEnvFile } from '#platform/settings'
 import { codeOf } from '../../../test/support/how-to.js'
 import { checkProduction } from '../src/doctor/doctor.js'
 
@@ -14,7 +14,7 @@ const settingsOf = async (...pages: readonly (readonly [page: string, text: stri
   const text = (await Promise.all(pages.map(([page, part]) => codeOf(`docs/how-to/${page}.md`, part)))).join('')
   const filledIn = text.replace('APP_ID=…', 'APP_ID=1400000000').replaceAll('…', () => randomBytes(32).toString('hex'))
   await writeFile(join(folder, '.env'), filledIn)
-  return readSettings({}, { envFile: join(folder, '.env') })
+  return readSettings(withEnvFile({}, join(folder, '.env')))
 }
 
 it('given the settings on the page about production, then two decisions are left', async () => {

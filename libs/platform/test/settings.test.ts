@@ -220,7 +220,7 @@ describe('a .env file', () => {
   it('given a file, then it fills in what the environment leaves open, and the environment wins', () => {
     const envFile = join(folder, 'full.env')
     writeFileSync(envFile, '# comment\nPORT=4000\nLOG_LEVEL="debug"\nHOST=0.0.0.0\n')
-    expect(loadSettings({ ...env, PORT: '5000', LOG_LEVEL: '' }, { envFile })).toMatchObject({
+    expect(loadSettings(withEnvFile({ ...env, PORT: '5000', LOG_LEVEL: '' }, envFile))).toMatchObject({
       port: 5000,
       logLevel: 'debug',
       host: '0.0.0.0',
@@ -230,7 +230,7 @@ describe('a .env file', () => {
   })
 
   it('given no such file, then the environment stands alone; one that cannot be read is an error', () => {
-    expect(loadSettings(env, { envFile: join(folder, 'none.env') }).port).toBe(3000)
-    expect(() => loadSettings(env, { envFile: folder })).toThrow(SettingsError)
+    expect(loadSettings(withEnvFile(env, join(folder, 'none.env'))).port).toBe(3000)
+    expect(() => loadSettings(withEnvFile(env, folder))).toThrow(SettingsError)
   })
 })

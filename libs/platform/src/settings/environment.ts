@@ -2,16 +2,19 @@ import { readFileSync } from 'node:fs'
 import { parseEnv } from 'node:util'
 import { SettingsError } from './settings.js'
 
+export type Environment = Readonly<Record<string, string | undefined>>
+
 /**
- * Reads a `.env` file as people have it: UTF-8 or UTF-16, with or without a byte order mark, any line ends, quotes, `export`.
- * A file that is not there has no variables.
+ * The environment, with what it leaves open filled in from a `.env` file. An empty variable counts as unset, here as everywhere.
+ * @param file as people have it: UTF-8 or UTF-16, with or without a byte order mark, any line ends, quotes, `export`. It need not exist.
  * @throws SettingsError when it cannot be read, or names a variable in a line that sets none: a setting would be lost without a word.
  */
-const readEnvFile = (file: string): Readonly<Record<string, string | undefined>> => {
+export const withEnvFile = (env: Environment, file: string): Environment => {
   const text = readText(file)
   const unset = [...text.matchAll(/^[ \t]*(?:export\s+)?([A-Z]+(?:_[A-Z]+)+)\b(?![ \t]*=)/gm)].map(([, name]) => name!)
-  if (unset.length === 0) return parseEnv(text)
-  throw new SettingsError(unset.map((variable) => ({ variable, message: `is in ${file} without a value: write ${variable}=VALUE` })))
+  if (unset.length > 0)
+    throw new SettingsError(unset.map((variable) => ({ variable, message: `is in ${file} without a value: write ${variable}=VALUE` })))
+  return { ...parseEnv(text), ...Object.fromEntries(Object.entries(env).filter(([, value]) => value?.trim())) }
 }
 
 const readText = (file: string): string => {
@@ -30,18 +33,6 @@ const decode = (bytes: Buffer): string => {
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes)
-}
-
-export type Environment = Readonly<Record<string, string | undefined>>
-
-/**
- * The environment, with what it leaves open filled in from a `.env` file. An empty variable counts as unset, here as everywhere.
- * @param file without it, or where there is none, the environment stands alone.
- * @throws SettingsError when the file is there and cannot be read.
- */
-export const withEnvFile = (env: Environment, file: string | undefined): Environment => {
-  const set = Object.entries(env).filter(([, value]) => value?.trim())
-  return { ...(file === undefined ? {} : readEnvFile(file)), ...Object.fromEntries(set) }
 }
 
 /** They are about any vendor, a sandbox too. */

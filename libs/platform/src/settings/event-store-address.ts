@@ -1,4 +1,7 @@
-import type { EventStoreSettings } from './settings.js'
+export type EventStoreSettings =
+  | { readonly kind: 'sqlite'; readonly path: string }
+  /** The connection string holds a password: it goes to the driver and nowhere else. */
+  | { readonly kind: 'eventstoredb'; readonly connectionString: string }
 
 /** Completes "EVENT_STORE_URL …". What was given is not repeated: it may hold a password. */
 export const storeForms = 'must be sqlite:PATH, or an EventStoreDB connection string such as esdb://user:password@host:2113?tls=true'

@@ -1,10 +1,9 @@
 import { BlockList } from 'node:net'
 import { join } from 'node:path'
 import { scopes, type Scope } from '../auth/credential.js'
-import { readEventStore, storeForms } from './event-store-address.js'
+import { readEventStore, storeForms, type EventStoreSettings } from './event-store-address.js'
 import { isLoopback, readRanges } from './addresses.js'
 import type { Reader } from './reader.js'
-import type { EventStoreSettings } from './settings.js'
 
 /** The widest private networks are 10.0.0.0/8 and fc00::/7: a wider range holds clients, who could then name any address as theirs. */
 const widest = { ipv4: 8, ipv6: 7 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { type Environment, isFromKubernetes, withEnvFile } from './environment.js'
+import { type Environment, isFromKubernetes } from './environment.js'
 import { readAccess, readAudit, readDeliveryAllow, readOrigins, readStore } from './groups.js'
 import { readLive, readSandbox } from './live-settings.js'
 import { createReader } from './reader.js'
@@ -35,20 +35,15 @@ const pairsOf = (name: string): Set<string> => {
 
 const levels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']
 
-export interface LoadOptions {
-  /** A file that fills in what the environment leaves open, e.g. `.env`; it need not exist. */
-  readonly envFile?: string
-}
-
 /**
  * Reads and checks every variable of docs/reference/settings.md, and freezes what comes out.
  *
  * A vendor must be named. To use a stand-in, start it and name it in `env` first (see `namesVendor`).
  * @throws SettingsError naming each variable that is missing or unusable.
- * @example loadSettings(process.env, { envFile: '.env' })
+ * @example loadSettings(withEnvFile(process.env, '.env'))
  */
-export const loadSettings = (env: Environment, options: LoadOptions = {}): Settings => {
-  const { settings, problems } = readSettings(env, options)
+export const loadSettings = (env: Environment): Settings => {
+  const { settings, problems } = readSettings(env)
   if (problems.length > 0) throw new SettingsError(problems)
   return settings
 }
@@ -57,10 +52,9 @@ export const loadSettings = (env: Environment, options: LoadOptions = {}): Setti
  * Like `loadSettings`, for callers that check more and then report all problems at once.
  * @returns the settings with defaults in the place of what cannot be used, what is wrong, and the names of all variables
  */
-export const readSettings = (env: Environment, { envFile }: LoadOptions = {}) => {
-  const variables = withEnvFile(env, envFile)
-  const reader = createReader(variables)
-  const { problems, text, integer, decimal, choice, url } = reader
+export const readSettings = (env: Environment) => {
+  const reader = createReader(env)
+  const { problems, known, text, integer, decimal, choice, url } = reader
   const dataDir = text('DATA_DIR') ?? 'data'
   const sandbox = readSandbox(reader)
   const live = readLive(reader, sandbox !== undefined)
@@ -87,8 +81,7 @@ export const readSettings = (env: Environment, { envFile }: LoadOptions = {}) =>
     /** Look-ups a second for drift; 0 = off. */
     reconcileRate: decimal('RECONCILE_RATE', 1, 0, 200),
   }
-  const { known } = reader
-  return { settings: freeze(settings), problems: [...problems, ...unknownVariables(variables, known)], known }
+  return { settings: freeze(settings), problems: [...problems, ...unknownVariables(env, known)], known }
 }
 
 /** The settings, read and checked once at start; nothing else reads the environment. */

@@ -1,11 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type ListenOptions } from 'node:net'
 
-export type EventStoreSettings =
-  | { readonly kind: 'sqlite'; readonly path: string }
-  /** The connection string holds a password: it goes to the driver and nowhere else. */
-  | { readonly kind: 'eventstoredb'; readonly connectionString: string }
-
 export interface SettingProblem {
   readonly variable: string
   readonly message: string
@@ -15,18 +10,13 @@ export interface SettingProblem {
 export class SettingsError extends Error {
   override readonly name = 'SettingsError'
   constructor(readonly problems: readonly SettingProblem[]) {
-    super(
-      [
-        'The settings cannot be used:',
-        ...problems.map(({ variable, message }) => `  ${variable} ${message}`),
-        'See docs/reference/settings.md.',
-      ].join('\n'),
-    )
+    const lines = problems.map(({ variable, message }) => `  ${variable} ${message}\n`)
+    super(`The settings cannot be used:\n${lines.join('')}See docs/reference/settings.md.`)
   }
 }
 
 /** A port that another program has. One sentence, since one variable is all there is to change. */
-export class PortInUseError extends SettingsError {
+class PortInUseError extends SettingsError {
   constructor(variable: string, port: number) {
     super([{ variable, message: 'is in use' }])
     this.message = `Port ${port} is in use by another program: set ${variable} to another port, or to 0 for any free one.`

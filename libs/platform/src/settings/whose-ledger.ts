@@ -1,19 +1,13 @@
 import type { Settings } from './load-settings.js'
 import type { SettingProblem } from './settings.js'
 
-/** The application of a ledger, as far as it is recorded. */
-interface Begun {
-  readonly sdkAppId: number
-  readonly isSandbox: boolean | undefined
-}
-
 /**
  * A ledger belongs to the vendor and the application that it was begun with: any other knows none of its rooms, and the walk for
  * drift would write down that they are all gone.
  * @returns the wrong setting; undefined when the ledger is that of the settings
  */
 export const checkOwnLedger = (
-  { sdkAppId, isSandbox }: Begun,
+  { sdkAppId, isSandbox }: { readonly sdkAppId: number; readonly isSandbox: boolean | undefined },
   { live, sandbox }: Pick<Settings, 'live' | 'sandbox'>,
 ): SettingProblem | undefined => {
   const isOther = sdkAppId !== live.sdkAppId
