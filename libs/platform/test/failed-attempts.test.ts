@@ -1,13 +1,15 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createFailedAttempts, Problem } from '../src/index.js'
 
 const refusal = new Problem({ type: 'unauthorized', detail: 'No.' })
 
-/** Three a minute, at most two clients, on a clock that stands until it is told to go on. */
+/** On a clock that stands until it is told to go on. */
 const given = () => {
   let now = 0
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now)
+  onTestFinished(() => clock.mockRestore())
   const told: string[] = []
-  const attempts = createFailedAttempts({ max: 3, maxClients: 2, now: () => now, onTooMany: (client) => void told.push(client) })
+  const attempts = createFailedAttempts({ onTooMany: (client) => void told.push(client) })
   const fail = (client = '192.0.2.1', times = 1) => Array.from({ length: times }, () => attempts.count(client, refusal)).at(-1)!
   return { fail, told, pass: (ms: number) => void (now += ms) }
 }
@@ -15,7 +17,7 @@ const given = () => {
 describe('failed attempts of a client', () => {
   it('given as many as are allowed, then each is answered as it is; one more is told when to come again', () => {
     const { fail, pass } = given()
-    expect(fail('192.0.2.1', 3)).toBe(refusal)
+    expect(fail('192.0.2.1', 100)).toBe(refusal)
     pass(45_000)
     const { status, parts } = fail()
     expect([status, parts.type, parts.retryAfter]).toEqual([429, 'too-many-requests', 15])
@@ -23,31 +25,31 @@ describe('failed attempts of a client', () => {
 
   it('given too many, when the minute is over, then it begins anew, however often it failed meanwhile', () => {
     const { fail, pass } = given()
-    fail('192.0.2.1', 100)
+    fail('192.0.2.1', 1000)
     pass(60_000)
-    expect(fail('192.0.2.1', 3)).toBe(refusal)
+    expect(fail('192.0.2.1', 100)).toBe(refusal)
     expect(fail().status).toBe(429)
   })
 
   it('given too many of one, then others are not concerned', () => {
     const { fail } = given()
-    fail('192.0.2.1', 9)
+    fail('192.0.2.1', 109)
     expect(fail('192.0.2.2')).toBe(refusal)
   })
 
   it('given many more than are allowed, then it is told once a minute', () => {
     const { fail, told, pass } = given()
-    fail('192.0.2.1', 50)
+    fail('192.0.2.1', 500)
     expect(told).toEqual(['192.0.2.1'])
     pass(60_000)
-    fail('192.0.2.1', 50)
+    fail('192.0.2.1', 500)
     expect(told).toHaveLength(2)
   })
 
   it('given more clients than are kept in mind, then the one that failed longest ago is forgotten, and memory is bounded', () => {
     const { fail } = given()
-    for (const client of ['192.0.2.1', '192.0.2.2']) fail(client, 9)
-    fail('192.0.2.3')
+    for (const client of ['192.0.2.1', '192.0.2.2']) fail(client, 109)
+    for (let other = 1; other < 10_000; other += 1) fail(`10.0.${other >> 8}.${other & 255}`)
     expect(fail('192.0.2.2').status).toBe(429)
     expect(fail('192.0.2.1')).toBe(refusal)
   })
@@ -65,7 +67,7 @@ describe('failed attempts of a client', () => {
     ['unknown', 'unknown', true],
   ])('given the addresses %s and %s, then that they are one client is %s', (one, other, same) => {
     const { fail } = given()
-    fail(one, 9)
+    fail(one, 109)
     expect(fail(other).status).toBe(same ? 429 : 401)
   })
 })

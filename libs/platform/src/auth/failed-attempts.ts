@@ -3,29 +3,18 @@ import { networkOf } from '../http/addresses.js'
 import { Problem } from '../problems/problem.js'
 
 const windowMs = 60_000
-
-export interface FailedAttemptsOptions {
-  /** Per client and minute; default: 100. */
-  readonly max?: number
-  /** Clients that are kept in mind; past that those that failed longest ago are forgotten. Default: 10,000, about 2 MB. */
-  readonly maxClients?: number
-  /** Milliseconds on whatever clock; default: the monotonic one. */
-  readonly now?: () => number
-  /** Called once per client and minute. */
-  readonly onTooMany?: (client: string) => void
-}
+/** Per client and window. */
+const max = 100
+/** About 2 MB. Past that, the clients that failed longest ago are forgotten. */
+const maxClients = 10_000
 
 /**
  * Limits how often a client may be wrong. Only failed attempts are counted and refused: a valid
  * credential passes at any time, so a client cannot lock out others behind the same address (a NAT, a proxy). It is therefore
  * no guard against guessing a key, which its 192 random bits are; it makes a client stop, and informs the operator.
+ * @param options.onTooMany called once per client and minute
  */
-export const createFailedAttempts = ({
-  max = 100,
-  maxClients = 10_000,
-  now = () => performance.now(),
-  onTooMany,
-}: FailedAttemptsOptions = {}) => {
+export const createFailedAttempts = ({ onTooMany }: { readonly onTooMany?: (client: string) => void } = {}) => {
   // With `max` the cache takes all of its memory at each start.
   const windows = new LRUCache<string, { readonly endsAt: number; failed: number }>({ maxSize: maxClients, sizeCalculation: () => 1 })
   return {
@@ -37,8 +26,9 @@ export const createFailedAttempts = ({
      */
     count: (address: string, refusal: Problem): Problem => {
       const client = networkOf(address)
+      const now = performance.now()
       const known = windows.get(client)
-      const window = known && known.endsAt > now() ? known : { endsAt: now() + windowMs, failed: 0 }
+      const window = known && known.endsAt > now ? known : { endsAt: now + windowMs, failed: 0 }
       windows.set(client, window)
       window.failed += 1
       if (window.failed <= max) return refusal
@@ -46,7 +36,7 @@ export const createFailedAttempts = ({
       return new Problem({
         type: 'too-many-requests',
         detail: 'Too many credentials from this address were not valid. One that is valid is taken at any time.',
-        retryAfter: (window.endsAt - now()) / 1000,
+        retryAfter: (window.endsAt - now) / 1000,
       })
     },
   }

@@ -30,7 +30,7 @@ const discoverKeys = async (issuer: string): Promise<URL> => {
 }
 
 /** A `fetch` that fails at once for a while after a failure, however many tokens come in that time. */
-const fetchWithCooldown = (cooldownMs: number): FetchImplementation => {
+const fetchWithCooldown = (): FetchImplementation => {
   let coolsDownUntil = 0
   return async (address, options) => {
     if (performance.now() < coolsDownUntil) throw new Error('it could not be asked a moment ago')
@@ -39,7 +39,7 @@ const fetchWithCooldown = (cooldownMs: number): FetchImplementation => {
       if (response.ok) return response
       throw new Error(`it answered ${response.status}`)
     } catch (error) {
-      coolsDownUntil = performance.now() + cooldownMs
+      coolsDownUntil = performance.now() + waits.afterFailure
       throw error
     }
   }
@@ -51,13 +51,11 @@ const fetchWithCooldown = (cooldownMs: number): FetchImplementation => {
  * The issuer is not contacted before the first token that claims to be from it.
  */
 export const createOidc = (issuer: string, audience: string) => {
-  const get = fetchWithCooldown(waits.afterFailure)
+  const caching = { cacheMaxAge: waits.untilOld, cooldownDuration: waits.betweenLooks, [customFetch]: fetchWithCooldown() }
   let keys: Promise<RemoteKeys> | undefined
   const findKeys = (): Promise<RemoteKeys> =>
     (keys ??= discoverKeys(issuer)
-      .then((address) =>
-        createRemoteJWKSet(address, { cacheMaxAge: waits.untilOld, cooldownDuration: waits.betweenLooks, [customFetch]: get }),
-      )
+      .then((address) => createRemoteJWKSet(address, caching))
       .catch((error: unknown) => {
         // The tokens of the next moment share the failure: an issuer in trouble is not asked for each of them.
         setTimeout(() => (keys = undefined), waits.afterFailure).unref()

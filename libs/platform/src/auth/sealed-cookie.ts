@@ -5,60 +5,43 @@ import { basePathOf } from '../http/public-path.js'
 const algorithm = 'aes-256-gcm'
 const bytes = { key: 32, nonce: 12, tag: 16 }
 
-export interface Sealed<Value> {
-  readonly value: Value
-  /** Milliseconds since 1970. */
-  readonly until: number
-}
-
-/**
- * Encrypts small values that a client keeps for the service: nobody else can read, change or make one.
- * @param secret the same on all instances, so that each opens what another has sealed
- * @param purpose a value that is sealed for one purpose cannot be opened for another
- */
-const createSeal = <Value>(secret: Uint8Array, purpose: string) => {
-  const key = new Uint8Array(hkdfSync('sha256', secret, '', `room-ledger ${purpose}`, bytes.key))
-  return {
-    /** @param until milliseconds since 1970 */
-    seal: (value: Value, until: number): string => {
-      const nonce = randomBytes(bytes.nonce)
-      const cipher = createCipheriv(algorithm, key, nonce)
-      const text = JSON.stringify({ value, until } satisfies Sealed<Value>)
-      return Buffer.concat([nonce, cipher.update(text), cipher.final(), cipher.getAuthTag()]).toString('base64url')
-    },
-    /** @returns undefined if it was not sealed here, or has expired */
-    open: (sealed: string): Sealed<Value> | undefined => {
-      const all = Buffer.from(sealed, 'base64url')
-      if (all.length < bytes.nonce + bytes.tag) return undefined
-      const decipher = createDecipheriv(algorithm, key, all.subarray(0, bytes.nonce), { authTagLength: bytes.tag })
-      decipher.setAuthTag(all.subarray(-bytes.tag))
-      try {
-        const text = Buffer.concat([decipher.update(all.subarray(bytes.nonce, -bytes.tag)), decipher.final()])
-        const opened = JSON.parse(text.toString()) as Sealed<Value>
-        return opened.until > Date.now() ? opened : undefined
-      } catch {
-        return undefined
-      }
-    },
-  }
-}
-
-export interface SealedCookieOptions {
+interface SealedCookieOptions {
   readonly name: string
   /** `Lax`: it is also sent when a page at another site leads here. */
   readonly sameSite: 'Strict' | 'Lax'
-  /** The same on all instances of the service. */
+  /** The same on all instances of the service, so that each opens what another has sealed. */
   readonly secret: Uint8Array
   readonly publicUrl: string | undefined
 }
 
 /**
- * A cookie that no script can read, with a value that only the service can. Over TLS its name has the prefix `__Host-`: then
- * neither another host of the domain nor plain HTTP can set it. Where the service is below a path, other services of that host do not
+ * A cookie that no script can read, with a value that only the service can read or make. Over TLS its name has the prefix `__Host-`:
+ * then neither another host of the domain nor plain HTTP can set it. Where the service is below a path, other services of that host do not
  * get the cookie; browsers do not allow that prefix there, but `__Secure-` (RFC 6265bis, section 4.1.3).
  */
 export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }: SealedCookieOptions) => {
-  const { seal, open } = createSeal<Value>(secret, name)
+  // With the name in the key, the value of one cookie cannot stand in for that of another.
+  const key = new Uint8Array(hkdfSync('sha256', secret, '', `room-ledger ${name}`, bytes.key))
+  const seal = (value: Value, until: number): string => {
+    const nonce = randomBytes(bytes.nonce)
+    const cipher = createCipheriv(algorithm, key, nonce)
+    const text = JSON.stringify({ value, until })
+    return Buffer.concat([nonce, cipher.update(text), cipher.final(), cipher.getAuthTag()]).toString('base64url')
+  }
+  const open = (sealed: string) => {
+    const all = Buffer.from(sealed, 'base64url')
+    if (all.length < bytes.nonce + bytes.tag) return undefined
+    const decipher = createDecipheriv(algorithm, key, all.subarray(0, bytes.nonce), { authTagLength: bytes.tag })
+    decipher.setAuthTag(all.subarray(-bytes.tag))
+    try {
+      const text = Buffer.concat([decipher.update(all.subarray(bytes.nonce, -bytes.tag)), decipher.final()])
+      const opened = JSON.parse(text.toString()) as { readonly value: Value; readonly until: number }
+      return opened.until > Date.now() ? opened : undefined
+    } catch {
+      return undefined
+    }
+  }
+
   const isSecure = ({ protocol }: FastifyRequest): boolean => protocol === 'https' || publicUrl?.startsWith('https:') === true
   const basePath = basePathOf(publicUrl)
   const prefix = basePath === '' ? '__Host-' : '__Secure-'
@@ -78,7 +61,7 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   return {
     isSent: (request: FastifyRequest): boolean => sent(request) !== undefined,
     /** @returns undefined where there is none, or one that was altered or is out of date */
-    read: (request: FastifyRequest): Sealed<Value> | undefined => open(sent(request) ?? ''),
+    read: (request: FastifyRequest) => open(sent(request) ?? ''),
     /** @param until milliseconds since 1970 */
     write: (request: FastifyRequest, reply: FastifyReply, value: Value, until: number): void =>
       send(request, reply, seal(value, until), Math.floor((until - Date.now()) / 1000)),

@@ -2,6 +2,7 @@ import { hash, randomUUID } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { Problem } from '../problems/problem.js'
+import type { Settings } from '../settings/load-settings.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential, Scope } from './credential.js'
 import { createSealedCookie } from './sealed-cookie.js'
@@ -17,20 +18,15 @@ type Holder =
   | { readonly kind: 'apiKey'; readonly id: string; readonly proof: string }
   | { readonly kind: 'oidc'; readonly id: string; readonly scopes: readonly Scope[]; readonly issuer: string }
 
-/** The content of the cookie. */
-type Kept = Holder & { readonly session: string }
-
 export interface Session extends Credential {
   /** Milliseconds since 1970. */
   readonly expiresAt: number
 }
 
-export interface SessionsOptions {
+interface SessionsOptions extends Pick<Settings, 'oidc' | 'publicUrl'> {
   /** The same on all instances of the service. */
   readonly secret: Uint8Array
   readonly apiKeys: ApiKeys | undefined
-  readonly oidc: { readonly issuer: string; readonly audience: string } | undefined
-  readonly publicUrl: string | undefined
 }
 
 /**
@@ -39,7 +35,12 @@ export interface SessionsOptions {
  * out ends a session on this instance until its next start, so that a copy of the cookie does not work there.
  */
 export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOptions) => {
-  const cookie = createSealedCookie<Kept>({ name: 'room-ledger-session', sameSite: 'Strict', secret, publicUrl })
+  const cookie = createSealedCookie<Holder & { readonly session: string }>({
+    name: 'room-ledger-session',
+    sameSite: 'Strict',
+    secret,
+    publicUrl,
+  })
   // With `max` the cache takes all of its memory, and 20 ms, at each start.
   const ended = new LRUCache<string, true>({ maxSize: maxEnded, sizeCalculation: () => 1 })
   const trusted = JSON.stringify([oidc?.issuer, oidc?.audience])
@@ -51,16 +52,16 @@ export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOpt
   }
   const holderOf = ({ kind, id, scopes }: Credential): Holder =>
     kind === 'apiKey' ? { kind, id, proof: proofOf(id)! } : { kind, id, scopes, issuer: trusted }
-  const credentialOf = (kept: Kept): Credential | undefined => {
-    if (ended.has(kept.session)) return undefined
-    if (kept.kind === 'apiKey') return kept.proof === proofOf(kept.id) ? apiKeys!.named(kept.id)!.credential : undefined
-    const { kind, id, scopes, issuer } = kept
+  const credentialOf = (holder: Holder): Credential | undefined => {
+    if (holder.kind === 'apiKey') return holder.proof === proofOf(holder.id) ? apiKeys!.named(holder.id)!.credential : undefined
+    const { kind, id, scopes, issuer } = holder
     return oidc && issuer === trusted ? { kind, id, scopes, mayActFor: false } : undefined
   }
 
   const find = (request: FastifyRequest): Session | undefined => {
     const opened = cookie.read(request)
-    const credential = opened && credentialOf(opened.value)
+    if (!opened || ended.has(opened.value.session)) return undefined
+    const credential = credentialOf(opened.value)
     return credential && { ...credential, expiresAt: opened.until }
   }
 

@@ -32,17 +32,7 @@ export class Problem extends Error {
   toBody(instance: string, requestId: string): object {
     const { type, detail, errors, vendor, operationId } = this.parts
     const { title, status } = problemTypes[type]
-    return {
-      type: `/problems/${type}`,
-      title,
-      status,
-      detail,
-      instance: asUriReference(instance),
-      requestId,
-      ...(errors && { errors }),
-      ...(vendor && { vendor }),
-      ...(operationId && { operationId }),
-    }
+    return { type: `/problems/${type}`, title, status, detail, instance: asUriReference(instance), requestId, errors, vendor, operationId }
   }
 }
 
