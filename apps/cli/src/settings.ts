@@ -5,9 +5,11 @@ import { loadSettings, namesVendor, withEnvFile, type Environment, type Settings
 /** The environment of the process, with `.env` beneath it. @throws SettingsError */
 export const readEnv = (): Environment => withEnvFile(process.env, '.env')
 
-/** Defaults for settings that are left open when no vendor is set. */
-export const sandboxDefaults = (env: Environment) => ({
+/** The settings of sandbox mode. `LIVE_BASE_URL` and the default of `API_KEYS_FILE` are placeholders until it has started. */
+export const withSandboxDefaults = (env: Environment) => ({
+  ...env,
   SANDBOX: env['SANDBOX'] || 'beside',
+  LIVE_BASE_URL: 'http://127.0.0.1',
   LIVE_SDK_APP_ID: '1400000000',
   LIVE_ADMIN_ACCOUNT: 'administrator',
   LIVE_SECRET_KEY: randomBytes(32).toString('hex'),
@@ -15,13 +17,6 @@ export const sandboxDefaults = (env: Environment) => ({
   LOG_LEVEL: env['LOG_LEVEL'] || 'warn',
   // For trying out, one instance is enough, and its own key with it.
   AUDIT_SIGNING_KEY_FILE: env['AUDIT_SIGNING_KEY_FILE'] || join(env['DATA_DIR'] || 'data', 'audit-key.pem'),
-})
-
-/** The settings as sandbox mode will have them, with placeholders for what is known only once it has started. */
-export const withSandboxDefaults = (env: Environment): Environment => ({
-  ...env,
-  ...sandboxDefaults(env),
-  LIVE_BASE_URL: 'http://127.0.0.1',
   API_KEYS_FILE: env['API_KEYS_FILE'] || join(env['DATA_DIR'] || 'data', 'made later'),
 })
 

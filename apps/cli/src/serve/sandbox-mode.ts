@@ -5,32 +5,22 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { join } from 'node:path'
 import { addressHere, assertFreePort, SettingsError, type Environment } from '#platform/settings'
-import { withSandboxDefaults, sandboxDefaults } from '../settings.js'
+import { withSandboxDefaults } from '../settings.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
-
-export interface SandboxMode {
-  readonly url: string
-  /** Resolves when it answers; rejects when it ends before. */
-  readonly ready: Promise<unknown>
-  /** Undefined when the user brings an API_KEYS_FILE: its secrets are not ours to know. */
-  readonly apiKey: string | undefined
-  /** Sends callbacks to the port at which the service listens: with `PORT=0` it is not known before. */
-  callBack(serviceUrl: string): void
-}
 
 /** Checks settings and the files that they name. @throws SettingsError */
 export type CheckSettings = (env: Environment, madeLater: readonly string[]) => Promise<unknown>
 
 /**
- * Starts the stand-in of the vendor and fills in the settings that point at it. The user's own settings stay.
+ * Starts the stand-in of the vendor and returns the settings that point at it. The user's own settings stay.
  * @throws SettingsError before anything is started or written.
  */
-export const enterSandboxMode = async (env: Record<string, string | undefined>, check: CheckSettings): Promise<SandboxMode> => {
+export const enterSandboxMode = async (env: Environment, check: CheckSettings) => {
   const dataDir = env['DATA_DIR'] || 'data'
   const host = env['HOST'] || '127.0.0.1'
-  const settings = sandboxDefaults(env)
-  await check(withSandboxDefaults(env), env['API_KEYS_FILE'] ? [] : ['API_KEYS_FILE'])
+  const settings = withSandboxDefaults(env)
+  await check(settings, env['API_KEYS_FILE'] ? [] : ['API_KEYS_FILE'])
   const port = Number(env['PORT'] || 3000)
   await assertFreePort('PORT', host, port)
   const sandboxPort = Number(env['SANDBOX_PORT'] || (port === 3000 ? 3001 : 0))
@@ -39,7 +29,6 @@ export const enterSandboxMode = async (env: Record<string, string | undefined>, 
   await assertFreePort('SANDBOX_PORT', '127.0.0.1', sandboxPort)
   const callbackUrlAt = (bound: number): string => `${addressHere(host, bound)}/callbacks/live`
   const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
-  if (key) env['API_KEYS_FILE'] = key.file
   const child = fork(sandboxEntry, {
     // Standard output is the service's: its lines are JSON.
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
@@ -67,12 +56,16 @@ export const enterSandboxMode = async (env: Record<string, string | undefined>, 
   })
   // Each program chooses its own free port by listening: one that is chosen for it may be taken before it listens.
   const url = sandboxPort === 0 ? await ready : `http://127.0.0.1:${sandboxPort}`
-  Object.assign(env, settings, { LIVE_BASE_URL: url })
   return {
     url,
+    /** The settings for the service. */
+    env: { ...settings, LIVE_BASE_URL: url, ...(key && { API_KEYS_FILE: key.file }) },
+    /** Undefined when the user brings an API_KEYS_FILE: its secrets are not ours to know. */
     apiKey: key?.secret,
+    /** Resolves when it answers; rejects when it ends before. */
     ready,
-    callBack: (serviceUrl) => {
+    /** Sends callbacks to the port at which the service listens: with `PORT=0` it is not known before. */
+    callBack: (serviceUrl: string): void => {
       if (port === 0) child.send({ callbackUrl: callbackUrlAt(Number(new URL(serviceUrl).port)) })
     },
   }

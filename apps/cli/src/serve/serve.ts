@@ -1,15 +1,15 @@
-import { namesVendor, SettingsError } from '#platform/settings'
+import { namesVendor, SettingsError, type Environment } from '#platform/settings'
 import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
 import { endWithNpm } from './end-with-npm.js'
-import { enterSandboxMode, type CheckSettings, type SandboxMode } from './sandbox-mode.js'
+import { enterSandboxMode, type CheckSettings } from './sandbox-mode.js'
 import { fail, print } from '../run-command.js'
 
 /** The service's entry. It is another program: run in this process, so that signals and exit codes are its own, but never imported. */
 const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.url).href
 interface ServiceProgram {
   checkedSettings: CheckSettings
-  run(env: Record<string, string | undefined>): Promise<{ url: string }>
+  run(env: Environment): Promise<{ url: string }>
 }
 
 /** sysexits' EX_CONFIG. */
@@ -31,44 +31,43 @@ const start = async (): Promise<void> => {
   endWithNpm()
   // Set by `bin/room-ledger.js` where it had to find another Node: it waits for this process, which ends with it.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
-  const env = { ...readEnv() }
+  const env = readEnv()
   const { run, checkedSettings } = (await import(serviceEntry)) as ServiceProgram
   const sandbox = namesVendor(env) ? undefined : await enterSandboxMode(env, checkedSettings)
-  const [{ url }] = await Promise.all([run(env), sandbox?.ready])
+  const [{ url }] = await Promise.all([run(sandbox?.env ?? env), sandbox?.ready])
   if (!sandbox) return
   sandbox.callBack(url)
   const roomId = await seedDemo(url, sandbox.url, sandbox.apiKey)
-  print(`${banner(url, sandbox, roomId)}\n`)
+  print(`${banner(url, sandbox.url, sandbox.apiKey, roomId)}\n`)
 }
 
 /**
  * A newcomer's next steps: the console, signed in already, the addresses, three lines that work as they stand, and one to watch their
  * effect.
  */
-const banner = (serviceUrl: string, { url, apiKey }: SandboxMode, roomId: string): string => {
+const banner = (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined, roomId: string): string => {
   const key = apiKey ?? 'YOUR_API_KEY'
   const auth = `-H 'Authorization: Bearer ${key}'`
   const room = `${serviceUrl}/v1/rooms/${encodeURIComponent(roomId)}`
-  return [
-    '',
-    // Behind the #, which browsers send to nobody: the console takes the key from there and out of the address.
-    `Open ${serviceUrl}/${apiKey === undefined ? '' : `#key=${apiKey}`}`,
-    '',
-    'Room Ledger is ready, with a sandbox of the vendor (no LIVE_BASE_URL is set).',
-    '',
-    `  Service   ${serviceUrl}   API page ${serviceUrl}/docs`,
-    `  Sandbox   ${url}   its rooms ${url}/_sandbox/rooms`,
-    `  API key   ${key}`,
-    '',
-    'Try it:',
-    '',
-    `  curl -s ${auth} ${room}`,
-    `  curl -s -X PUT ${auth} -H 'Content-Type: application/json' -H 'Prefer: wait=5' -d '{"newOwner":"dora","reason":"trying it out"}' ${room}/owner`,
-    `  curl -s ${auth} ${room}/owners`,
-    '',
-    'Watch it happen, in another window:',
-    '',
-    `  curl -N ${auth} ${serviceUrl}/v1/events/stream`,
-    '',
-  ].join('\n')
+  // Behind the #, which browsers send to nobody: the console takes the key from there and out of the address.
+  const signedIn = apiKey === undefined ? '' : `#key=${apiKey}`
+  return `
+Open ${serviceUrl}/${signedIn}
+
+Room Ledger is ready, with a sandbox of the vendor (no LIVE_BASE_URL is set).
+
+  Service   ${serviceUrl}   API page ${serviceUrl}/docs
+  Sandbox   ${sandboxUrl}   its rooms ${sandboxUrl}/_sandbox/rooms
+  API key   ${key}
+
+Try it:
+
+  curl -s ${auth} ${room}
+  curl -s -X PUT ${auth} -H 'Content-Type: application/json' -H 'Prefer: wait=5' -d '{"newOwner":"dora","reason":"trying it out"}' ${room}/owner
+  curl -s ${auth} ${room}/owners
+
+Watch it happen, in another window:
+
+  curl -N ${auth} ${serviceUrl}/v1/events/stream
+`
 }
