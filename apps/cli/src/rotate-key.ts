@@ -9,17 +9,12 @@ export const rotateKey = async ({ key, removeOld = false }: { readonly key?: str
   const rotated = await rotateKeyFile({ file, origin: ledgerOrigin, at: new Date().toISOString(), removeOld })
   if (!rotated.ok) throw new Refused(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)
   const { from, to, rotationFile, oldPublicFile, oldPrivateFile } = rotated
-  print(
-    [
-      `new key      ${file}  ${to.vkey}`,
-      `old key      ${from.vkey}`,
-      `statement    ${rotationFile}: must lie beside the new key when the service starts`,
-      `old public   ${oldPublicFile}`,
-      oldPrivateFile === undefined
-        ? 'The old private key is gone.'
-        : `old private  ${oldPrivateFile}: remove it once every instance runs with the new key`,
-      'Restart every instance of the service: it adopts the new key and lists it at GET /v1/audit/public-keys.',
-      '',
-    ].join('\n'),
-  )
+  const oldPrivate = oldPrivateFile && `old private  ${oldPrivateFile}: remove it once every instance runs with the new key`
+  print(`new key      ${file}  ${to.vkey}
+old key      ${from.vkey}
+statement    ${rotationFile}: must lie beside the new key when the service starts
+old public   ${oldPublicFile}
+${oldPrivate ?? 'The old private key is gone.'}
+Restart every instance of the service: it adopts the new key and lists it at GET /v1/audit/public-keys.
+`)
 }

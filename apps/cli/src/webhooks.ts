@@ -1,3 +1,4 @@
+import type { Attempt } from '#feed/deliveries'
 import { oneLine, tableOf, print, Refused } from './run-command.js'
 import { connect } from './service.js'
 
@@ -14,14 +15,6 @@ interface Webhook {
   readonly lag: number | null
   readonly waitingRooms: readonly Readonly<Record<'roomId' | 'position' | 'since' | 'retryAt' | 'answer', string>>[]
   readonly lastAnswers: readonly Attempt[]
-}
-interface Attempt {
-  readonly at: string
-  readonly eventId: string
-  readonly events: number
-  readonly ok: boolean
-  readonly answer: string
-  readonly ms: number
 }
 
 const behind = ({ lag }: Webhook): string => (lag === null ? 'unknown' : lag >= 10_000 ? '10000 or more' : String(lag))

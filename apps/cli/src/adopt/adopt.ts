@@ -7,12 +7,8 @@ import { readEnv } from '../settings.js'
 import { adoptDirectly, adoptThrough, type Adopter, type Adoption, type ListedRooms } from './adopters.js'
 import { readIds } from './read-ids.js'
 
-interface AdoptOptions extends ServiceOptions {
-  readonly public?: boolean
-}
-
 /** The command. Exit code 0 when every room has had a clear answer, be it that the vendor has none of that id; but not of all of them. */
-export const adopt = async (file: string | undefined, options: AdoptOptions): Promise<number> => {
+export const adopt = async (file: string | undefined, options: ServiceOptions & { readonly public?: boolean }): Promise<number> => {
   if ((file === undefined) === !options.public) throw new Refused('Name a file of room ids, or say --public: one of the two.')
   const given = file === undefined ? undefined : await readIds(file)
   const service = await serviceIn(options)
@@ -20,30 +16,26 @@ export const adopt = async (file: string | undefined, options: AdoptOptions): Pr
   const inStep = createProgress(process.stderr, 'rooms')
   try {
     const roomIds = given ?? (await inStep('Listing', undefined, (advance) => listPublic(adopter, advance)))
-    const tally = await inStep('Adopting', roomIds.length, (advance) => adoptAll(adopter, roomIds, advance))
-    for (const roomId of tally.absent) complain(`absent: ${oneLine(roomId)}`)
-    for (const { roomId, reason } of tally.failed) complain(`failed: ${oneLine(roomId)}: ${oneLine(reason)}`)
-    print(summary(tally))
-    if (tally.absent.length > 0 && tally.adopted + tally.known + tally.failed.length + tally.untried === 0) {
+    const { adopted, known, absent, failed, untried } = await inStep('Adopting', roomIds.length, (advance) =>
+      adoptAll(adopter, roomIds, advance),
+    )
+    for (const roomId of absent) complain(`absent: ${oneLine(roomId)}`)
+    for (const { roomId, reason } of failed) complain(`failed: ${oneLine(roomId)}: ${oneLine(reason)}`)
+    print(
+      `${roomIds.length} rooms: ${adopted} adopted, ${known} known before, ${absent.length} absent at the vendor, ${failed.length} failed.\n`,
+    )
+    if (untried > 0) print(`Stopped: ${untried} not tried. What is adopted stays so; fix the cause and run the same command again.\n`)
+    if (absent.length > 0 && absent.length === roomIds.length) {
       complain(
         `The vendor has none of these rooms. Check that ${file ?? 'the list'} holds room ids, and that they are of this application.`,
       )
       return 1
     }
-    return tally.failed.length + tally.untried === 0 ? 0 : 1
+    return failed.length + untried === 0 ? 0 : 1
   } finally {
     await adopter.close()
   }
 }
-
-const summary = ({ adopted, known, absent, failed, untried }: Tally): string => {
-  const rooms = adopted + known + absent.length + failed.length + untried
-  const stopped =
-    untried > 0 ? `Stopped: ${untried} not tried. What is adopted stays so; fix the cause and run the same command again.\n` : ''
-  return `${rooms} rooms: ${adopted} adopted, ${known} known before, ${absent.length} absent at the vendor, ${failed.length} failed.\n${stopped}`
-}
-
-export type Tally = Awaited<ReturnType<typeof adoptAll>>
 
 const tries = 4
 const atOnce = 8

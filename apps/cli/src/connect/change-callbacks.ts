@@ -1,21 +1,15 @@
-import type { CallbackConfig, LiveEngine, VendorFailure } from '#live-engine'
-
-interface Failed {
-  readonly failure: VendorFailure
-  /** The configuration is as it was before; false: it may not be. */
-  readonly isUndone: boolean
-}
+import type { CallbackConfig, LiveEngine, VendorFailure, VendorResult } from '#live-engine'
 
 /**
  * Changes what the vendor does with callbacks, wholly or not at all. The token goes first: callbacks to a new address that are signed
  * with another token would all be refused.
- * @returns undefined when the configuration is as wanted
+ * @returns undefined when the configuration is as wanted. `isUndone`: it is as it was before; false: it may not be
  */
 export const changeCallbacks = async (
   vendor: Pick<LiveEngine, 'getCallbackConfig' | 'setCallback' | 'setCallbackToken'>,
   before: CallbackConfig,
   wanted: CallbackConfig & { readonly url: string },
-): Promise<Failed | undefined> => {
+): Promise<{ readonly failure: VendorFailure; readonly isUndone: boolean } | undefined> => {
   const signed = hasToken(before, wanted) ? undefined : await vendor.setCallbackToken(wanted.token)
   const failure = failureOf(signed) ?? failureOf(hasAddress(before, wanted) ? undefined : await vendor.setCallback(wanted, !before.url))
   if (!failure) return undefined
@@ -33,5 +27,4 @@ export const hasToken = (config: CallbackConfig, wanted: CallbackConfig): boolea
 export const hasAddress = (config: CallbackConfig, wanted: CallbackConfig): boolean =>
   config.url === wanted.url && wanted.commands.every((command) => config.commands.includes(command))
 
-const failureOf = (result: Awaited<ReturnType<LiveEngine['setCallback']>> | undefined): VendorFailure | undefined =>
-  result?.outcome === 'ok' ? undefined : result
+const failureOf = (result: VendorResult | undefined): VendorFailure | undefined => (result?.outcome === 'ok' ? undefined : result)

@@ -1,12 +1,4 @@
-import {
-  callbackPath,
-  createLiveEngine,
-  findCallbackFlaws,
-  neededCommands,
-  type CallbackConfig,
-  type CallbackFlaw,
-  type CallbackNeeds,
-} from '#live-engine'
+import { callbackPath, createLiveEngine, findCallbackFlaws, neededCommands, type CallbackConfig } from '#live-engine'
 import { addressHere, type Settings } from '#platform/settings'
 import { sendTestCallback } from '../connect/test-callback.js'
 import { fix, note, ok, skip, type Finding } from './finding.js'
@@ -15,14 +7,11 @@ import { fix, note, ok, skip, type Finding } from './finding.js'
  * Checks that the vendor is configured to call this ledger, and that a callback gets through.
  * @param test where to send one: an address of the service without a slash at the end, true for the one that is known, or nothing at all
  */
-export async function* checkConnection(
-  { live, publicUrl, host, port }: Pick<Settings, 'live' | 'publicUrl' | 'host' | 'port'>,
-  test?: string | true,
-): AsyncGenerator<Finding> {
+export async function* checkConnection({ live, publicUrl, host, port }: Settings, test?: string | true): AsyncGenerator<Finding> {
   const vendor = createLiveEngine(live)
   const found = await vendor.getCallbackConfig().finally(vendor.close)
   const config = found.outcome === 'ok' ? found.config : undefined
-  if (config) yield* findingsOf(config, { ...live, publicUrl }, test !== undefined)
+  if (config) yield* findingsOf(config, live, publicUrl, test !== undefined)
   else yield skip('connection', 'cannot be checked: the vendor does not say where it sends callbacks')
   if (test === undefined) return
   const [configured, ...path] = config?.url?.split(callbackPath) ?? []
@@ -38,10 +27,10 @@ export const shownAddress = (url: string): string =>
     .replace(/(\/callbacks\/live)\/.*$/s, '$1/…')
 
 /** @param isMissed callbacks are expected to arrive by now */
-const findingsOf = (config: CallbackConfig, needs: CallbackNeeds, isMissed: boolean): readonly Finding[] => {
+const findingsOf = (config: CallbackConfig, live: Settings['live'], publicUrl: string | undefined, isMissed: boolean): Finding[] => {
   const { url = '', commands } = config
-  const missing = neededCommands(needs).filter((command) => !commands.includes(command))
-  const says: Readonly<Record<CallbackFlaw, string>> = {
+  const missing = neededCommands(live).filter((command) => !commands.includes(command))
+  const says = {
     off: 'the vendor sends no callbacks yet',
     'other-address': `the vendor sends callbacks to ${shownAddress(url)}, and not to this ledger`,
     'other-path-secret':
@@ -50,10 +39,9 @@ const findingsOf = (config: CallbackConfig, needs: CallbackNeeds, isMissed: bool
     unsigned: 'the vendor does not sign callbacks, and LIVE_CALLBACK_TOKEN is set: they are refused',
     'other-token': 'the vendor signs callbacks with another token than LIVE_CALLBACK_TOKEN: they are refused',
   }
-  const flaws = findCallbackFlaws(config, needs)
+  const flaws = findCallbackFlaws(config, { ...live, publicUrl })
   if (flaws.length === 0) return [ok('connection', `the vendor sends all that is needed to ${shownAddress(url)}`)]
-  // Before the first start nothing is wrong with that.
-  const isNote = (flaw: CallbackFlaw): boolean => flaw === 'off' && !isMissed
-  const remedy = `room-ledger connect --url ${needs.publicUrl ?? 'https://YOUR-HOST'}`
-  return flaws.map((flaw) => (isNote(flaw) ? note : fix)('connection', `${says[flaw]}: ${remedy}`))
+  const remedy = `room-ledger connect --url ${publicUrl ?? 'https://YOUR-HOST'}`
+  // Before the first start nothing is wrong with callbacks that are off.
+  return flaws.map((flaw) => (flaw === 'off' && !isMissed ? note : fix)('connection', `${says[flaw]}: ${remedy}`))
 }

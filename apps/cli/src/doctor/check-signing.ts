@@ -33,22 +33,22 @@ const checkAdopted = ({ audit: { signingKeyFile: file }, ledgerOrigin }: Parts, 
 
 /** @param signed size of the last checkpoint in the store */
 const checkSink = async (place: string, origin: string, keys: readonly Verifier[], signed: number | undefined): Promise<Finding> => {
+  const broken = (says: string): Finding => fix('sink', `AUDIT_CHECKPOINT_SINK: ${says}`)
   const folderFlaw = /^https:/i.test(place) ? undefined : checkWritable(place)
-  if (folderFlaw !== undefined) return fix('sink', `AUDIT_CHECKPOINT_SINK: ${folderFlaw}`)
+  if (folderFlaw !== undefined) return broken(folderFlaw)
   const sink = openSink(place)
   try {
     const note = await sink.latest(signed !== undefined)
     if (note === undefined) return ok('sink', `${sink.name} holds no checkpoint yet`)
     const opened = openCheckpoint(note, keys)
     if (!opened.ok || opened.checkpoint.origin !== origin)
-      return fix('sink', `AUDIT_CHECKPOINT_SINK: ${sink.name} holds a checkpoint that is not of this ledger: name a place of its own`)
+      return broken(`${sink.name} holds a checkpoint that is not of this ledger: name a place of its own`)
     const { size } = opened.checkpoint
     if (size <= (signed ?? -1)) return ok('sink', `${sink.name} holds a checkpoint of ${size} events, the store one of ${signed}`)
-    return fix(
-      'sink',
-      `AUDIT_CHECKPOINT_SINK: ${sink.name} holds a checkpoint of ${size} events, the store none so large: it is a restored backup. The service signs nothing unless the events are back`,
+    return broken(
+      `${sink.name} holds a checkpoint of ${size} events, the store none so large: it is a restored backup. The service signs nothing unless the events are back`,
     )
   } catch (error) {
-    return fix('sink', `AUDIT_CHECKPOINT_SINK: ${(error as Error).message}`)
+    return broken((error as Error).message)
   }
 }

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import type { EventStore } from '#store'
 import { StoreFileRefused, type RefusalReason } from '#store/sqlite'
 import { readBeginning } from '#ledger'
 import { addressHere, checkOwnLedger, checkUsable, checkWritable, type Settings } from '#platform/settings'
@@ -28,9 +27,12 @@ export const checkStore = async (settings: Place): Promise<readonly Finding[]> =
   try {
     const { store, projections } = await openStore(eventStore)
     try {
+      const head = await store.head()
+      const begun = await readBeginning(store)
+      const problem = begun && checkOwnLedger(begun, settings)
       return [
-        await checkHead(store, path ?? 'EventStoreDB'),
-        ...(await checkOwner(settings, store)),
+        ok('store', `${path ?? 'EventStoreDB'} opens and can be written; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`),
+        ...(problem ? [fix('store', `${problem.variable} ${problem.message}`)] : []),
         ...(path === undefined ? await checkProjections(projections(() => undefined)) : []),
         ...(await checkSigning(settings, store)),
       ]
@@ -53,17 +55,6 @@ const remedies: Partial<Record<RefusalReason, string>> = {
   notADatabase: 'name another file, or restore a backup of it',
   notOurs: 'name another file',
   inaccessible: 'check the disk, and who owns the file',
-}
-
-const checkHead = async (store: EventStore, name: string): Promise<Finding> => {
-  const head = await store.head()
-  return ok('store', `${name} opens and can be written; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`)
-}
-
-const checkOwner = async (settings: Place, store: EventStore): Promise<readonly Finding[]> => {
-  const begun = await readBeginning(store)
-  const problem = begun && checkOwnLedger(begun, settings)
-  return problem ? [fix('store', `${problem.variable} ${problem.message}`)] : []
 }
 
 /** A file that is in use is as it should be, if the service uses it. */

@@ -8,13 +8,9 @@ const absentRoom = 'room-ledger-doctor'
 /** Signs a call and sends it: reads a room that is not there. */
 export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): Promise<Finding> => {
   const live = createLiveEngine(settings)
-  try {
-    const answer = await live.getRoomInfo({ roomId: absentRoom })
-    const flaw = answer.outcome === 'ok' ? undefined : remedyFor(answer, settings)
-    return flaw === undefined ? ok('vendor', `${settings.baseUrl} answers, and takes the signature`) : fix('vendor', flaw)
-  } finally {
-    await live.close()
-  }
+  const answer = await live.getRoomInfo({ roomId: absentRoom }).finally(live.close)
+  const flaw = answer.outcome === 'ok' ? undefined : remedyFor(answer, settings)
+  return flaw === undefined ? ok('vendor', `${settings.baseUrl} answers, and takes the signature`) : fix('vendor', flaw)
 }
 
 /** The remedy for an answer; undefined where the vendor merely refuses the request. */

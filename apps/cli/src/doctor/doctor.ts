@@ -12,13 +12,11 @@ import { type Finding, fix, lineOf, note, ok, skip } from './finding.js'
 export const checkProduction = (settings: Settings): readonly Finding[] =>
   productionChecklist(settings).flatMap(({ detail }) => (detail === undefined ? [] : [note('production', detail)]))
 
-interface DoctorOptions {
-  /** Sends a test callback: to this address, or to the one that is configured. */
-  readonly callback?: string | true
-}
-
-/** The command: prints a line for each finding. Exit code 0 when there is nothing to fix, else 1. */
-export const doctor = async ({ callback }: DoctorOptions): Promise<number> => {
+/**
+ * The command: prints a line for each finding. Exit code 0 when there is nothing to fix, else 1.
+ * @param options.callback sends a test callback: to this address, or to the one that is configured
+ */
+export const doctor = async ({ callback }: { readonly callback?: string | true }): Promise<number> => {
   const test = typeof callback === 'string' ? addressOf(['--callback', callback]) : callback
   let wrong = 0
   const say = (finding: Finding): void => {
@@ -38,7 +36,7 @@ export const doctor = async ({ callback }: DoctorOptions): Promise<number> => {
 }
 
 /** @throws SettingsError before anything else is checked */
-async function* examine(test: DoctorOptions['callback']): AsyncGenerator<Finding> {
+async function* examine(test: string | true | undefined): AsyncGenerator<Finding> {
   const env = readEnv()
   const inSandbox = !namesVendor(env)
   const settings = loadAsServed(env)

@@ -24,12 +24,14 @@ interface ExportOptions {
 
 /** The command. It returns when the file is complete. */
 export const exportRecord = async (options: ExportOptions): Promise<void> => {
-  const { url, out, format, bom = false, maxSize } = options
+  const { out, format, bom } = options
   if (existsSync(out)) throw new Refused(`--out: ${out} exists already`)
   if (bom && format !== 'csv') throw new Refused('--bom goes with --format csv')
-  const service = connect(['--url', url], keyIn(options), 'audit:read')
-  const maxBytes = maxSize === undefined ? Infinity : bytesOf(maxSize)
-  const count = await resumable(fetchExport({ service, filter: filterOf(options), format, bom, out, maxBytes }))
+  const inStep = createProgress(process.stderr, 'lines')
+  // The file has another name until it is complete.
+  const part = `${out}.part`
+  const count = await resumable(inStep('Exporting', undefined, (advance) => fetchExport(options, part, advance)))
+  await resumable(rename(part, out))
   print(`${out}: ${count} ${format === 'csv' ? 'lines.' : `events. Verify it: room-ledger verify ${out} --key PUBLIC-KEY`}\n`)
 }
 
@@ -63,15 +65,6 @@ const bytesOf = (size: string): number => {
   return bytes
 }
 
-interface FetchOptions {
-  readonly service: Service
-  readonly filter: ExportFilter
-  readonly format: 'ndjson' | 'csv'
-  readonly bom: boolean
-  readonly out: string
-  readonly maxBytes: number
-}
-
 /** The answer did not come, or not to the end; asking again may help. */
 class BrokenOff extends Error {
   override readonly name = 'BrokenOff'
@@ -82,65 +75,61 @@ const maxTries = 5
 const pauseMs = 1_000
 
 /**
- * Fetches an export into a file, which has another name until it is complete.
+ * Fetches an export into a file, behind what an earlier run has left there.
  * @returns how many events it has, or lines of CSV
  * @throws Refused when the same call cannot continue it
  */
-const fetchExport = async (options: FetchOptions): Promise<number> => {
-  const part = `${options.out}.part`
-  const inStep = createProgress(process.stderr, 'lines')
-  const count = await inStep('Exporting', undefined, (advance) => fetchPart(options, part, advance))
-  await rename(part, options.out)
-  return count
-}
+const fetchExport = async (options: ExportOptions, part: string, advance: Advance): Promise<number> => {
+  const { url, format, bom, maxSize } = options
+  const service = connect(['--url', url], keyIn(options), 'audit:read')
+  const maxBytes = maxSize === undefined ? Infinity : bytesOf(maxSize)
+  const filter = filterOf(options)
 
-const fetchPart = async (options: FetchOptions, part: string, advance: Advance): Promise<number> => {
+  /** Asks for what is missing and writes it down. @returns how many lines came */
+  const append = async (file?: FileHandle, left?: Part): Promise<number> => {
+    const query = new URLSearchParams({ format, ...(bom && { bom: 'true' }), ...(left && { size: `${left.size}`, after: left.after! }) })
+    for (const [name, value] of Object.entries(filter)) query.set(name, String(value))
+    let bytes = left?.bytes ?? 0
+    let lines = 0
+    // No file is made before the service has agreed.
+    let target = left && file
+    try {
+      for await (const piece of ask(service, query)) {
+        bytes += piece.length
+        if (bytes > maxBytes)
+          throw new Error(`The export is larger than --max-size allows (${maxBytes} bytes). Allow more, or remove ${part}.`)
+        target ??= await createPart(part)
+        await target.writeFile(piece)
+        const came = piece.toString('latin1').split('\n').length - 1
+        lines += came
+        advance(came)
+      }
+      await target?.sync()
+      return lines
+    } catch (error) {
+      throw left && error instanceof Refused ? new Refused(`${error.message} Remove ${part} to begin again.`) : error
+    } finally {
+      await target?.close()
+    }
+  }
+
   let reached = 0
   for (let tries = 1; tries <= maxTries; tries += 1) {
     // CSV begins again: its lines do not say where they stand.
-    await using file = options.format === 'ndjson' ? await openPart(part) : undefined
-    const left = file && (await readPart(file, part, options.filter))
+    await using file = format === 'ndjson' ? await openPart(part) : undefined
+    const left = file && (await readPart(file, part, filter))
     if (left && left.after === undefined) return left.events
     if (!left) await rm(part, { force: true })
     else if (left.bytes > reached) [tries, reached] = [1, left.bytes]
     try {
-      const lines = await append(options, part, advance, file, left)
-      if (options.format === 'csv') return lines
+      const lines = await append(file, left)
+      if (format === 'csv') return lines
     } catch (error) {
       if (!(error instanceof BrokenOff) || tries === maxTries) throw error
       await pause(pauseMs)
     }
   }
   throw new BrokenOff(`${part} has no last line.`)
-}
-
-/** Asks for what is missing and writes it down. @returns how many lines came */
-const append = async (options: FetchOptions, part: string, advance: Advance, file?: FileHandle, left?: Part): Promise<number> => {
-  const { service, filter, format, bom, maxBytes } = options
-  const query = new URLSearchParams({ format, ...(bom && { bom: 'true' }), ...(left && { size: `${left.size}`, after: left.after! }) })
-  for (const [name, value] of Object.entries(filter)) query.set(name, String(value))
-  let bytes = left?.bytes ?? 0
-  let lines = 0
-  // No file is made before the service has agreed.
-  let target = left && file
-  try {
-    for await (const piece of ask(service, query)) {
-      bytes += piece.length
-      if (bytes > maxBytes)
-        throw new Error(`The export is larger than --max-size allows (${maxBytes} bytes). Allow more, or remove ${part}.`)
-      target ??= await createPart(part)
-      await target.writeFile(piece)
-      const came = piece.toString('latin1').split('\n').length - 1
-      lines += came
-      advance(came)
-    }
-    await target?.sync()
-    return lines
-  } catch (error) {
-    throw left && error instanceof Refused ? new Refused(`${error.message} Remove ${part} to begin again.`) : error
-  } finally {
-    await target?.close()
-  }
 }
 
 /** @throws Refused when asking again does not help, BrokenOff when it may */

@@ -4,7 +4,7 @@ import { complain, print } from '../run-command.js'
 import { serviceIn, type ServiceOptions } from '../service.js'
 import { readEnv } from '../settings.js'
 import { importDirectly, importThrough, type Importer } from './importers.js'
-import { openProgress, openRejected, type Progress, type Rejected, type Tally } from './progress-file.js'
+import { openRejected, readProgress, removeProgress, writeProgress, type Progress, type Rejected, type Tally } from './progress-file.js'
 import { readRecords, type Line } from './read-records.js'
 import { identityOf } from './read-text.js'
 
@@ -13,18 +13,13 @@ export const importCallbacks = async (file: string, options: ServiceOptions): Pr
   const read = await identityOf(file)
   const service = await serviceIn(options)
   const importer = service ? importThrough(service) : await importDirectly(readEnv())
-  try {
-    return await run(file, read, importer)
-  } finally {
-    await importer.close()
-  }
+  return run(file, read, importer).finally(importer.close)
 }
 
 const noTally: Tally = { recorded: 0, duplicate: 0, quarantined: 0, kept: 0, ignored: 0, rejected: 0 }
 
 const run = async (file: string, { identity, bytes }: Awaited<ReturnType<typeof identityOf>>, importer: Importer): Promise<number> => {
-  const kept = openProgress(file)
-  const before = await kept.read(identity, importer)
+  const before = await readProgress(file, identity, importer)
   if (before) complain(`Going on behind line ${before.lines}.`)
   const begun = before ?? { file: identity, target: importer.target, lines: 0, bytes: 0, rejectedBytes: 0, tally: noTally }
   const records = await readRecords(file, begun)
@@ -42,7 +37,7 @@ const run = async (file: string, { identity, bytes }: Awaited<ReturnType<typeof 
       advance(last.end - progress.bytes)
       const firstEvent = progress.firstEvent ?? (await importer.firstEvent())
       progress = { ...progress, firstEvent, lines: last.number, bytes: last.end, rejectedBytes: rejected.bytes(), tally }
-      kept.write(progress)
+      writeProgress(file, progress)
       if (isStopped) break
     }
   }).finally(() => process.off('SIGINT', stop).off('SIGTERM', stop))
@@ -51,7 +46,7 @@ const run = async (file: string, { identity, bytes }: Awaited<ReturnType<typeof 
     print(`${summary(tally)}\nStopped after line ${lines}. Run the same command again to continue.\n`)
     return 1
   }
-  kept.remove()
+  removeProgress(file)
   print(`${summary(tally)}${tally.rejected > 0 ? `\nThe rejected lines, each with the reason, are in ${rejected.path}.` : ''}\n`)
   return tally.rejected > 0 ? 1 : 0
 }

@@ -32,15 +32,9 @@ export const importDirectly = async (env: Environment): Promise<Importer> => {
   const settings = loadSettings(namesVendor(env) ? withoutAccess(env) : withSandboxDefaults(env))
   const { sdkAppId, adminAccount, callbackKeep: keep } = settings.live
   const { store, ledger, now } = await openLedgerHere(settings, 'can import them: name it with --service URL and --key-file FILE.')
-  const receiver = createCallbackReceiver({
-    ledger,
-    store,
-    now,
-    sdkAppId,
-    read: createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible }),
-    // When the service has read what is new, it finds the rooms to ask the vendor about by itself.
-    askAbout: () => undefined,
-  })
+  const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible })
+  // When the service has read what is new, it finds the rooms to ask the vendor about by itself.
+  const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, askAbout: () => undefined })
   return {
     // The lines of a batch share their commits, and each of their rooms is read once.
     batch: { count: 10_000, size: 16_000_000 },

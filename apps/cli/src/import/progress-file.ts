@@ -18,30 +18,28 @@ export interface Progress {
   readonly tally: Tally
 }
 
-export const openProgress = (file: string) => {
+/** The progress of an earlier run of the same import. @throws Refused when it was of another file or into another ledger */
+export const readProgress = async (file: string, identity: string, { target, firstEvent }: Importer): Promise<Progress | undefined> => {
   const path = `${file}.progress`
-  return {
-    /** The progress of an earlier run of the same import. @throws Refused when it was of another file or into another ledger */
-    read: async (identity: string, { target, firstEvent }: Importer): Promise<Progress | undefined> => {
-      if (!existsSync(path)) return undefined
-      const begin = `Delete ${path} to begin at the first line: what is in the ledger already adds nothing.`
-      const progress = tryParse(readFileSync(path, 'utf8')) as Progress | undefined
-      if (!Number.isSafeInteger(progress?.bytes) || typeof progress?.tally !== 'object')
-        throw new Refused(`${path} cannot be read. ${begin}`)
-      if (progress.file !== identity) throw new Refused(`${file} has changed since its import was begun. ${begin}`)
-      if (progress.target !== target) throw new Refused(`The import of ${file} was begun into ${progress.target}. ${begin}`)
-      if (progress.firstEvent !== undefined && progress.firstEvent !== (await firstEvent()))
-        throw new Refused(`The ledger at ${target} is not the one that the import of ${file} was begun into. ${begin}`)
-      return progress
-    },
-    /** Replaces what was there in one step. */
-    write: (progress: Progress): void => {
-      writeFileSync(`${path}.new`, `${JSON.stringify(progress)}\n`, { mode: 0o600 })
-      renameSync(`${path}.new`, path)
-    },
-    remove: (): void => rmSync(path, { force: true }),
-  }
+  if (!existsSync(path)) return undefined
+  const refused = (why: string) =>
+    new Refused(`${why}. Delete ${path} to begin at the first line: what is in the ledger already adds nothing.`)
+  const progress = tryParse(readFileSync(path, 'utf8')) as Progress | undefined
+  if (!Number.isSafeInteger(progress?.bytes) || typeof progress?.tally !== 'object') throw refused(`${path} cannot be read`)
+  if (progress.file !== identity) throw refused(`${file} has changed since its import was begun`)
+  if (progress.target !== target) throw refused(`The import of ${file} was begun into ${progress.target}`)
+  if (progress.firstEvent !== undefined && progress.firstEvent !== (await firstEvent()))
+    throw refused(`The ledger at ${target} is not the one that the import of ${file} was begun into`)
+  return progress
 }
+
+/** Replaces what was there in one step. */
+export const writeProgress = (file: string, progress: Progress): void => {
+  writeFileSync(`${file}.progress.new`, `${JSON.stringify(progress)}\n`, { mode: 0o600 })
+  renameSync(`${file}.progress.new`, `${file}.progress`)
+}
+
+export const removeProgress = (file: string): void => rmSync(`${file}.progress`, { force: true })
 
 export type Rejected = Readonly<{ line: number; why: string; text: string }>
 

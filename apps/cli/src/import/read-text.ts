@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { open } from 'node:fs/promises'
+import { pipeline } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { createGunzip } from 'node:zlib'
 import { inUtf8 } from '#audit/export/verify'
 import { reasonOf, Refused } from '../run-command.js'
@@ -13,15 +14,7 @@ const packed: readonly (readonly [beginning: string, command: string])[] = [
   ['504b0304', 'unzip -p'],
 ]
 
-const beginningOf = async (file: string): Promise<string> => {
-  const handle = await open(file)
-  try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(4), 0, 4, 0)
-    return buffer.toString('hex', 0, bytesRead)
-  } finally {
-    await handle.close()
-  }
-}
+const beginningOf = async (file: string): Promise<string> => (await buffer(createReadStream(file, { start: 0, end: 3 }))).toString('hex')
 
 /**
  * The text of a file in UTF-8, piece by piece: gzip is unpacked, and UTF-16 converted.
@@ -35,17 +28,13 @@ export async function* readText(file: string, from = 0): AsyncGenerator<Buffer> 
     return
   }
   const stored = createReadStream(file)
+  // A failure of either stream reaches the loop.
+  const unpacked = isGzip ? pipeline(stored, createGunzip(), () => undefined) : stored
   let skip = from
-  for await (const piece of inUtf8(isGzip ? unpacked(stored) : stored)) {
+  for await (const piece of inUtf8(unpacked)) {
     if (piece.length > skip) yield Buffer.from(piece.subarray(skip))
     skip = Math.max(0, skip - piece.length)
   }
-}
-
-const unpacked = (stored: NodeJS.ReadableStream): AsyncIterable<Buffer> => {
-  const gunzip = createGunzip()
-  stored.on('error', (error) => gunzip.destroy(error))
-  return stored.pipe(gunzip)
 }
 
 /** Identifies a file by its text, and counts its bytes. @throws Refused when it cannot be read, or is packed in another way */

@@ -5,8 +5,6 @@ import type { Advance, InStep } from '../progress.js'
 import { Refused } from '../run-command.js'
 import { compareLogs, digestLog } from './compare-logs.js'
 
-export type Migrated = Awaited<ReturnType<typeof migrateLog>>
-
 /**
  * Brings the whole log of the source into the target: every stream, ids, data, metadata and the order of the log. It may
  * be interrupted at any moment; called again it continues where the target ends. The target may hold other streams.
@@ -15,10 +13,13 @@ export type Migrated = Awaited<ReturnType<typeof migrateLog>>
  * @throws StoreUnavailable a store cannot be reached any more; call it again
  */
 export const migrateLog = async (source: EventStore, target: EventStore, inStep: InStep) => {
-  const sourceLog = (after = -1n) => only(source.readAll({ after }), isOwn)
+  const sourceLog = (after = -1n) => only(source.readAll({ after }), (kind) => !derived.has(kind))
   const { count, kinds } = await inStep('Counting', undefined, (advance) => takeStock(sourceLog(), target.engine, advance))
-  const scope = scopeOf(kinds)
-  const targetLog = () => only(target.readAll({ prefixes: scope.prefixes }), scope.holds)
+  // A log without any stream of the ledger's is no ledger, and may come beside one.
+  const isLedger = kinds.size === 0 || evidenceStreams.some((kind) => kinds.has(kind))
+  // The ledger's proofs cover its streams: the target may hold nothing in them that does not come from the source.
+  const compared = new Set([...kinds, ...(isLedger ? evidenceStreams : [])])
+  const targetLog = () => only(target.readAll({ prefixes: [...compared] }), (kind) => compared.has(kind))
 
   const { common, position, difference, isBeginning } = await inStep('Comparing the target', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),
@@ -72,26 +73,11 @@ const obstacleOnEventStoreDb = ({ stream, revision, id, type }: RecordedEvent): 
  */
 const derived: ReadonlySet<string> = new Set(emittedPrefixes)
 
-/** The ledger's proofs cover these streams: the target may hold nothing in them that does not come from the source. */
-const ledger: readonly string[] = evidenceStreams
-
 /** `room-` of `room-demo`: the prefix of a kind of stream. A name without a dash is its own kind. */
 const kindOf = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1 || undefined)
 
-const isOwn = ({ stream }: RecordedEvent): boolean => !derived.has(kindOf(stream))
-
-/**
- * The streams of which source and target must hold exactly the same.
- * @param kinds of the streams that the source has; a log without any kind of the ledger's is no ledger, and may come beside one
- */
-const scopeOf = (kinds: ReadonlySet<string>) => {
-  const isLedger = kinds.size === 0 || ledger.some((kind) => kinds.has(kind))
-  const held = new Set([...kinds, ...(isLedger ? ledger : [])])
-  return { prefixes: [...held], holds: ({ stream }: RecordedEvent) => held.has(kindOf(stream)) }
-}
-
-async function* only(events: AsyncIterable<RecordedEvent>, wanted: (event: RecordedEvent) => boolean): AsyncGenerator<RecordedEvent> {
-  for await (const event of events) if (wanted(event)) yield event
+async function* only(events: AsyncIterable<RecordedEvent>, isWanted: (kind: string) => boolean): AsyncGenerator<RecordedEvent> {
+  for await (const event of events) if (isWanted(kindOf(event.stream))) yield event
 }
 
 /**

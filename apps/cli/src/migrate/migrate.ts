@@ -6,30 +6,21 @@ import { openStore } from '#ledger/open'
 import { createProgress } from '../progress.js'
 import { complain, print, Refused, resumable } from '../run-command.js'
 import { checkStoreSettings } from '../stores.js'
-import { migrateLog, type Migrated } from './migrate-log.js'
+import { migrateLog } from './migrate-log.js'
 
 /** The command. Exit code 0 only when both logs were read again and found the same. */
 export const migrate = async (options: { readonly from: string; readonly to: string }): Promise<number> => {
   const [from, to] = [storeIn('--from', options.from), storeIn('--to', options.to)]
-  const migrated = await withStores(from, to, (source, target) => resumable(migrateLog(source, target, createProgress(process.stderr))))
-  print(report(from, to, migrated))
-  return migrated.difference === undefined ? 0 : 1
-}
-
-const report = (from: EventStoreSettings, to: EventStoreSettings, { found, copied, source, target, difference }: Migrated): string => {
-  const names = [nameOfStore(from), nameOfStore(to)] as const
-  const width = Math.max(...names.map(({ length }) => length))
-  const line = (end: string, name: string, { count, sha256 }: typeof source) =>
-    `${end}  ${name.padEnd(width)}  ${count} events  sha256 ${sha256}`
-  return [
-    `${copied} events copied, ${found} were there before.`,
-    line('from', names[0], source),
-    line('to  ', names[1], target),
-    difference === undefined
-      ? 'Verified: the same events in the same order.'
-      : `NOT VERIFIED: the two logs differ. ${difference} Stop whatever writes to either of them, and run the same command again.`,
-    '',
-  ].join('\n')
+  const { found, copied, source, target, difference } = await withStores(from, to, (source, target) =>
+    resumable(migrateLog(source, target, createProgress(process.stderr))),
+  )
+  const width = Math.max(nameOfStore(from).length, nameOfStore(to).length)
+  print(`${copied} events copied, ${found} were there before.\n`)
+  print(`from  ${nameOfStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)
+  print(`to    ${nameOfStore(to).padEnd(width)}  ${target.count} events  sha256 ${target.sha256}\n`)
+  if (difference === undefined) print('Verified: the same events in the same order.\n')
+  else print(`NOT VERIFIED: the two logs differ. ${difference} Stop whatever writes to either of them, and run the same command again.\n`)
+  return difference === undefined ? 0 : 1
 }
 
 type StoreOption = '--from' | '--to'
