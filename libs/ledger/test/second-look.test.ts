@@ -51,7 +51,11 @@ const given = async (
       now,
       inTurn: createTurns().inTurn,
       graceMs: 0,
-      waits: { confirmationMs, promptMs: 0, callMs: 0 },
+      confirmationMs,
+      promptMs: 0,
+      callMs: 0,
+      isImporting: async () => false,
+      mayBeGone: async () => true,
       secondLookMs,
       live: {
         getRoomInfo: async () => {

@@ -35,7 +35,11 @@ const given = async (roomIds: readonly string[], look: (roomId: string) => Look)
     now,
     inTurn: createTurns().inTurn,
     graceMs: 0,
-    waits: { confirmationMs: 0, promptMs: 0, callMs: 0 },
+    confirmationMs: 0,
+    promptMs: 0,
+    callMs: 0,
+    isImporting: async () => false,
+    mayBeGone: async () => true,
     live: {
       getRoomInfo: (room: { roomId: string }) => {
         asked.push(room.roomId)

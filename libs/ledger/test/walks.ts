@@ -32,7 +32,7 @@ export const given = async (roomIds: readonly string[], more: Partial<DriftParts
   const hold = createDriftHold(store, now)
   const held: number[] = []
   const drift = createDrift({
-    doubts: createDoubts({ hold, onHeld: ({ missing }) => void held.push(missing) }),
+    doubts: createDoubts(hold, ({ missing }) => void held.push(missing)),
     ledger,
     now,
     inTurn: createTurns().inTurn,
@@ -47,6 +47,7 @@ export const given = async (roomIds: readonly string[], more: Partial<DriftParts
     activeRooms: ({ after }) => roomIds.filter((roomId) => after === undefined || roomId > after).slice(0, 2),
     anyActiveRoom: () => undefined,
     isTaken: () => false,
+    isImporting: async () => false,
     quietMs: 0,
     onLook: (_result, roomId, facts) => void (facts.length > 0 && found.push([roomId, facts])),
     onError: (error) => void errors.push(error),

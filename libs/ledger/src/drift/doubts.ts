@@ -1,11 +1,5 @@
-import { maxNamed, type DriftHold, type DriftState } from './drift-hold.js'
+import { maxNamed, type DriftHold, type DriftState, type Findings } from './drift-hold.js'
 import { createMissingRooms, fewRooms } from './missing-rooms.js'
-
-export interface DoubtsParts {
-  readonly hold: DriftHold
-  /** This instance has learned that nothing more is recorded of missing rooms. */
-  readonly onHeld: (hold: NonNullable<DriftState['hold']>) => void
-}
 
 /** Milliseconds after which the walk asks the store again whether it is held; before a room is recorded as gone it always does. */
 const readEveryMs = { running: 10_000, accepted: 1_000, held: 1_000 }
@@ -14,8 +8,11 @@ const maxSurveyMs = 60_000
 /** The round in which too many are missing has passed by some rooms already. */
 const roundsToSurvey = 2
 
-/** Decides whether a room that the vendor does not show is recorded as gone, when the service looks by itself. */
-export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
+/**
+ * Decides whether a room that the vendor does not show is recorded as gone, when the service looks by itself.
+ * @param onHeld this instance has learned that nothing more is recorded of missing rooms
+ */
+export const createDoubts = (hold: DriftHold, onHeld: (findings: Findings) => void) => {
   let rooms = createMissingRooms()
   /** To be looked at before others; the result of that look is recorded. */
   let ahead: string[] = []
@@ -43,7 +40,7 @@ export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
     return state
   }
   const isSurveyed = (): boolean =>
-    survey !== undefined && (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || rooms.doubted.length >= maxNamed)
+    survey !== undefined && (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || rooms.doubted.size >= maxNamed)
   const takeCredible = (): void => {
     if (!survey) ahead.push(...rooms.takeCredible())
   }
@@ -53,7 +50,7 @@ export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
       if (isSurveyed()) {
         survey = undefined
         // They may be few among all, or there again.
-        if (rooms.areTooMany) await hold.hold({ looked: rooms.looked, roomIds: rooms.doubted })
+        if (rooms.areTooMany()) await hold.hold({ looked: rooms.looked(), roomIds: [...rooms.doubted] })
         await read()
       }
       return (performance.now() - readAt > readEveryMs[state] ? await read() : state) === 'held'
@@ -63,36 +60,30 @@ export const createDoubts = ({ hold, onHeld }: DoubtsParts) => {
     /** A second look had no answer. */
     lookAgain: (roomId: string): void => void ahead.push(roomId),
     /** True while it takes some more looks to decide on the missing rooms. */
-    get isOpen(): boolean {
-      return ahead.length > 0 || rooms.doubted.length > 0
-    },
+    isOpen: (): boolean => ahead.length > 0 || rooms.doubted.size > 0,
     /** True while an administrator waits: for the question, or for the result of the answer. */
-    get isAwaited(): boolean {
-      return survey !== undefined || state === 'accepted'
-    },
+    isAwaited: (): boolean => survey !== undefined || state === 'accepted',
     /** True when each accepted room has had its look. */
-    get isAnswered(): boolean {
-      return state === 'accepted' && ahead.length === 0
-    },
+    isAnswered: (): boolean => state === 'accepted' && ahead.length === 0,
     /** Ends an administrator's acceptance: the count of missing rooms begins again. */
     resume: async (): Promise<void> => {
       await hold.resume()
       await read()
     },
     sawThere: (roomId: string): void => {
-      rooms.count(roomId, false, performance.now())
+      rooms.count(roomId, false)
       takeCredible()
     },
     /** @returns true if it may be recorded as gone: it was accepted, or is found missing a second time while few are */
     sawMissing: async (roomId: string, isSecondLook: boolean): Promise<boolean> => {
       if ((await read()) !== 'running') return accepted.has(roomId)
       if (isSecondLook && !survey) return true
-      rooms.count(roomId, true, performance.now())
-      if (rooms.areTooMany) survey ??= { since: performance.now(), roundsLeft: roundsToSurvey }
+      rooms.count(roomId, true)
+      if (rooms.areTooMany()) survey ??= { since: performance.now(), roundsLeft: roundsToSurvey }
       return false
     },
     /** The same for looks that are no part of the walk. */
-    mayBeGone: async (): Promise<boolean> => (await read()) !== 'held' && rooms.doubted.length <= fewRooms,
+    mayBeGone: async (): Promise<boolean> => (await read()) !== 'held' && rooms.doubted.size <= fewRooms,
     /** All rooms had their turn, and all answers are in. */
     endRound: (): void => {
       rooms.endRound()

@@ -34,22 +34,14 @@ export interface DriftState {
 
 const initial: DriftState = { state: 'running', hold: null, decision: null }
 
-const evolve = (state: DriftState, events: readonly RecordedEvent[]): DriftState =>
-  events.reduce<DriftState>((before, { type, data, metadata }) => {
-    const at = String(metadata['recordedAt'])
-    switch (type) {
-      case 'DriftHeld':
-        return { state: 'held', hold: { since: at, ...(data as unknown as Findings) }, decision: null }
-      case 'DriftDecided': {
-        const { decision, by } = data as { decision: DriftDecision; by: JsonObject }
-        return { ...before, state: decision === 'accept' ? 'accepted' : 'running', decision: { decision, at, by } }
-      }
-      case 'DriftResumed':
-        return { ...before, state: 'running' }
-      default:
-        return before
-    }
-  }, state)
+const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): DriftState => {
+  const at = String(metadata['recordedAt'])
+  if (type === 'DriftHeld') return { state: 'held', hold: { since: at, ...(data as unknown as Findings) }, decision: null }
+  if (type === 'DriftResumed') return { ...state, state: 'running' }
+  if (type !== 'DriftDecided') return state
+  const { decision, by } = data as { decision: DriftDecision; by: JsonObject }
+  return { ...state, state: decision === 'accept' ? 'accepted' : 'running', decision: { decision, at, by } }
+}
 
 /**
  * Decides if rooms that the vendor does not show may be recorded as gone. The decision stands in the store: a restart changes nothing, and
@@ -57,15 +49,19 @@ const evolve = (state: DriftState, events: readonly RecordedEvent[]): DriftState
  * @param now RFC 3339
  */
 export const createDriftHold = (store: EventStore, now: () => string) => {
-  const handler = createStreamHandler<DriftState>({ store, initial: () => initial, evolve })
+  const handler = createStreamHandler<DriftState>({
+    store,
+    initial: () => initial,
+    evolve: (state, events) => events.reduce(evolve, state),
+  })
   const asOfNow = (state: DriftState): DriftState =>
     state.state === 'accepted' && Date.parse(now()) - Date.parse(state.decision!.at) > acceptedForMs
       ? { ...state, state: 'running' }
       : state
-  /** Appends where the state is one of these. @returns whether it did */
-  const change = async (from: readonly DriftState['state'][], type: string, data: JsonObject, since?: string): Promise<boolean> => {
+  /** Appends where the state is this one. @returns whether it did */
+  const change = async (from: DriftState['state'], type: string, data: JsonObject, since?: string): Promise<boolean> => {
     const { result } = await handler.handle(driftStream, (state) => {
-      const applies = from.includes(asOfNow(state).state) && (since === undefined || since === state.hold?.since)
+      const applies = asOfNow(state).state === from && (since === undefined || since === state.hold?.since)
       return { events: applies ? [bareEvent(type, data, now())] : [], result: applies }
     })
     return result
@@ -77,16 +73,16 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
     /** @returns false when another instance was faster. @throws StoreUnavailable */
     hold: ({ roomIds, looked }: Omit<Findings, 'missing'>): Promise<boolean> => {
       const named = roomIds.slice(0, maxNamed)
-      return change(['running'], 'DriftHeld', { missing: named.length, looked, roomIds: named })
+      return change('running', 'DriftHeld', { missing: named.length, looked, roomIds: named })
     },
     /**
      * @param since of the hold that is answered; default: the latest
      * @returns false when that is not held. @throws StoreUnavailable
      */
     decide: (decision: DriftDecision, by: Requester, since?: string): Promise<boolean> =>
-      change(['held'], 'DriftDecided', { decision, by: { ...by } }, since),
+      change('held', 'DriftDecided', { decision, by: { ...by } }, since),
     /** Ends the state `accepted`. @throws StoreUnavailable */
-    resume: (): Promise<boolean> => change(['accepted'], 'DriftResumed', {}),
+    resume: (): Promise<boolean> => change('accepted', 'DriftResumed', {}),
   }
 }
 export type DriftHold = ReturnType<typeof createDriftHold>

@@ -1,14 +1,14 @@
 import type { Directory } from '#index'
 import { nextPause, pauseFor } from '#store'
 import { decideObservation, type NewEvent, type Observation, openOperations, type RecordedFact, type RoomState } from '#room'
-import { type ReconcileParts, reconcileUnasked, type Unasked } from '../settlement/settle.js'
+import { reconcileUnasked, type UnaskedParts } from '../settlement/reconcile.js'
 import type { Doubts } from './doubts.js'
 
 /**
  * A look of the walk records the same as any other look, unless all that it shows are fields that no
  * callback ever reported and that are empty. No callback was missed there, and each healthy room would get an entry for it.
  */
-export const decideDrift = (state: RoomState, observation: Observation): readonly NewEvent[] => {
+const decideDrift = (state: RoomState, observation: Observation): readonly NewEvent[] => {
   const known = state.life?.info ?? {}
   const reported = Object.entries(observation.info ?? {}).filter(([field, value]) => field in known || !isEmpty(value))
   const shown = { ...observation, ...(observation.info && { info: Object.fromEntries(reported) }) }
@@ -17,7 +17,7 @@ export const decideDrift = (state: RoomState, observation: Observation): readonl
 
 const isEmpty = (value: unknown): boolean => value === '' || value === 0 || (Array.isArray(value) && value.length === 0)
 
-export interface DriftParts extends ReconcileParts, Pick<Unasked, 'isImporting'>, Pick<Directory, 'activeRooms' | 'anyActiveRoom'> {
+export interface DriftParts extends Omit<UnaskedParts, 'mayBeGone'>, Pick<Directory, 'activeRooms' | 'anyActiveRoom'> {
   /** Looks a second, fractions too; 0 = none at all. */
   readonly rate: number
   /** True while the settlement asks the vendor about the room. */
@@ -60,8 +60,7 @@ const maxTimer = 2 ** 31 - 1
  */
 export const createDrift = (parts: DriftParts) => {
   const pauses = { ...defaultPauses, ...parts.pauses }
-  const { doubts } = parts
-  const rules = rulesOf(parts)
+  const { doubts, now, quietMs, onLook, onError } = parts
   const stopping = new AbortController()
   const underWay = new Set<Promise<void>>()
   let walking: Promise<void> | undefined
@@ -84,95 +83,96 @@ export const createDrift = (parts: DriftParts) => {
     waitedSince = performance.now()
     nextAt = waitedSince + waitMs
   }
+  const fail = (error: unknown, began: number): void => {
+    onError(error)
+    backOff(began)
+  }
 
-  const look = async ({ roomId, isSecond }: Turn): Promise<void> => {
+  // The settlement looks at rooms with open operations, and of a room that has ended there is nothing to be missed.
+  const isWanted = (state: RoomState): boolean => {
+    const quietSince = new Date(Date.parse(now()) - quietMs).toISOString()
+    return state.heardAt <= quietSince && state.life?.status === 'active' && openOperations(state).length === 0
+  }
+
+  /** @param isSecond the room was missing before */
+  const look = async (roomId: string, isSecond: boolean): Promise<void> => {
     const began = performance.now()
-    const result = await reconcileUnasked(parts, roomId, { ...rules, mayBeGone: () => doubts.sawMissing(roomId, isSecond) })
-    const report = (outcome: LookResult, found: readonly RecordedFact[] = []): void => parts.onLook(outcome, roomId, found)
-    if (result.outcome === 'unwanted') return report('skipped')
-    if (result.outcome === 'unanswered') {
-      report(result.failure.outcome === 'refused' ? 'refused' : 'unanswered')
+    const mayBeGone = () => doubts.sawMissing(roomId, isSecond)
+    const result = await reconcileUnasked({ ...parts, isWanted, decide: decideDrift, mayBeGone }, roomId)
+    if (result.outcome === 'looked') {
+      if (result.exists) doubts.sawThere(roomId)
+      onLook(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
+    } else {
       // A refusal concerns this room alone: the vendor is there.
-      if (result.failure.outcome !== 'refused') {
+      const outcome = result.outcome === 'unanswered' && result.failure.outcome === 'refused' ? 'refused' : result.outcome
+      onLook(outcome, roomId, [])
+      if (outcome === 'skipped') return
+      if (outcome === 'unanswered') {
         if (isSecond) doubts.lookAgain(roomId)
         return backOff(began)
       }
-    } else if (result.outcome === 'doubted') report('missing')
-    else {
-      if (result.exists) doubts.sawThere(roomId)
-      report(result.found.length > 0 ? 'different' : 'same', result.found)
     }
     waitMs = 0
   }
 
   /** @returns undefined at the end of a round. */
-  const nextTurn = (): Turn | undefined => {
-    const again = doubts.next()
-    if (again !== undefined) return { roomId: again, isSecond: true }
+  const nextRoom = (): string | undefined => {
     if (!begun) last = parts.anyActiveRoom()
     begun = true
     if (page.length === 0) page = parts.activeRooms({ limit: 100, after: last })
     ;[last, ...page] = page
-    return last === undefined ? undefined : { roomId: last, isSecond: false }
+    return last
   }
 
   const endRound = async (): Promise<void> => {
-    const began = roundBegan
     // A round is over when its last answers are in.
     await Promise.all(underWay)
     doubts.endRound()
-    if (began !== undefined) {
-      roundMs = performance.now() - began
-      await until(began + pauses.round)
+    if (roundBegan !== undefined) {
+      roundMs = performance.now() - roundBegan
+      await until(roundBegan + pauses.round)
     }
     roundBegan = performance.now()
   }
 
-  const step = async (): Promise<void> => {
-    const began = performance.now()
-    try {
-      if (await doubts.isHeld()) {
-        nextAt = began + pauses.held
-        return
-      }
-      if (doubts.isAnswered) {
-        await Promise.all(underWay)
-        // A room without an answer is looked at again.
-        if (doubts.isAnswered) await doubts.resume()
-        return
-      }
-      const turn = nextTurn()
-      if (!turn) return await endRound()
-      const inDoubt = doubts.isAwaited ? maxInDoubt : doubts.isOpen ? Math.min(10 * parts.rate, maxInDoubt) : 0
-      const rate = Math.max(parts.rate, inDoubt)
-      nextAt = Math.max(nextAt, performance.now()) + 1000 / rate
-      if (parts.isTaken(turn.roomId)) return parts.onLook('skipped', turn.roomId, [])
-      const looking: Promise<void> = look(turn)
-        .catch((error: unknown) => {
-          parts.onError(error)
-          backOff(began)
-        })
-        .finally(() => underWay.delete(looking))
-      underWay.add(looking)
-      // After a pause one look tries whether the vendor is back, not many.
-      if (waitMs > 0) await looking
-      else if (underWay.size >= maxConcurrent) await Promise.race(underWay)
-    } catch (error) {
-      parts.onError(error)
-      backOff(began)
+  const step = async (began: number): Promise<void> => {
+    if (await doubts.isHeld()) {
+      nextAt = began + pauses.held
+      return
     }
+    if (doubts.isAnswered()) {
+      await Promise.all(underWay)
+      // A room without an answer is looked at again.
+      if (doubts.isAnswered()) await doubts.resume()
+      return
+    }
+    const again = doubts.next()
+    const roomId = again ?? nextRoom()
+    if (roomId === undefined) return endRound()
+    const inDoubt = doubts.isAwaited() ? maxInDoubt : doubts.isOpen() ? Math.min(10 * parts.rate, maxInDoubt) : 0
+    nextAt = Math.max(nextAt, performance.now()) + 1000 / Math.max(parts.rate, inDoubt)
+    if (parts.isTaken(roomId)) return onLook('skipped', roomId, [])
+    const looking: Promise<void> = look(roomId, again !== undefined)
+      .catch((error: unknown) => fail(error, began))
+      .finally(() => underWay.delete(looking))
+    underWay.add(looking)
+    // After a pause one look tries whether the vendor is back, not many.
+    if (waitMs > 0) await looking
+    else if (underWay.size >= maxConcurrent) await Promise.race(underWay)
   }
 
   const walk = async (): Promise<void> => {
-    while (!stopping.signal.aborted) {
+    for (;;) {
       await until(nextAt)
-      if (!stopping.signal.aborted) await step()
+      if (stopping.signal.aborted) return
+      const began = performance.now()
+      await step(began).catch((error: unknown) => fail(error, began))
     }
   }
 
   return {
     start: (): void => {
-      if (parts.rate > 0) walking = walk().catch(parts.onError)
+      if (parts.rate > 0) walking = walk().catch(onError)
     },
     /** Waits for the looks under way. */
     stop: async (): Promise<void> => {
@@ -184,19 +184,3 @@ export const createDrift = (parts: DriftParts) => {
     lastRoundMs: (): number | undefined => roundMs,
   }
 }
-
-interface Turn {
-  readonly roomId: string
-  /** It was missing before. */
-  readonly isSecond: boolean
-}
-
-const rulesOf = ({ now, quietMs, isImporting }: Pick<DriftParts, 'now' | 'quietMs' | 'isImporting'>): Omit<Unasked, 'mayBeGone'> => ({
-  isImporting,
-  // The settlement looks at rooms with open operations, and of a room that has ended there is nothing to be missed.
-  isWanted: (state) => {
-    const quietSince = new Date(Date.parse(now()) - quietMs).toISOString()
-    return state.heardAt <= quietSince && state.life?.status === 'active' && openOperations(state).length === 0
-  },
-  decide: decideDrift,
-})

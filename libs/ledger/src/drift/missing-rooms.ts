@@ -25,8 +25,9 @@ export const createMissingRooms = () => {
   }
 
   return {
-    /** Counts a look. @param now milliseconds on a clock that never falls */
-    count: (roomId: string, isMissing: boolean, now: number): void => {
+    /** Counts a look. */
+    count: (roomId: string, isMissing: boolean): void => {
+      const now = performance.now()
       forget(roomId)
       looks.set(roomId, { isMissing, at: now })
       if (isMissing) missing += 1
@@ -40,16 +41,10 @@ export const createMissingRooms = () => {
       if (doubted.size === 0) wasDoubtful = false
     },
     /** True if too many are missing to be believed without an administrator. */
-    get areTooMany(): boolean {
-      return missing > fewRooms && missing > looks.size * tenth
-    },
+    areTooMany: (): boolean => missing > fewRooms && missing > looks.size * tenth,
     /** Unconfirmed rooms, in the order in which they were found. */
-    get doubted(): readonly string[] {
-      return [...doubted]
-    },
-    get looked(): number {
-      return looks.size
-    },
+    doubted: doubted as ReadonlySet<string>,
+    looked: (): number => looks.size,
     /**
      * Rooms that have become credible: since the first of them was found at least nine of ten rooms were there, or every room was looked
      * at. They are no longer doubted.

@@ -1,17 +1,7 @@
 import { hasRoomAlready, type LiveEngine, type Permit, type VendorCallResult, type WriteCommand } from '#live-engine'
-import {
-  decideObservation,
-  decideOutcome,
-  isAsRequested,
-  isUnexplained,
-  type Observation,
-  type Operation,
-  type Outcome,
-  type VendorAnswer,
-} from '#room'
+import { decideObservation, decideOutcome, isAsRequested, isUnexplained, type Operation, type Outcome, type VendorAnswer } from '#room'
 import { deriveId } from '../envelope.js'
-import type { RoomLedger } from '../room-ledger.js'
-import { observe } from '../settlement/observe.js'
+import { observe, type ReconcileParts } from '../settlement/reconcile.js'
 
 /** The REST call that a command becomes: an API of the vendor's client, and what it takes. */
 export type VendorCall = {
@@ -21,10 +11,7 @@ export type VendorCall = {
 /** The type above pairs each API with its own request. */
 type Send = (request: VendorCall['request'], permit: Permit) => Promise<VendorCallResult>
 
-export interface ExecuteParts {
-  readonly live: LiveEngine
-  readonly ledger: RoomLedger
-  readonly now: () => string
+export interface ExecuteParts extends ReconcileParts {
   /** The ledger and the vendor seem to differ on a room: the settlement asks about it. */
   readonly askAbout: (roomId: string) => void
 }
@@ -33,58 +20,38 @@ export interface ExecuteParts {
  * Calls the vendor once and records the outcome. Never throws because of the vendor: an unclear outcome is recorded as unresolved
  * and left to the settlement.
  */
-export const execute = async (
-  { live, ledger, now, askAbout }: ExecuteParts,
-  operation: Operation,
-  call: VendorCall,
-  permit: Permit,
-): Promise<void> => {
+export const execute = async (parts: ExecuteParts, operation: Operation, call: VendorCall, permit: Permit): Promise<void> => {
+  const { live, ledger, askAbout } = parts
+  const { kind, roomId, operationId } = operation
   const result = await (live[call.api] as Send)(call.request, permit)
-  const { outcome, observation } =
-    operation.kind === 'create-room' && result.vendor && hasRoomAlready(result.vendor)
-      ? await lookAtExisting(live, now, operation, result)
-      : { outcome: toOutcome(operation, result) }
-  const { roomId, operationId } = operation
+  const { vendor } = result
+  const existing = kind === 'create-room' && vendor && hasRoomAlready(vendor) ? await lookAtExisting(parts, operation, vendor) : undefined
+  const { outcome = toOutcome(operationId, result), observation } = existing ?? {}
   const { state } = await ledger.record(roomId, (current) => decideOutcome(current, deriveId(outcome.type, operationId), outcome))
   if (observation) await ledger.record(roomId, (current) => decideObservation(current, observation))
   if (isUnexplained(state)) askAbout(roomId)
 }
 
-const toOutcome = ({ operationId }: Operation, result: VendorCallResult): Outcome => {
-  switch (result.outcome) {
-    case 'ok':
-      return {
-        type: 'RequestAccepted',
-        data: { operationId, vendor: result.vendor, ...(result.statistics && { statistics: result.statistics }) },
-      }
-    case 'held':
-    case 'unknown':
-      return unresolved(operationId, result.cause, result.vendor)
-    default:
-      return { type: 'RequestRejected', data: { operationId, vendor: result.vendor } }
-  }
+const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
+  if (result.outcome === 'held' || result.outcome === 'unknown')
+    return { type: 'RequestUnresolved', data: { operationId, cause: result.cause, ...(result.vendor && { vendor: result.vendor }) } }
+  const data = { operationId, vendor: result.vendor }
+  if (result.outcome !== 'ok') return { type: 'RequestRejected', data }
+  return { type: 'RequestAccepted', data: { ...data, ...(result.statistics && { statistics: result.statistics }) } }
 }
-
-const unresolved = (operationId: string, cause: string, vendor: VendorAnswer | undefined): Outcome => ({
-  type: 'RequestUnresolved',
-  data: { operationId, cause, ...(vendor && { vendor }) },
-})
 
 /**
  * The id is in use and we own it. It is a success only if the room there is the one asked for; as long as that cannot be seen, it is
  * open.
+ * @returns undefined where the vendor's answer stands
  */
-const lookAtExisting = async (
-  live: LiveEngine,
-  now: () => string,
-  operation: Operation,
-  result: VendorCallResult,
-): Promise<{ readonly outcome: Outcome; readonly observation?: Observation }> => {
-  const { observation, failure } = await observe(live, operation.roomId, now(), operation.operationId)
-  const { operationId } = operation
-  if (observation && result.vendor && isAsRequested(operation, observation))
-    return { outcome: { type: 'RequestAccepted', data: { operationId, vendor: result.vendor } }, observation }
-  if (failure && (failure.outcome === 'unknown' || failure.outcome === 'held' || failure.outcome === 'throttled'))
-    return { outcome: unresolved(operationId, `vendor-${result.vendor?.errorCode}`, result.vendor) }
-  return { outcome: toOutcome(operation, result) }
+const lookAtExisting = async (parts: ExecuteParts, operation: Operation, vendor: VendorAnswer) => {
+  const { roomId, operationId } = operation
+  const observation = await observe(parts, roomId, operationId)
+  if ('failure' in observation) {
+    const outcome: Outcome = { type: 'RequestUnresolved', data: { operationId, cause: `vendor-${vendor.errorCode}`, vendor } }
+    return ['unknown', 'held', 'throttled'].includes(observation.failure.outcome) ? { outcome } : undefined
+  }
+  const outcome: Outcome = { type: 'RequestAccepted', data: { operationId, vendor } }
+  return isAsRequested(operation, observation) ? { outcome, observation } : undefined
 }

@@ -3,7 +3,7 @@ import type { EventStore } from '#store'
 import { createDoubts } from '../drift/doubts.js'
 import { createDriftHold } from '../drift/drift-hold.js'
 import { createDrift, type LookResult } from '../drift/drift.js'
-import type { ReconcileParts } from './settle.js'
+import type { ReconcileParts } from './reconcile.js'
 import { createSettler } from './settler.js'
 
 /** The vendor's own limit for a call is 3 s (trtc 63398): after that, it does not carry the call out any more. */
@@ -32,20 +32,21 @@ export interface SettlementParts extends ReconcileParts {
 export const createSettlement = (parts: SettlementParts) => {
   const { store, directory, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onLook, log } = parts
   const driftHold = createDriftHold(store, now)
-  const doubts = createDoubts({
-    hold: driftHold,
-    onHeld: ({ missing, looked }) =>
-      log(
-        'error',
-        `drift: ${missing} of ${looked} rooms are missing at the vendor, so none is recorded as gone. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID name the right application, then decide with POST /v1/drift`,
-      ),
-  })
+  const doubts = createDoubts(driftHold, ({ missing, looked }) =>
+    log(
+      'error',
+      `drift: ${missing} of ${looked} rooms are missing at the vendor, so none is recorded as gone. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID name the right application, then decide with POST /v1/drift`,
+    ),
+  )
   // No client waits for these looks, so calls of clients go first.
-  const background = { ...parts, ...directory, live: parts.live.inBackground(), graceMs: vendorLimitMs }
+  const background = { ...parts, ...directory, live: parts.live.inBackground() }
   const settler = createSettler({
     ...background,
     mayBeGone: doubts.mayBeGone,
-    waits: { confirmationMs: confirmationTimeoutMs, promptMs, callMs: maxCallMs + vendorLimitMs },
+    graceMs: vendorLimitMs,
+    confirmationMs: confirmationTimeoutMs,
+    promptMs,
+    callMs: maxCallMs + vendorLimitMs,
     onError: (error, roomId) => log('error', `settling ${roomId}: ${(error as Error).message}`),
   })
   const drift = createDrift({

@@ -1,29 +1,8 @@
 import type { Directory } from '#index'
 import { nextPause } from '#store'
 import { fieldsAsked, type Life, type Operation, type RoomInfo, sameValue } from '#room'
-import { reconcileUnasked, settle, type SettleParts, type Unasked } from './settle.js'
-
-interface Waits {
-  /** For the callback of an accepted operation. */
-  readonly confirmationMs: number
-  /** Before a look that no callback can replace. */
-  readonly promptMs: number
-  /** For the answer of a call that this process did not make, or no longer makes. */
-  readonly callMs: number
-}
-
-/** When an open operation is to be settled by asking the vendor, as Unix milliseconds. */
-const dueAt = (operation: Operation, life: Life | undefined, waits: Waits): number => {
-  const since = Date.parse(operation.answeredAt ?? operation.requestedAt)
-  switch (operation.status) {
-    case 'unresolved':
-      return since
-    case 'accepted':
-      return since + (expectsCallback(operation, life) ? waits.confirmationMs : waits.promptMs)
-    default:
-      return since + waits.callMs
-  }
-}
+import { reconcileUnasked } from './reconcile.js'
+import { settle, type SettleParts } from './settle.js'
 
 /** True if a callback can still be expected to show the missing fields. */
 const expectsCallback = (operation: Operation, life: Life | undefined): boolean => {
@@ -35,8 +14,13 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
   return missing.some((field) => field !== 'notice' && !sameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]))
 }
 
-interface SettlerParts extends SettleParts, Pick<Unasked, 'isImporting'>, Pick<Directory, 'openOperations' | 'roomsToAskAbout'> {
-  readonly waits: Waits
+interface SettlerParts extends SettleParts, Pick<Directory, 'openOperations' | 'roomsToAskAbout'> {
+  /** Milliseconds to wait for the callback of an accepted operation. */
+  readonly confirmationMs: number
+  /** Before a look that no callback can replace. */
+  readonly promptMs: number
+  /** For the answer of a call that this process did not make, or no longer makes. */
+  readonly callMs: number
   readonly onError: (error: unknown, roomId: string) => void
   /** Between two looks that show that an accepted command was not carried out, in milliseconds. Default 5000. */
   readonly secondLookMs?: number
@@ -78,8 +62,7 @@ interface Task {
  * A restart loses nothing: open operations and rooms to ask about stand in the ledger.
  */
 export const createSettler = (parts: SettlerParts) => {
-  const { secondLookMs = 5000, mayBeGone = () => Promise.resolve(true) } = parts
-  const { openOperations, roomsToAskAbout, isImporting } = parts
+  const { ledger, openOperations, roomsToAskAbout, confirmationMs, promptMs, callMs, secondLookMs = 5000, onError } = parts
   const progressByKey = new Map<string, Progress>()
   const rooms = new Set<string>()
   const underWay = new Map<string, Promise<void>>()
@@ -95,17 +78,20 @@ export const createSettler = (parts: SettlerParts) => {
     return progress
   }
 
+  /** When an open operation is to be settled by asking the vendor. */
   const dueOf = async (operation: Operation, { retryAt, firstLookAt, seenAt }: Progress): Promise<number> => {
     if (retryAt !== undefined) return retryAt
-    const since = Date.parse(operation.answeredAt ?? operation.requestedAt)
+    const { roomId, status, answeredAt, requestedAt } = operation
     // The recorded time may come from a clock that has been set since: nothing waits longer than its time from when this process first saw
     // it.
-    const end = (due: number): number => Math.min(performance.now() + due - Date.now(), seenAt + due - since)
+    const after = (waitMs: number): number =>
+      Math.min(performance.now() + Date.parse(answeredAt ?? requestedAt) - Date.now(), seenAt) + waitMs
     // Also where the first look did not wait for a callback, the last one gives it its whole time.
-    if (firstLookAt !== undefined) return Math.max(firstLookAt + secondLookMs, end(since + parts.waits.confirmationMs))
-    const soonest = end(dueAt(operation, undefined, { ...parts.waits, confirmationMs: parts.waits.promptMs }))
+    if (firstLookAt !== undefined) return Math.max(firstLookAt + secondLookMs, after(confirmationMs))
+    const soonest = after(status === 'unresolved' ? 0 : status === 'accepted' ? promptMs : callMs)
     if (soonest > performance.now()) return soonest
-    return end(dueAt(operation, (await parts.ledger.loadNewest(operation.roomId)).life, parts.waits))
+    const { life } = await ledger.loadNewest(roomId)
+    return status === 'accepted' && expectsCallback(operation, life) ? after(confirmationMs) : soonest
   }
 
   /** @returns whether it needs no retry: it has ended, or its second look has its time. */
@@ -117,7 +103,7 @@ export const createSettler = (parts: SettlerParts) => {
   }
 
   const askAboutRoom = async (roomId: string): Promise<boolean> => {
-    const answered = (await reconcileUnasked(parts, roomId, { isImporting, mayBeGone })).outcome === 'looked'
+    const answered = (await reconcileUnasked(parts, roomId)).outcome === 'looked'
     if (answered) rooms.delete(roomId)
     return answered
   }
@@ -144,7 +130,7 @@ export const createSettler = (parts: SettlerParts) => {
 
   const attempt = async ({ progress, roomId, work }: Task): Promise<void> => {
     const done = await work().catch((error: unknown) => {
-      parts.onError(error, roomId)
+      onError(error, roomId)
       return false
     })
     progress.waitMs = done ? 0 : nextPause(progress.waitMs, firstRetryMs, maxRetryMs)
@@ -173,7 +159,7 @@ export const createSettler = (parts: SettlerParts) => {
     start: (): void => {
       timer = setInterval(() => {
         looking ??= look()
-          .catch((error: unknown) => parts.onError(error, ''))
+          .catch((error: unknown) => onError(error, ''))
           .finally(() => (looking = undefined))
       }, tickMs)
     },
