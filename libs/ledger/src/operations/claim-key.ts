@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { bareEvent, type EventStore } from '#store'
-import type { Command, Operation, OperationParameters, Requester } from '#room'
+import type { Command, Operation, Requester } from '#room'
 import { deriveId } from '../envelope.js'
 
 /** The operation that an `Idempotency-Key` stands for: one for each credential and key. */
@@ -14,7 +14,10 @@ export const forgottenClaim = 'erased'
 export const claimStreamOf = (operationId: string): string => `idempotency-${operationId}`
 
 /** Looks up an earlier claim of the operation's key. @returns `roomId`: of an erased operation, whose room may have another id since */
-export const findClaim = async (store: EventStore, operationId: string): Promise<{ readonly roomId?: string } | undefined> => {
+export const findClaim = async (
+  store: EventStore,
+  operationId: string,
+): Promise<Partial<Record<'roomId' | 'sha256', string>> | undefined> => {
   for await (const { data } of store.readStream(claimStreamOf(operationId), { limit: 1 })) return data
   return undefined
 }
@@ -28,18 +31,17 @@ export const findClaim = async (store: EventStore, operationId: string): Promise
 export const claimKey = async (store: EventStore, now: () => string, command: Command, recorded?: Operation): Promise<boolean> => {
   const { operationId, requestedBy } = command
   const sha256 = hashOf(command, requestedBy.onBehalfOf)
-  const stream = claimStreamOf(operationId)
   // The claim's id names the command too: the same claim again is a retry, another body or person is a conflict.
   const claim = bareEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
-  if ((await store.append(stream, [claim], 'noStream')).ok) return true
+  if ((await store.append(claimStreamOf(operationId), [claim], 'noStream')).ok) return true
   // Claims of release 9db1f1e leave the person out: the operation names them.
   const isSamePerson = recorded !== undefined && recorded.requestedBy.onBehalfOf === requestedBy.onBehalfOf
   const fitting = [forgottenClaim, sha256, ...(isSamePerson ? [hashOf(command)] : [])]
-  for await (const { data } of store.readStream(stream, { limit: 1 })) return fitting.includes(String(data['sha256']))
-  return false
+  const earlier = await findClaim(store, operationId)
+  return fitting.includes(String(earlier?.sha256))
 }
 
-const hashOf = ({ kind, roomId, parameters, reason }: Command, person?: string): string =>
-  hash('sha256', JSON.stringify([kind, roomId, sortKeys(parameters), reason ?? null, ...(person === undefined ? [] : [person])]))
-
-const sortKeys = (parameters: OperationParameters): unknown => Object.entries(parameters).toSorted(([a], [b]) => (a < b ? -1 : 1))
+const hashOf = ({ kind, roomId, parameters, reason }: Command, person?: string): string => {
+  const sorted = Object.entries(parameters).toSorted(([a], [b]) => (a < b ? -1 : 1))
+  return hash('sha256', JSON.stringify([kind, roomId, sorted, reason ?? null, ...(person === undefined ? [] : [person])]))
+}

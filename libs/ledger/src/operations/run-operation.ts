@@ -37,16 +37,9 @@ export interface OperationRequest extends Omit<Command, 'operationId' | 'request
 
 interface OperationRunnerParts extends ExecuteParts {
   readonly store: EventStore
-  readonly inTurn: Turns['inTurn']
   readonly requireReason: boolean
   /** Once aborted, no answer is held back any longer: the service stops, and takes no callback that could end an operation. */
   readonly stopping: AbortSignal
-}
-
-/** A first request may call the vendor; for a repetition there is an operation. */
-interface Attempt {
-  readonly permit?: Permit
-  readonly recorded?: Operation
 }
 
 /**
@@ -58,10 +51,8 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
   // One call per room at a time: the vendor promises no order, so the second is sent when the first was answered.
   const inTurn = boundTurns(parts.inTurn)
 
-  const record = async (request: OperationRequest, command: Command, { permit, recorded }: Attempt): Promise<Operation | Refusal> => {
-    if (request.idempotencyKey !== undefined && !(await claimKey(store, now, command, recorded)))
-      return { refused: 'idempotency-key-reused' }
-    if (recorded) return recorded
+  const carryOut = async (command: Command, { idempotencyKey, call }: OperationRequest, permit: Permit): Promise<Operation | Refusal> => {
+    if (idempotencyKey !== undefined && !(await claimKey(store, now, command))) return { refused: 'idempotency-key-reused' }
     let refusal: Refusal | undefined
     const { appended, state } = await ledger.record(command.roomId, (current) => {
       const decision = decideRequest(current, command)
@@ -71,10 +62,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     if (refusal) return refusal
     const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
     // From here on the vendor may have done it. "Try again" would be wrong: the settlement ends an operation that stays open.
-    if (appended.length > 0 && permit)
-      await execute(parts, operation, request.call, permit).catch((error: unknown) => {
-        if (!(error instanceof StoreUnavailable)) throw error
-      })
+    if (appended.length > 0) await execute(parts, operation, call, permit).catch(ignoreUnavailable)
     return operation
   }
 
@@ -83,27 +71,18 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     const claim = request.idempotencyKey === undefined ? undefined : await findClaim(store, command.operationId)
     // A repetition makes no call: it is answered whether the vendor can be reached or not.
     const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
-    if (recorded) return record(request, command, { recorded })
+    if (recorded) return (await claimKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
     const admission = await live.admit(request.call.api)
     if (!admission.permit)
       return { refused: 'by-vendor', failure: { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs } }
-    return record(request, command, { permit: admission.permit }).finally(admission.permit.release)
-  }
-
-  /** Reads the operation again; keeps the known state while the store is unavailable. */
-  const refresh = async (known: Operation): Promise<Operation> => {
-    const found = await ledger.findOperation(known.roomId, known.operationId).catch((error: unknown) => {
-      if (error instanceof StoreUnavailable) return known
-      throw error
-    })
-    return found ?? known
+    return carryOut(command, request, admission.permit).finally(admission.permit.release)
   }
 
   const waitForEnd = async (written: Operation, deadline: number): Promise<Operation> => {
     for (let known = written; ;) {
       // Asked for before reading, so that no change in between is missed; the timeout catches writes of other instances.
       const change = ledger.changed(known.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
-      known = await refresh(known)
+      known = (await ledger.findOperation(known.roomId, known.operationId).catch(ignoreUnavailable)) ?? known
       if (!isOpen(known) || performance.now() >= deadline || stopping.aborted) return known
       await change
     }
@@ -117,6 +96,10 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
   }
 }
 export type OperationRunner = ReturnType<typeof createOperationRunner>
+
+const ignoreUnavailable = (error: unknown): undefined => {
+  if (!(error instanceof StoreUnavailable)) throw error
+}
 
 const toCommand = ({ kind, roomId, parameters, reason, requestedBy, ifMatch, idempotencyKey }: OperationRequest): Command => {
   const operationId = idempotencyKey === undefined ? uuidV7() : keyedOperationId(requestedBy, idempotencyKey)
