@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { unescape } from 'node:querystring'
-import type { Page } from '#index'
+import type { Page, PageRequest } from '#index'
 import type { Requester } from '#room'
 import { bisect, createAppendOnce, decodeCursor, encodeCursor, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import { metadataOfAction, type Stamp } from './envelope.js'
@@ -127,11 +127,6 @@ const present = (event: RecordedEvent): PresentedAccess => {
 
 export type AccessPage = Page<PresentedAccess>
 
-interface AccessQuery extends AccessFilter {
-  readonly limit: number
-  readonly cursor?: string | undefined
-}
-
 /** Accesses that one answer looks at, at the most. */
 const maxLookedAt = 20_000
 
@@ -152,7 +147,7 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: Stamp) => 
     },
 
     /** The newest first. A filter that leaves much out gives few items, or none, and still a `nextCursor`. */
-    list: async ({ limit, cursor, ...filter }: AccessQuery): Promise<AccessPage | Refusal> => {
+    list: async ({ limit, cursor, ...filter }: AccessFilter & PageRequest): Promise<AccessPage | Refusal> => {
       const [before] = cursor === undefined ? [undefined] : (decodeCursor(cursor, ['count']) ?? [-1])
       if (before === -1) return { refused: 'bad-cursor' }
       const items: PresentedAccess[] = []

@@ -2,16 +2,10 @@
 export const toUtc = (given: unknown): string | null => {
   // In an address, a + that is not encoded means a space.
   const value = typeof given === 'string' ? given.replace(/ (?=\d\d:\d\d$)/, '+') : ''
-  if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/i.test(value)) return null
-  const time = Date.parse(value)
-  return Number.isNaN(time) || !isInCalendar(value) ? null : inFourDigitYear(new Date(time).toISOString())
+  const [, year, month, day] = /^(\d{4})-(\d\d)-(\d\d)T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/i.exec(value)?.map(Number) ?? []
+  // `Date.parse` takes February 30th for March 2nd.
+  if (!day || day > new Date(Date.UTC(year!, month!, 0)).getUTCDate() || Number.isNaN(Date.parse(value))) return null
+  const time = new Date(value).toISOString()
+  // An offset may lead out of the years in which times compare as text.
+  return /^\d{4}-/.test(time) ? time : null
 }
-
-/** `Date.parse` takes February 30th for March 2nd. */
-const isInCalendar = (text: string): boolean => {
-  const [year, month, day] = text.slice(0, 10).split('-').map(Number) as [number, number, number]
-  return day >= 1 && day <= new Date(Date.UTC(year, month, 0)).getUTCDate()
-}
-
-/** An offset may lead out of the years in which times compare as text. */
-const inFourDigitYear = (time: string): string | null => (/^\d{4}-/.test(time) ? time : null)

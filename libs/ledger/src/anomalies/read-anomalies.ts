@@ -29,11 +29,8 @@ const placeIn = (cursor: string): Place | undefined => {
  * Walks the rooms by id, and in each the anomalies by time, with the work of one answer bounded: it may hold few or none and still
  * say where to go on.
  */
-const walkRooms = async (
-  store: EventStore,
-  rooms: Iterable<string>,
-  { limit, from, ...search }: AnomalySearch & Pick<PageRequest, 'limit'> & { readonly from: Place | undefined },
-): Promise<Page<Anomaly>> => {
+const walkRooms = async (store: EventStore, rooms: Iterable<string>, query: AnomaliesQuery, from?: Place): Promise<Page<Anomaly>> => {
+  const { limit } = query
   const items: Anomaly[] = []
   const page = (behind?: string): Page<Anomaly> => {
     const last = items.length > limit ? items[limit - 1]! : undefined
@@ -44,7 +41,7 @@ const walkRooms = async (
   let behind: string | undefined
   for (const room of rooms) {
     if (items.length > limit || looked.rooms >= max.rooms || looked.events >= max.events) return page(behind)
-    const { anomalies, events } = await searchRoom(store, room, search)
+    const { anomalies, events } = await searchRoom(store, room, query)
     const key = from?.roomId === room ? from.key : undefined
     const left = key ? anomalies.filter((anomaly) => compareKeys(keyOf(anomaly), key) > 0) : anomalies
     for (const anomaly of left.toSorted((a, b) => compareKeys(keyOf(a), keyOf(b)))) items.push(anomaly)
@@ -66,10 +63,7 @@ function* roomsFrom(directory: Pick<Directory, 'roomIds'>, from: Place | undefin
   }
 }
 
-interface AnomaliesQuery extends AnomalyFilter, PageRequest {
-  /** Milliseconds that a callback may take from the happening to the receipt. */
-  readonly lateMs: number
-}
+type AnomaliesQuery = AnomalyFilter & AnomalySearch & PageRequest
 /** Without `total` where an answer looks at some of the rooms only. */
 export type AnomaliesFound = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total'>>
 
@@ -94,15 +88,9 @@ export const createAnomalies = (store: EventStore, directory: Pick<Directory, 'r
     if (!isKnown) return { refused: 'unknown-room', roomId }
     const left = room === undefined ? anomalies : anomalies.filter((anomaly) => compareKeys(anomalyKey(anomaly), key) < 0)
     const items = left.slice(0, limit)
-    return {
-      items,
-      nextCursor: left.length > limit ? encodeCursor(roomId, ...anomalyKey(items.at(-1)!)) : null,
-      total: Object.fromEntries(
-        Map.groupBy(anomalies, ({ kind }) => kind)
-          .entries()
-          .map(([kind, all]) => [kind, all.length]),
-      ),
-    }
+    const total: Record<string, number> = {}
+    for (const { kind } of anomalies) total[kind] = (total[kind] ?? 0) + 1
+    return { items, nextCursor: left.length > limit ? encodeCursor(roomId, ...anomalyKey(items.at(-1)!)) : null, total }
   }
 
   return async (query: AnomaliesQuery): Promise<AnomaliesFound | Refusal> => {
@@ -112,7 +100,7 @@ export const createAnomalies = (store: EventStore, directory: Pick<Directory, 'r
     if (from || (!isIndexed && roomId === undefined)) {
       const isOfAnother = from ? roomId !== undefined && !(from.roomId === roomId && from.key) : cursor !== undefined
       if (isOfAnother) return { refused: 'bad-cursor' }
-      return walkRooms(store, roomId === undefined ? roomsFrom(directory, from) : [roomId], { ...query, from })
+      return walkRooms(store, roomId === undefined ? roomsFrom(directory, from) : [roomId], query, from)
     }
     if (!isIndexed) return listRoom(roomId!, query)
     const page = directory.listAnomalies(query)

@@ -1,25 +1,14 @@
 import type { AnomalyFilter } from '#index'
 import type { EventStore } from '#store'
-import { anomaliesOf, foldRoom, roomStreamOf, toRoomEvent, type Anomaly, type RoomState } from '#room'
+import { anomaliesOf, foldRoom, roomStreamOf, toRoomEvent, type RoomState } from '#room'
 
 export interface AnomalySearch extends Omit<AnomalyFilter, 'roomId'> {
+  /** Milliseconds that a callback may take from the happening to the receipt. */
   readonly lateMs: number
 }
 
-interface SearchedRoom {
-  /** Matching anomalies, newest first. */
-  readonly anomalies: readonly Anomaly[]
-  /** How many events were looked at. */
-  readonly events: number
-  /** By a fact, or by an anomaly alone: a room that was asked for and never created. */
-  readonly isKnown: boolean
-}
-
-export const searchRoom = async (
-  store: EventStore,
-  roomId: string,
-  { kinds, reviewed, since = '', lateMs }: AnomalySearch,
-): Promise<SearchedRoom> => {
+/** @returns `anomalies`: those that match, newest first; `events`: how many were looked at; `isKnown`: by a fact, or by an anomaly alone */
+export const searchRoom = async (store: EventStore, roomId: string, { kinds, reviewed, since = '', lateMs }: AnomalySearch) => {
   const room = await readRoom(store, roomId)
   const all = anomaliesOf(roomId, room, { lateMs })
   const anomalies = all.filter(

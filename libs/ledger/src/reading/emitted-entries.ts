@@ -1,9 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { createBackoff, type RecordedEvent } from '#store'
 import type { Projections } from '#store/projections'
-import { asOf, type RoomState, type Standpoint } from '#room'
-import { isRefusal, type Refusal } from '../refusal.js'
-import type { RoomLedger } from '../room-ledger.js'
+import type { RoomState } from '#room'
+import type { Refusal } from '../refusal.js'
 import { maxWaitMs } from './freshness.js'
 
 export interface Entry {
@@ -22,29 +21,12 @@ const [firstPauseMs, maxPauseMs] = [2, 50]
 export type Emitted = Pick<Projections, 'readEmitted' | 'readEmittedFor'>
 
 /**
- * A room, and what a projection emitted for it. Refused where nothing can be shown from that standpoint, and where the projection
- * has not emitted all of the room within 5 s: no list is shorter than the truth.
- */
-export const readEntries = async <Kind extends Entry>(
-  { ledger, projections }: { ledger: RoomLedger; projections: Emitted },
-  about: EmittedFor,
-  { at, knownAt }: Standpoint,
-): Promise<{ readonly room: RoomState; readonly entries: readonly Kind[] } | Refusal> => {
-  const { roomId } = about
-  const room = await ledger.load(roomId)
-  if (!room.life) return ledger.unknown(roomId)
-  const standpoint = { at, knownAt }
-  if (asOf(room, standpoint).state.sorted.length === 0) return { refused: 'room-not-known-at', roomId, standpoint }
-  const entries = await readEntriesOf<Kind>(projections, about, room)
-  return isRefusal(entries) ? entries : { room, entries }
-}
-
-/**
- * The entries that a projection emitted for the facts of a room, in the order of recording. A fact that the room does not count, since it says what
- * another one said before it, has an entry all the same: it is left out.
+ * The entries that a projection emitted for the facts of a room, in the order of recording. A fact that the room does not count, since it
+ * says what another one said before it, has an entry all the same: it is left out. Refused where the projection has not emitted all of the
+ * room within 5 s: no list is shorter than the truth.
  * @param events those that the room was folded from; default: all of its stream
  */
-export const readEntriesOf = async <Kind extends Entry>(
+export const readEntries = async <Kind extends Entry>(
   projections: Emitted,
   { emitted, roomId }: EmittedFor,
   room: RoomState,
@@ -68,7 +50,7 @@ export const readEntriesOf = async <Kind extends Entry>(
 }
 
 /** Waits for the newest fact: a projection emits one entry for each, in the order of recording. */
-const hasEmitted = async (projections: Pick<Projections, 'readEmitted'>, stream: string, { factRevision }: RoomState): Promise<boolean> => {
+const hasEmitted = async (projections: Emitted, stream: string, { factRevision }: RoomState): Promise<boolean> => {
   const deadline = performance.now() + maxWaitMs
   const pauses = createBackoff(firstPauseMs, maxPauseMs)
   for (;;) {

@@ -4,7 +4,6 @@ import {
   notesOnOwners,
   readOwnerTrail,
   type OwnerGap,
-  type OwnerTrail,
   type OwnerTrailEntry,
   type OwnerTrailItem,
   type RoomState,
@@ -15,14 +14,14 @@ import { isRefusal, type Refusal } from '../refusal.js'
 import { findRequest, type RequestOf } from './find-request.js'
 import type { PartRead, RoomReader } from './room-parts.js'
 
-export interface OwnersQuery extends Standpoint {
+interface OwnersQuery extends Standpoint {
   /** Default: all of them, since a trail that is cut proves little. */
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
 }
 
 /** An owner, with who asked for it and why where it was ours to ask for. */
-export type OwnersItem = Omit<OwnerTrailItem, 'revision'> & RequestOf & { readonly position: string }
+type OwnersItem = Omit<OwnerTrailItem, 'revision'> & RequestOf & { readonly position: string }
 
 export interface OwnersPage extends Page<OwnersItem> {
   readonly continuous: boolean
@@ -86,23 +85,18 @@ export const readOwnerPage = async (
 
 type Item = OwnerTrailItem & RequestOf
 /** The owners of some lives. */
-type Trail = RoomPart & Pick<OwnerTrail, 'gaps'> & { readonly items: readonly Item[]; readonly notes: readonly string[] }
+type Trail = ReturnType<typeof trailIn>
 
 const startOf = ({ from }: RoomPart): number => from?.revision ?? 0
 const endOf = ({ to }: RoomPart): number => to?.revision ?? Infinity
 const holds = ({ from, to }: RoomPart, { by, first }: Pick<PartRequest, 'by' | 'first'>): boolean =>
   (from?.[by] ?? 0) <= first && first < (to?.[by] ?? Infinity)
 
-const trailIn = ({ from, to, room, entries, standing }: PartRead<OwnerTrailEntry>, { at, knownAt }: Standpoint): Trail => {
+const trailIn = ({ from, to, room, entries, standing }: PartRead<OwnerTrailEntry>, { at, knownAt }: Standpoint) => {
   const { items, gaps } = readOwnerTrail(entries, { at, knownAt }, standing)
   const asked = findRequest(room)
-  return {
-    from,
-    to,
-    items: items.map((item) => ({ ...item, ...asked(item.operationId) })),
-    gaps,
-    notes: notesOnOwners(items).map(({ text }) => text),
-  }
+  const notes = notesOnOwners(items).map(({ text }) => text)
+  return { from, to, items: items.map((item): Item => ({ ...item, ...asked(item.operationId) })), gaps, notes }
 }
 
 /** @param left what follows the page before */

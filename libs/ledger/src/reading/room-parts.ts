@@ -1,9 +1,9 @@
 import type { Directory, PartRequest, RoomPart } from '#index'
 import { createTurns } from '#store'
-import { operationIdOf, standingAt, type Cut, type RoomState, type Standing, type Standpoint } from '#room'
+import { asOf, operationIdOf, standingAt, type Cut, type RoomState, type Standing, type Standpoint } from '#room'
 import { isRefusal, type Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
-import { readEntries, readEntriesOf, type Emitted, type EmittedFor, type Entry } from './emitted-entries.js'
+import { readEntries, type Emitted, type EmittedFor, type Entry } from './emitted-entries.js'
 
 export interface ReadingParts {
   readonly ledger: RoomLedger
@@ -40,7 +40,8 @@ const never = '~'
 
 /**
  * Opens a room to read what a projection emitted for it. The search index knows where a long room can be cut between its lives. All of the
- * room is read to look back, and where the index is not right: the first fact of a part shows it.
+ * room is read to look back, and where the index is not right: the first fact of a part shows it. A reading is refused where
+ * nothing can be shown from that standpoint.
  */
 export const openRoom = async <Kind extends Entry>(
   { ledger, projections, directory }: ReadingParts,
@@ -52,11 +53,14 @@ export const openRoom = async <Kind extends Entry>(
   const indexed = directory.newestFactOf(roomId)
   const { past, life, factRevision } = await ledger.loadNewest(roomId)
   if (!life) return ledger.unknown(roomId)
-  const readWhole = async (): Promise<PartRead<Kind> | Refusal> => {
-    const read = () => readEntries<Kind>({ ledger, projections }, about, { at, knownAt })
-    const found = await (past ? inTurn('whole', read) : read())
-    return isRefusal(found) ? found : { ...found, standing: undefined }
+  const readAll = async (): Promise<PartRead<Kind> | Refusal> => {
+    const room = await ledger.load(roomId)
+    if (!room.life) return ledger.unknown(roomId)
+    if (asOf(room, { at, knownAt }).state.sorted.length === 0) return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } }
+    const entries = await readEntries<Kind>(projections, about, room)
+    return isRefusal(entries) ? entries : { room, entries, standing: undefined }
   }
+  const readWhole = () => (past ? inTurn('whole', readAll) : readAll())
   if (!past || indexed < 0 || at !== undefined || knownAt !== undefined)
     return { newest: factRevision, read: readWhole, readWhole, doubtful: () => [] }
 
@@ -72,7 +76,7 @@ export const openRoom = async <Kind extends Entry>(
       if (!from && !to) return readWhole()
       const { events, room } = await ledger.loadPart(roomId, from?.revision, to?.revision)
       if (!standsAlone(room, from)) return readWhole()
-      const entries = await readEntriesOf<Kind>(projections, about, room, events)
+      const entries = await readEntries<Kind>(projections, about, room, events)
       return isRefusal(entries) ? entries : { from, to, room, entries, standing: from && standingAt(from) }
     },
     doubtful: () => [

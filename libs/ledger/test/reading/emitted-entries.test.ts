@@ -34,8 +34,8 @@ const readGiven = async (emitted: (entries: readonly EmittedEvent[]) => readonly
       yield* (direction === 'forwards' ? now : now.toReversed()).slice(0, limit)
     },
   }
-  const found = await readEntries({ ledger, projections }, { emitted: 'ownerTrail', roomId: 'r' }, {})
-  return 'refused' in found ? found.refused : found.entries.map(({ revision }) => revision)
+  const found = await readEntries(projections, { emitted: 'ownerTrail', roomId: 'r' }, await ledger.load('r'))
+  return 'refused' in found ? found.refused : found.map(({ revision }) => revision)
 }
 
 describe.concurrent('what a projection emitted for a room', () => {
