@@ -29,7 +29,9 @@ export const readImportLine = (text: string, now: string): SentCallback | BadLin
   const line = tryParse(text)
   const isOwn = isObject(line) && 'body' in line && (Object.keys(line).every((name) => fields.includes(name)) || !isOfLog(text))
   const logged = isOwn ? undefined : unwrapLine(text)
-  if (logged) return readLogged(logged, now)
+  if (logged?.status !== undefined && refusals.includes(logged.status))
+    return bad(`the request was refused with ${logged.status}: it may not have been the vendor's`)
+  if (logged) return checked(logged, now)
   if (line === undefined) return bad('the line is not JSON')
   if (!isObject(line)) return bad('the line must be a JSON object')
   const members = new Map<string, string>()
@@ -39,51 +41,32 @@ export const readImportLine = (text: string, now: string): SentCallback | BadLin
     if (members.has(name)) return bad(`${name} comes twice`)
     members.set(name, value)
   }
-  const receivedAt = line['receivedAt'] === undefined ? undefined : readTime(line['receivedAt'])
+  const time = toUnixMs(line['receivedAt'])
+  if (line['receivedAt'] !== undefined && time === undefined)
+    return bad('receivedAt must be an RFC 3339 time such as 2026-03-26T17:29:16.000Z')
   // As it is written: parsed, it could lose digits.
-  const body = isObject(line['body']) ? members.get('body') : line['body']
-  const why = checkTime(receivedAt, now) ?? checkTexts(line) ?? checkBody(body)
-  if (why !== undefined) return bad(why)
-  const { command, clientIp, optPlatform } = line as Readonly<Record<string, string | undefined>>
-  return { command, clientIp, optPlatform, receivedFrom: imported, receivedAt: receivedAt ?? undefined, body: body as string }
+  return checked({ ...line, receivedAt: time, body: isObject(line['body']) ? members.get('body') : line['body'] }, now)
 }
 
-const readLogged = ({ body, status, receivedAt: time, command, clientIp, optPlatform }: Logged, now: string): SentCallback | BadLine => {
-  if (status !== undefined && refusals.includes(status))
-    return bad(`the request was refused with ${status}: it may not have been the vendor's`)
-  const receivedAt = time === undefined ? undefined : toRfc3339(time)
-  const why = checkTime(receivedAt, now) ?? checkTexts({ command, clientIp, optPlatform }) ?? checkBody(body)
-  return why === undefined ? { command, clientIp, optPlatform, receivedFrom: imported, receivedAt, body } : bad(why)
-}
-
-const readTime = (value: unknown): string | null => {
-  const time = toUnixMs(value)
-  return time === undefined ? null : toRfc3339(time)
-}
-
-const checkTime = (receivedAt: string | null | undefined, now: string): string | undefined => {
-  if (receivedAt === undefined) return undefined
-  if (receivedAt === null) return 'receivedAt must be an RFC 3339 time such as 2026-03-26T17:29:16.000Z'
-  if (receivedAt > now) return 'receivedAt lies in the future'
-  return receivedAt < earliest ? 'receivedAt lies before 2015' : undefined
-}
-
-const checkTexts = (line: Readonly<Record<string, unknown>>): string | undefined => {
+/** The callback of these fields, whichever form of line they are from. */
+const checked = (given: Partial<Record<keyof Logged, unknown>> & Pick<Logged, 'receivedAt'>, now: string): SentCallback | BadLine => {
+  const receivedAt = given.receivedAt === undefined ? undefined : toRfc3339(given.receivedAt)
+  if (receivedAt !== undefined && receivedAt > now) return bad('receivedAt lies in the future')
+  if (receivedAt !== undefined && receivedAt < earliest) return bad('receivedAt lies before 2015')
   for (const name of texts) {
-    const value = line[name]
+    const value = given[name]
     if (value === undefined) continue
-    if (typeof value !== 'string' || !value.isWellFormed()) return `${name} must be a text`
-    if (value.length > maxText) return `${name} has ${value.length} characters; the limit is ${maxText}`
+    if (typeof value !== 'string' || !value.isWellFormed()) return bad(`${name} must be a text`)
+    if (value.length > maxText) return bad(`${name} has ${value.length} characters; the limit is ${maxText}`)
   }
-  return undefined
-}
-
-const checkBody = (body: unknown): string | undefined => {
-  if (body === undefined) return 'body is required'
-  if (typeof body !== 'string') return 'body must be an object, or its text as it was received'
+  const { body } = given
+  if (body === undefined) return bad('body is required')
+  if (typeof body !== 'string') return bad('body must be an object, or its text as it was received')
   const bytes = Buffer.byteLength(body)
-  if (bytes > maxBodyBytes) return `body has ${bytes} bytes; the limit is ${maxBodyBytes}`
-  return body.isWellFormed() ? undefined : 'body holds half a surrogate pair, which no bytes can stand for'
+  if (bytes > maxBodyBytes) return bad(`body has ${bytes} bytes; the limit is ${maxBodyBytes}`)
+  if (!body.isWellFormed()) return bad('body holds half a surrogate pair, which no bytes can stand for')
+  const { command, clientIp, optPlatform } = given as Logged
+  return { command, clientIp, optPlatform, receivedFrom: imported, receivedAt, body }
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -59,13 +59,10 @@ const defined = (fields: object): object => Object.fromEntries(Object.entries(fi
 /** Names of the vendor begin with a capital, all but this one; other fields were added by a log shipper. */
 const isVendorField = ([name]: Members[number]): boolean => /^[A-Z]/.test(name) || name === 'opType'
 
-const withoutShipperFields = (text: string, members: Members): string =>
-  members.every(isVendorField)
-    ? text
-    : `{${members
-        .filter(isVendorField)
-        .map(([name, value]) => `${JSON.stringify(name)}:${value}`)
-        .join(',')}}`
+const withoutShipperFields = (text: string, members: Members): string => {
+  const own = members.filter(isVendorField).map(([name, value]) => `${JSON.stringify(name)}:${value}`)
+  return own.length === members.length ? text : `{${own.join(',')}}`
+}
 
 const contextIn = (members: Members): Omit<Logged, 'body'> => {
   const find = <Found>(names: RegExp, read: (value: string) => Found | undefined): Found | undefined => {
