@@ -6,7 +6,7 @@ import { isCovered } from '#audit'
 import { evidenceStreams } from '../streams.js'
 import { markOf } from './record.js'
 
-export interface Erasure {
+interface Erasure {
   readonly erasureId: string
   readonly account: string
   /** Replaces the account from then on: `erased:7`. */
@@ -87,12 +87,12 @@ export const createEraser = ({ erasureId, account, alias }: Erasure) => {
     const text = JSON.stringify([stream, data, metadata])
     return text.includes(account) || escaped.test(text)
   }
-  const isNamed = (event: RecordedEvent): boolean => mayBeNamed(event) && isNamedIn(event)
-  const isNamedIn = ({ stream, data, metadata: { callback, ...metadata } }: RecordedEvent): boolean =>
-    inStream(stream) !== stream ||
-    isChanged(data) ||
-    isChanged(metadata) ||
-    (callback !== undefined && namesIn(callback as Partial<CallbackEvidence>))
+  const isNamed = (event: RecordedEvent): boolean => {
+    if (!mayBeNamed(event)) return false
+    const { callback, ...metadata } = event.metadata
+    if (inStream(event.stream) !== event.stream || isChanged(event.data) || isChanged(metadata)) return true
+    return callback !== undefined && namesIn(callback as Partial<CallbackEvidence>)
+  }
 
   /** @returns undefined where nothing is to change */
   const erase = (before: RecordedEvent, isNamed: boolean, ids: ReadonlyMap<string, string>): Rewritten | undefined => {

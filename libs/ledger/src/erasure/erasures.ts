@@ -168,16 +168,15 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
       return events.map((before) => ({ before, now: { ...before, data: { erasureId } } }))
     })
 
-  /** Removes the old events from the disk. */
-  const finish = async (erasureId: string): Promise<void> => {
-    await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
-    const id = deriveId('erasure done', erasureId)
-    await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
-  }
-  const finishInBackground = (erasureId: string): void =>
-    void inTurn('finish', () => finish(erasureId)).catch((error: Error) => {
+  /** Removes the old events from the disk, in the background. */
+  const finish = (erasureId: string): void =>
+    void inTurn('finish', async () => {
+      await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
+      const id = deriveId('erasure done', erasureId)
+      await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
+    }).catch((error: Error) => {
       log(`erasure ${erasureId}: what was erased is still on the disk (${error.message}); it is tried again in a minute`)
-      setTimeout(() => finishInBackground(erasureId), retryAfterMs).unref()
+      setTimeout(() => finish(erasureId), retryAfterMs).unref()
     })
 
   const list = async (): Promise<readonly RecordedErasure[]> => {
@@ -228,7 +227,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
           const since = await findStreams(eraser, erasureId, position)
           await empty(pending, new Set([...streams, ...since.streams]), false)
         })
-        finishInBackground(erasureId)
+        finish(erasureId)
         return (await list()).find((one) => one.erasureId === erasureId)!
       }),
     /** Finishes erasures that a crash has interrupted. To be called before anything is answered. @throws StoreUnavailable */
@@ -237,7 +236,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
         const { streams } = await findStreams(createEraser(pending), pending.erasureId)
         await empty(pending, streams, true)
       }
-      for (const { erasureId, status } of await list()) if (status === 'running') finishInBackground(erasureId)
+      for (const { erasureId, status } of await list()) if (status === 'running') finish(erasureId)
     },
     /** Resolves when nothing is left to do on the disk. */
     settled: (): Promise<void> => inTurn('finish', async () => undefined),

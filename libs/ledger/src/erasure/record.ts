@@ -32,15 +32,12 @@ export const createErasureRecord = (
     const records: EventToAppend[] = []
     for (let from = 0; from < events.length; from += eventsEach) {
       const some = events.slice(from, from + eventsEach)
+      const remains = some.map((event) => hash('sha256', leafOf(event).content, 'base64'))
       records.push({
         id: deriveId('erased', erasureId, stream, from),
         type: 'SubjectErased',
         data: { erasureId, ...(cursorOf && { cursors: some.map(cursorOf) }) },
-        metadata: {
-          ...metadataOfAction(by, now),
-          sdkAppId,
-          remains: some.map((event) => hash('sha256', leafOf(event).content, 'base64')),
-        },
+        metadata: { ...metadataOfAction(by, now), sdkAppId, remains },
       })
     }
     await append(isRoom ? stream : erasuresStream, records)

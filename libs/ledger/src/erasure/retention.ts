@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { Directory } from '#index'
-import { bareEvent, type RecordedEvent, type Rewritten } from '#store'
+import { bareEvent, pauseFor, type RecordedEvent, type Rewritten } from '#store'
 import { deniesRoom } from '#live-engine'
 import { foldRoom, isOpen, readRoomEvents, roomStreamOf } from '#room'
 import { isRefusal } from '../refusal.js'
@@ -8,7 +8,7 @@ import { emptiedPrefix } from '../streams.js'
 import { pendingStream, type ErasuresParts } from './erasures.js'
 import { createErasureRecord, erasureOf, markOf } from './record.js'
 
-export interface RetentionParts extends Omit<ErasuresParts, 'cursors' | 'undisturbed'> {
+interface RetentionParts extends Omit<ErasuresParts, 'cursors' | 'undisturbed'> {
   /** Rooms whose last life ended longer ago are emptied; 0: none is. */
   readonly days: number
   readonly directory: Pick<Directory, 'listRooms' | 'waitFor'>
@@ -95,29 +95,23 @@ export const createRetention = ({ store, stamp, derived, onRewritten, log, days,
     for (const head = await store.head(); !(await directory.waitFor(head, pollEveryMs));) if (stopping.signal.aborted) return
     while (!stopping.signal.aborted && (await emptySome(before)));
   }
-  const run = async (): Promise<void> => {
+  const runOnce = async (): Promise<void> => {
     const roomsBefore = rooms
     await (emptying = emptyAll())
     if (rooms > roomsBefore && !stopping.signal.aborted) await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
   }
-  let timer: NodeJS.Timeout | undefined
-  let running: Promise<void> | undefined
-  const runLogged = (): void => {
-    running ??= run()
-      .catch((error: Error) => log(`RETENTION_DAYS: old rooms were not emptied (${error.message}); this is tried again in a day`))
-      .finally(() => (running = undefined))
+  const runDaily = async (): Promise<void> => {
+    const report = (error: Error) => log(`RETENTION_DAYS: old rooms were not emptied (${error.message}); this is tried again in a day`)
+    while (!stopping.signal.aborted) await Promise.all([runOnce().catch(report), pauseFor(dayMs, stopping.signal)])
   }
   return {
     /** Null: rooms are kept for ever. */
     status: (): RetentionStatus | null => (days === 0 ? null : { days, before: cutOff(), rooms }),
     resume,
     start: (): void => {
-      if (days === 0) return
-      runLogged()
-      timer = setInterval(runLogged, dayMs).unref()
+      if (days > 0) void runDaily()
     },
     stop: async (): Promise<void> => {
-      clearInterval(timer)
       stopping.abort()
       await emptying.catch(() => undefined)
     },

@@ -39,37 +39,27 @@ export const openStore = async (
   settings: EventStoreSettings,
   { log = () => undefined, patience, waiting }: OpenOptions = {},
 ): Promise<OpenedStore> => {
-  if (settings.kind === 'eventstoredb') {
-    // The driver takes a while to load: only where it is needed.
-    const { openEventStoreDb } = await import('#store/eventstoredb')
-    const { store, projections, rewritten } = await openEventStoreDb({
-      ...settings,
-      log: (message) => log('warn', message),
-      ...(patience !== undefined && { patience }),
-      waiting,
-    })
-    const atServer = (logLine: (line: ProjectionLogLine) => void) =>
-      projections(projectionDefinitions, { check: checkDefinition, log: logLine })
-    return { store, projections: (logLine) => withoutOldEvents(atServer(logLine), store, rewritten) }
+  if (settings.kind === 'sqlite') {
+    const store = await openSqliteEventStore({ path: settings.path, log: (message) => log('error', message) })
+    return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
   }
-  const store = await openSqliteEventStore({ path: settings.path, log: (message) => log('error', message) })
-  return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
-}
-
-/** A server's projections show rewritten events as they were: for rooms with such events the texts run here. */
-const withoutOldEvents = (
-  atServer: Projections,
-  store: EventStore,
-  rewritten: { readonly upTo: () => bigint; readonly isIn: (stream: string) => boolean },
-): Projections => {
-  let [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
+  // The driver takes a while to load: only where it is needed.
+  const { openEventStoreDb } = await import('#store/eventstoredb')
+  const options = { ...settings, ...(patience !== undefined && { patience }), waiting }
+  const { store, projections, rewritten } = await openEventStoreDb({ ...options, log: (message) => log('warn', message) })
   return {
-    ...atServer,
-    readEmitted: (stream, options) => {
-      if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) return atServer.readEmitted(stream, options)
-      // Its cache holds the old events.
-      if (upTo !== rewritten.upTo()) [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
-      return here.readEmitted(stream, options)
+    store,
+    projections: (logLine) => {
+      const atServer = projections(projectionDefinitions, { check: checkDefinition, log: logLine })
+      let [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
+      // A server's projections show rewritten events as they were: for rooms with such events the texts run here.
+      const readEmitted: Projections['readEmitted'] = (stream, options) => {
+        if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) return atServer.readEmitted(stream, options)
+        // Its cache holds the old events.
+        if (upTo !== rewritten.upTo()) [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
+        return here.readEmitted(stream, options)
+      }
+      return { ...atServer, readEmitted }
     },
   }
 }
