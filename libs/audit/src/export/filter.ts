@@ -15,16 +15,15 @@ export interface ExportFilter {
   readonly types?: readonly string[]
 }
 
+type Content = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
+
 export const isFiltered = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
 
 /** One room without any other filter: then a hole in the revisions of its stream is a hole in the export. */
 export const isWholeRoom = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !isFiltered(others)
 
 /** Tests an event against the filter. An event without a time is in no export that asks for a time. */
-export const matches = (
-  { roomId, account, from, to, types }: ExportFilter,
-  { stream, type, data, metadata }: Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>,
-): boolean => {
+export const matches = ({ roomId, account, from, to, types }: ExportFilter, { stream, type, data, metadata }: Content): boolean => {
   if (roomId !== undefined && stream !== roomStreamOf(roomId)) return false
   if (types && !types.includes(type)) return false
   const at = metadata['occurredAt']
@@ -40,8 +39,6 @@ export const matches = (
 /** A field of a JSON value by its path, such as `actor.id`; undefined where there is none. */
 export const fieldOf = (value: unknown, path: string): unknown =>
   path.split('.').reduce((inner, name) => (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name], value)
-
-type Content = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
 
 /**
  * The commitments in the record of an erasure (docs/reference/audit-format.md); undefined for any other event. `remains`: base64 of the
@@ -59,10 +56,9 @@ export const recordOf = ({ data, metadata }: Pick<Content, 'data' | 'metadata'>)
 export const createSelection = (filter: ExportFilter) => {
   /** Erasures of events that were taken, and whether a record of each was. */
   const erasures = new Map<unknown, boolean>()
-  const ofRoom: ExportFilter = filter.roomId === undefined ? {} : { roomId: filter.roomId }
   const isNeeded = (event: Content): boolean => {
     const record = recordOf(event)
-    return record !== undefined && erasures.has(record.erasureId) && matches(ofRoom, event)
+    return record !== undefined && erasures.has(record.erasureId) && matches({ roomId: filter.roomId }, event)
   }
   return {
     takes: (event: Content): boolean => {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { UnknownPlace, writeNdjson } from '../../src/export/index.js'
-import { LedgerAltered } from '../../src/export/write/write-export.js'
+import { LedgerAltered } from '../../src/export/write/select-leaves.js'
 import { openCheckpoint } from '#audit'
 import { eventNo, eventsOf, ledgerOf, newKey, origin, signerOf, trusting } from './support/export-fixture.js'
 import { verifyInclusion } from '../support/verify-proofs.js'

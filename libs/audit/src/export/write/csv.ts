@@ -1,7 +1,7 @@
 import { csvRow } from '#formats'
 import { roomIdOf, roomPrefix } from '#room'
 import { fieldOf } from '../filter.js'
-import type { Selected } from './select-leaves.js'
+import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /** Each column is read from the first of these paths that exists; docs/reference/export-format.md explains the columns. */
 const columns: Readonly<Record<string, readonly string[]>> = {
@@ -30,12 +30,18 @@ const columns: Readonly<Record<string, readonly string[]>> = {
 }
 export const csvColumns: readonly string[] = Object.keys(columns)
 
-/** @param bom for programs that take a file without a byte order mark for something other than UTF-8 */
-export const csvHeader = (bom = false): string => `${bom ? '\uFEFF' : ''}${csvRow(csvColumns)}`
-
-/** @param leafHash base64 @param note what is not known about the room, and this event shows */
-export const csvLine = ({ index, event }: Selected, leafHash: string, note: string | undefined): string => {
-  const { stream } = event
-  const fields = { index, event, leafHash, note, roomId: stream.startsWith(roomPrefix) ? roomIdOf(stream) : undefined }
-  return csvRow(Object.values(columns).map((paths) => paths.map((path) => fieldOf(fields, path)).find((value) => value !== undefined)))
+/**
+ * Writes an export as CSV, a line at a time. It proves nothing: that is what NDJSON is for.
+ * @param bom for programs that take a file without a byte order mark for something other than UTF-8
+ */
+export async function* writeCsv(source: ExportSource, request: ExportRequest, bom = false): AsyncGenerator<string> {
+  yield `${bom ? '\uFEFF' : ''}${csvRow(csvColumns)}`
+  const notes = Map.groupBy(request.notes ?? [], ({ eventId }) => eventId)
+  for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, false)) {
+    const texts = notes.get(event.id)?.map(({ text }) => text) ?? []
+    if (leaf.erasure !== undefined) texts.push(`Erased by the erasure ${leaf.erasure}.`)
+    const roomId = event.stream.startsWith(roomPrefix) ? roomIdOf(event.stream) : undefined
+    const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }
+    yield csvRow(Object.values(columns).map((paths) => paths.map((path) => fieldOf(fields, path)).find((value) => value !== undefined)))
+  }
 }

@@ -1,17 +1,29 @@
 import { setImmediate as pause } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
 import { roomStreamOf } from '#room'
-import { isCovered, type AuditLog } from '#audit'
-import { fieldOf, matches, createSelection, type ExportFilter } from '../filter.js'
+import { hashLeaf, isCovered, leafOf, type AuditLog, type Signer } from '#audit'
+import { fieldOf, isFiltered, matches, createSelection, type ExportFilter } from '../filter.js'
 
 export interface ExportSource {
   readonly store: Pick<EventStore, 'readAll' | 'readStream'>
   readonly log: Pick<AuditLog, 'streams' | 'indexOf' | 'leafHash' | 'inclusion'>
 }
 
-export interface Selected {
-  readonly index: number
-  readonly event: RecordedEvent
+export interface ExportRequest {
+  readonly filter: ExportFilter
+  /** The tree that the export is made at, and that its last line proves it against. */
+  readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
+  /** Seals the export; without a seal, the ledger does not vouch for the filter. */
+  readonly signer?: Signer | undefined
+  /** Gaps in the knowledge about the room of this export, each with the event that shows it. */
+  readonly notes?: readonly { readonly eventId: string; readonly text: string }[] | undefined
+  /** Id of an event of this export: only what comes after it is given, without the first line. */
+  readonly after?: string | undefined
+}
+
+/** The store does not return what was put into the tree: it was altered since, or the tree is of another log. */
+export class LedgerAltered extends Error {
+  override readonly name = 'LedgerAltered'
 }
 
 /** Events of the export were erased after its checkpoint, so it cannot hold the record of that. A new export does. */
@@ -22,57 +34,45 @@ export class ErasedSince extends Error {
   }
 }
 
-/** True if an erasure is among the first `size` leaves: each begins in this stream. */
-export const hasErasures = async ({ store, log }: ExportSource, size: number): Promise<boolean> => {
-  for await (const { id } of store.readStream('erasures', { limit: 1 })) return (log.indexOf(id) ?? size) < size
-  return false
-}
-
 /** Events between two pauses, in which the process serves others. */
 const eventsPerTurn = 100
 
 /**
- * The events among the first `size` leaves that match a filter, in recorded order.
+ * The events of an export in recorded order, each with its leaf, which is compared with that in the tree.
  * @param isProof with the records that show who erased events
- * @throws ErasedSince
+ * @throws LedgerAltered, ErasedSince
  */
-export async function* selectLeaves(source: ExportSource, size: number, filter: ExportFilter, isProof: boolean): AsyncGenerator<Selected> {
+export async function* selectLeaves({ store, log }: ExportSource, { filter, checkpoint: { size } }: ExportRequest, isProof: boolean) {
+  const stream = filter.roomId === undefined ? undefined : roomStreamOf(filter.roomId)
+  const readAfter = (last?: RecordedEvent) =>
+    stream === undefined
+      ? store.readAll({ after: last?.position, prefixes: log.streams })
+      : store.readStream(stream, { from: last && last.revision + 1 })
   const selection = createSelection(filter)
   let looked = 0
   let last: RecordedEvent | undefined
-  for await (const selected of filter.roomId === undefined ? allLeaves(source) : leavesOfStream(source, roomStreamOf(filter.roomId))) {
-    if (selected.index >= size) break
-    last = selected.event
-    if (isProof ? selection.takes(last) : matches(filter, last)) yield selected
-    looked += 1
-    if (looked % eventsPerTurn === 0) await pause()
-  }
-  if (!last || !selection.hasErased()) return
-  const { position: after, stream, revision } = last
-  const later =
-    filter.roomId === undefined
-      ? source.store.readAll({ after, prefixes: source.log.streams })
-      : source.store.readStream(stream, { from: revision + 1 })
-  for await (const event of later) if (selection.isNeeded(event)) throw new ErasedSince()
-  // An erasure is noted in this stream before any event is emptied; its records follow.
-  for await (const { data } of source.store.readStream('erasing')) if (selection.lacksRecordOf(data['erasureId'])) throw new ErasedSince()
-}
-
-async function* allLeaves({ store, log }: ExportSource): AsyncGenerator<Selected> {
-  let index = 0
-  for await (const event of store.readAll({ prefixes: log.streams })) {
-    if (!isCovered(log.streams, event.stream)) continue
-    yield { index, event }
-    index += 1
-  }
-}
-
-async function* leavesOfStream({ store, log }: ExportSource, stream: string): AsyncGenerator<Selected> {
-  for await (const event of store.readStream(stream)) {
-    const index = log.indexOf(event.id)
+  for await (const event of readAfter()) {
+    if (stream === undefined && !isCovered(log.streams, event.stream)) continue
+    const index = stream === undefined ? looked : log.indexOf(event.id)
     // While an erasure is under way, the tree does not know the new ids.
     if (index === undefined && fieldOf(event.metadata, 'erasure') !== undefined) throw new ErasedSince()
     // Any other that it does not have yet is behind any checkpoint.
-    yield { index: index ?? Infinity, event }
+    if (index === undefined || index >= size) break
+    last = event
+    if (isProof ? selection.takes(event) : matches(filter, event)) {
+      const leaf = leafOf(event)
+      const leafHash = hashLeaf(leaf.leaf)
+      if (!leafHash.equals(log.leafHash(index)))
+        throw new LedgerAltered(`event ${event.id} is not what was put into the tree at place ${index}`)
+      yield { index, event, leaf, leafHash }
+    }
+    looked += 1
+    if (looked % eventsPerTurn === 0) await pause()
   }
+  if (selection.hasErased()) {
+    for await (const event of readAfter(last)) if (selection.isNeeded(event)) throw new ErasedSince()
+    // An erasure is noted in this stream before any event is emptied; its records follow.
+    for await (const { data } of store.readStream('erasing')) if (selection.lacksRecordOf(data['erasureId'])) throw new ErasedSince()
+  }
+  if (!isFiltered(filter) && looked !== size) throw new LedgerAltered(`the log has ${looked} events where the tree has ${size}`)
 }
