@@ -1,5 +1,6 @@
 import { hashes, verify } from '@noble/ed25519'
 import { sha256 as hashOf, sha512 } from '@noble/hashes/sha2.js'
+import { concatBytes } from '@noble/hashes/utils.js'
 
 // `index.ts` for a page. A browser's own `crypto.subtle` is not there on a page that came over plain HTTP, answers each of many
 // thousand small hashes only later, and takes no data in pieces.
@@ -10,15 +11,7 @@ export type Bytes = Uint8Array
 export type PublicKey = Uint8Array
 
 export const viewOf = (bytes: Uint8Array): Bytes => bytes
-export const joined = (parts: readonly Uint8Array[]): Bytes => {
-  const all = new Uint8Array(parts.reduce((length, part) => length + part.length, 0))
-  let at = 0
-  for (const part of parts) {
-    all.set(part, at)
-    at += part.length
-  }
-  return all
-}
+export const joined = (parts: readonly Uint8Array[]): Bytes => concatBytes(...parts)
 export const areEqual = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && a.every((byte, at) => byte === b[at])
 
 const encoder = new TextEncoder()

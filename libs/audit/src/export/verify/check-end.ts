@@ -20,21 +20,14 @@ export const checkEnd = (findings: Findings, read: ReadExport, trust: Trust, all
   for (const name of ['size', 'origin'] as const)
     if (head?.[name] !== undefined && head[name] !== checkpoint[name])
       findings.addLine('contradiction', 1, `other-${name}`, { last: lastLine })
-  checkRoot(findings, read, checkpoint)
+  if (!head?.filtered && !areEqual(read.root, checkpoint.root)) findings.add('root', { code: 'other-root' })
+  // No proof can be read with the wrong size, for which the first line is named.
+  const wrong = head?.filtered && head.size === checkpoint.size && read.proofs.firstNotUnder(checkpoint.root)
+  if (wrong && !findings.hasLine(wrong.line)) findings.addLine('proof', wrong.line, 'proof-altered', {}, wrong.eventId)
   const isAsSealed = checkSeal(findings, { ...read, end }, checkpoint, trust(checkpoint.origin))
   for (const line of read.erasures.withoutRecord()) if (!findings.hasLine(line)) findings.addLine('altered', line, 'emptied')
   if (!isAsSealed && findings.count() === 0) findings.add('altered', { code: 'not-as-sealed' })
   return checkpoint
-}
-
-const checkRoot = (findings: Findings, { head, root, proofs }: ReadExport, checkpoint: Checkpoint): void => {
-  if (!head?.filtered) {
-    if (!areEqual(root, checkpoint.root)) findings.add('root', { code: 'other-root' })
-    return
-  }
-  // No proof can be read with the wrong size, for which the first line is named.
-  const wrong = head.size === checkpoint.size ? proofs.firstNotUnder(checkpoint.root) : undefined
-  if (wrong && !findings.hasLine(wrong.line)) findings.addLine('proof', wrong.line, 'proof-altered', {}, wrong.eventId)
 }
 
 /**

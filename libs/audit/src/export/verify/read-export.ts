@@ -14,9 +14,14 @@ export type ReadExport = Awaited<ReturnType<typeof readExport>>
 /** Reads all lines once, and finds what each line shows by itself. @param olderSize events under the older checkpoint, if there is one */
 export const readExport = async (lines: AsyncIterable<Line>, findings: Findings, olderSize?: number) => {
   const sum = createSum()
+  const proofs = createProofs()
+  const erasures = createErasures()
+  const hints = createHints()
+  const tree = createGrowingTree()
+  let olderRoot = olderSize === 0 ? tree.root() : undefined
   let head: ExportHead | undefined
   let end: ExportEnd | undefined
-  let events = createEventReader(findings, head, olderSize)
+  let checkRow = createRowCheck(head)
   let lastLine = 0
   let isExport = false
   for await (const { bytes } of lines) {
@@ -34,9 +39,22 @@ export const readExport = async (lines: AsyncIterable<Line>, findings: Findings,
     sum.update(bytes).update('\n')
     if (lastLine === 1) {
       head = headOf(line, findings)
-      events = createEventReader(findings, head, olderSize)
+      checkRow = createRowCheck(head)
+      if (line.is !== 'row') continue
     }
-    if (lastLine > 1 || line.is === 'row') events.read(lastLine, line)
+    if (line.is === 'row') {
+      const { row } = line
+      const flaw = checkRow(row)
+      if (line.flaw !== undefined) findings.addLine('altered', lastLine, line.flaw, {}, row.content.id)
+      else if (flaw) findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id)
+      if (head?.filtered) proofs.follow(lastLine, row, head.size!)
+      if (row.erasure !== undefined) erasures.addErased(lastLine, sha256(line.content))
+      erasures.addRecord(row.content)
+    } else findings.addLine('altered', lastLine, 'no-event', { why: line.is === 'head' ? { code: 'is-first-line' } : line.why })
+    const leafHash = line.is === 'row' ? hashLeaf(line.row.leaf) : noLeaf
+    hints.add(leafHash)
+    tree.append(leafHash)
+    if (tree.size() === olderSize) olderRoot = tree.root()
   }
   return {
     /** Undefined when the first line is missing or was altered. */
@@ -47,7 +65,12 @@ export const readExport = async (lines: AsyncIterable<Line>, findings: Findings,
     isExport: isExport || lastLine === 0,
     /** SHA-256 over every byte before the last line. */
     lines: sum.digest(),
-    ...events.result(),
+    events: hints.count(),
+    hints: hints.bytes(),
+    root: tree.root(),
+    olderRoot,
+    proofs,
+    erasures,
   }
 }
 
@@ -65,39 +88,6 @@ const headOf = (line: Exclude<ReadLine, { is: 'end' }>, findings: Findings): Exp
 
 /** Stands for the leaf of a line that cannot be read, so that the others keep their places. */
 const noLeaf = viewOf(new Uint8Array(hashSize).fill(0xff))
-
-/**
- * Takes the lines between the first and the last one after another, and finds what each shows by itself.
- * @param head undefined when the first line is missing or was altered
- * @param olderSize events under the older checkpoint, if there is one
- */
-const createEventReader = (findings: Findings, head?: ExportHead, olderSize?: number) => {
-  const checkRow = createRowCheck(head)
-  const proofs = createProofs()
-  const erasures = createErasures()
-  const hints = createHints()
-  const tree = createGrowingTree()
-  let olderRoot = olderSize === 0 ? tree.root() : undefined
-  return {
-    read: (number: number, line: Exclude<ReadLine, { is: 'end' }>): void => {
-      if (line.is === 'row') {
-        const { row } = line
-        const flaw = checkRow(row)
-        if (line.flaw !== undefined) findings.addLine('altered', number, line.flaw, {}, row.content.id)
-        else if (flaw) findings.addLine(flaw.kind, number, flaw.code, flaw.values, row.content.id)
-        if (head?.filtered) proofs.follow(number, row, head.size!)
-        if (row.erasure !== undefined) erasures.addErased(number, sha256(line.content))
-        erasures.addRecord(row.content)
-      } else findings.addLine('altered', number, 'no-event', { why: line.is === 'head' ? { code: 'is-first-line' } : line.why })
-      const leafHash = line.is === 'row' ? hashLeaf(line.row.leaf) : noLeaf
-      hints.add(leafHash)
-      tree.append(leafHash)
-      if (tree.size() === olderSize) olderRoot = tree.root()
-    },
-    /** Findings that need the whole file. */
-    result: () => ({ events: hints.count(), hints: hints.bytes(), root: tree.root(), olderRoot, proofs, erasures }),
-  }
-}
 
 /**
  * Follows the proofs of a filtered export. The right root is known only at the end; until then it is enough to remember the
@@ -136,23 +126,18 @@ const createRowCheck = (head: ExportHead | undefined): ((row: ExportRow) => Flaw
   const hasWholeStreams = !head?.filtered || isWholeRoom(head.filter)
   const nextRevisions = new Map<string, number>()
   let lastIndex = -1
-
-  const flawOfRevision = ({ stream, revision }: ExportRow['content']): Flaw | undefined => {
-    const next = nextRevisions.get(stream) ?? 0
-    nextRevisions.set(stream, revision + 1)
-    return revision === next ? undefined : { kind: 'revision', code: 'other-revision', values: { revision, stream, expected: next } }
-  }
-  const flawOfIndex = (index: number): Flaw | undefined => {
-    const isInOrder = index > lastIndex
-    lastIndex = index
-    return isInOrder ? undefined : { kind: 'moved', code: 'place-altered' }
-  }
   return ({ content, index, proof }) => {
-    const flaw = hasWholeStreams ? flawOfRevision(content) : undefined
+    const { stream, revision } = content
+    const expected = hasWholeStreams ? (nextRevisions.get(stream) ?? 0) : revision
+    if (hasWholeStreams) nextRevisions.set(stream, revision + 1)
+    const flaw =
+      revision === expected ? undefined : ({ kind: 'revision', code: 'other-revision', values: { revision, stream, expected } } as const)
     if (!head) return flaw
     if ((index !== undefined) !== head.filtered || (proof !== undefined) !== head.filtered)
       return { kind: 'altered', code: head.filtered ? 'proof-missing' : 'proof-added' }
     if (!selection.takes(content)) return { kind: 'filter', code: 'other-filter' }
-    return (index === undefined ? undefined : flawOfIndex(index)) ?? flaw
+    const isMoved = index !== undefined && index <= lastIndex
+    lastIndex = index ?? lastIndex
+    return isMoved ? { kind: 'moved', code: 'place-altered' } : flaw
   }
 }

@@ -60,53 +60,51 @@ const isRewritten = (fields: object, text: string): boolean => {
 
 type Fields = Readonly<Record<string, unknown>>
 
-const isText = (value: unknown): boolean => typeof value === 'string'
-export const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
-
-const kinds = {
-  text: isText,
-  texts: (value: unknown) => Array.isArray(value) && value.every(isText),
-  count: (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 0,
-  truth: (value: unknown) => typeof value === 'boolean',
-  object: isObject,
-  filter: (value: unknown) => isObject(value) && invalidFieldOf(value, filter) === undefined,
-  event: (value: unknown) => isObject(value) && invalidFieldOf(value, event) === undefined,
-}
-/** The kind of each field; `?`: it may be missing. */
-type Kinds<Line> = { readonly [Name in keyof Required<Line>]: keyof typeof kinds | `${keyof typeof kinds}?` }
-
-const filter: Kinds<ExportFilter> = { roomId: 'text?', account: 'text?', from: 'text?', to: 'text?', types: 'texts?' }
-const event: Kinds<ExportRow['content']> = {
-  id: 'text',
-  stream: 'text',
-  revision: 'count',
-  type: 'text',
-  data: 'object',
-  metadata: 'object',
-}
-const headFields: Kinds<ExportHead> = {
-  roomLedgerExport: 'count',
-  filtered: 'truth',
-  filter: 'filter',
-  size: 'count?',
-  origin: 'text?',
-  sealed: 'truth?',
-  notes: 'texts?',
-}
-const rowFields: Kinds<ExportRow> = {
-  leaf: 'text',
-  salt: 'text?',
-  erasure: 'text?',
-  content: 'event',
-  index: 'count?',
-  proof: 'texts?',
-}
-const endFields: Kinds<ExportEnd> = { checkpoint: 'text', events: 'count', leaves: 'text?', seal: 'text?' }
+type Check = (value: unknown) => boolean
+type Checks<Shape = Fields> = { readonly [Name in keyof Required<Shape>]: Check }
 
 /** The name of the first field that is missing, unknown or of another kind. */
-const invalidFieldOf = (fields: Fields, expected: Readonly<Record<string, string>>): string | undefined =>
-  [...Object.keys(expected), ...Object.keys(fields)].find((name) => {
-    if (!Object.hasOwn(expected, name)) return true
-    const [kind, isOptional] = [expected[name]!.replace('?', '') as keyof typeof kinds, expected[name]!.endsWith('?')]
-    return !(isOptional && fields[name] === undefined) && !kinds[kind](fields[name])
-  })
+const invalidFieldOf = (fields: Fields, checks: Checks): string | undefined =>
+  [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name]!(fields[name]))
+
+export const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
+const isText: Check = (value) => typeof value === 'string'
+const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0
+const isFlag: Check = (value) => typeof value === 'boolean'
+const optional = (check: Check) => (value: unknown) => value === undefined || check(value)
+const optionalText = optional(isText)
+const optionalTexts = optional((value) => Array.isArray(value) && value.every(isText))
+
+const filter: Checks<ExportFilter> = {
+  roomId: optionalText,
+  account: optionalText,
+  from: optionalText,
+  to: optionalText,
+  types: optionalTexts,
+}
+const event: Checks<ExportRow['content']> = {
+  id: isText,
+  stream: isText,
+  revision: isCount,
+  type: isText,
+  data: isObject,
+  metadata: isObject,
+}
+const headFields: Checks<ExportHead> = {
+  roomLedgerExport: isCount,
+  filtered: isFlag,
+  filter: (value) => isObject(value) && invalidFieldOf(value, filter) === undefined,
+  size: optional(isCount),
+  origin: optionalText,
+  sealed: optional(isFlag),
+  notes: optionalTexts,
+}
+const rowFields: Checks<ExportRow> = {
+  leaf: isText,
+  salt: optionalText,
+  erasure: optionalText,
+  content: (value) => isObject(value) && invalidFieldOf(value, event) === undefined,
+  index: optional(isCount),
+  proof: optionalTexts,
+}
+const endFields: Checks<ExportEnd> = { checkpoint: isText, events: isCount, leaves: optionalText, seal: optionalText }

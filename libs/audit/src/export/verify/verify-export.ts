@@ -62,19 +62,16 @@ const checkContinuation = (findings: Findings, { head, olderRoot }: ReadExport, 
 /** Notes on the scope of a good verdict. */
 const notesOn = ({ head, end, events }: ReadExport, older: Checkpoint | undefined): Sentence[] => {
   const isSealed = end?.seal !== undefined
-  if (!head?.filtered)
-    return [
-      ...(isSealed ? [] : [{ code: 'unsealed' } as const]),
-      ...(older ? [{ code: 'continues', values: { older: older.size } } as const] : []),
-    ]
-  return [
-    ...(isSealed ? [] : [{ code: 'unsealed-filtered' } as const]),
-    { code: 'filtered' },
-    ...(isWholeRoom(head.filter) && events > 0 ? [{ code: 'whole-room', values: { last: events - 1 } } as const] : []),
-    ...(isSealed ? [{ code: 'sealed' } as const] : []),
-    ...(isSealed ? (head.notes ?? []).map((note) => ({ code: 'of-this-room', values: { note } }) as const) : []),
-    ...(older ? [{ code: 'continuation-open' } as const] : []),
-  ]
+  const notes: Sentence[] = isSealed ? [] : [{ code: head?.filtered ? 'unsealed-filtered' : 'unsealed' }]
+  if (!head?.filtered) return older ? [...notes, { code: 'continues', values: { older: older.size } }] : notes
+  notes.push({ code: 'filtered' })
+  if (isWholeRoom(head.filter) && events > 0) notes.push({ code: 'whole-room', values: { last: events - 1 } })
+  if (isSealed) {
+    notes.push({ code: 'sealed' })
+    for (const note of head.notes ?? []) notes.push({ code: 'of-this-room', values: { note } })
+  }
+  if (older) notes.push({ code: 'continuation-open' })
+  return notes
 }
 
 /** A verdict in sentences: the first says whether the export is verified. */
