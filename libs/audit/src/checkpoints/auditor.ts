@@ -89,23 +89,17 @@ export const createAuditor = (options: AuditorOptions) => {
       }
     })
 
-  /** @returns milliseconds until the next one */
-  const round = async (): Promise<number> => {
-    await sign('due').catch((error: unknown) => {
-      if (!(error instanceof CheckpointRefused)) warn(`no checkpoint could be signed (${messageOf(error)})`)
-    })
-    const waitMs = dueInMs()
-    return waitMs > 0 ? Math.min(intervalMs, Math.max(minPauseMs, waitMs)) : intervalMs
-  }
-  const lastRound = async (): Promise<void> => {
+  const stopping = new AbortController()
+  const run = async (): Promise<void> => {
+    while (!stopping.signal.aborted) {
+      await sign('due').catch((error: unknown) => {
+        if (!(error instanceof CheckpointRefused)) warn(`no checkpoint could be signed (${messageOf(error)})`)
+      })
+      const waitMs = dueInMs()
+      await pauseFor(waitMs > 0 ? Math.min(intervalMs, Math.max(minPauseMs, waitMs)) : intervalMs, stopping.signal)
+    }
     if (refused?.kind === 'inconsistent' || refused?.kind === 'key-replaced') return
     await sign('now').catch((error: unknown) => warn(`no last checkpoint (${messageOf(error)})`))
-  }
-  const stopping = new AbortController()
-  const { signal } = stopping
-  const run = async (): Promise<void> => {
-    while (!signal.aborted) await pauseFor(await round(), signal)
-    await lastRound()
   }
   let running: Promise<void> | undefined
   return {

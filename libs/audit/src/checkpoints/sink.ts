@@ -44,19 +44,15 @@ const directorySink = (place: string): CheckpointSink => {
       try {
         await mkdir(folder, { recursive: true, mode: 0o700 })
         for (const name of filesOf(size)) await replaceFile(join(folder, name), note)
-        await sync(folder)
+        if (process.platform === 'win32') return
+        // Makes the new names in the folder durable.
+        const directory = await open(folder, 'r')
+        await directory.sync().finally(() => directory.close())
       } catch (error) {
         throw failed('written', error)
       }
     },
   }
-}
-
-/** Makes the new names in a folder durable. */
-const sync = async (folder: string): Promise<void> => {
-  if (process.platform === 'win32') return
-  const directory = await open(folder, 'r')
-  await directory.sync().finally(() => directory.close())
 }
 
 const timeoutMs = 10_000

@@ -25,7 +25,7 @@ export const readAdoptedKeys = async (store: EventStore): Promise<readonly Adopt
   return keys
 }
 
-export interface Adoption {
+interface Adoption {
   readonly store: EventStore
   readonly verifier: Verifier
   /** The text of the file of statements beside the key, if there is one: one statement after another. */
