@@ -7,6 +7,7 @@ import { type Authenticated, RequireScopes } from '#platform'
 import { OptionalBoolean, OptionalChoice, OptionalNumber, OptionalText, OptionalTime, usualLimit } from '../http/fields.js'
 import { Audit } from '../parts.js'
 import { orProblem } from '../http/refusals.js'
+import { attachment } from './export/send-lines.js'
 
 const columns: { readonly [name: string]: (access: PresentedAccess) => unknown } = {
   at: ({ at }) => at,
@@ -68,11 +69,7 @@ export class AccessLogController {
     if (format !== 'csv')
       return void reply.send(orProblem(await this.audit.accessLog.list({ ...filter, limit: limit ?? usualLimit, cursor })))
     if (cursor !== undefined) bad('cursor', 'goes with format=json alone')
-    await this.audit.lineSender.send(request, reply, accessesAsCsv(this.audit.accessLog.all(filter), limit), {
-      'Content-Type': 'text/csv; charset=utf-8; header=present',
-      'Content-Disposition': 'attachment; filename="room-ledger-access-log.csv"',
-      'Cache-Control': 'no-store',
-      'X-Accel-Buffering': 'no',
-    })
+    const lines = accessesAsCsv(this.audit.accessLog.all(filter), limit)
+    await this.audit.lineSender.send(request, reply, lines, attachment('room-ledger-access-log.csv'))
   }
 }

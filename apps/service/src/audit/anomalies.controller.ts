@@ -34,7 +34,7 @@ class AnomalyFilters {
   @OptionalTime('Known at or after this time: `knownAt` of the items.') since?: string
   @OptionalNumber(0, maxLateMs, 'Milliseconds a callback may take from the happening to the receipt; default 60000.') lateMs?: number
 }
-export class AnomaliesQuery extends IntersectionType(PageQuery, AnomalyFilters) {}
+class AnomaliesQuery extends IntersectionType(PageQuery, AnomalyFilters) {}
 class ListAnomalies extends QueryWith<AnomaliesQuery, (AnomaliesFound & IndexLag) | Refusal> {}
 
 @QueryHandler(ListAnomalies)
@@ -71,11 +71,11 @@ export class CountOpenAnomaliesHandler implements IQueryHandler<CountOpenAnomali
 
 const noteRule = 'What was found. At most 500 characters.'
 
-export class ReviewBody {
+class ReviewBody {
   @Text(500, noteRule) note: string
   @OptionalChoice(anomalyKinds, 'Kind of the anomaly, where the event shows several; default: all of them.') kind?: AnomalyKind
 }
-export class ReviewsBody {
+class ReviewsBody {
   @Text(500, noteRule) note: string
   @Ids('The odd events of the anomalies: the last of their `eventIds`.') eventIds: string[]
   @OptionalList(anomalyKinds, 'Kinds of the anomalies, where an event shows others too; default: all of them.') kinds?: AnomalyKind[]

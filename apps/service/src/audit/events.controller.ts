@@ -26,7 +26,7 @@ interface KeptEvent {
   /** The callback that it came in, which is in `content.metadata` too; null: it came in none. */
   readonly callback: CallbackEvidence | null
 }
-export class ReadEvent extends QueryWith<{ eventId: string }, KeptEvent | Refused> {}
+class ReadEvent extends QueryWith<{ eventId: string }, KeptEvent | Refused> {}
 
 @QueryHandler(ReadEvent)
 export class ReadEventHandler implements IQueryHandler<ReadEvent> {

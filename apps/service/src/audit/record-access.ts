@@ -34,7 +34,7 @@ const isAutomatic = ({ method, routeOptions, headers, query }: Authenticated): b
 export const createAccessRecorder = (
   log: AccessLog,
   onTooMany: (credential: string) => void,
-  isForgotten: (name: string) => boolean = () => false,
+  isForgotten: (name: string) => boolean,
 ): NonNullable<RouteRules['accessLog']> => {
   const refused = createFailedAttempts({ onTooMany })
   const record = async (request: Authenticated, refusal?: Problem): Promise<void> => {

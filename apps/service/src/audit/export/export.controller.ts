@@ -2,18 +2,18 @@ import { Controller, Get, Query, Req, Res } from '@nestjs/common'
 import { type IQueryHandler, QueryBus, QueryHandler } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import type { AuditLog, SignedCheckpoint } from '#audit'
-import { type ExportFilter, UnknownPlace, writeCsv, writeNdjson } from '#audit/export'
+import type { SignedCheckpoint } from '#audit'
+import { UnknownPlace, writeCsv, writeNdjson } from '#audit/export'
 import { erasuresStream, isRefusal } from '#ledger'
 import { type Authenticated, RequireScopes } from '#platform'
 import { eventTypes, foldRoom, notesOnOwners, readOwnerTrail, roomStreamOf, toRoomEvent, trailEntryOf } from '#room'
-import type { EventStore } from '#store'
 import { OptionalBoolean, OptionalChoice, OptionalChoices, OptionalNumber, OptionalText, OptionalTime } from '../../http/fields.js'
 import { QueryWith } from '../../http/messages.js'
 import { Audit } from '../../parts.js'
 import { orProblem, type Refused } from '../../http/refusals.js'
 import { checkRoomId } from '../../http/path-parameter.js'
 import { checkpointNow } from '../tree.js'
+import { attachment } from './send-lines.js'
 
 /** All types under the tree: events of rooms, callbacks that were set aside, accesses, reviews and erasures. */
 const auditedTypes = [
@@ -59,10 +59,11 @@ export class ExportRecordHandler implements IQueryHandler<ExportRecord> {
 
   async execute({ given: query }: ExportRecord): Promise<BegunExport | Refused> {
     const { store, log, signing } = this.audit
-    const { format = 'ndjson', bom, after, roomId } = query
+    const { format = 'ndjson', bom, after, roomId, account, from, to, types } = query
     const bad = checkQuery(query)
     if (bad) return bad
-    if (roomId !== undefined && !(await hasEvents(store, roomStreamOf(roomId)))) return { refused: 'unknown-room', roomId }
+    if (roomId !== undefined && (await Array.fromAsync(store.readStream(roomStreamOf(roomId), { limit: 1 }))).length === 0)
+      return { refused: 'unknown-room', roomId }
     const checkpoint = await this.checkpointOf(query.size)
     if (isRefusal(checkpoint)) return checkpoint
     const { size, note } = checkpoint
@@ -70,7 +71,8 @@ export class ExportRecordHandler implements IQueryHandler<ExportRecord> {
     if (after !== undefined && (log.indexOf(after) ?? size) >= size) return notInExport
     const notes = roomId === undefined ? [] : await notesOn(this.audit, roomId, size)
     const signer = { name: signing.verifier.name, privateKey: signing.privateKey }
-    const request = { filter: filterOf(query), checkpoint: { size, note, origin: signer.name }, signer, notes, after }
+    const filter = { roomId, account, from, to, types: types && [...new Set(types)].toSorted() }
+    const request = { filter, checkpoint: { size, note, origin: signer.name }, signer, notes, after }
     const lines = format === 'csv' ? writeCsv({ store, log }, request, bom) : writeNdjson({ store, log }, request)
     const begun = await begin(lines)
     return isRefusal(begun) ? begun : { size, lines: begun }
@@ -106,16 +108,8 @@ const checkQuery = ({ format, bom, size, after, roomId, from, to }: ExportQuery)
   return from !== undefined && to !== undefined && from >= to ? bad('to', 'must be later than from') : undefined
 }
 
-const filterOf = ({ roomId, account, from, to, types }: ExportQuery): ExportFilter => {
-  const filter = { roomId, account, from, to, types: types && [...new Set(types)].toSorted() } as ExportFilter
-  return Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== undefined)) as ExportFilter
-}
-
-const hasEvents = async (store: EventStore, stream: string): Promise<boolean> =>
-  (await Array.fromAsync(store.readStream(stream, { limit: 1 }))).length > 0
-
 /** Notes on gaps in the owner trail, limited to events under the tree of that size: the same export again says the same. */
-const notesOn = async ({ store, log }: { store: EventStore; log: AuditLog }, roomId: string, size: number) => {
+const notesOn = async ({ store, log }: Audit, roomId: string, size: number) => {
   const events = await Array.fromAsync(store.readStream(roomStreamOf(roomId)))
   const room = foldRoom(events.filter(({ id }) => (log.indexOf(id) ?? size) < size).map(toRoomEvent))
   return notesOnOwners(readOwnerTrail(room.sorted.map(trailEntryOf)).items)
@@ -136,8 +130,6 @@ const begin = async (lines: AsyncGenerator<string>): Promise<AsyncGenerator<stri
   }
 }
 
-const types = { ndjson: 'application/x-ndjson; charset=utf-8', csv: 'text/csv; charset=utf-8; header=present' }
-
 @ApiTags('audit')
 @RequireScopes('audit:read')
 @Controller('v1/audit/export')
@@ -153,13 +145,7 @@ export class ExportController {
     description: 'Verified without the service by `room-ledger verify`. An NDJSON file without its last line was cut off.',
   })
   async exportEvents(@Query() query: ExportQuery, @Req() request: Authenticated, @Res() reply: FastifyReply): Promise<void> {
-    const { format = 'ndjson' } = query
     const { size, lines } = orProblem(await this.queries.execute(new ExportRecord(query)))
-    await this.audit.lineSender.send(request, reply, lines, {
-      'Content-Type': types[format],
-      'Content-Disposition': `attachment; filename="room-ledger-${size}.${format}"`,
-      'Cache-Control': 'no-store',
-      'X-Accel-Buffering': 'no',
-    })
+    await this.audit.lineSender.send(request, reply, lines, attachment(`room-ledger-${size}.${query.format ?? 'ndjson'}`))
   }
 }

@@ -16,6 +16,14 @@ export interface SendLinesOptions {
   readonly onBroken?: (error: unknown) => void
 }
 
+/** The headers of a file to be saved, of CSV or NDJSON by its name. */
+export const attachment = (name: string) => ({
+  'Content-Type': name.endsWith('.csv') ? 'text/csv; charset=utf-8; header=present' : 'application/x-ndjson; charset=utf-8',
+  'Content-Disposition': `attachment; filename="${name}"`,
+  'Cache-Control': 'no-store',
+  'X-Accel-Buffering': 'no',
+})
+
 /** Characters that are sent together. */
 const pieceLength = 64 * 1024
 

@@ -36,7 +36,7 @@ interface OwnerAtTime extends KnownThen, Interval {
   readonly knownThen: KnownThen
 }
 
-export class WhoOwned extends QueryWith<{ query: WhoOwnedQuery; language: Language }, OwnerAtTime | Refused> {}
+class WhoOwned extends QueryWith<{ query: WhoOwnedQuery; language: Language }, OwnerAtTime | Refused> {}
 
 @QueryHandler(WhoOwned)
 export class WhoOwnedHandler implements IQueryHandler<WhoOwned> {

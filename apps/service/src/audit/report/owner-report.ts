@@ -5,10 +5,10 @@ import { canonicalJson } from '#audit'
 import type { PresentedRoom } from '../../rooms/present.js'
 import { html, Html } from '../../http/html.js'
 import { endRow, ownerRow, type EndRow, type OwnerRow } from './report-rows.js'
-import { reportPolicy, reportStyle } from './report-style.js'
+import { reportStyle } from './report-style.js'
 import { timesIn } from './report-times.js'
 
-export interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, Standpoint {
+interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, Standpoint {
   readonly room: PresentedRoom
   /** The answer to who owned the room then, which `GET /v1/audit/owner` gives too. */
   readonly sentence: string
@@ -52,14 +52,12 @@ export const ownerReport = (report: OwnerReport): ReportPage => {
   const { roomId, info, status, owner, uncertain = [] } = room
   const times = timesIn(zone)
   const code = codeOf(report)
+  const style = reportStyle(code)
   /** @param value `null` where it is not known */
   const known = (field: string, value: unknown): string => {
     const candidates = uncertain.find((one) => one.field === field)?.candidates
-    return candidates
-      ? `not certain: ${candidates.join(' or ')}, or another in between that nobody reported`
-      : value === ''
-        ? 'none'
-        : String(value ?? 'not known')
+    if (candidates) return `not certain: ${candidates.join(' or ')}, or another in between that nobody reported`
+    return value === '' ? 'none' : String(value ?? 'not known')
   }
   const query = new URLSearchParams({ roomId, ...(at !== undefined && { at }), knownAt: newestAt })
   const lives = [...Map.groupBy([...owners, ...ends], ({ life }) => life)].toSorted(([a], [b]) => a - b)
@@ -69,7 +67,7 @@ export const ownerReport = (report: OwnerReport): ReportPage => {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Owners of room ${roomId}</title>
-<style>${new Html(reportStyle(code))}</style>
+<style>${new Html(style)}</style>
 </head>
 <body>
 <main>
@@ -112,7 +110,9 @@ ${rows.map((row) => ('end' in row ? endRow(row, times) : ownerRow(row, times)))}
 </body>
 </html>
 `
-  return { page: page.text, policy: reportPolicy(code) }
+  // Lets a browser show the report in its own style, and nothing else.
+  const policy = `default-src 'none'; style-src 'sha256-${hash('sha256', style, 'base64')}'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`
+  return { page: page.text, policy }
 }
 
 const list = (terms: Readonly<Record<string, string>>): Html =>

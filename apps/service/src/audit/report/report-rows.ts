@@ -1,6 +1,7 @@
 import type { OwnersPage } from '#ledger'
 import { inWords, usualLateMs, type RoomEventMetadata, type Within } from '#room'
 import { html, type Html } from '../../http/html.js'
+import type { ShowTimes } from './report-times.js'
 
 type OwnersItem = OwnersPage['items'][number]
 
@@ -19,8 +20,6 @@ export interface EndRow {
   readonly end: { readonly until: string } | { readonly untilWithin: Within }
   readonly destroyed: (Evidence & { readonly cause: string | null }) | undefined
 }
-
-type ShowTimes = (text: string) => string
 
 export const ownerRow = (item: OwnerRow, times: ShowTimes): Html => {
   const { to, from, link, since, sinceWithin, until, untilWithin } = item
@@ -82,11 +81,8 @@ const duration = (ms: number): string => {
 }
 
 /** @param at when it happened; `null` where that is not known */
-const evidence = (
-  { source, timeSource, claimedAt, recordedAt, late, eventId, index }: Evidence,
-  at: string | null,
-  times: ShowTimes,
-): Html => {
+const evidence = (reported: Evidence, at: string | null, times: ShowTimes): Html => {
+  const { source, timeSource, claimedAt, recordedAt, late, eventId, index } = reported
   const delay = at === null ? 0 : Date.parse(recordedAt) - Date.parse(at)
   const isLate = late || delay > usualLateMs
   return html`${times(recordedAt)}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}

@@ -1,5 +1,3 @@
-import { hash } from 'node:crypto'
-
 /** For the screen, a phone, and A4. Each printed page bears its number and the code. @param code letters, digits and hyphens */
 export const reportStyle = (code: string): string => `
 @page { size: A4; margin: 14mm 14mm 16mm; font: 8pt system-ui, sans-serif; color: #4a5561; @bottom-left { content: "Verification code ${code}" } @bottom-right { content: "Page " counter(page) " of " counter(pages) } }
@@ -33,7 +31,3 @@ section { break-inside: avoid; font-size: .92em }
 @media (max-width: 40rem) { thead { position: absolute; clip-path: inset(50%) } tbody th:nth-child(1) { width: auto } tr, th, td { display: block } tr { border-bottom: 1px solid #16202b; padding: .6em 0 } th, td { border: 0; padding: .15em 0 } td:last-child:not(:empty)::before { content: 'recorded ' } }
 @media print { body { margin: 0; padding: 0; max-width: none; font-size: 9pt } .verdict, pre { print-color-adjust: exact } }
 `
-
-/** Lets a browser show the report in its own style, and nothing else. */
-export const reportPolicy = (code: string): string =>
-  `default-src 'none'; style-src 'sha256-${hash('sha256', reportStyle(code), 'base64')}'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`

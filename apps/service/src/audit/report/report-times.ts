@@ -1,8 +1,10 @@
+export type ShowTimes = (text: string) => string
+
 /**
  * Shows the times that a text of ours holds in a time zone, with their offset. UTC: as the record has them.
  * @param zone one that `@TimeZone` accepts
  */
-export const timesIn = (zone: string): ((text: string) => string) => {
+export const timesIn = (zone: string): ShowTimes => {
   if (zone === 'UTC') return (text) => text
   const twoDigits = { month: '2-digit', day: '2-digit', hour: '2-digit', minute: '2-digit', second: '2-digit' } as const
   const more = { year: 'numeric', fractionalSecondDigits: 3, timeZoneName: 'shortOffset' } as const

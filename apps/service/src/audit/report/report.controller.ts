@@ -47,16 +47,13 @@ export class ReportOwnersHandler implements IQueryHandler<ReportOwners> {
     const known = today.sorted.map(({ metadata }) => metadata.recordedAt).filter((time) => time <= (standpoint.knownAt ?? time))
     const indexOf = (eventId: string) => this.audit.log.indexOf(eventId)
     const madeAt = new Date().toISOString()
+    const answer = whoOwned(today.sorted, { ...standpoint, at: standpoint.at ?? madeAt })
     return ownerReport({
       ...standpoint,
       ...trail,
       room,
       owners: trail.items.map((item) => ({ ...item, index: indexOf(item.eventId) })),
-      sentence: ownerSentence(
-        whoOwned(today.sorted, { ...standpoint, at: standpoint.at ?? madeAt }),
-        { roomId, ...standpoint },
-        timesIn(zone),
-      ),
+      sentence: ownerSentence(answer, { roomId, ...standpoint }, timesIn(zone)),
       ends: endsOf(asOf(today, { knownAt: standpoint.knownAt }).state, findRequest(today), indexOf),
       newestAt: known.toSorted().at(-1)!,
       zone,
