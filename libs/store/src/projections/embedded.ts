@@ -34,22 +34,18 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
   const assertKnown = (name: string): void => {
     if (!definitions.some((one) => one.name === name)) throw new Error(`no projection is called ${name}`)
   }
-  const compile = (definition: ProjectionDefinition): CompiledProjection => {
-    const known = compiled.get(definition.name) ?? compileProjection(definition)
-    compiled.set(definition.name, known)
-    return known
-  }
 
   /** @param stream what the entries are emitted to: `roomHistory-{roomId}` of the projection `room-history` */
   const projectionOf = (stream: string) => {
     const [category, room] = [stream.slice(0, stream.indexOf('-')), stream.slice(stream.indexOf('-'))]
     const definition = definitions.find(({ name }) => name.replace(/-./g, ([, letter]) => letter!.toUpperCase()) === category)
     if (!definition) return undefined
-    const { category: source, types, run } = compile(definition)
+    if (!compiled.has(definition.name)) compiled.set(definition.name, compileProjection(definition))
+    const { category: source, types, run } = compiled.get(definition.name)!
     return {
       source: source + room,
-      types,
-      handle: (events: readonly RecordedEvent[]): readonly Emission[] => {
+      handle: (all: readonly RecordedEvent[]): readonly Emission[] => {
+        const events = all.filter(({ type }) => types.has(type))
         processed.set(definition.name, (processed.get(definition.name) ?? 0) + events.length)
         return runWithRetries(run, events)
       },
@@ -59,17 +55,15 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
   const entriesOf = async (stream: string): Promise<readonly EmittedEvent[]> => {
     const projection = projectionOf(stream)
     if (!projection) return []
-    const { source, types, handle } = projection
+    const { source, handle } = projection
     const held = outputs.get(stream) ?? { revision: -1, entries: [], characters: 0 }
     const emitted: Emission[] = []
     let { revision } = held
-    let gathered: RecordedEvent[] = []
+    const gathered: RecordedEvent[] = []
     for await (const event of store.readStream(source, { from: revision + 1 })) {
       revision = event.revision
-      if (types.has(event.type)) gathered.push(event)
-      if (gathered.length < eventsAtOnce) continue
-      emitted.push(...handle(gathered))
-      gathered = []
+      gathered.push(event)
+      if (gathered.length === eventsAtOnce) emitted.push(...handle(gathered.splice(0)))
     }
     if (revision === held.revision) return held.entries
     emitted.push(...handle(gathered))
@@ -88,11 +82,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
         direction === 'forwards' ? entries.slice(from ?? 0) : entries.slice(0, from === undefined ? undefined : from + 1).toReversed()
       yield* wanted.slice(0, limit)
     },
-    readEmittedFor: async (stream, events) => {
-      const projection = projectionOf(stream)
-      const emitted = projection?.handle(events.filter(({ type }) => projection.types.has(type))) ?? []
-      return emitted.map(({ data }) => JSON.parse(data) as Json)
-    },
+    readEmittedFor: async (stream, events) => (projectionOf(stream)?.handle(events) ?? []).map(({ data }) => JSON.parse(data) as Json),
     status: async () => {
       const head = await store.head()
       return definitions.map(({ name, version }) => ({

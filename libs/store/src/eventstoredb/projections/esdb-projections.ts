@@ -8,7 +8,7 @@ import type { Reader } from '../read.js'
 import { insist } from '../retry.js'
 import { deploy, inDeploymentTurn, nextStep } from './deploy.js'
 import { createDeployments } from './epochs.js'
-import { deployedText, type Wanted } from './plan.js'
+import { deployedText } from './plan.js'
 import { readEmitted, readEmittedFor } from './read-emitted.js'
 import { isRefusal } from './refusal.js'
 import { createProjectionServer } from './server.js'
@@ -41,13 +41,7 @@ export const createEsdbProjections = (
   definitions: readonly ProjectionDefinition[],
   { check, log = () => undefined }: EsdbProjectionsOptions,
 ): Projections => {
-  const checked = new Map(
-    definitions.map((definition) => {
-      const { name, version, emits } = definition
-      const wanted: Wanted = { text: deployedText(definition), version, emits }
-      return [name, { wanted, ...check(definition) }]
-    }),
-  )
+  const checked = new Map(definitions.map((one) => [one.name, { wanted: { ...one, text: deployedText(one) }, ...check(one) }]))
   if (checked.size !== definitions.length) throw new Error('two projections of the same name')
   const server = createProjectionServer(connection, deployPatience)
   const quick = createProjectionServer(connection, statusPatience)

@@ -44,19 +44,14 @@ export const planStep = (records: readonly ProjectionRecord[], { text, version, 
   // The new text never runs on the state of the old one.
   if (deployed < version && last.enabled) return 'disable'
   if (deployed <= version && (last.query !== text || last.emitEnabled !== emits)) return 'update'
-  if (needsReset(current, deployed)) return 'reset'
+  const firstOfEpoch = current.find(({ epoch }) => epoch === last.epoch)!
+  if (versionOf(firstOfEpoch.query) !== deployed) return 'reset'
   return last.enabled ? 'leave' : 'enable'
 }
 
 /** The records since it was last created. */
 export const livingRecords = (records: readonly ProjectionRecord[]): readonly ProjectionRecord[] =>
   records.slice(records.findLastIndex(({ deleted }) => deleted) + 1)
-
-/** The epoch that it is in was begun by another version. */
-const needsReset = (records: readonly ProjectionRecord[], version: number): boolean => {
-  const { epoch } = records.at(-1)!
-  return versionOf(records.find((record) => record.epoch === epoch)!.query) !== version
-}
 
 /** How often it began from the beginning since it was created. */
 export const countEpochs = (records: readonly ProjectionRecord[]): number => new Set(livingRecords(records).map(({ epoch }) => epoch)).size

@@ -22,12 +22,8 @@ export const handledOf = ({ position }: Pick<ProjectionDetails, 'position'>): nu
 
 /** One line out of the server's report of a fault, which spreads over several and begins with the projection's name. */
 export const reasonOf = ({ status, stateReason }: Pick<ProjectionDetails, 'status' | 'stateReason'>): string | null => {
-  const reason = stateReason
-    .split(/\s*\n\s*/)
-    .filter(Boolean)
-    .join(' ')
-  if (reason) return reason
-  return status === 'Running' ? null : `the server says: ${status}`
+  const lines = stateReason.split(/\s*\n\s*/).filter(Boolean)
+  return lines.join(' ') || (status === 'Running' ? null : `the server says: ${status}`)
 }
 
 /** Milliseconds between two polls of a projection that the server cannot describe yet. */
