@@ -1,6 +1,5 @@
-import { fromOpaque, isSealedPlace, lastingPartOf, openSeal, type EventStore, type RecordedEvent, type Seal } from '#store'
+import { bisect, fromOpaque, isSealedPlace, lastingPartOf, openSeal, type EventStore, type RecordedEvent, type Seal } from '#store'
 import { roomIdOf, roomPrefix, roomStreamOf } from '#room'
-import { clockDifference, timeOf, type Marks } from './marks.js'
 
 /**
  * A cursor names an event by what stays wherever the ledger is kept, and when the event is erased: its revision, and when it was
@@ -18,9 +17,15 @@ interface Cursor {
 }
 
 /** Before the first event; also what `cursor` says while there is none. */
-export const start = 'start'
+const start = 'start'
 /** After the last event that there is when it is asked for. */
 export const now = 'now'
+
+/** Milliseconds by which the clocks of several instances may differ. */
+const clockDifference = 60_000
+
+/** Milliseconds since 1970. */
+const timeOf = ({ metadata }: RecordedEvent): number => Date.parse(String(metadata['recordedAt']))
 
 const textOf = (event: RecordedEvent): string => {
   const random = Buffer.from(lastingPartOf(event), 'base64').readUInt32BE()
@@ -62,8 +67,19 @@ const fits = (part: string, event: RecordedEvent): boolean =>
 /** The events of rooms that are not kept any longer: the place of each is. */
 const emptiedPrefix = 'emptied-'
 
-/** Makes cursors for events of one ledger, and finds what they name. */
-export const createCursors = (store: EventStore, marks: Marks) => {
+/**
+ * Makes cursors for events of one ledger, and finds what they name.
+ * @param marks the store cannot look events up by time, so this stream, which is written to regularly, serves as an index. Without it each
+ *   search reads the log from its beginning
+ */
+export const createCursors = (store: EventStore, marks: string | undefined) => {
+  const eventAt = async (stream: string, from: number) => (await Array.fromAsync(store.readStream(stream, { from, limit: 1 })))[0]
+  /** @returns revision of the last mark before everything that was recorded then or later; -1 where there is none */
+  const markBefore = async (time: number): Promise<number> =>
+    marks === undefined ? -1 : (await bisect(store, marks, (mark) => timeOf(mark) < time - clockDifference)) - 1
+  const positionOf = async (mark: number): Promise<bigint> =>
+    marks === undefined || mark < 0 ? -1n : ((await eventAt(marks, mark))?.position ?? -1n)
+
   let seal: Seal | undefined
   const writer = async (): Promise<(event: RecordedEvent) => string> => {
     const { seal: close } = (seal ??= await openSeal(store))
@@ -83,8 +99,8 @@ export const createCursors = (store: EventStore, marks: Marks) => {
   const findErased = async (cursor: Cursor): Promise<Place | undefined> => {
     const { recordedAt } = cursor
     // Nothing leads from the former name to the event: at least once, all is given again.
-    if (recordedAt === undefined) return (await Array.fromAsync(store.readStream('erasures', { limit: 1 })))[0] && beginning
-    const after = await marks.positionOf(await marks.before(recordedAt))
+    if (recordedAt === undefined) return (await eventAt('erasures', 0)) && beginning
+    const after = await positionOf(await markBefore(recordedAt))
     for await (const event of store.readAll({ after, prefixes: [roomPrefix, emptiedPrefix] })) {
       if (isErased(event) && isNamedBy(cursor, event)) return placeOf(event)
       if (timeOf(event) > recordedAt + clockDifference) return undefined
@@ -108,7 +124,7 @@ export const createCursors = (store: EventStore, marks: Marks) => {
       if (isSealedPlace(text) && seal.open(text) === undefined) return { ok: false, problem: 'another-ledger' }
       if (!cursor) return { ok: false, problem: 'unreadable' }
       if (await isOfAnother(cursor)) return { ok: false, problem: 'another-ledger' }
-      const [event] = await Array.fromAsync(store.readStream(roomStreamOf(cursor.roomId), { from: cursor.revision, limit: 1 }))
+      const event = await eventAt(roomStreamOf(cursor.roomId), cursor.revision)
       const place = event && isNamedBy(cursor, event) ? await placeOf(event) : await findErased(cursor)
       return place ? { ok: true, place } : { ok: false, problem: 'not-in-ledger' }
     },
@@ -120,8 +136,8 @@ export const createCursors = (store: EventStore, marks: Marks) => {
     since: async (time: string): Promise<Place> => {
       const wanted = Date.parse(time)
       // The place is named by the event before it: further back each time until there is one.
-      for (let mark = await marks.before(wanted), step = 1; ; mark -= step, step *= 2) {
-        const after = await marks.positionOf(mark)
+      for (let mark = await markBefore(wanted), step = 1; ; mark -= step, step *= 2) {
+        const after = await positionOf(mark)
         let last: RecordedEvent | undefined
         for await (const event of store.readAll({ after, prefixes: [roomPrefix] })) {
           if (timeOf(event) >= wanted) break

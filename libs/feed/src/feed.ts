@@ -1,10 +1,9 @@
 import type { EventStore, RecordedEvent } from '#store'
+import { createCollecting } from './collector.js'
 import { createCursors, type Place } from './cursor.js'
 import { eventsAfter, type FeedFilter } from './filter.js'
 import { createFollowing, type FollowOptions } from './follow.js'
-import { createMarks } from './marks.js'
-import { createPaging, type Page, type PageOptions } from './page.js'
-import { createStoreReading } from './read-on.js'
+import { readPage, type Page, type PageOptions } from './page.js'
 import { createTail } from './tail.js'
 import { createWaitingCount } from './waiting.js'
 
@@ -25,18 +24,17 @@ interface FeedOptions {
 export const createFeed = (options: FeedOptions) => {
   const { store, address = () => '', log = () => undefined, heartbeatMs = 15_000, maxEntries = 10_000 } = options
   const stopping = new AbortController()
-  const cursors = createCursors(store, createMarks(store, options.marks))
-  const tail = createTail({ store, cursors, log, maxEntries })
-  const readStore = createStoreReading(store, cursors)
-  const page = createPaging(tail, readStore, address)
-  const follow = createFollowing(tail, readStore, heartbeatMs, address)
+  const cursors = createCursors(store, options.marks)
+  const tail = createTail(store, cursors, maxEntries, log, stopping.signal)
+  const collect = createCollecting(store, cursors, address)
+  const follow = createFollowing(tail, collect, heartbeatMs)
   const until = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, stopping.signal])
   return {
     /** Finds what a cursor, `start` or `now` names. @throws StoreUnavailable */
     locate: cursors.locate,
     since: cursors.since,
     /** @throws StoreUnavailable */
-    page: (asked: PageOptions): Promise<Page> => page({ ...asked, signal: until(asked.signal) }),
+    page: (asked: PageOptions): Promise<Page> => readPage(tail, collect, { ...asked, signal: until(asked.signal) }),
     /** The text of an event stream, without end until the signal is given or the feed is stopped. @throws StoreUnavailable */
     follow: (asked: FollowOptions): AsyncIterable<Buffer> => follow({ ...asked, signal: until(asked.signal) }),
     /** Events after a place that pass the filter, as stored. @throws StoreUnavailable */
@@ -47,10 +45,7 @@ export const createFeed = (options: FeedOptions) => {
     forget: tail.forget,
     waiting: createWaitingCount(store, tail),
     /** Ends all following and all waiting. */
-    stop: (): void => {
-      stopping.abort()
-      tail.stop()
-    },
+    stop: (): void => stopping.abort(),
   }
 }
 export type Feed = ReturnType<typeof createFeed>

@@ -15,9 +15,6 @@ export const wants = ({ types, roomId }: FeedFilter): ((event: RecordedEvent) =>
   return (event) => wanted.has(event.type) && (stream === undefined || event.stream === stream)
 }
 
-/** The same for filters that want the same. */
-export const keyOf = ({ types, roomId }: FeedFilter): string => JSON.stringify([types?.toSorted() ?? null, roomId ?? null])
-
 /** Without its cursor, a place in a room must be searched for. */
 type After = Pick<Place, 'position'> & Partial<Place>
 

@@ -1,28 +1,20 @@
-import type { RecordedEvent } from '#store'
-import { cloudEventType, toCloudEvent } from './cloud-event.js'
+import type { CloudEvent } from './cloud-event.js'
+import type { Collect, Reached } from './collector.js'
 import type { Place } from './cursor.js'
-import { type FeedFilter, keyOf } from './filter.js'
-import { createCollector, type Reached, readRing, type StoreReading } from './read-on.js'
+import type { FeedFilter } from './filter.js'
 import type { Ring } from './ring.js'
 import type { Tail } from './tail.js'
 
 /** Milliseconds that a client waits before it reconnects. */
 const retryMs = 2_000
 
-/**
- * The beginning of a stream. It takes effect before the first event.
- * @param cursor where it begins. A client that asked for `now` and is cut before the first event comes back to this place, not
- *   to what is then `now`.
- */
-const sseBeginning = (cursor: string): string => `retry: ${retryMs}\nid: ${cursor}\n\n`
-
 /** JSON leaves them as they are, and readers that split text into lines by Unicode's rules would cut an event in two. */
 const separators = /[\u0085\u2028\u2029]/g
 const escape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
 
-/** One event as `text/event-stream` has it (WHATWG HTML, 9.2). Cursors hold no line breaks. @param address as `toCloudEvent` */
-const sseEvent = (event: RecordedEvent, cursor: string, address: string): string =>
-  `id: ${cursor}\nevent: ${cloudEventType(event.type)}\ndata: ${JSON.stringify(toCloudEvent(event, cursor, address)).replace(separators, escape)}\n\n`
+/** One event as `text/event-stream` has it (WHATWG HTML, 9.2). Cursors hold no line breaks. */
+const sseEvent = (event: CloudEvent): string =>
+  `id: ${event.cursor}\nevent: ${event.type}\ndata: ${JSON.stringify(event).replace(separators, escape)}\n\n`
 
 /**
  * Keeps a connection from looking dead.
@@ -51,9 +43,7 @@ export interface FollowOptions {
  * text where they want the same; one that is behind reads the store by itself.
  * @param heartbeatMs milliseconds between signs of life on a silent stream
  */
-export const createFollowing = (tail: Tail, readStore: StoreReading, heartbeatMs: number, address: () => string) => {
-  const collect = (filter: FeedFilter) =>
-    createCollector({ filter, ...stretch, toText: (event, cursor) => sseEvent(event, cursor, address()) })
+export const createFollowing = (tail: Tail, collect: Collect, heartbeatMs: number) => {
   /** Texts of what the ring holds after a place: as long as it has not grown. */
   let shared = { ring: undefined as Ring | undefined, upTo: -1n, texts: new Map<string, Stretch>() }
   const fromRing = (ring: Ring, place: Place, filter: FeedFilter, wanted: string): Stretch => {
@@ -62,22 +52,24 @@ export const createFollowing = (tail: Tail, readStore: StoreReading, heartbeatMs
     const key = `${place.position} ${wanted}`
     const known = shared.texts.get(key)
     if (known) return known
-    const collector = collect(filter)
-    const read = { ...readRing(ring, place, collector), parts: partsOf(collector.texts) }
+    const { readRing, texts } = collect(filter, stretch, sseEvent)
+    const read = { ...readRing(ring, place), parts: partsOf(texts) }
     shared.texts.set(key, read)
     return read
   }
   const fromStore = async (ring: Ring, place: Place, filter: FeedFilter): Promise<Stretch> => {
-    const collector = collect(filter)
-    return { ...(await readStore(ring, place, collector)), parts: partsOf(collector.texts) }
+    const { readStore, texts } = collect(filter, stretch, sseEvent)
+    return { ...(await readStore(ring, place)), parts: partsOf(texts) }
   }
 
   return async function* follow({ from, filter, signal }: FollowOptions): AsyncGenerator<Buffer> {
-    const wanted = keyOf(filter)
+    // The same for filters that want the same.
+    const wanted = JSON.stringify([filter.types?.toSorted() ?? null, filter.roomId ?? null])
     let place = from
     let reported = from
     let sentAt = performance.now()
-    yield Buffer.from(sseBeginning(from.cursor))
+    // With the id, a client that asked for `now` and is cut before the first event comes back to this place, not to what is then `now`.
+    yield Buffer.from(`retry: ${retryMs}\nid: ${from.cursor}\n\n`)
     while (!signal.aborted) {
       const ring = await tail.join()
       const live = ring.reaches(place.position)

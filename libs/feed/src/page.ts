@@ -1,7 +1,6 @@
-import { toCloudEvent } from './cloud-event.js'
+import type { Collect } from './collector.js'
 import type { Place } from './cursor.js'
 import type { FeedFilter } from './filter.js'
-import { createCollector, readRing, type StoreReading } from './read-on.js'
 import type { Tail } from './tail.js'
 
 /** One page looks at no more events than this: a filter that few events pass must not delay the answer forever. */
@@ -26,36 +25,28 @@ export interface Page {
   readonly place: Place
 }
 
-export const createPaging =
-  (tail: Tail, readStore: StoreReading, address: () => string) =>
-  async ({ from, filter, limit, waitMs, signal }: PageOptions): Promise<Page> => {
-    const deadline = performance.now() + waitMs
-    const collector = createCollector({
-      filter,
-      scan: scannedAtOnce,
-      limit,
-      size: maxPageSize,
-      toText: (event, cursor) => JSON.stringify(toCloudEvent(event, cursor, address())),
-    })
-    const events = collector.texts
-    let place = from
-    // The ring is a moment behind the store: a client that has just written, and asks, shall find it.
-    let confirmed = false
-    for (let looked = 0; looked < maxScanned;) {
-      const ring = await tail.join()
-      const live = ring.reaches(place.position) && (confirmed || ring.last().position > place.position)
-      const reached = live ? readRing(ring, place, collector) : await readStore(ring, place, collector)
-      place = reached.place
-      if (collector.isFull()) break
-      if (!reached.end) {
-        looked += scannedAtOnce
-        continue
-      }
-      if (live && !confirmed) continue
-      confirmed = true
-      const leftMs = deadline - performance.now()
-      if (events.length > 0 || leftMs <= 0 || signal.aborted) break
-      if (ring.last().position <= place.position) await tail.changed(signal, leftMs)
+/** @throws StoreUnavailable */
+export const readPage = async (tail: Tail, collect: Collect, { from, filter, limit, waitMs, signal }: PageOptions): Promise<Page> => {
+  const deadline = performance.now() + waitMs
+  const { texts: events, isFull, readRing, readStore } = collect(filter, { scan: scannedAtOnce, limit, size: maxPageSize }, JSON.stringify)
+  let place = from
+  // The ring is a moment behind the store: a client that has just written, and asks, shall find it.
+  let confirmed = false
+  for (let looked = 0; looked < maxScanned;) {
+    const ring = await tail.join()
+    const live = ring.reaches(place.position) && (confirmed || ring.last().position > place.position)
+    const reached = live ? readRing(ring, place) : await readStore(ring, place)
+    place = reached.place
+    if (isFull()) break
+    if (!reached.end) {
+      looked += scannedAtOnce
+      continue
     }
-    return { events, place }
+    if (live && !confirmed) continue
+    confirmed = true
+    const leftMs = deadline - performance.now()
+    if (events.length > 0 || leftMs <= 0 || signal.aborted) break
+    if (ring.last().position <= place.position) await tail.changed(signal, leftMs)
   }
+  return { events, place }
+}

@@ -1,15 +1,8 @@
-import { setImmediate as nextRound, setTimeout as delay } from 'node:timers/promises'
-import type { EventStore } from '#store'
+import { setImmediate as nextRound } from 'node:timers/promises'
+import { pauseFor, type EventStore } from '#store'
 import { roomPrefix } from '#room'
 import { beginning, type Cursors } from './cursor.js'
 import { createRing, type Ring } from './ring.js'
-
-interface TailOptions {
-  readonly store: EventStore
-  readonly cursors: Cursors
-  readonly log: (message: string) => void
-  readonly maxEntries: number
-}
 
 /** Followers that are woken in one go, before the process gets to its other work. */
 const wokenAtOnce = 20
@@ -21,8 +14,13 @@ const weightOfMetadata = 1_000
  * The one reading of the log that all live followers share, begun by the first of them. Followers are woken, and take what
  * they want out of the ring; nothing is kept for any of them.
  */
-export const createTail = ({ store, cursors, log, maxEntries }: TailOptions) => {
-  const stopping = new AbortController()
+export const createTail = (
+  store: EventStore,
+  cursors: Cursors,
+  maxEntries: number,
+  log: (message: string) => void,
+  stopping: AbortSignal,
+) => {
   /** Ends the reading that fills the ring. */
   let following = new AbortController()
   let ring: Promise<Ring> | undefined
@@ -36,8 +34,7 @@ export const createTail = ({ store, cursors, log, maxEntries }: TailOptions) => 
       if (index % wokenAtOnce === wokenAtOnce - 1) await nextRound()
     }
     await nextRound()
-    const rest = Math.min(maxRestMs, performance.now() - began)
-    await delay(rest, undefined, { signal: stopping.signal }).catch(() => undefined)
+    await pauseFor(Math.min(maxRestMs, performance.now() - began), stopping)
   }
   let grown = false
   let round: Promise<void> | undefined
@@ -59,7 +56,7 @@ export const createTail = ({ store, cursors, log, maxEntries }: TailOptions) => 
     return createRing(last.ok ? last.place : beginning, maxEntries)
   }
   const follow = async (growing: Ring): Promise<void> => {
-    const signal = AbortSignal.any([stopping.signal, following.signal])
+    const signal = AbortSignal.any([stopping, following.signal])
     for await (const { events } of store.follow({ after: growing.last().position, prefixes: [roomPrefix], signal })) {
       if (events.length === 0) continue
       const cursorOf = await cursors.writer()
@@ -79,7 +76,7 @@ export const createTail = ({ store, cursors, log, maxEntries }: TailOptions) => 
       if (ring) return ring
       ring = begin()
       ring.then(follow).catch((error: unknown) => {
-        if (stopping.signal.aborted) return
+        if (stopping.aborted) return
         // The next follower starts over; those that are woken read the store themselves, and get its error.
         ring = undefined
         log(`following the log failed: ${(error as Error).message}`)
@@ -107,10 +104,6 @@ export const createTail = ({ store, cursors, log, maxEntries }: TailOptions) => 
       following = new AbortController()
       ring = undefined
       hasGrown()
-    },
-    stop: (): void => {
-      stopping.abort()
-      for (const wake of waiting) wake()
     },
   }
 }
