@@ -11,24 +11,22 @@ class SignInBody {
   @OptionalText(16_000, 'An access token, in the place of an API key.') token?: string
 }
 
+const presentSession = ({ about: { sandbox, sdkAppId, store }, oidc }: SigningIn, publicUrl: string, session: Session | undefined) => ({
+  sandbox,
+  oidc: oidc !== undefined,
+  user: session ? presentUser(session) : null,
+  service: session ? { version, sdkAppId, store, publicUrl } : null,
+})
+const presentUser = ({ kind, id, scopes, mayActFor, expiresAt }: Session) => ({
+  kind,
+  id,
+  scopes: scopes as readonly string[],
+  mayActFor,
+  expiresAt: new Date(expiresAt).toISOString(),
+})
+
 /** The user of the console. `oidc`: signing in with an account of the issuer is possible. `service`: null unless signed in. */
-interface SessionState {
-  readonly sandbox: boolean
-  readonly oidc: boolean
-  readonly user: {
-    readonly kind: 'apiKey' | 'oidc'
-    readonly id: string
-    readonly scopes: readonly string[]
-    readonly mayActFor: boolean
-    readonly expiresAt: string
-  } | null
-  readonly service: {
-    readonly version: string
-    readonly sdkAppId: number
-    readonly store: 'sqlite' | 'eventstoredb'
-    readonly publicUrl: string
-  } | null
-}
+interface SessionState extends ReturnType<typeof presentSession> {}
 
 @ApiTags('console')
 @Public()
@@ -73,15 +71,6 @@ export class SessionController {
   }
 
   private describe(session: Session | undefined): SessionState {
-    const { sandbox, sdkAppId, store } = this.signingIn.about
-    const oidc = this.signingIn.oidc !== undefined
-    if (!session) return { sandbox, oidc, user: null, service: null }
-    const { kind, id, scopes, mayActFor, expiresAt } = session
-    return {
-      sandbox,
-      oidc,
-      user: { kind, id, scopes, mayActFor, expiresAt: new Date(expiresAt).toISOString() },
-      service: { version, sdkAppId, store, publicUrl: this.feedServices.address.url },
-    }
+    return presentSession(this.signingIn, this.feedServices.address.url, session)
   }
 }

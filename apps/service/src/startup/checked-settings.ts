@@ -10,42 +10,41 @@ import {
   checkWritable,
   tryListening,
   type Environment,
-  type SettingProblem,
   type Settings,
 } from '#platform/settings'
 
 type Flaw = string | undefined
 
 /**
- * Reads the settings, and checks the files and addresses that they name.
+ * Reads the settings, and checks them against the file system and the network: unreadable files, folders that cannot be written, hosts that
+ * do not exist. Writes nothing, and asks neither store nor vendor.
  * @param madeLater variables whose files the caller makes later
  * @throws SettingsError with all problems at once
  */
 export const checkedSettings = async (env: Environment, madeLater: readonly string[] = []): Promise<Settings> => {
   const { settings, problems } = readSettings(env)
-  const named = new Set([...madeLater, ...problems.map(({ variable }) => variable)])
-  const found = [...problems, ...(await checkSurroundings(settings, named))]
+  const unchecked = new Set([...madeLater, ...problems.map(({ variable }) => variable)])
+  const found = [...problems]
+  for (const [variable, check] of Object.entries(checksOf(settings))) {
+    const message = unchecked.has(variable) ? undefined : await check()
+    if (message) found.push({ variable, message })
+  }
   if (found.length > 0) throw new SettingsError(found)
   return settings
 }
 
-/**
- * Checks settings against the file system and the network: unreadable files, folders that cannot be written, hosts that do not exist.
- * Writes nothing, and asks neither store nor vendor.
- * @param named variables that are known to be wrong: they are not checked
- */
-const checkSurroundings = async (settings: Settings, named: ReadonlySet<string>): Promise<readonly SettingProblem[]> => {
+/** By variable. */
+const checksOf = (settings: Settings): Readonly<Record<string, () => Flaw | Promise<Flaw>>> => {
   const { apiKeysFile, audit, dataDir, eventStore, host, port, sandbox } = settings
   const { checkpointSink, signingKeyFile } = audit
-  const checks: Readonly<Record<string, () => Flaw | Promise<Flaw>>> = {
+  return {
     HOST: async () => {
       const error = await tryListening({ host, port: 0 })
       return error && `${host} is no address of this machine (${error.code ?? 'unknown reason'})`
     },
     // Another program may hold the port for a moment: `listen` reports it if it stays so.
     PORT: async () => ((await tryListening({ host, port }))?.code === 'EACCES' ? `${port} is not for this user to listen at` : undefined),
-    API_KEYS_FILE: () =>
-      apiKeysFile && (checkUsable(apiKeysFile, constants.R_OK) ?? errorOf(() => openApiKeys(apiKeysFile, { isSandbox: sandbox }))?.message),
+    API_KEYS_FILE: () => apiKeysFile && (checkUsable(apiKeysFile, constants.R_OK) ?? checkKeys(apiKeysFile, sandbox)),
     AUDIT_SIGNING_KEY_FILE: () => {
       const closed = checkUsable(signingKeyFile, constants.R_OK)
       if (closed !== undefined) return closed
@@ -62,20 +61,14 @@ const checkSurroundings = async (settings: Settings, named: ReadonlySet<string>)
     // For a server the driver reports more, and waits for one that is starting.
     EVENT_STORE_URL: () => (eventStore.kind === 'sqlite' ? checkFile(eventStore.path) : undefined),
   }
-  const problems: SettingProblem[] = []
-  for (const [variable, check] of Object.entries(checks)) {
-    const message = named.has(variable) ? undefined : await check()
-    if (message) problems.push({ variable, message })
-  }
-  return problems
 }
 
-const errorOf = (work: () => unknown): NodeJS.ErrnoException | undefined => {
+const checkKeys = (file: string, isSandbox: boolean): Flaw => {
   try {
-    work()
+    openApiKeys(file, { isSandbox })
     return undefined
   } catch (error) {
-    return error as NodeJS.ErrnoException
+    return (error as Error).message
   }
 }
 

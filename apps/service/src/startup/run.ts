@@ -8,6 +8,11 @@ export { checkedSettings } from './checked-settings.js'
 const badSettings = 78
 const maxStopMs = 9000
 
+const fail = (error: unknown): never => {
+  process.stderr.write(`${plainText((error as Error).message)}\n`)
+  process.exit(error instanceof SettingsError ? badSettings : 1)
+}
+
 /** Runs the service as a program: exit codes, signals, and one message when it cannot start. */
 export const run = async (env: Environment): Promise<RunningService> => {
   let service: RunningService | undefined
@@ -19,20 +24,11 @@ export const run = async (env: Environment): Promise<RunningService> => {
     stopping = true
     // Force exit if shutdown takes too long: ten seconds are promised.
     setTimeout(() => process.exit(1), maxStopMs).unref()
-    void service.stop().then(
-      () => process.exit(0),
-      (error: unknown) => {
-        process.stderr.write(`${plainText((error as Error).message)}\n`)
-        process.exit(1)
-      },
-    )
+    void service.stop().then(() => process.exit(0), fail)
   }
   // From the beginning: a client may have an answer, and send a signal, before all here is done.
   process.on('SIGTERM', stop).on('SIGINT', stop)
-  const started = start(env).catch((error: unknown) => {
-    process.stderr.write(`${plainText((error as Error).message)}\n`)
-    process.exit(error instanceof SettingsError ? badSettings : 1)
-  })
+  const started = start(env).catch(fail)
   process.on('SIGHUP', () => void started.then(({ reloadKeys }) => reloadKeys()))
   service = await started
   return service
