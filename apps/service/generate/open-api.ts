@@ -17,7 +17,7 @@ const controllers = [
   ...globSync('libs/platform/src/observability/*.ts'),
 ]
 /** Pages of events go out as text that is JSON already. */
-const eventsPage = ['apps/service/src/feed/send-page.ts', 'EventsPage'] as const
+const eventsPage = ['apps/service/src/feed/events.controller.ts', 'EventsPage'] as const
 
 /** The description of the API (OpenAPI 3.1), put together from the code: its requests by Nest, its answers from their types. */
 export const describeApi = async (): Promise<object> => {

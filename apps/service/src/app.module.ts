@@ -4,18 +4,15 @@ import { CqrsModule } from '@nestjs/cqrs'
 import { HEALTH_CHECKS, loggingModule, ProblemFilter, RouteGuard, type Settings } from '#platform'
 import { AuditModule } from './audit/audit.module.js'
 import { CallbacksModule } from './callbacks/callbacks.module.js'
-import { CommandsModule } from './commands/commands.module.js'
+import { CommandsModule } from './commands/commands.controller.js'
 import type { Service } from './compose.js'
 import { ConsoleModule } from './console/console.module.js'
 import { FeedModule } from './feed/feed.module.js'
-import { ForwardsModule } from './forwards/forwards.module.js'
-import { HealthModule } from './health/health.module.js'
 import { OperatingModule } from './operating/operating.module.js'
 import { Audit, Callbacks, Deliveries, FeedServices, Operations, Rooms, SigningIn } from './parts.js'
 import { RoomsModule } from './rooms/rooms.module.js'
-import { WebhooksModule } from './webhooks/webhooks.module.js'
 
-export interface ModuleParts {
+interface ModuleParts {
   readonly settings: Pick<Settings, 'logLevel'>
   readonly service: Service
   readonly signingIn: SigningIn
@@ -45,11 +42,8 @@ export class AppModule {
         CallbacksModule,
         RoomsModule,
         FeedModule,
-        WebhooksModule,
-        ForwardsModule,
         AuditModule,
         OperatingModule,
-        HealthModule,
         ConsoleModule,
       ],
       providers: [...parts, { provide: APP_FILTER, useClass: ProblemFilter }, { provide: APP_GUARD, useClass: RouteGuard }],

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import {
   addressProblem,
   createForwarding,
-  createForwards,
   createPost,
   createWebhooks,
   forwardStreams,
@@ -30,27 +29,23 @@ import {
   createSettlement,
 } from '#ledger'
 import { createCallbackReader, maxQueueMs } from '#live-engine'
-import { addressHere, inTime, type ApiKeys, type HealthCheck, type Settings } from '#platform'
+import { addressHere, inTime, type ApiKeys, type Settings } from '#platform'
 import { projectionDefinitions } from '#store/projections'
 import { isPlausible } from '#room'
 import { checkpointStream, createAuditor, openCheckpointStream } from '#audit'
 import type { Adapters, Log } from './startup/adapters.js'
-import { auditCheck, measureAudit } from './health/audit-health.js'
 import { createLineSender } from './audit/export/send-lines.js'
 import { createCallbackMonitor, openArrivals } from './callbacks/callback-monitor.js'
-import { createCallbackConfigCheck } from './callbacks/config-check.js'
-import { createConsumerLags } from './feed/consumer-view.js'
-import { countLook, measureDrift, measureFeed, measureProgress, measureConfirmed } from './health/ledger-metrics.js'
+import { createReaders } from './feed/readers.js'
 import { createStreams } from './feed/send-stream.js'
-import { countForward, forwardsCheck, measureForwards } from './health/forward-metrics.js'
-import { createChecks, driftCheck } from './health/checks.js'
+import { createChecks } from './health/checks.js'
+import { countAttempt, countForward, countLook, measureConfirmed } from './health/counters.js'
+import { measure } from './health/gauges.js'
 import { createIndexLag } from './health/lag.js'
-import { measureVendor } from './health/vendor-metrics.js'
 import { createForgetting } from './operating/forgetting.js'
 import { createReviver } from './operating/revive-projections.js'
 import { createStatus } from './operating/status.js'
 import type { Audit, Callbacks, Deliveries, FeedServices, Operations, Rooms } from './parts.js'
-import { countAttempt, createWebhookStates, measureWebhooks, webhooksCheck } from './health/webhook-health.js'
 
 /**
  * Calls that the vendor has not answered so long after the order to stop stay open for the next start: ten seconds are promised for all.
@@ -90,7 +85,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     now,
     log: (level, message) => log(level, `audit: ${message}`),
   })
-  const reviver = createReviver({ projections, log })
+  const reviver = createReviver(projections, log)
 
   const rooms: Rooms = {
     ledger,
@@ -117,34 +112,31 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     log: (message) => log('error', `feed: ${message}`),
   })
   const forConsumers = { store, locate: feed.locate, now }
-  const feedServices: FeedServices = {
-    address,
-    feed,
-    streams: createStreams({ onBroken: (error) => log('error', `feed: a stream was broken off: ${(error as Error).message}`) }),
-    consumers: createConsumers(forConsumers),
-  }
-  const registered = createConsumers({ ...forConsumers, streams: webhookStreams })
+  const consumers = createReaders('consumer', feed, createConsumers(forConsumers))
+  const registered = createReaders('webhook', feed, createConsumers({ ...forConsumers, streams: webhookStreams }))
+  const streams = createStreams({ onBroken: (error) => log('error', `feed: a stream was broken off: ${(error as Error).message}`) })
+  const feedServices: FeedServices = { address, feed, streams, consumers }
   const sender = createPost(settings.deliveryAllow)
   // One file has one process: nobody else could deliver.
   const delivering = {
     me: settings.eventStore.kind === 'sqlite' ? undefined : randomUUID(),
     log: (message: string) => log('warn', message),
   }
-  const webhooks = createWebhooks({ ...delivering, consumers: registered, feed, post: sender.post, onAttempt: countAttempt })
-  const webhookStates = createWebhookStates({ feed, registered })
-  const backends = {
+  const webhooks = createWebhooks({ ...delivering, consumers: registered, feed, post: sender.post, sdkAppId, onAttempt: countAttempt })
+  const forwarding = createForwarding({
+    ...delivering,
     store,
     consumers: createConsumers({ ...forConsumers, streams: forwardStreams }),
     prefixes: callbackStreams,
     since: feed.since,
-  }
-  const forwarding = createForwarding({ ...delivering, ...backends, urls: settings.live.callbackForwardUrls, onAttempt: countForward })
-  const forwards = createForwards({ ...backends, targets: forwarding.targets })
+    urls: settings.live.callbackForwardUrls,
+    onAttempt: countForward,
+  })
   const deliveries: Deliveries = {
+    feed,
+    registered,
     webhooks,
     forwarding,
-    forwards,
-    registered,
     addressProblem: (url) => addressProblem(url, settings.deliveryAllow),
   }
   const audit: Audit = {
@@ -162,16 +154,6 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     review: createReviews(store, { sdkAppId, now }),
   }
 
-  const auditHealth = { store, auditLog, auditor, now }
-  const checks: readonly HealthCheck[] = [
-    ...createChecks({ store, directory, projections, live }),
-    auditCheck(auditHealth),
-    driftCheck(driftHold),
-    webhooksCheck(webhookStates),
-    ...(forwarding.targets.length > 0 ? [forwardsCheck(forwards)] : []),
-    createCallbackConfigCheck({ live, settings, monitor: callbacks.monitor }),
-  ]
-  const consumerLags = createConsumerLags(feedServices)
   const forget = (): void => {
     feed.forget()
     // The projections of a server know only the old events.
@@ -201,6 +183,10 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   }
   const erasures = createErasures({ ...erasing, cursors: feed.cursors })
   const retention = createRetention({ ...erasing, directory, days: settings.retentionDays })
+  const { monitor } = callbacks
+  const observed = { ...adapters, settings, auditor, settlement, retention, monitor, streams, consumers, registered, forwarding, now }
+  const checks = createChecks(observed)
+  measure(observed)
   const operations: Operations = {
     erasures,
     forgetAtSandbox: async (account) => {
@@ -210,36 +196,13 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
       )
     },
     remaining: () =>
-      remainingAfterErasure({
-        consumers: feedServices.consumers,
-        webhooks: registered,
-        keepsOriginals: settings.eventStore.kind === 'eventstoredb',
-      }),
+      remainingAfterErasure({ consumers, webhooks: registered, keepsOriginals: settings.eventStore.kind === 'eventstoredb' }),
     run: createOperationRunner({ ...settling, store, requireReason, askAbout, stopping: stopping.signal }),
     settling,
     driftHold,
-    status: createStatus({
-      ...adapters,
-      settings,
-      checks,
-      auditor,
-      driftHold,
-      consumerLags,
-      webhookStates,
-      forwards,
-      retention,
-      now,
-      monitor: callbacks.monitor,
-    }),
+    status: createStatus(observed, checks),
     apiKeys: () => apiKeys?.list() ?? [],
   }
-  measureDrift(settlement)
-  measureFeed(feedServices, consumerLags)
-  measureWebhooks(webhookStates)
-  measureProgress({ store, directory, projections })
-  measureVendor(live)
-  measureForwards(forwards)
-  measureAudit(auditHealth)
   return {
     rooms,
     operations,

@@ -1,8 +1,8 @@
 import type { Auditor, AuditLog, CheckpointStream } from '#audit'
-import type { Forwarding, Forwards, Webhooks } from '#feed/deliveries'
+import type { Forwarding, Webhooks } from '#feed/deliveries'
 import type { Directory } from '#index'
 import type { EventStore } from '#store'
-import type { Consumers, Feed } from '#feed'
+import type { Feed } from '#feed'
 import type {
   AccessLog,
   Anomalies,
@@ -23,9 +23,10 @@ import type { Projections } from '#store/projections'
 import type { CallbackMonitor } from './callbacks/callback-monitor.js'
 import type { LineSender } from './audit/export/send-lines.js'
 import type { Signing } from './audit/open-signing.js'
+import type { Readers } from './feed/readers.js'
 import type { Streams } from './feed/send-stream.js'
 import type { IndexLag } from './health/lag.js'
-import type { StatusReader } from './operating/status.js'
+import type { ServiceStatus } from './operating/status.js'
 
 // The parts that the modules are built on, in groups. Each is a token for Nest by itself; `compose.ts` makes them.
 
@@ -42,7 +43,7 @@ export abstract class Operations {
   abstract readonly run: OperationRunner
   abstract readonly settling: ReconcileParts
   abstract readonly driftHold: DriftHold
-  abstract readonly status: StatusReader
+  abstract readonly status: () => Promise<ServiceStatus>
   abstract readonly apiKeys: () => readonly KnownKey[]
   abstract readonly erasures: Erasures
   /** The stand-in of the vendor keeps its state beside the ledger. */
@@ -63,16 +64,16 @@ export abstract class FeedServices {
   abstract readonly address: { url: string }
   abstract readonly feed: Feed
   abstract readonly streams: Streams
-  abstract readonly consumers: Consumers
+  abstract readonly consumers: Readers
 }
 
 export abstract class Deliveries {
+  abstract readonly feed: Feed
   abstract readonly webhooks: Webhooks
   /** To the backends that have had the vendor's callbacks before. */
   abstract readonly forwarding: Forwarding
-  abstract readonly forwards: Forwards
   /** The settings and the progress of the webhooks. */
-  abstract readonly registered: Consumers
+  abstract readonly registered: Readers
   /** Says why events cannot go to an address. */
   abstract readonly addressProblem: (url: string) => string | undefined
 }

@@ -5,7 +5,7 @@ import type { Directory } from '#index'
 import type { EventStore } from '#store'
 import { MetricsController } from '#platform'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import { measureProgress } from '../src/health/ledger-metrics.js'
+import { measureProgress } from '../src/health/gauges.js'
 
 const state = (name: string, more: Partial<ProjectionStatus> = {}): ProjectionStatus => ({
   name,

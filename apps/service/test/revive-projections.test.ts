@@ -35,7 +35,7 @@ describe('a projection that faulted', () => {
   it('given one fault, when some time goes by, then it runs again, was enabled once, and the log names the reason', async () => {
     const { projections, enabled } = faultingProjections(1)
     const lines: string[] = []
-    const reviver = createReviver({ projections, log: (level, message) => lines.push(`${level}: ${message}`), everyMs: 1_000 })
+    const reviver = createReviver(projections, (level, message) => lines.push(`${level}: ${message}`))
     reviver.start()
     await vi.advanceTimersByTimeAsync(60_000)
     await reviver.stop()
@@ -45,7 +45,7 @@ describe('a projection that faulted', () => {
 
   it('given one that faults on and on, then it is tried ever less often', async () => {
     const { projections, enabled } = faultingProjections(Infinity)
-    const reviver = createReviver({ projections, log: () => undefined, everyMs: 1_000 })
+    const reviver = createReviver(projections, () => undefined)
     reviver.start()
     await vi.advanceTimersByTimeAsync(10_000)
     const soon = enabled.length
@@ -64,7 +64,7 @@ describe('a projection that faulted', () => {
       if ((refusals -= 1) >= 0) throw new Error('no leader')
       await projections.enable(name)
     }
-    const reviver = createReviver({ projections: { ...projections, enable }, log: () => undefined, everyMs: 1_000 })
+    const reviver = createReviver({ ...projections, enable }, () => undefined)
     reviver.start()
     await vi.advanceTimersByTimeAsync(9_000)
     await reviver.stop()
@@ -79,7 +79,7 @@ describe('a projection that faulted', () => {
         throw new Error('away')
       },
     } as unknown as Projections
-    const reviver = createReviver({ projections, log: () => undefined, everyMs: 1_000 })
+    const reviver = createReviver(projections, () => undefined)
     reviver.start()
     await vi.advanceTimersByTimeAsync(5_000)
     await reviver.stop()

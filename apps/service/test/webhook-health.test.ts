@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
-import { findFailing } from '../src/health/webhook-health.js'
+import { findFailing } from '../src/health/deliveries.js'
 
-it('given webhooks in every state, then those that fail or were given up are named, the one that has waited longest first', async () => {
-  const states = async () => [
+it('given webhooks in every state, then those that fail or were given up are named, the one that has waited longest first', () => {
+  const states = [
     { name: 'working', state: 'active', lag: 0, since: undefined } as const,
     { name: 'billing', state: 'failing', lag: 1, since: '2026-03-26T17:00:00.000Z' } as const,
     { name: 'resting', state: 'paused', lag: 9, since: '2026-03-01T17:00:00.000Z' } as const,
     { name: 'crm', state: 'failed', lag: 5, since: '2026-03-20T17:00:00.000Z' } as const,
   ]
-  expect(await findFailing(states)).toEqual([
+  expect(findFailing(states)).toEqual([
     { name: 'crm', state: 'failed', since: '2026-03-20T17:00:00.000Z' },
     { name: 'billing', state: 'failing', since: '2026-03-26T17:00:00.000Z' },
   ])

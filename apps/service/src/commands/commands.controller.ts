@@ -1,4 +1,4 @@
-import { Body, Controller, Delete, Patch, Post, Put, Query, Res } from '@nestjs/common'
+import { Body, Controller, Delete, Module, Patch, Post, Put, Query, Res } from '@nestjs/common'
 import { CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import { ApiHeader, ApiOperation, ApiPropertyOptional, ApiTags, IntersectionType, OmitType } from '@nestjs/swagger'
 import { ArrayMaxSize, IsArray, IsInt, IsString, Max, MaxLength, Min } from 'class-validator'
@@ -147,8 +147,6 @@ class DestroyRoomHandler implements ICommandHandler<DestroyRoom> {
   }
 }
 
-export const commandHandlers = [CreateRoomHandler, UpdateRoomHandler, ChangeOwnerHandler, DestroyRoomHandler]
-
 /** Commands: each becomes an operation, is sent to the vendor, and answers with that operation. */
 @ApiTags('commands')
 @ApiHeader({ name: 'Idempotency-Key', required: false, description: 'Same key, body and On-Behalf-Of: the same operation, for good.' })
@@ -207,3 +205,6 @@ export class CommandsController {
     return answerWith(reply, await this.commands.execute(new DestroyRoom({ roomId, query, asked })))
   }
 }
+
+@Module({ controllers: [CommandsController], providers: [CreateRoomHandler, UpdateRoomHandler, ChangeOwnerHandler, DestroyRoomHandler] })
+export class CommandsModule {}

@@ -3,18 +3,17 @@ import { CommandBus, CommandHandler, type ICommandHandler, type IQueryHandler, Q
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { Matches, NotEquals } from 'class-validator'
 import type { FastifyReply } from 'fastify'
-import { decodeCursor, encodeCursor } from '#store'
-import { type Moved, now, type Page as EventsPage, type Registration } from '#feed'
+import { type Moved, now, type Page as EventsPage } from '#feed'
 import { isRefusal, type Page } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
 import { eventTypes } from '#room'
-import { OptionalList, OptionalNumber, OptionalText, Text, usualLimit } from '../http/fields.js'
+import { OptionalList, Text, usualLimit } from '../http/fields.js'
 import { CommandWith, QueryWith } from '../http/messages.js'
 import { FeedServices } from '../parts.js'
 import { orProblem, type Refused } from '../http/refusals.js'
-import { budgets, findOwn, mayUse, NameOf, presentConsumer, type PresentedConsumer, viewsOf, withWaiting } from './consumer-view.js'
-import { maxCursor, PageBounds, placeOf } from './events.controller.js'
-import { goneSignal, sendPage } from './send-page.js'
+import { ShortListQuery } from '../http/short-list.js'
+import { goneSignal, maxCursor, PageBounds, placeOf, sendPage } from './events.controller.js'
+import { NameOf, presentConsumer, type PresentedConsumer } from './readers.js'
 
 export class ConsumerBody {
   @Text(maxCursor, 'Where it begins: `start`, `now` (what comes after this request), behind the event of a cursor, or at a time.')
@@ -37,40 +36,30 @@ export class SeekBody {
 class RegisterConsumer extends CommandWith<{ name: string; body: ConsumerBody; by: Requester }, 'new' | 'same' | Refused> {}
 
 @CommandHandler(RegisterConsumer)
-export class RegisterConsumerHandler implements ICommandHandler<RegisterConsumer> {
+class RegisterConsumerHandler implements ICommandHandler<RegisterConsumer> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { name, body, by } }: RegisterConsumer): Promise<'new' | 'same' | Refused> {
     const { consumers, feed } = this.feedServices
     const { from, types } = body
     const place = await placeOf(feed, from, 'from')
-    if (isRefusal(place)) return place
-    const verdict = await consumers.register({ name, from, cursor: place.cursor, types, createdBy: { ...by } })
-    if (verdict === 'too-many' || verdict === 'too-many-of-one') return { refused: 'too-many-consumers', ofOne: verdict !== 'too-many' }
-    const known = verdict === 'same' ? await consumers.find(name) : undefined
-    return verdict === 'exists' || (known && !mayUse(known.registration, by)) ? { refused: 'consumer-exists', name } : verdict
+    return isRefusal(place) ? place : consumers.registerOwn({ name, from, cursor: place.cursor, types }, by)
   }
 }
 
 type MovedConsumer = Readonly<Record<'name' | 'position' | 'delivered', string>>
 
-interface Move {
-  readonly name: string
-  /** `acknowledge`: all up to there is done with. `seek`: it reads on from there, forward or back. */
-  readonly how: 'acknowledge' | 'seek'
-  readonly to: string
-  readonly by: Requester
-}
-class MoveConsumer extends CommandWith<Move, MovedConsumer | Refused> {}
+/** `acknowledge`: all up to there is done with. `seek`: it reads on from there, forward or back. */
+class MoveConsumer extends CommandWith<{ name: string; how: 'acknowledge' | 'seek'; to: string; by: Requester }, MovedConsumer | Refused> {}
 
 @CommandHandler(MoveConsumer)
-export class MoveConsumerHandler implements ICommandHandler<MoveConsumer> {
+class MoveConsumerHandler implements ICommandHandler<MoveConsumer> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { name, how, to, by } }: MoveConsumer): Promise<MovedConsumer | Refused> {
     const { consumers, feed } = this.feedServices
-    const view = await findOwn('consumer', consumers, name, by)
-    if (isRefusal(view)) return view
+    const found = await consumers.findOwn(name, by)
+    if (isRefusal(found)) return found
     const place = await placeOf(feed, to, how === 'seek' ? 'to' : 'cursor')
     if (isRefusal(place)) return place
     const moved = await consumers[how](name, place)
@@ -81,91 +70,62 @@ export class MoveConsumerHandler implements ICommandHandler<MoveConsumer> {
 class RemoveConsumer extends CommandWith<{ name: string; by: Requester }, Refused | undefined> {}
 
 @CommandHandler(RemoveConsumer)
-export class RemoveConsumerHandler implements ICommandHandler<RemoveConsumer> {
+class RemoveConsumerHandler implements ICommandHandler<RemoveConsumer> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { name, by } }: RemoveConsumer): Promise<Refused | undefined> {
     const { consumers } = this.feedServices
-    const view = await findOwn('consumer', consumers, name, by)
-    if (isRefusal(view)) return view
+    const found = await consumers.findOwn(name, by)
+    if (isRefusal(found)) return found
     return (await consumers.remove(name, { ...by })) ? undefined : { refused: 'unknown-consumer', name }
   }
 }
 
 const toRefusal = (problem: Extract<Moved, { ok: false }>['problem'], name: string): Refused => {
-  switch (problem) {
-    case 'unknown':
-      return { refused: 'unknown-consumer', name }
-    case 'backwards':
-    case 'beyond-delivery':
-      return { refused: `ack-${problem}` }
-    default:
-      return { refused: 'bad-place', field: 'position', problem }
-  }
+  if (problem === 'unknown') return { refused: 'unknown-consumer', name }
+  if (problem === 'backwards' || problem === 'beyond-delivery') return { refused: `ack-${problem}` }
+  return { refused: 'bad-place', field: 'position', problem }
 }
 
-export class ConsumersQuery {
-  @OptionalNumber(1, 500, 'Items in the answer, 1 to 500; default 50.') limit?: number
-  @OptionalText(maxCursor, 'nextCursor of the page before.') cursor?: string
-}
-
-/** A page of the consumers, or webhooks, that a credential may use. */
-export const pageByName = (all: readonly Registration[], { limit = usualLimit, cursor }: ConsumersQuery, by: Requester) => {
-  const [after] = cursor === undefined ? [''] : (decodeCursor(cursor, ['text']) ?? [])
-  if (after === undefined) return { refused: 'bad-cursor' } as const
-  const rest = all.filter((one) => one.name > after && mayUse(one, by))
-  const registrations = rest.slice(0, limit)
-  return { registrations, nextCursor: rest.length > limit ? encodeCursor(registrations.at(-1)!.name) : null }
-}
-
-class ListConsumers extends QueryWith<{ query: ConsumersQuery; by: Requester }, Page<PresentedConsumer> | Refused> {}
+class ListConsumers extends QueryWith<{ query: ShortListQuery; by: Requester }, Page<PresentedConsumer> | Refused> {}
 
 @QueryHandler(ListConsumers)
-export class ListConsumersHandler implements IQueryHandler<ListConsumers> {
+class ListConsumersHandler implements IQueryHandler<ListConsumers> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { query, by } }: ListConsumers): Promise<Page<PresentedConsumer> | Refused> {
-    const { consumers, feed } = this.feedServices
-    const page = pageByName(await consumers.list(), query, by)
+    const { consumers } = this.feedServices
+    const page = await consumers.listOwn(query, by)
     if (isRefusal(page)) return page
-    const views = await viewsOf(consumers, page.registrations)
-    return { items: (await withWaiting(feed, views, budgets.many)).map(presentConsumer), nextCursor: page.nextCursor }
+    return { items: (await consumers.countMany(page.registrations)).map(presentConsumer), nextCursor: page.nextCursor }
   }
 }
 
 class FindConsumer extends QueryWith<{ name: string; by: Requester }, PresentedConsumer | Refused> {}
 
 @QueryHandler(FindConsumer)
-export class FindConsumerHandler implements IQueryHandler<FindConsumer> {
+class FindConsumerHandler implements IQueryHandler<FindConsumer> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { name, by } }: FindConsumer): Promise<PresentedConsumer | Refused> {
-    const { consumers, feed } = this.feedServices
-    const view = await findOwn('consumer', consumers, name, by)
-    if (isRefusal(view)) return view
-    const [located] = await withWaiting(feed, [view], budgets.one)
-    return presentConsumer(located!)
+    const { consumers } = this.feedServices
+    const found = await consumers.findOwn(name, by)
+    return isRefusal(found) ? found : presentConsumer(await consumers.countOne(found))
   }
 }
 
-interface Reading {
-  readonly name: string
-  readonly query: PageBounds
-  readonly by: Requester
-  readonly gone: AbortSignal
-}
-class ReadConsumerEvents extends QueryWith<Reading, EventsPage | Refused> {}
+class ReadConsumerEvents extends QueryWith<{ name: string; query: PageBounds; by: Requester; gone: AbortSignal }, EventsPage | Refused> {}
 
 /** Events behind what a consumer has acknowledged. That they are given out is recorded before they are. */
 @QueryHandler(ReadConsumerEvents)
-export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEvents> {
+class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEvents> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { name, query, by, gone } }: ReadConsumerEvents): Promise<EventsPage | Refused> {
     const { consumers, feed } = this.feedServices
-    const view = await findOwn('consumer', consumers, name, by)
-    if (isRefusal(view)) return view
-    const { registration, progress } = view
+    const found = await consumers.findOwn(name, by)
+    if (isRefusal(found)) return found
+    const { registration, progress } = found
     const from = await placeOf(feed, progress.acked, 'position')
     if (isRefusal(from)) return from
     const { limit = usualLimit, wait = 0 } = query
@@ -175,6 +135,15 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
     return moved.ok ? page : toRefusal(moved.problem, name)
   }
 }
+
+export const consumerHandlers = [
+  RegisterConsumerHandler,
+  MoveConsumerHandler,
+  RemoveConsumerHandler,
+  ListConsumersHandler,
+  FindConsumerHandler,
+  ReadConsumerEventsHandler,
+]
 
 /** Readers of the feed whose place the service keeps. Each belongs to the credential that made it. */
 @ApiTags('feed')
@@ -192,7 +161,7 @@ export class ConsumersController {
     description:
       'With the scope `admin`: those of all. `lag` is exact for those that are near the end of the feed; with `lagIsAtLeast` there may be more.',
   })
-  async listConsumers(@Query() query: ConsumersQuery, @CurrentRequester() by: Requester) {
+  async listConsumers(@Query() query: ShortListQuery, @CurrentRequester() by: Requester) {
     return orProblem(await this.queries.execute(new ListConsumers({ query, by })))
   }
 

@@ -3,7 +3,7 @@ import { type IQueryHandler, QueryBus, QueryHandler } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags, IntersectionType } from '@nestjs/swagger'
 import { IsString } from 'class-validator'
 import type { FastifyReply } from 'fastify'
-import type { Feed, Page, Place } from '#feed'
+import type { CloudEvent, Feed, Page, Place } from '#feed'
 import { isRefusal, toUtc } from '#ledger'
 import { type Authenticated, KeyInQuery, Optional, RequireScopes } from '#platform'
 import { eventTypes } from '#room'
@@ -11,7 +11,6 @@ import { OptionalChoices, OptionalNumber, OptionalText, usualLimit } from '../ht
 import { QueryWith } from '../http/messages.js'
 import { FeedServices } from '../parts.js'
 import { orProblem, type Refused } from '../http/refusals.js'
-import { goneSignal, sendPage } from './send-page.js'
 
 /** Finds what a cursor names; a time stands for the place before the first event that was recorded then or later. */
 export const placeOf = async (feed: Feed, cursor: string, field: string): Promise<Place | Refused> => {
@@ -21,29 +20,46 @@ export const placeOf = async (feed: Feed, cursor: string, field: string): Promis
   return located.ok ? located.place : { refused: 'bad-place', field, problem: located.problem }
 }
 
+export interface EventsPage {
+  readonly events: readonly CloudEvent[]
+  /** Read on behind it. */
+  readonly cursor: string
+}
+
+/** Aborts when the client has disconnected: no answer is needed then. */
+export const goneSignal = (reply: FastifyReply): AbortSignal => {
+  const gone = new AbortController()
+  reply.raw.once('close', () => gone.abort())
+  return gone.signal
+}
+
+/** Answers with a page. The events are JSON already: to read them in only to write them out again would double the work. */
+export const sendPage = (reply: FastifyReply, { events, place }: Page): void =>
+  void reply
+    .header('Content-Type', 'application/json; charset=utf-8')
+    .send(`{"events":[${events.join(',')}],"cursor":${JSON.stringify(place.cursor)}}`)
+
 /** Longer than any cursor: a room id may be 48 bytes. */
 export const maxCursor = 200
 /** Seconds. */
 const maxWait = 30
 
-class EventFilters {
-  @OptionalChoices(eventTypes, 'Types of event') types?: string[]
-  @OptionalText(48, 'Events of this room alone.') roomId?: string
-}
-class FromQuery {
+class WantedEvents {
   @OptionalText(maxCursor, 'Events behind this one: a cursor, `start` (default) or `now`; or a time: from the first event recorded then.')
   after?: string
+  @OptionalChoices(eventTypes, 'Types of event') types?: string[]
+  @OptionalText(48, 'Events of this room alone.') roomId?: string
 }
 export class PageBounds {
   @OptionalNumber(1, 500, 'Events in the answer, 1 to 500; default 50.') limit?: number
   @OptionalNumber(0, maxWait, 'Seconds to wait for an event where there is none yet, 0 (default) to 30.') wait?: number
 }
-class EventsQuery extends IntersectionType(FromQuery, EventFilters, PageBounds) {}
+class EventsQuery extends IntersectionType(WantedEvents, PageBounds) {}
 /** `gone`: the client has gone, and is not waited for. */
 class ReadEvents extends QueryWith<{ query: EventsQuery; gone: AbortSignal }, Page | Refused> {}
 
 @QueryHandler(ReadEvents)
-export class ReadEventsHandler implements IQueryHandler<ReadEvents> {
+class ReadEventsHandler implements IQueryHandler<ReadEvents> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { query, gone } }: ReadEvents): Promise<Page | Refused> {
@@ -54,16 +70,13 @@ export class ReadEventsHandler implements IQueryHandler<ReadEvents> {
   }
 }
 
-class ResumeQuery {
+class StreamFields {
   @OptionalText(maxCursor, 'As the header `Last-Event-ID`, which goes before it: for clients that cannot send one.')
   lastEventId?: string
-}
-
-/** The guard has read it: it must only be known here. */
-class WhoQuery {
+  /** The guard has read it: it must only be known here. */
   @Optional() @IsString() access_token?: string
 }
-class StreamQuery extends IntersectionType(FromQuery, EventFilters, ResumeQuery, WhoQuery) {}
+class StreamQuery extends IntersectionType(WantedEvents, StreamFields) {}
 
 /** The text of an event stream, without end until the signal is given. */
 type EventStream = (gone: AbortSignal) => AsyncIterable<Buffer>
@@ -72,7 +85,7 @@ type EventStream = (gone: AbortSignal) => AsyncIterable<Buffer>
 class FollowEvents extends QueryWith<{ query: StreamQuery; lastRead: string | undefined }, EventStream | Refused> {}
 
 @QueryHandler(FollowEvents)
-export class FollowEventsHandler implements IQueryHandler<FollowEvents> {
+class FollowEventsHandler implements IQueryHandler<FollowEvents> {
   constructor(private readonly feedServices: FeedServices) {}
 
   async execute({ given: { query, lastRead } }: FollowEvents): Promise<EventStream | Refused> {
@@ -83,6 +96,8 @@ export class FollowEventsHandler implements IQueryHandler<FollowEvents> {
     return isRefusal(from) ? from : (signal) => feed.follow({ from, filter: { types, roomId }, signal })
   }
 }
+
+export const eventHandlers = [ReadEventsHandler, FollowEventsHandler]
 
 @ApiTags('feed')
 @RequireScopes('events:read')

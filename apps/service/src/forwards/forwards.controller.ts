@@ -26,7 +26,7 @@ export class ForwardsController {
     description: 'Those in LIVE_CALLBACK_FORWARD_URL. Addresses are shown without their query.',
   })
   async listForwards() {
-    return { items: await this.deliveries.forwards.list() }
+    return { items: await this.deliveries.forwarding.list() }
   }
 
   @Post(':name/skip')
@@ -36,12 +36,12 @@ export class ForwardsController {
     @PathParameter('name', 'Name of the backend, as it is listed.', () => undefined) name: string,
     @Body() { callback }: SkipBody,
   ) {
-    const { forwards } = this.deliveries
-    const problem = await forwards.skip(name, callback)
+    const { forwarding } = this.deliveries
+    const problem = await forwarding.skip(name, callback)
     if (problem === 'target') orProblem({ refused: 'unknown-forward', name })
     else if (problem === 'callback')
       orProblem({ refused: 'bad-field', field: 'callback', message: 'must be one that the ledger holds, or now' })
     else if (problem) orProblem({ refused: 'not-skipped', field: 'callback', problem })
-    return { items: await forwards.list() }
+    return { items: await forwarding.list() }
   }
 }

@@ -2,13 +2,8 @@ import { nextPause } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import type { Log } from '../startup/adapters.js'
 
-interface ReviveParts {
-  readonly projections: Projections
-  readonly log: Log
-  /** Milliseconds between two looks. */
-  readonly everyMs?: number
-}
-
+/** Milliseconds between two looks. */
+const everyMs = 1_000
 const maxWaitMs = 300_000
 /** Milliseconds that one may be stopped: a rebuild, or another release that deploys its text, stops it for a moment. */
 const graceMs = 5_000
@@ -18,7 +13,7 @@ const graceMs = 5_000
  * moment faults one that has nothing wrong with it (EventStoreDB gives a handler 250 ms), and leaves it so for good; and people stop
  * what they do not know. It goes on from its checkpoint, so nothing is missed or emitted twice.
  */
-export const createReviver = ({ projections, log, everyMs = 1_000 }: ReviveParts) => {
+export const createReviver = (projections: Projections, log: Log) => {
   const down = new Map<string, { waitMs: number; at: number }>()
   let timer: NodeJS.Timeout | undefined
   let running: Promise<void> | undefined

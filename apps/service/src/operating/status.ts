@@ -1,42 +1,22 @@
 import { statSync } from 'node:fs'
 import { inTime, productionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
-import type { Auditor } from '#audit'
-import type { Adapters } from '../startup/adapters.js'
-import type { CallbackMonitor } from '../callbacks/callback-monitor.js'
-import type { ConsumerLags } from '../feed/consumer-view.js'
-import { shareAnswer } from '../health/share-answer.js'
-import { countBackends } from '../health/forward-metrics.js'
+import type { Observed } from '../health/checks.js'
+import { countBackends, countStates, findFailing, readWebhookStates } from '../health/deliveries.js'
 import { lagOf } from '../health/lag.js'
+import { shareAnswer } from '../health/share-answer.js'
 import { version } from '../package.js'
-import type { DriftHold, Retention } from '#ledger'
-import type { Forwards } from '#feed/deliveries'
-import { countStates, findFailing, type WebhookStates } from '../health/webhook-health.js'
-
-interface Parts extends Pick<Adapters, 'store' | 'projections' | 'directory' | 'auditLog' | 'live'> {
-  readonly settings: Settings
-  readonly checks: readonly HealthCheck[]
-  readonly auditor: Auditor
-  readonly driftHold: DriftHold
-  readonly monitor: Pick<CallbackMonitor, 'lastReceived' | 'unreportedChanges'>
-  readonly consumerLags: ConsumerLags
-  readonly webhookStates: WebhookStates
-  readonly forwards: Forwards
-  readonly retention: Retention
-  /** RFC 3339. */
-  readonly now: () => string
-}
 
 /** Milliseconds for the store or the vendor to answer. */
 const timeoutMs = 5_000
 
 /** The status of all parts of the service in one answer, which concurrent callers share. */
-export const createStatus = (parts: Parts) => {
-  const { settings, store, projections, directory, auditLog, live, auditor, monitor, webhookStates, now } = parts
+export const createStatus = (parts: Observed, checks: readonly HealthCheck[]) => {
+  const { settings, store, projections, directory, auditLog, live, auditor, monitor, now } = parts
   const startedAt = now()
   const checklist: readonly ChecklistItem[] = productionChecklist(settings)
 
   const isHealthy = async (name: string): Promise<boolean> => {
-    const check = parts.checks.find((one) => one.name === name)!
+    const check = checks.find((one) => one.name === name)!
     const result = await inTime(timeoutMs, () => check.check()).catch(() => undefined)
     return result?.ok === true
   }
@@ -44,7 +24,7 @@ export const createStatus = (parts: Parts) => {
     lag: lagOf({ position, head, caughtUp: false }),
     rebuilding: !caughtUp,
   })
-  const checkpointOf = ({ last, refused }: ReturnType<Auditor['status']>) => ({
+  const checkpointOf = ({ last, refused }: ReturnType<typeof auditor.status>) => ({
     last: last
       ? {
           size: last.size,
@@ -56,14 +36,13 @@ export const createStatus = (parts: Parts) => {
   })
 
   const read = async () => {
-    const [head, states, drift, waiting, deliveries, notTaken, passedOn, isStoreHealthy, isVendorHealthy] = await Promise.all([
+    const [head, states, drift, waiting, webhooks, passedOn, isStoreHealthy, isVendorHealthy] = await Promise.all([
       store.head(),
       projections.status(),
-      parts.driftHold.read(),
-      parts.consumerLags(),
-      countStates(webhookStates),
-      findFailing(webhookStates),
-      countBackends(parts.forwards),
+      parts.settlement.driftHold.read(),
+      parts.consumers.countAll(),
+      readWebhookStates(parts.registered),
+      countBackends(parts.forwarding),
       isHealthy('store'),
       isHealthy('vendor'),
     ])
@@ -120,7 +99,7 @@ export const createStatus = (parts: Parts) => {
        * Webhooks by state. `failing`: something is not taken at the moment, and tried again. `failed`: given up. `notTaken` names both,
        * with the time since when the oldest event waits.
        */
-      deliveries: { ...deliveries, notTaken },
+      deliveries: { ...countStates(webhooks), notTaken: findFailing(webhooks) },
       /** Backends that callbacks are passed on to. `behind`: something has been waiting for more than a minute. */
       forwards: passedOn,
       /** Rooms that ended longer ago are emptied; null: never. */
@@ -132,9 +111,8 @@ export const createStatus = (parts: Parts) => {
   }
   return shareAnswer(read)
 }
-export type StatusReader = ReturnType<typeof createStatus>
 /** How an instance of the service is. What counts from a start, counts from its own. */
-export interface ServiceStatus extends Awaited<ReturnType<StatusReader>> {}
+export interface ServiceStatus extends Awaited<ReturnType<ReturnType<typeof createStatus>>> {}
 
 const sizeOf = ({ eventStore }: Settings): number | null =>
   eventStore.kind === 'sqlite' ? (statSync(eventStore.path, { throwIfNoEntry: false })?.size ?? null) : null

@@ -1,28 +1,13 @@
-import type { Directory } from '#index'
-import type { EventStore } from '#store'
-import { createLiveEngine, type LiveEngine } from '#live-engine'
+import { createLiveEngine } from '#live-engine'
 import type { Settings } from '#platform/settings'
-import type { Projections } from '#store/projections'
 import { moveDerivedFiles, removeDerivedFile } from '#index/derived'
 import { namingStoreIfUnavailable, openLedger } from '#ledger/open'
-import { openSink, type AuditLog, type CheckpointSink } from '#audit'
-import { openSigning, type Signing } from '../audit/open-signing.js'
-import { startReadSide, type ReadSide } from '../read-side/open-read-side.js'
-import type { Tracing } from '../tracing/tracing.js'
+import { openSink } from '#audit'
+import { openSigning } from '../audit/open-signing.js'
+import { startReadSide } from '../read-side/open-read-side.js'
 
 /** The outside world, as the settings choose it. */
-export interface Adapters {
-  readonly store: EventStore
-  readonly directory: Directory
-  readonly projections: Projections
-  readonly live: LiveEngine
-  readonly auditLog: AuditLog
-  readonly readSide: Pick<ReadSide, 'stop'>
-  readonly signing: Signing
-  readonly sink: CheckpointSink | undefined
-  /** Undefined: tracing is off, and its libraries are not loaded. */
-  readonly tracing: Tracing | undefined
-}
+export type Adapters = Readonly<Awaited<ReturnType<typeof openAdapters>>>
 
 export type Log = (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void
 
@@ -30,7 +15,7 @@ export type Log = (level: 'debug' | 'info' | 'warn' | 'error', message: string) 
  * Opens the adapters that the settings name. The order matters: everything else reads from the store.
  * @param meanwhile may keep this thread busy: it is called while the one of the read side gets ready
  */
-export const openAdapters = async (settings: Settings, log: Log, meanwhile: () => Promise<unknown>): Promise<Adapters> => {
+export const openAdapters = async (settings: Settings, log: Log, meanwhile: () => Promise<unknown>) => {
   const { dataDir, audit, live } = settings
   // There is no logger before the service is there.
   const waiting = (message: string) => process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for it\n`)
@@ -42,7 +27,7 @@ export const openAdapters = async (settings: Settings, log: Log, meanwhile: () =
     removeDerivedFile(dataDir, 'projections')
     const [readSide] = await Promise.all([startReadSide({ eventStore: settings.eventStore, dataDir }, store, log), meanwhile()])
     // It needs the framework.
-    const { watchVendor } = await import('../health/vendor-metrics.js')
+    const { watchVendor } = await import('../health/counters.js')
     const { tracesEndpoint } = settings
     const tracing =
       tracesEndpoint === undefined ? undefined : (await import('../tracing/tracing.js')).createTracing(tracesEndpoint, live.baseUrl, log)
@@ -55,6 +40,7 @@ export const openAdapters = async (settings: Settings, log: Log, meanwhile: () =
       readSide,
       signing,
       sink,
+      /** Undefined: tracing is off, and its libraries are not loaded. */
       tracing,
     }
   } catch (error) {

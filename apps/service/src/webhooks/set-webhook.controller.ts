@@ -2,16 +2,16 @@ import { Body, Controller, Put, Res } from '@nestjs/common'
 import { CommandBus, CommandHandler, type ICommandHandler, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { newSecret, secretProblem, settingsOf, type WebhookState, type WebhookTarget } from '#feed/deliveries'
+import type { Registration } from '#feed'
+import { newSecret, secretProblem, settingsOf } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
 import { eventTypes } from '#room'
-import type { JsonObject } from '#store'
-import { mayUse, NameOf } from '../feed/consumer-view.js'
 import { maxCursor, placeOf } from '../feed/events.controller.js'
+import { NameOf } from '../feed/readers.js'
 import { OptionalInteger, OptionalList, OptionalName, OptionalText, Text } from '../http/fields.js'
 import { CommandWith } from '../http/messages.js'
-import { Deliveries, FeedServices } from '../parts.js'
+import { Deliveries } from '../parts.js'
 import { orProblem, type Refused } from '../http/refusals.js'
 import { FindWebhook } from './webhooks.controller.js'
 
@@ -32,13 +32,10 @@ class SetWebhook extends CommandWith<{ name: string; body: WebhookBody; by: Requ
 
 @CommandHandler(SetWebhook)
 export class SetWebhookHandler implements ICommandHandler<SetWebhook> {
-  constructor(
-    private readonly feedServices: FeedServices,
-    private readonly deliveries: Deliveries,
-  ) {}
+  constructor(private readonly deliveries: Deliveries) {}
 
   async execute({ given: { name, body, by } }: SetWebhook): Promise<Set | Refused> {
-    const { registered, addressProblem, webhooks } = this.deliveries
+    const { feed, registered, addressProblem, webhooks } = this.deliveries
     const { url, roomId, batch, from, types, secret = newSecret() } = body
     // `https://[fe80::1%25eth0]` is not a valid URL either, but is a private address: `addressProblem` says so.
     if (!URL.canParse(url) && !/^https?:/i.test(url))
@@ -47,17 +44,14 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhook> {
     if (wrong) return { refused: 'bad-address', message: wrong }
     const weak = secretProblem(secret)
     if (weak) return { refused: 'bad-field', field: 'secret', message: weak }
-    const place = await placeOf(this.feedServices.feed, from, 'from')
+    const place = await placeOf(feed, from, 'from')
     if (isRefusal(place)) return place
 
-    const target: WebhookTarget = { url, ...(roomId !== undefined && { roomId }), ...(batch !== undefined && { batch }) }
-    const push: WebhookState = { secrets: [{ secret, until: null }], state: 'active' }
-    const settings = { target: { ...target } as JsonObject, push: push as unknown as JsonObject }
-    const verdict = await registered.register({ name, from, cursor: place.cursor, types, createdBy: { ...by }, ...settings })
-    if (verdict === 'too-many' || verdict === 'too-many-of-one') return { refused: 'too-many-consumers', ofOne: verdict !== 'too-many' }
-    const known = verdict === 'same' ? (await registered.find(name))?.registration : undefined
-    const isAnother = known && (!mayUse(known, by) || (body.secret !== undefined && settingsOf(known).secrets[0]?.secret !== secret))
-    if (verdict === 'exists' || isAnother) return { refused: 'webhook-exists', name }
+    const target = { url, ...(roomId !== undefined && { roomId }), ...(batch !== undefined && { batch }) }
+    const push = { secrets: [{ secret, until: null }], state: 'active' }
+    const hasOtherSecret = (known: Registration) => body.secret !== undefined && settingsOf(known).secrets[0]?.secret !== secret
+    const verdict = await registered.registerOwn({ name, from, cursor: place.cursor, types, target, push }, by, hasOtherSecret)
+    if (isRefusal(verdict)) return verdict
     await webhooks.changed()
     return verdict === 'new' ? { isNew: true, secret } : { isNew: false }
   }

@@ -1,26 +1,25 @@
 import { failingLanes, settingsOf, standingOf, type Attempt } from '#feed/deliveries'
-import type { Consumers, Feed, Found, Registration } from '#feed'
+import type { Found, Registration } from '#feed'
 import { roomIdOf, type Requester as RoomRequester } from '#room'
-import { budgets, withWaiting } from '../feed/consumer-view.js'
-import { waitingFor } from '../health/webhook-health.js'
+import type { Readers } from '../feed/readers.js'
+import { waitingFor } from '../health/deliveries.js'
 
 /** Writes that are searched for the last attempts. */
 const lookedThrough = 100
 
 /** Newest first. */
-export const attemptsOf = async (registered: Consumers, registration: Registration, limit: number): Promise<readonly Attempt[]> =>
+export const attemptsOf = async (registered: Readers, registration: Registration, limit: number): Promise<readonly Attempt[]> =>
   (await registered.past(registration, lookedThrough))
     .flatMap(({ standing }) => ((standing as { attempts?: readonly Attempt[] } | undefined)?.attempts ?? []).toReversed())
     .slice(0, limit)
 
 /** A webhook as the API shows it, without its secrets. */
-export const presentWebhook = async ({ feed, registered }: { feed: Feed; registered: Consumers }, found: Found) => {
+export const presentWebhook = async (registered: Readers, found: Found) => {
   const { registration } = found
   const { name, from, types, createdAt, createdBy } = registration
   const { url, roomId, batch, state, why } = settingsOf(registration)
   const standing = standingOf(found)
-  const [located] = await withWaiting(feed, [found], budgets.one)
-  const { lag, since } = waitingFor(located!)
+  const { lag, since } = waitingFor(await registered.countOne(found))
   return {
     name,
     url,

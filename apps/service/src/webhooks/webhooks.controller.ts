@@ -1,37 +1,35 @@
 import { Body, Controller, Delete, Get, HttpCode, Post, Query } from '@nestjs/common'
 import { CommandBus, CommandHandler, type ICommandHandler, type IQueryHandler, QueryBus, QueryHandler } from '@nestjs/cqrs'
-import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import { ApiOperation, ApiTags, PickType } from '@nestjs/swagger'
 import { decodeCursor, type Registration } from '#feed'
-import { amend, type Attempt, newSecret, resumed, secretProblem, settingsOf, skip } from '#feed/deliveries'
+import { amend, type Attempt, newSecret, resumed, secretProblem, settingsOf, skip, validSecrets } from '#feed/deliveries'
 import { isRefusal, type Page } from '#ledger'
 import { CurrentRequester, type Requester, RequireOneScope } from '#platform'
 import { roomStreamOf } from '#room'
-import { findOwn, NameOf } from '../feed/consumer-view.js'
-import { AckBody, ConsumersQuery, pageByName, SeekBody } from '../feed/consumers.controller.js'
+import { AckBody, SeekBody } from '../feed/consumers.controller.js'
 import { placeOf } from '../feed/events.controller.js'
-import { OptionalNumber, OptionalText, usualLimit } from '../http/fields.js'
+import { NameOf } from '../feed/readers.js'
+import { OptionalText, usualLimit } from '../http/fields.js'
 import { CommandWith, QueryWith } from '../http/messages.js'
-import { Deliveries, FeedServices, SigningIn } from '../parts.js'
+import { Deliveries } from '../parts.js'
 import { orProblem, type Refused } from '../http/refusals.js'
+import { ShortListQuery } from '../http/short-list.js'
 import { attemptsOf, presentWebhook, type PresentedWebhook } from './webhook-view.js'
 
-class ListWebhooks extends QueryWith<{ query: ConsumersQuery; by: Requester }, Page<PresentedWebhook> | Refused> {}
+class ListWebhooks extends QueryWith<{ query: ShortListQuery; by: Requester }, Page<PresentedWebhook> | Refused> {}
 
 @QueryHandler(ListWebhooks)
-export class ListWebhooksHandler implements IQueryHandler<ListWebhooks> {
-  constructor(
-    private readonly feedServices: FeedServices,
-    private readonly deliveries: Deliveries,
-  ) {}
+class ListWebhooksHandler implements IQueryHandler<ListWebhooks> {
+  constructor(private readonly deliveries: Deliveries) {}
 
   async execute({ given: { query, by } }: ListWebhooks): Promise<Page<PresentedWebhook> | Refused> {
     const { registered } = this.deliveries
-    const page = pageByName(await registered.list(), query, by)
+    const page = await registered.listOwn(query, by)
     if (isRefusal(page)) return page
     const items: PresentedWebhook[] = []
     for (const { name } of page.registrations) {
       const found = await registered.find(name)
-      if (found) items.push(await presentWebhook({ feed: this.feedServices.feed, registered }, found))
+      if (found) items.push(await presentWebhook(registered, found))
     }
     return { items, nextCursor: page.nextCursor }
   }
@@ -40,28 +38,25 @@ export class ListWebhooksHandler implements IQueryHandler<ListWebhooks> {
 export class FindWebhook extends QueryWith<{ name: string; by: Requester }, PresentedWebhook | Refused> {}
 
 @QueryHandler(FindWebhook)
-export class FindWebhookHandler implements IQueryHandler<FindWebhook> {
-  constructor(
-    private readonly feedServices: FeedServices,
-    private readonly deliveries: Deliveries,
-  ) {}
+class FindWebhookHandler implements IQueryHandler<FindWebhook> {
+  constructor(private readonly deliveries: Deliveries) {}
 
   async execute({ given: { name, by } }: FindWebhook): Promise<PresentedWebhook | Refused> {
     const { registered } = this.deliveries
-    const found = await findOwn('webhook', registered, name, by)
-    return isRefusal(found) ? found : presentWebhook({ feed: this.feedServices.feed, registered }, found)
+    const found = await registered.findOwn(name, by)
+    return isRefusal(found) ? found : presentWebhook(registered, found)
   }
 }
 
 class ListAttempts extends QueryWith<{ name: string; limit: number; by: Requester }, readonly Attempt[] | Refused> {}
 
 @QueryHandler(ListAttempts)
-export class ListAttemptsHandler implements IQueryHandler<ListAttempts> {
+class ListAttemptsHandler implements IQueryHandler<ListAttempts> {
   constructor(private readonly deliveries: Deliveries) {}
 
   async execute({ given: { name, limit, by } }: ListAttempts): Promise<readonly Attempt[] | Refused> {
     const { registered } = this.deliveries
-    const found = await findOwn('webhook', registered, name, by)
+    const found = await registered.findOwn(name, by)
     return isRefusal(found) ? found : attemptsOf(registered, found.registration, limit)
   }
 }
@@ -78,15 +73,12 @@ type Change =
 class ChangeWebhook extends CommandWith<{ name: string; change: Change; by: Requester }, Refused | undefined> {}
 
 @CommandHandler(ChangeWebhook)
-export class ChangeWebhookHandler implements ICommandHandler<ChangeWebhook> {
-  constructor(
-    private readonly feedServices: FeedServices,
-    private readonly deliveries: Deliveries,
-  ) {}
+class ChangeWebhookHandler implements ICommandHandler<ChangeWebhook> {
+  constructor(private readonly deliveries: Deliveries) {}
 
   async execute({ given: { name, change, by } }: ChangeWebhook): Promise<Refused | undefined> {
     const { registered, webhooks } = this.deliveries
-    const found = await findOwn('webhook', registered, name, by)
+    const found = await registered.findOwn(name, by)
     if (isRefusal(found)) return found
     const now = new Date().toISOString()
     switch (change.how) {
@@ -101,7 +93,7 @@ export class ChangeWebhookHandler implements ICommandHandler<ChangeWebhook> {
         await registered.change(name, { state: 'active', why: null }, { ...by })
         break
       case 'seek': {
-        const to = await placeOf(this.feedServices.feed, change.to, 'to')
+        const to = await placeOf(this.deliveries.feed, change.to, 'to')
         if (isRefusal(to)) return to
         await registered.seek(name, to)
         break
@@ -114,7 +106,7 @@ export class ChangeWebhookHandler implements ICommandHandler<ChangeWebhook> {
   }
 
   private async skip(registration: Registration, cursor: string): Promise<Refused | undefined> {
-    const { feed } = this.feedServices
+    const { feed, registered } = this.deliveries
     const { name, types } = registration
     const { roomId } = settingsOf(registration)
     const place = await placeOf(feed, cursor, 'cursor')
@@ -124,7 +116,7 @@ export class ChangeWebhookHandler implements ICommandHandler<ChangeWebhook> {
     if (roomId !== undefined && event.roomId !== roomId)
       return { refused: 'bad-field', field: 'cursor', message: `must be of an event of the room ${roomId}: the webhook has no others` }
     const skipped = { stream: roomStreamOf(event.roomId), revision: event.revision, position: place.position, cursor }
-    const problem = await amend(this.deliveries.registered, name, (standing) =>
+    const problem = await amend(registered, name, (standing) =>
       skip(standing, skipped, {
         locate: async (to) => {
           const located = await feed.locate(to)
@@ -147,7 +139,7 @@ const maxSecrets = 5
 class RenewSecret extends CommandWith<{ name: string; body: SecretBody; by: Requester }, { readonly secret: string } | Refused> {}
 
 @CommandHandler(RenewSecret)
-export class RenewSecretHandler implements ICommandHandler<RenewSecret> {
+class RenewSecretHandler implements ICommandHandler<RenewSecret> {
   constructor(private readonly deliveries: Deliveries) {}
 
   async execute({ given: { name, body, by } }: RenewSecret): Promise<{ readonly secret: string } | Refused> {
@@ -155,12 +147,13 @@ export class RenewSecretHandler implements ICommandHandler<RenewSecret> {
     const { secret = newSecret() } = body
     const weak = secretProblem(secret)
     if (weak) return { refused: 'bad-field', field: 'secret', message: weak }
-    const found = await findOwn('webhook', registered, name, by)
+    const found = await registered.findOwn(name, by)
     if (isRefusal(found)) return found
     const now = Date.now()
-    const before = settingsOf(found.registration)
-      .secrets.filter(({ until }) => until === null || Date.parse(until) > now)
-      .map((one) => ({ ...one, until: one.until ?? new Date(now + day).toISOString() }))
+    const before = validSecrets(settingsOf(found.registration), now).map((one) => ({
+      ...one,
+      until: one.until ?? new Date(now + day).toISOString(),
+    }))
     const secrets = [{ secret, until: null }, ...before].slice(0, maxSecrets)
     await registered.change(name, { secrets }, { ...by })
     await webhooks.changed()
@@ -171,22 +164,26 @@ export class RenewSecretHandler implements ICommandHandler<RenewSecret> {
 class TestWebhook extends CommandWith<{ name: string; by: Requester }, Attempt | Refused> {}
 
 @CommandHandler(TestWebhook)
-export class TestWebhookHandler implements ICommandHandler<TestWebhook> {
-  constructor(
-    private readonly deliveries: Deliveries,
-    private readonly signingIn: SigningIn,
-  ) {}
+class TestWebhookHandler implements ICommandHandler<TestWebhook> {
+  constructor(private readonly deliveries: Deliveries) {}
 
   async execute({ given: { name, by } }: TestWebhook): Promise<Attempt | Refused> {
     const { registered, webhooks } = this.deliveries
-    const found = await findOwn('webhook', registered, name, by)
-    return isRefusal(found) ? found : webhooks.test(found.registration, this.signingIn.about.sdkAppId)
+    const found = await registered.findOwn(name, by)
+    return isRefusal(found) ? found : webhooks.test(found.registration)
   }
 }
 
-class AttemptsQuery {
-  @OptionalNumber(1, 500, 'Items in the answer, 1 to 500; default 50.') limit?: number
-}
+export const webhookHandlers = [
+  ListWebhooksHandler,
+  FindWebhookHandler,
+  ListAttemptsHandler,
+  ChangeWebhookHandler,
+  RenewSecretHandler,
+  TestWebhookHandler,
+]
+
+class AttemptsQuery extends PickType(ShortListQuery, ['limit'] as const) {}
 
 /** Addresses that events are sent to. Each webhook belongs to the credential that created it; administrators can manage all. */
 @ApiTags('webhooks')
@@ -200,7 +197,7 @@ export class WebhooksController {
 
   @Get()
   @ApiOperation({ summary: 'Webhooks of this credential, by name', description: 'With the scope `admin`: all webhooks.' })
-  async listWebhooks(@Query() query: ConsumersQuery, @CurrentRequester() by: Requester) {
+  async listWebhooks(@Query() query: ShortListQuery, @CurrentRequester() by: Requester) {
     return orProblem(await this.queries.execute(new ListWebhooks({ query, by })))
   }
 

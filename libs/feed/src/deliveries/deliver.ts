@@ -39,6 +39,7 @@ interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'keep' |
   readonly idOf: (item: Item<Payload>) => string
   /** Attempts that are stored with one write: the last ones. */
   readonly maxAttempts: number
+  readonly onAttempt: (isTaken: boolean) => void
   readonly log: (message: string) => void
 }
 
@@ -47,13 +48,15 @@ const watchEvery = 1_000
 /** Milliseconds without a write, while there is work, after which an instance counts as dead. A live one writes every two seconds. */
 const takeOverMs = 6_000
 
-export const standingOf = ({ progress: { acked, standing } }: Pick<Found, 'progress'>): Standing => ({
+/** A standing as it is stored: with the attempts since the write before. */
+type Kept = Standing & { readonly attempts?: readonly Attempt[] }
+
+export const standingOf = ({ progress: { acked, standing } }: Pick<Found, 'progress'>): Kept => ({
   ...begin(acked),
-  ...(standing as Partial<Standing> | undefined),
+  ...(standing as Partial<Kept> | undefined),
   place: acked,
 })
 
-type Kept = Standing & { readonly attempts?: readonly Attempt[] }
 const keepStanding = (consumers: Consumers, to: Registration, { place, ...standing }: Kept, revision: number) =>
   consumers.keep(to, { acked: place, delivered: place, standing: standing as unknown as JsonObject }, revision)
 
@@ -83,7 +86,7 @@ export const amend = async <Reason extends string = never>(
 
 /** Delivers to one consumer while it is this instance's turn, until the signal aborts. */
 export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOptions<Payload>): Promise<void> => {
-  const { consumers, registration, me, source, idOf, maxAttempts, log } = options
+  const { consumers, registration, me, source, idOf, maxAttempts, onAttempt, log } = options
   const backoff = createBackoff(250, 10_000)
   /** Since the last write. They are stored with the place. */
   let attempts: Attempt[] = []
@@ -94,6 +97,7 @@ export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOpt
     const attempt = attemptOf(answer, begun, idOf(items[0]!), items.length)
     attempts = [...attempts.slice(1 - maxAttempts), attempt]
     const { ok, answer: why } = attempt
+    onAttempt(ok)
     return ok ? { ok } : { ok, why, isFinal: why === '410', retryAfter: answer.retryAfter }
   }
   const isDue = async (standing: Standing): Promise<boolean> => {

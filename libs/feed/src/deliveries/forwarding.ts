@@ -1,27 +1,22 @@
 import { createHash } from 'node:crypto'
-import type { Consumers, ConsumerStreams, Registration } from '#feed'
-import { callbackSource, cursorOf, first, type RecordedCallbacks, type SentOn } from './callback-source.js'
-import { deliver } from './deliver.js'
-import { createPassOn } from './pass-on.js'
+import type { Consumers, Registration } from '#feed'
+import { callbackSource, cursorOf, eventAt, first, locateCallback, shown, type RecordedCallbacks, type SentOn } from './callback-source.js'
+import { amend, deliver, standingOf } from './deliver.js'
+import { createPassOn, type ForwardResult } from './pass-on.js'
 import { createPost, isTaken, type Answered } from './post.js'
+import { skip, type NotSkipped } from './skip.js'
+import { failingLanes } from './standing.js'
 
 /** Places of the backends in LIVE_CALLBACK_FORWARD_URL. */
-export const forwardStreams: ConsumerStreams = { registry: 'forwards', progress: 'forward-' }
+export const forwardStreams = { registry: 'forwards', progress: 'forward-' }
 
 interface ForwardingOptions extends RecordedCallbacks {
   readonly urls: readonly string[]
+  /** The consumers of `forwardStreams`. */
   readonly consumers: Consumers
   readonly me: string | undefined
   readonly log: (message: string) => void
-  /** `lost`: not recorded, and not taken. */
-  readonly onAttempt?: (target: string, result: 'taken' | 'failed' | 'lost') => void
-}
-
-/** A backend that gets the vendor's callbacks. */
-export interface ForwardTarget {
-  readonly name: string
-  /** Without its query, which may hold a secret. */
-  readonly url: string
+  readonly onAttempt?: (target: string, result: ForwardResult) => void
 }
 
 const retryDelays = { first: 1_000, max: 60_000 }
@@ -50,35 +45,46 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
   const hooks = createPost(undefined)
   const registrations = new Map<string, Registration>()
 
-  const follow = ({ name, send }: (typeof targets)[number], registration: Registration, signal: AbortSignal): Promise<void> =>
-    deliver(signal, {
-      consumers,
-      registration,
-      me,
-      retryDelays,
-      maxAttempts: 5,
-      source: callbackSource(callbacks),
-      idOf: ({ cursor }) => cursor,
-      log: (message) => log(`forwarding to ${name}: ${message}`),
-      send: async ([item]) => {
-        const answer = await send(item!.payload)
-        onAttempt?.(name, isTaken(answer) ? 'taken' : 'failed')
-        return answer
-      },
-    })
-
   let pausing = new AbortController()
   let following: readonly Promise<void>[] = []
   const start = (): void => {
     pausing = new AbortController()
     const signal = AbortSignal.any([stopping.signal, pausing.signal])
-    following = targets.flatMap((target) => {
-      const registration = registrations.get(target.name)
-      return registration ? [follow(target, registration, signal)] : []
+    following = targets.map(async ({ name, send }) => {
+      const registration = registrations.get(name)
+      if (!registration) return
+      await deliver(signal, {
+        consumers,
+        registration,
+        me,
+        retryDelays,
+        maxAttempts: 5,
+        source: callbackSource(callbacks),
+        idOf: ({ cursor }) => cursor,
+        send: ([item]) => send(item!.payload),
+        onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
+        log: (message) => log(`forwarding to ${name}: ${message}`),
+      })
     })
   }
+
+  /** The registered backends, each with how far it is. */
+  async function* standings() {
+    for (const url of urls) {
+      const name = nameOf(url)
+      const found = await consumers.find(name)
+      if (found) yield { name, url, standing: standingOf(found) }
+    }
+  }
+  /** Cursor of the next callback after another one, in one stream or in all. */
+  const nextAfter = async (after: string, lane?: string): Promise<string | null> => {
+    const { items } = await callbackSource(callbacks).read({ after, lane, limit: 500, waitMs: 0, signal: stopping.signal })
+    return items[0] ? shown(items[0].cursor) : null
+  }
+
   return {
-    targets: targets.map(({ name, url }): ForwardTarget => ({ name, url: url.split('?')[0]! })),
+    /** The names of the backends. */
+    targets: urls.map(nameOf),
     /**
      * A new backend begins at the present, a known one continues at its place. Call this before callbacks are accepted.
      * @throws StoreUnavailable
@@ -112,6 +118,52 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
       const answer = await hooks.post(withQuery(backend.url, query), headers, body, { timeoutMs: hookTimeoutMs, maxBodyBytes: maxAnswer })
       onAttempt?.(backend.name, isTaken(answer) ? 'taken' : 'lost')
       return isTaken(answer) && answer.said && answer.said.body.length > 0 ? answer.said : undefined
+    },
+    /** Seconds for which the oldest callback has waited for each backend; 0 = none waits. @throws StoreUnavailable */
+    waiting: () =>
+      Array.fromAsync(standings(), async ({ name, standing: { place, lanes } }) => {
+        const next = await nextAfter(place)
+        const times = Object.values(lanes).map(({ since }) => since)
+        if (next !== null) times.push(String((await eventAt(store, next))?.metadata['recordedAt']))
+        return { name, seconds: Math.max(0, ...times.map((time) => (Date.now() - Date.parse(time)) / 1000)) }
+      }),
+    /** @throws StoreUnavailable */
+    list: () =>
+      Array.fromAsync(standings(), async ({ name, url, standing }) => {
+        const waiting = []
+        for (const { lane, after, since, failures, retryAt, why } of failingLanes(standing))
+          waiting.push({ stream: lane, next: await nextAfter(after, lane), since, failures, retryAt, answer: why })
+        const { attempts = [] } = standing
+        return {
+          name,
+          /** Without its query. */
+          url: url.split('?')[0]!, // A query may hold a secret.
+          /** The next callback to pass on, where one is there; those of `waiting` come on their own. */
+          next: await nextAfter(standing.place),
+          /** Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
+          waiting,
+          lastAnswers: attempts.toReversed().map(({ at, eventId, ok, answer, ms }) => ({ at, callback: shown(eventId), ok, answer, ms })),
+        }
+      }),
+    /**
+     * Leaves a callback out, and what lies before it in its stream.
+     * @param cursor as it is listed; `now`: all that waits
+     * @returns what is not known, or why not. @throws StoreUnavailable
+     */
+    skip: async (name: string, cursor: string): Promise<'target' | 'callback' | NotSkipped | undefined> => {
+      if (!targets.some((target) => target.name === name)) return 'target'
+      const skipped = cursor === 'now' ? await store.last(prefixes) : await eventAt(store, cursor)
+      if (!skipped || !prefixes.some((prefix) => skipped.stream.startsWith(prefix))) return cursor === 'now' ? undefined : 'callback'
+      const event = { ...skipped, cursor: cursorOf(skipped) }
+      if (cursor === 'now') return amend<never>(consumers, name, (standing) => ({ ...standing, place: event.cursor, lanes: {} }))
+      return amend(consumers, name, (standing) =>
+        skip(standing, event, {
+          locate: (to) => locateCallback(callbacks, to),
+          after: (position) => store.readAll({ after: position, prefixes }),
+          rest: () => store.readStream(event.stream, { from: event.revision + 1 }),
+          now: new Date().toISOString(),
+        }),
+      )
     },
     stop: async (): Promise<void> => {
       stopping.abort()

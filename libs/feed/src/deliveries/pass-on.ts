@@ -10,13 +10,16 @@ const maxWaiting = 16 * 1024 * 1024
 /** Bytes that a callback takes beside its body. */
 const overhead = 4 * 1024
 
+/** `lost`: not recorded, and not taken. */
+export type ForwardResult = 'taken' | 'failed' | 'lost'
+
 /**
  * Sends callbacks that are not recorded to one target, in three attempts within ten seconds. After that they are lost.
  * @param stopping once aborted, a callback gets one attempt only
  */
 export const createPassOn = (
   send: (callback: SentOn, timeoutMs: number) => Promise<Answer>,
-  onResult: (result: 'taken' | 'failed' | 'lost') => void,
+  onResult: (result: ForwardResult) => void,
   stopping: AbortSignal,
 ) => {
   const underWay = new Set<Promise<void>>()

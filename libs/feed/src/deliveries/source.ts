@@ -8,7 +8,7 @@ export interface Item<Payload> {
   readonly payload: Payload
 }
 
-export interface Reading {
+interface Reading {
   readonly after: string
   /** Only this lane. Default: all. */
   readonly lane?: string

@@ -1,47 +1,43 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { createTurns } from '#store'
-import type { Consumers, ConsumerStreams, Feed, Registration } from '#feed'
+import type { Consumers, Feed, Registration } from '#feed'
 import { attemptOf, deliver, type Attempt } from './deliver.js'
 import { feedSource, type FeedEvent } from './feed-source.js'
-import { isTaken, type Answer, type Post } from './post.js'
+import type { Answer, Post } from './post.js'
 import { signedHeaders } from './signature.js'
 import type { RetryDelays } from './standing.js'
 
-/** The settings of a webhook that cannot change. */
-export interface WebhookTarget {
+/** The first three are the `target` of its registration, and cannot change. The others are its `push`. */
+type WebhookSettings = {
   readonly url: string
-  readonly roomId?: string | undefined
+  readonly roomId?: string
   /** Events in one delivery; without it one at a time. */
-  readonly batch?: number | undefined
-}
-/** The settings that can change. */
-export interface WebhookState {
-  readonly secrets: readonly WebhookSecret[]
+  readonly batch?: number
+  /** `until`: RFC 3339; null: until it is replaced. */
+  readonly secrets: readonly { readonly secret: string; readonly until: string | null }[]
   readonly state: 'active' | 'paused' | 'failed'
   /** Why it is not active, if no client has paused it. */
   readonly why?: string | null
 }
-export interface WebhookSecret {
-  readonly secret: string
-  /** RFC 3339; null: until it is replaced. */
-  readonly until: string | null
-}
 
 /** Webhooks are stored like consumers of the feed, in streams of their own. */
-export const webhookStreams: ConsumerStreams = { registry: 'webhooks', progress: 'webhook-' }
+export const webhookStreams = { registry: 'webhooks', progress: 'webhook-' }
 
-export type WebhookSettings = WebhookTarget & WebhookState
+export const settingsOf = ({ target, push }: Registration): WebhookSettings => ({ ...target, ...push }) as WebhookSettings
 
-export const settingsOf = ({ target, push }: Registration): WebhookSettings => ({ ...target, ...push }) as unknown as WebhookSettings
+/** The secrets that still sign. @param now milliseconds since 1970 */
+export const validSecrets = ({ secrets }: WebhookSettings, now: number) =>
+  secrets.filter(({ until }) => until === null || Date.parse(until) > now)
 
 interface WebhooksOptions {
   /** The consumers of `webhookStreams`. */
   readonly consumers: Consumers
   readonly feed: Feed
   readonly post: Post['post']
+  readonly sdkAppId: number
   readonly me: string | undefined
   readonly log: (message: string) => void
-  readonly onAttempt?: (name: string, isTaken: boolean) => void
+  readonly onAttempt?: (name: string, result: 'taken' | 'failed') => void
   /** Gaps between attempts. Default: 5 s to 1 h. */
   readonly retryDelays?: RetryDelays
   /** Milliseconds after which a webhook that keeps failing is given up. Default: three days. */
@@ -49,8 +45,6 @@ interface WebhooksOptions {
 }
 
 const hour = 3_600_000
-const defaultRetryDelays: RetryDelays = { first: 5_000, max: hour }
-const threeDays = 72 * hour
 /** Milliseconds between checks of the list of webhooks. */
 const lookEvery = 1_000
 
@@ -59,23 +53,19 @@ const endingOf = {
   failed: { state: 'failed', why: 'nothing was taken for three days' },
 } as const
 
-interface Running {
-  readonly settings: string
-  readonly stopping: AbortController
-  readonly done: Promise<void>
-}
-
 export const createWebhooks = (options: WebhooksOptions) => {
-  const { consumers, feed, post, me, log, onAttempt, retryDelays = defaultRetryDelays, giveUpMs = threeDays } = options
-  const running = new Map<string, Running>()
+  const { consumers, feed, post, sdkAppId, me, log, onAttempt, retryDelays = { first: 5_000, max: hour }, giveUpMs = 72 * hour } = options
+  const running = new Map<string, { readonly settings: string; readonly stopping: AbortController; readonly done: Promise<void> }>()
+  const allEnded = () => Promise.all([...running.values()].map(({ done }) => done))
 
-  const send = ({ url, batch, secrets }: WebhookSettings, events: readonly FeedEvent[]): Promise<Answer> => {
+  const send = (settings: WebhookSettings, events: readonly FeedEvent[]): Promise<Answer> => {
+    const { url, batch } = settings
     const texts = events.map(({ text }) => text)
     const ids = events.map(({ id }) => id)
     const body = batch === undefined ? texts[0]! : `[${texts.join(',')}]`
     const id = batch === undefined ? ids[0]! : `batch-${createHash('sha256').update(ids.join()).digest('hex').slice(0, 32)}`
     const now = Date.now()
-    const valid = secrets.filter(({ until }) => until === null || Date.parse(until) > now).map(({ secret }) => secret)
+    const valid = validSecrets(settings, now).map(({ secret }) => secret)
     const type = batch === undefined ? 'application/cloudevents+json' : 'application/cloudevents-batch+json'
     return post(url, { 'content-type': type, 'user-agent': 'room-ledger', ...signedHeaders(valid, id, Math.floor(now / 1000), body) }, body)
   }
@@ -107,12 +97,12 @@ export const createWebhooks = (options: WebhooksOptions) => {
         idOf: ({ payload }) => payload.id,
         onEnd: end,
         log: (message) => log(`webhook ${name}: ${message}`),
-        send: async (items) => {
-          const events = items.map(({ payload }) => payload)
-          const answer = await send(settings, events)
-          onAttempt?.(name, isTaken(answer))
-          return answer
-        },
+        send: (items) =>
+          send(
+            settings,
+            items.map(({ payload }) => payload),
+          ),
+        onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
       })
     const done = (before ?? Promise.resolve()).then(start).finally(() => {
       if (running.get(registration.id)?.stopping === stopping) running.delete(registration.id)
@@ -144,14 +134,14 @@ export const createWebhooks = (options: WebhooksOptions) => {
     pausedFor: async (work: () => Promise<void>): Promise<void> => {
       isPaused = true
       await lookAgain()
-      await Promise.all([...running.values()].map(({ done }) => done))
+      await allEnded()
       await work().finally(() => {
         isPaused = false
         return lookAgain()
       })
     },
     /** Sends a CloudEvent that is not in the ledger. It shows whether the receiver can be reached, and accepts the signature. */
-    test: async (registration: Registration, sdkAppId: number): Promise<Attempt> => {
+    test: async (registration: Registration): Promise<Attempt> => {
       const { name } = registration
       const [id, begun] = [randomUUID(), Date.now()]
       const text = JSON.stringify({
@@ -169,7 +159,7 @@ export const createWebhooks = (options: WebhooksOptions) => {
     stop: async (): Promise<void> => {
       clearInterval(timer)
       await inTurn('look', async () => running.forEach(({ stopping }) => stopping.abort()))
-      await Promise.all([...running.values()].map(({ done }) => done))
+      await allEnded()
     },
   }
 }

@@ -6,7 +6,7 @@ import { createClock } from '#store'
 import { createConsumers, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { recorded, write } from '../given.js'
-import { createForwarding, createForwards, forwardStreams } from '../../src/deliveries/index.js'
+import { createForwarding, forwardStreams } from '../../src/deliveries/index.js'
 
 const closing: (() => Promise<unknown>)[] = []
 afterEach(async () => {
@@ -40,7 +40,6 @@ const given = async (answer: (body: string) => number) => {
   await forwarding.register()
   forwarding.start()
   closing.push(forwarding.stop)
-  const forwards = createForwards({ ...parts, targets: forwarding.targets })
   const record = async (room: string, body: string, id: number) => {
     const callback = {
       command: 'Live.CallbackAfterUpdateRoomInfo',
@@ -52,46 +51,46 @@ const given = async (answer: (body: string) => number) => {
     const event = recorded('RoomUpdated', { id: `00000000-0000-4000-8000-00000000000${id}` })
     await write(store, `room-${room}`, { ...event, metadata: { ...event.metadata, callback } })
   }
-  return { taken, asked, consumers, forwarding, forwards, record, name: forwarding.targets[0]!.name }
+  return { taken, asked, consumers, forwarding, record, name: forwarding.targets[0]! }
 }
 
 describe('callbacks that are passed on', () => {
   it('given some that are recorded, then they arrive in their order, with the query that they came with', async () => {
-    const { taken, forwards, record } = await given(() => 200)
+    const { taken, forwarding, record } = await given(() => 200)
     await record('a', 'one', 1)
     await record('a', 'two', 2)
     await expect.poll(() => taken).toEqual(['/im?app=ours&Sign=a one', '/im?app=ours&Sign=a two'])
-    await expect.poll(forwards.waiting).toMatchObject([{ seconds: 0 }])
+    await expect.poll(forwarding.waiting).toMatchObject([{ seconds: 0 }])
   })
 
   it('given one that is never taken, then others are; it is listed, and when it is skipped, its room goes on', async () => {
-    const { taken, forwards, record, name } = await given((body) => (body === 'bad' ? 500 : 200))
+    const { taken, forwarding, record, name } = await given((body) => (body === 'bad' ? 500 : 200))
     await record('a', 'bad', 1)
     await record('b', 'good', 2)
     await record('a', 'after', 3)
     await expect.poll(() => taken.length).toBe(1)
-    const waiting = async () => (await forwards.list())[0]!.waiting
+    const waiting = async () => (await forwarding.list())[0]!.waiting
     await expect.poll(waiting).toMatchObject([{ stream: 'room-a', next: '0@room-a', answer: '500' }])
-    expect(await forwards.skip('nobody', 'now')).toBe('target')
-    expect(await forwards.skip(name, '9@room-a')).toBe('callback')
-    expect(await forwards.skip(name, '0@room-a')).toBeUndefined()
+    expect(await forwarding.skip('nobody', 'now')).toBe('target')
+    expect(await forwarding.skip(name, '9@room-a')).toBe('callback')
+    expect(await forwarding.skip(name, '0@room-a')).toBeUndefined()
     await expect.poll(() => taken.at(-1)).toMatch('after')
-    expect(await forwards.skip(name, 'now')).toBeUndefined()
+    expect(await forwarding.skip(name, 'now')).toBeUndefined()
   })
 
   it('given a backend that asks for two seconds, then it gets no request before, of any room', async () => {
     let requests = 0
-    const { taken, asked, forwards, record } = await given(() => ((requests += 1) === 1 ? 503 : 200))
+    const { taken, asked, forwarding, record } = await given(() => ((requests += 1) === 1 ? 503 : 200))
     await record('a', 'one', 1)
     // The answer has come, too.
-    await expect.poll(async () => (await forwards.list())[0]!.waiting).toHaveLength(1)
+    await expect.poll(async () => (await forwarding.list())[0]!.waiting).toHaveLength(1)
     await record('b', 'two', 2)
     await expect.poll(() => taken.length).toBe(2)
     expect(asked[1]! - asked[0]!).toBeGreaterThanOrEqual(1_990)
   })
 
   it('given a place in a room that is not kept any longer, then it goes on with what was recorded since', async () => {
-    const { taken, consumers, forwards, record, name } = await given(() => 200)
+    const { taken, consumers, forwarding, record, name } = await given(() => 200)
     await record('a', 'one', 1)
     await expect.poll(() => taken).toHaveLength(1)
     const cursor = `${Date.parse('2026-03-26T17:29:16.100Z')}.7@room-gone`
@@ -99,7 +98,7 @@ describe('callbacks that are passed on', () => {
     await expect.poll(() => taken).toEqual(['/im?app=ours&Sign=a one', '/im?app=ours&Sign=a one'])
     await record('a', 'two', 2)
     await expect.poll(() => taken.at(-1)).toMatch('two')
-    await expect.poll(async () => (await forwards.list())[0]!.lastAnswers[0]?.callback).toBe('1@room-a')
+    await expect.poll(async () => (await forwarding.list())[0]!.lastAnswers[0]?.callback).toBe('1@room-a')
   })
 
   it('given a hook, then the backend says what is answered; where it refuses, nothing is', async () => {

@@ -1,4 +1,5 @@
-import { begin, push, type Standing } from '../../src/deliveries/index.js'
+import { push } from '../../src/deliveries/pusher.js'
+import { begin, type Standing } from '../../src/deliveries/standing.js'
 import type { Event, growingLog, troubledTarget } from './simulation.js'
 
 /** `replaced`: another instance has written. `storeless`: the store cannot be written any more. */

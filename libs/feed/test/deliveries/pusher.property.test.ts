@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { begin, push, type Item, type Source, type Standing } from '../../src/deliveries/index.js'
+import { push } from '../../src/deliveries/pusher.js'
+import type { Item, Source } from '../../src/deliveries/source.js'
+import { begin, type Standing } from '../../src/deliveries/standing.js'
 
 /** A log of events of several rooms; the cursor is the number of the event. */
 const logOf = (lanes: readonly string[]): Source<number> => {

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { skip, type Item, type Outcome, type Source, type Standing } from '../../src/deliveries/index.js'
+import { skip } from '../../src/deliveries/skip.js'
+import type { Item, Outcome, Source } from '../../src/deliveries/source.js'
+import type { Standing } from '../../src/deliveries/standing.js'
 
 /** An event of a log. Its cursor is its position, and its payload. */
 export type Event = Item<number>

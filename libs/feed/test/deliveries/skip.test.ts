@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { begin, maxPassed, skip, type Standing } from '../../src/deliveries/index.js'
+import { maxPassed, skip } from '../../src/deliveries/skip.js'
+import { begin, type Standing } from '../../src/deliveries/standing.js'
 
 const now = '2026-03-26T17:29:16.000Z'
 /** A log of rooms; an event's cursor is its position as text. */

@@ -20,6 +20,7 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
       if (status === 204) taken.push(id)
       return { status, retryAfter }
     },
+    sdkAppId: 1400000000,
     me: undefined,
     log: () => undefined,
     retryDelays: { first: 5, max: 20 },
