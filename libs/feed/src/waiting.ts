@@ -20,7 +20,7 @@ export interface Budget {
 }
 
 /** A reader's place, and what it wants. */
-export interface Behind extends FeedFilter {
+interface Behind extends FeedFilter {
   readonly from: Place
 }
 

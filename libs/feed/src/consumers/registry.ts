@@ -2,13 +2,6 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Json, JsonObject, RecordedEvent } from '#store'
 import { decodeCursor } from '../cursor.js'
 
-/** Streams of consumers of one kind: those of different kinds may have the same names. */
-export interface ConsumerStreams {
-  readonly registry: string
-  /** With the name of a consumer behind it. Its last event says everything: nothing before it is ever read. */
-  readonly progress: string
-}
-export const feedStreams: ConsumerStreams = { registry: 'feedConsumers', progress: 'feedConsumer-' }
 /** Consumers at a time. */
 export const maxConsumers = 1_000
 /** Of one credential: fewer, so that none can keep the others out. */
