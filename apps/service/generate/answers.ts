@@ -1,11 +1,7 @@
 import ts from 'typescript'
-import type { JsonSchema } from './json-schema.js'
 
-/** What the methods of the controllers return, as JSON Schema: by method, and by the name of each type that has one. */
-export interface Answers {
-  readonly byMethod: ReadonlyMap<string, JsonSchema | undefined>
-  readonly named: Readonly<Record<string, JsonSchema>>
-}
+/** A JSON Schema, as far as it matters here: draft 2020-12, as OpenAPI 3.1 has it. */
+export type JsonSchema = { readonly [keyword: string]: unknown }
 
 const times = /^(?:at|.*At|since|until|after|by|time|recordedtime|occurredAfter|oldestWaiting)$/
 const { TypeFlags, SymbolFlags } = ts
@@ -14,8 +10,9 @@ const { TypeFlags, SymbolFlags } = ts
  * Reads the answers from the code: from the type that the compiler infers, since nobody writes it down.
  * @param roots files with controllers
  * @param written types of what is sent as text that is JSON already: method → file and name of the type
+ * @returns JSON Schemas: by method, and by the name of each type that has one
  */
-export const readAnswers = (roots: readonly string[], written: Readonly<Record<string, readonly [string, string]>>): Answers => {
+export const readAnswers = (roots: readonly string[], written: Readonly<Record<string, readonly [string, string]>>) => {
   const config = ts.readConfigFile('tsconfig.json', ts.sys.readFile).config as object
   const { options } = ts.parseJsonConfigFileContent({ ...config, files: roots, include: [] }, ts.sys, '.')
   const program = ts.createProgram([...roots, ...Object.values(written).map(([file]) => file)], options)

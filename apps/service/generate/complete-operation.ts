@@ -1,8 +1,7 @@
 import type { OpenAPIObject } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
-import type { Answers } from './answers.js'
+import type { JsonSchema } from './answers.js'
 import { exampleOf } from './examples.js'
-import type { JsonSchema } from './json-schema.js'
 import { operations, requestHeaders } from './operations.js'
 
 export type Operation = NonNullable<OpenAPIObject['paths'][string]['get']>
@@ -10,7 +9,7 @@ type Named = Readonly<Record<string, JsonSchema>>
 const none = {}
 
 /** Adds what Nest does not know. @returns the problems that may come, by status: each a response that operations share */
-export const complete = (operation: Operation, byMethod: Answers['byMethod'], named: Named): (readonly ProblemType[])[] => {
+export const complete = (operation: Operation, answer: JsonSchema | undefined, named: Named): (readonly ProblemType[])[] => {
   const id = operation.operationId!
   const { kind, answers, problems = [], mediaType = 'application/json', texts = none, takes = [] } = operations[id] ?? {}
   const { parameters = [], requestBody } = operation
@@ -31,7 +30,7 @@ export const complete = (operation: Operation, byMethod: Answers['byMethod'], na
   ]
   const asked = requestBody && 'content' in requestBody ? requestBody.content['application/json'] : undefined
   if (asked) asked.example = exampleOf(asked.schema as JsonSchema, named)
-  const schema = withoutText(byMethod.get(id))
+  const schema = withoutText(answer)
   const contentOf = (status: number) => ({
     ...(schema && {
       [mediaType]: { schema, example: { ...(exampleOf(schema, named, '', id) as object), ...ofCommand(kind, status, asked?.example) } },
@@ -41,6 +40,10 @@ export const complete = (operation: Operation, byMethod: Answers['byMethod'], na
   const success = answers ?? { [Object.keys(operation.responses).find((status) => status.startsWith('2'))!]: [] }
   const usual: ProblemType[] = [
     ...(isOpen ? [] : (['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable', 'store-unavailable'] as const)),
+    // A consumer, webhook or backend of that name must be there, unless the call makes it.
+    ...(parameters.some((one) => 'in' in one && one.in === 'path' && one.name === 'name') && !answers?.[201]
+      ? (['not-found'] as const)
+      : []),
     ...(requestBody ? (['payload-too-large', 'unsupported-media-type'] as const) : []),
     ...(asksFor.has('minPosition') ? (['not-caught-up'] as const) : []),
     'invalid-request',

@@ -1,4 +1,4 @@
-import type { JsonSchema } from './json-schema.js'
+import type { JsonSchema } from './answers.js'
 
 const time = '2026-03-26T17:29:16.000Z'
 const sha256 = '8d1f2f1f0a3c5bb0…'
@@ -20,7 +20,6 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'Change.field': ['owner'],
   'CloudEvent.data': [{ roomId: 'live-42', from: 'alice', to: 'bob' }],
   'CloudEvent.id': [eventId],
-  'CloudEvent.time': [time],
   'CloudEvent.type': ['room-ledger.OwnerChanged'],
   'Consumer.from': ['start'],
   'ConsumerBody.from': ['start'],
@@ -29,7 +28,6 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'Operation.parameters': [{ newOwner: 'bob' }],
   'Operation.vendor': [{ requestId: 'Id-7a1f', errorCode: 0, errorInfo: '' }],
   'SeekBody.to': ['start'],
-  'SkipBody.callback': ['7@room-live-42'],
   callback: ['7@room-live-42'],
   next: [null],
   'SetWebhookAnswer.from': ['start'],
@@ -47,7 +45,6 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'CheckpointsPage.path': ['/verify.mjs'],
   'SchemasItem.id': ['https://ledger.example.org/schemas/OwnerChanged/1'],
   'SchemasItem.version': ['1'],
-  'SignInBody.apiKey': ['Zm9yIHRoZSBkYXNoYm9hcmQ…'],
   'SessionState.version': ['1.0.0'],
   account: ['bob'],
   address: ['https://ledger.example.org/callbacks/live'],
@@ -55,7 +52,6 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   adoptedAt: ['2026-03-01T00:00:00.000Z'],
   afterDestroy: [false],
   answer: ['204'],
-  at: [time],
   authid: ['alice'],
   authtype: ['app_user'],
   bodySha256: [sha256],
@@ -72,7 +68,6 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   eventId: [eventId],
   eventIds: [[eventId]],
   expected: ['alice'],
-  failing: [null],
   found: ['dora'],
   from: ['alice', 4],
   fromRoot: [hash],

@@ -6,9 +6,8 @@ import { problemTypes, type ProblemType } from '#platform'
 import { AppModule } from '../src/app.module.js'
 import type { Service } from '../src/compose.js'
 import type { SigningIn } from '../src/parts.js'
-import { readAnswers } from './answers.js'
+import { readAnswers, type JsonSchema } from './answers.js'
 import { complete, describeProblems, type Operation } from './complete-operation.js'
-import type { JsonSchema } from './json-schema.js'
 import { headers, tags } from './operations.js'
 import { callbackAnswer, callbackBody, vendorCallback } from './vendor-callback.js'
 
@@ -52,11 +51,10 @@ export const describeApi = async (): Promise<object> => {
   const named = { ...bodies, ...answers.named, Problem: problem }
   const callback = vendorCallback()
   paths['/callbacks/live'] = { post: callback }
-  const refusals = Object.values(paths).flatMap((path) =>
-    (Object.values(path) as Operation[]).flatMap((one) =>
-      complete(one, new Map([...answers.byMethod, [callback.operationId!, callbackAnswer]]), named),
-    ),
-  )
+  answers.byMethod.set(callback.operationId!, callbackAnswer)
+  const refusals = Object.values(paths)
+    .flatMap((path) => Object.values(path) as Operation[])
+    .flatMap((one) => complete(one, answers.byMethod.get(one.operationId!), named))
   callback.requestBody = callbackBody
   return {
     ...document,

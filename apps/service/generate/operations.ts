@@ -98,7 +98,6 @@ const look: readonly ProblemType[] = [
 const notFound: Details = { problems: ['not-found'] }
 const asOf: Details = { problems: ['not-found', 'room-not-known-at'] }
 const place: readonly ProblemType[] = ['cursor-of-another-ledger', 'cursor-not-in-ledger']
-const consumer: readonly ProblemType[] = ['not-found', ...place]
 /** Open, unless METRICS_SCOPE or DOCS_SCOPE closes it. */
 const closable: readonly ProblemType[] = ['unauthorized', 'forbidden', 'too-many-requests']
 const tree: readonly ProblemType[] = ['ledger-inconsistent', 'not-caught-up']
@@ -124,25 +123,15 @@ export const operations: { readonly [operationId: string]: Details } = {
     },
   },
   registerConsumer: { answers: { 200: [], 201: ['Location'] }, problems: ['consumer-exists', 'too-many-consumers', ...place] },
-  getConsumer: notFound,
-  readConsumerEvents: { problems: consumer },
-  acknowledgeEvents: { problems: ['ack-backwards', 'ack-beyond-delivery', ...consumer] },
-  seekConsumer: { problems: consumer },
-  deleteConsumer: notFound,
+  readConsumerEvents: { problems: place },
+  acknowledgeEvents: { problems: ['ack-backwards', 'ack-beyond-delivery', ...place] },
+  seekConsumer: { problems: place },
   setWebhook: {
     answers: { 200: [], 201: ['Location'] },
     problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', ...place],
   },
-  getWebhook: notFound,
-  listWebhookAttempts: notFound,
-  pauseWebhook: notFound,
-  resumeWebhook: notFound,
-  seekWebhook: { problems: consumer },
-  skipEvent: { problems: consumer },
-  renewWebhookSecret: notFound,
-  testWebhook: notFound,
-  deleteWebhook: notFound,
-  skipCallback: notFound,
+  seekWebhook: { problems: place },
+  skipEvent: { problems: place },
   listAnomalies: notFound,
   reviewAnomaly: { problems: ['not-found', 'not-caught-up'] },
   reviewAnomalies: { problems: ['not-found', 'not-caught-up'] },
@@ -170,7 +159,7 @@ export const operations: { readonly [operationId: string]: Details } = {
   getReport: { problems: ['not-found', 'room-not-known-at', ...tree], texts: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
   replayCallback: { problems: ['not-found', 'still-not-recognised'] },
   eraseAccount: { answers: { 200: [], 202: [] }, problems: ['account-in-use'] },
-  getErasure: { problems: ['not-found'] },
+  getErasure: notFound,
   decideDrift: { problems: ['drift-not-held'] },
   listVendorRooms: { problems: look },
   reconcileRoom: {

@@ -1,5 +1,5 @@
 import type { Operation } from './complete-operation.js'
-import type { JsonSchema } from './json-schema.js'
+import type { JsonSchema } from './answers.js'
 
 const text = { type: 'string' }
 const parameters = {

@@ -1,18 +1,8 @@
 import { currentSchema } from '#room'
 import { asSchemas, definitionsUsed, resolved, schemaOf, type Schema, type Schemas } from './types-to-schema.js'
 
-/** A type of event as its definition says: what it means, and the shape of its `data`. */
-export interface EventType {
-  readonly type: string
-  readonly version: number
-  readonly group: 'Fact' | 'Request' | 'Outcome' | 'Notice'
-  readonly description: string
-  readonly data: Schema
-  readonly definitions: Schemas
-}
-
 /** Every type of event, in the order of the definition. */
-export const readEventTypes = (): readonly EventType[] =>
+export const readEventTypes = () =>
   (['Fact', 'Request', 'Outcome', 'Notice'] as const).flatMap((group) => {
     const union = schemaOf(group)
     const shared = asSchemas(union.definitions)
@@ -24,6 +14,8 @@ export const readEventTypes = (): readonly EventType[] =>
       return { type: String(type.const), version: currentSchema, group, description: type.description ?? '', data: shape, definitions }
     })
   })
+/** A type of event as its definition says: what it means, and the shape of its `data`. */
+export type EventType = ReturnType<typeof readEventTypes>[number]
 
 /** `OwnerChanged/1` → the schema of its `data`, as it is published. */
 export const publishedSchemas = (types: readonly EventType[]): Schemas =>
