@@ -45,7 +45,6 @@ import { createIndexLag } from './health/lag.js'
 import { createForgetting } from './operating/forgetting.js'
 import { createReviver } from './operating/revive-projections.js'
 import { createStatus } from './operating/status.js'
-import type { Audit, Callbacks, Deliveries, FeedServices, Operations, Rooms } from './parts.js'
 
 /**
  * Calls that the vendor has not answered so long after the order to stop stay open for the next start: ten seconds are promised for all.
@@ -87,7 +86,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   })
   const reviver = createReviver(projections, log)
 
-  const rooms: Rooms = {
+  const rooms = {
     ledger,
     directory,
     projections,
@@ -98,12 +97,13 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible })
   const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, askAbout })
   const arrivals = openArrivals(join(settings.dataDir, 'derived', 'callbacks.json'))
-  const callbacks: Callbacks = {
+  const callbacks = {
     receive: receiver.receive,
     importLines: createCallbackImport(receiver, importMark, now),
     quarantine: createQuarantine(store, receiver.receive, now),
     monitor: createCallbackMonitor({ settings, directory, arrivals, log }),
   }
+  /** How others reach the service, without a slash at the end; with port 0 it is known when that listens. */
   const address = { url: settings.publicUrl ?? addressHere(settings.host, settings.port) }
   const feed = createFeed({
     store,
@@ -113,9 +113,9 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   })
   const forConsumers = { store, locate: feed.locate, now }
   const consumers = createReaders('consumer', feed, createConsumers(forConsumers))
+  /** The settings and the progress of the webhooks. */
   const registered = createReaders('webhook', feed, createConsumers({ ...forConsumers, streams: webhookStreams }))
   const streams = createStreams({ onBroken: (error) => log('error', `feed: a stream was broken off: ${(error as Error).message}`) })
-  const feedServices: FeedServices = { address, feed, streams, consumers }
   const sender = createPost(settings.deliveryAllow)
   // One file has one process: nobody else could deliver.
   const delivering = {
@@ -132,14 +132,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     urls: settings.live.callbackForwardUrls,
     onAttempt: countForward,
   })
-  const deliveries: Deliveries = {
-    feed,
-    registered,
-    webhooks,
-    forwarding,
-    addressProblem: (url) => addressProblem(url, settings.deliveryAllow),
-  }
-  const audit: Audit = {
+  const audit = {
     store,
     log: auditLog,
     auditor,
@@ -187,14 +180,16 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const observed = { ...adapters, settings, auditor, settlement, retention, monitor, streams, consumers, registered, forwarding, now }
   const checks = createChecks(observed)
   measure(observed)
-  const operations: Operations = {
+  const operations = {
     erasures,
-    forgetAtSandbox: async (account) => {
+    /** The stand-in of the vendor keeps its state beside the ledger. */
+    forgetAtSandbox: async (account: string) => {
       if (!settings.sandbox) return
       await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' }).catch((error: Error) =>
         log('warn', `the sandbox still knows the erased account: ${error.message}`),
       )
     },
+    /** Steps that are left to the operator after an erasure, as sentences. */
     remaining: () =>
       remainingAfterErasure({ consumers, webhooks: registered, keepsOriginals: settings.eventStore.kind === 'eventstoredb' }),
     run: createOperationRunner({ ...settling, store, requireReason, askAbout, stopping: stopping.signal }),
@@ -207,8 +202,8 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     rooms,
     operations,
     callbacks,
-    feedServices,
-    deliveries,
+    feedServices: { address, feed, streams, consumers },
+    deliveries: { feed, registered, webhooks, forwarding, addressProblem: (url: string) => addressProblem(url, settings.deliveryAllow) },
     audit,
     checks,
     /** Only if several instances share the store. */

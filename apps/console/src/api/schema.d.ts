@@ -2066,7 +2066,7 @@ export interface components {
       /** @enum {string} */
       kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
       /** @enum {string} */
-      status: 'rejected' | 'requested' | 'accepted' | 'confirmed' | 'unresolved'
+      status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
@@ -2206,7 +2206,7 @@ export interface components {
        * @description The kind of `authid`: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known.
        * @enum {string}
        */
-      authtype: 'system' | 'app_user' | 'api_key' | 'unknown'
+      authtype: 'system' | 'unknown' | 'app_user' | 'api_key'
       /** @description The actor. */
       authid: string
       /** @description The room id: all that is of one room keeps its order where this is the key of a partition. */
@@ -2319,13 +2319,13 @@ export interface components {
       cursor: string
     }
     AcknowledgeEventsAnswer: {
-      name: string
       position: string
+      name: string
       delivered: string
     }
     SeekConsumerAnswer: {
-      name: string
       position: string
+      name: string
       delivered: string
     }
     SchemasItem: {
@@ -2389,7 +2389,7 @@ export interface components {
       /** @description How many rooms of `hold` are not recorded as gone: after `accept` the number falls. `null`: there never was a hold. */
       remaining: number | null
       /** @enum {string} */
-      state: 'accepted' | 'running' | 'held'
+      state: 'held' | 'running' | 'accepted'
       /** @description The latest hold; null when there never was one. */
       hold: {
         /** @description How many rooms the vendor did not show. */
@@ -2519,7 +2519,7 @@ export interface components {
         lastFailure: null | components['schemas']['CallFailure']
       }
       /** @enum {string} */
-      drift: 'accepted' | 'running' | 'held'
+      drift: 'held' | 'running' | 'accepted'
       /** @description `refused`: why this instance signs none at the moment. */
       checkpoint: {
         last: {
@@ -2655,7 +2655,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'rejected' | 'requested' | 'accepted' | 'confirmed' | 'unresolved'
+        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -2840,7 +2840,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'rejected' | 'requested' | 'accepted' | 'confirmed' | 'unresolved'
+        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -2893,7 +2893,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'rejected' | 'requested' | 'accepted' | 'confirmed' | 'unresolved'
+        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -3087,12 +3087,12 @@ export interface components {
        */
       attribution?: 'unique' | 'ambiguous'
       sinceWithin?: components['schemas']['Within']
-      reason?: string
       /**
        * @description `gap`: the owner before, as the vendor names it, is not the one before in this order, or only a look at the vendor shows this owner, and nobody reported who came before (`from: null`). `inferred`: known only as somebody's predecessor, or as the last owner of a life; `eventId` is then the event that names it.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
+      reason?: string
       /** @description Recorded after a newer change of that life, be it one that a look had found and this one explains. */
       late: boolean
       /** Format: date-time */
@@ -4784,8 +4784,8 @@ export interface operations {
            *             "id": "alice"
            *           },
            *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *           "reason": "Handed over for the evening",
            *           "link": "first",
+           *           "reason": "Handed over for the evening",
            *           "late": false,
            *           "until": null,
            *           "position": "cm9vbS1saXZlLTQyQDQ"
@@ -5819,8 +5819,8 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "name": "warehouse",
            *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "name": "warehouse",
            *       "delivered": "AAAAAAAAAAQ"
            *     }
            */
@@ -5874,8 +5874,8 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "name": "warehouse",
            *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "name": "warehouse",
            *       "delivered": "AAAAAAAAAAQ"
            *     }
            */
@@ -7829,7 +7829,7 @@ export interface operations {
            *           "cause": "cause"
            *         }
            *       },
-           *       "drift": "accepted",
+           *       "drift": "held",
            *       "checkpoint": {
            *         "last": {
            *           "size": 5,

@@ -1,8 +1,7 @@
-import { createSealedCookie, createSessions, loadCodeFlow, type ApiKeys, type Identify, type Settings } from '#platform'
+import { createSealedCookie, createSessions, loadCodeFlow, type ApiKeys, type FlowSecrets, type Identify, type Settings } from '#platform'
 import type { Signing } from '../audit/open-signing.js'
-import type { SigningIn } from '../parts.js'
 
-export interface SigningInParts {
+interface SigningInParts {
   readonly settings: Settings
   readonly apiKeys: ApiKeys | undefined
   readonly identify: Identify
@@ -10,17 +9,24 @@ export interface SigningInParts {
   readonly signing: Signing
 }
 
-export const createSigningIn = async ({ settings, apiKeys, identify, signing }: SigningInParts): Promise<SigningIn> => {
+/** Sign-in of browsers, and the console's view of the service. */
+export const createSigningIn = async ({ settings, apiKeys, identify, signing }: SigningInParts) => {
   const { oidc, oidcClient, publicUrl, sandbox, live, eventStore } = settings
   const secret = signing.privateKey.export({ type: 'pkcs8', format: 'der' })
   const flow = oidc && oidcClient && (await loadCodeFlow()).createCodeFlow({ ...oidc, client: oidcClient })
   return {
     identify,
     sessions: createSessions({ secret, apiKeys, oidc, publicUrl }),
+    /** For people with an account of the issuer. `pending`: the cookie that their browser keeps while they are there. */
     oidc: flow && {
       flow,
       // The browser comes back from the issuer's site.
-      pending: createSealedCookie({ name: 'room-ledger-sign-in', sameSite: 'Lax', secret, publicUrl }),
+      pending: createSealedCookie<FlowSecrets & { readonly to: string }>({
+        name: 'room-ledger-sign-in',
+        sameSite: 'Lax',
+        secret,
+        publicUrl,
+      }),
     },
     about: { sandbox, sdkAppId: live.sdkAppId, store: eventStore.kind },
   }

@@ -163,4 +163,3 @@ export const createWebhooks = (options: WebhooksOptions) => {
     },
   }
 }
-export type Webhooks = ReturnType<typeof createWebhooks>
