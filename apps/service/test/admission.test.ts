@@ -38,9 +38,14 @@ describe('what is under way', () => {
 })
 
 describe('rounds', () => {
-  it('let a few go on at once, without waiting', () => {
+  it('let those of one round go on together, at its end', async () => {
     const turn = createRounds(3)
-    expect([turn(), turn(), turn()]).toEqual([undefined, undefined, undefined])
+    const gone: number[] = []
+    for (const n of [0, 1, 2]) void turn().then(() => gone.push(n))
+    await Promise.resolve()
+    expect(gone).toEqual([])
+    await nextRound()
+    expect(gone).toEqual([0, 1, 2])
   })
 
   it('let all others go on in the rounds that follow, in their order, more at a time the more there are', async () => {
@@ -58,11 +63,9 @@ describe('rounds', () => {
     expect(Math.max(...counts)).toBeLessThan(25)
   })
 
-  it('give a later one a place at once when the crowd is over', async () => {
+  it('let a later one go on in its own round when the crowd is over', async () => {
     const turn = createRounds(1)
     await Promise.all([turn(), turn(), turn()])
-    await nextRound()
-    await nextRound()
-    expect(turn()).toBeUndefined()
+    expect(await Promise.race([turn().then(() => 'goes on'), nextRound('waits')])).toBe('goes on')
   })
 })

@@ -17,7 +17,7 @@ const initialValue = Buffer.from('a65959a6', 'hex')
 const mark = 's'
 const isClosed = /^s[\w-]{22,}$/
 /** Names whose sealed form is held, because a new cipher costs a fifth of what the feed does with an event. */
-const maxNames = 20_000
+const maxNames = 50_000
 
 const createSeal = (secret: string): Seal => {
   const key = createSecretKey(hash('sha256', `cursors ${secret}`, 'buffer'))

@@ -24,7 +24,14 @@ export const createClock = (wallClock: () => number = Date.now, steadyClock: () 
     read = steady
     return Math.floor(latest)
   }
-  return { now, timestamp: () => new Date(now()).toISOString() }
+  // Under load it is asked many times in a millisecond, and a text takes microseconds to make.
+  let last = { at: NaN, text: '' }
+  const timestamp = (): string => {
+    const at = now()
+    if (at !== last.at) last = { at, text: new Date(at).toISOString() }
+    return last.text
+  }
+  return { now, timestamp }
 }
 
 /** Waits between attempts, in milliseconds: each twice as long as the one before, up to the longest. */

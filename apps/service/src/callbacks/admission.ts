@@ -106,27 +106,24 @@ export const createAdmission = (limits: AdmissionLimits = usualLimits): Admissio
 }
 
 /**
- * Limits how many callbacks continue in one round of the event loop. The others follow in later rounds, in order. Without this, a burst
- * would be handled in one round and block other requests and new connections: Node accepts one connection a round.
+ * Lets the callbacks that came in one round of the event loop go on together, which takes less time than one after another. Of a
+ * burst, the rest follows in later rounds, in order: it would block other requests and new connections, of which Node accepts one a round.
  *
- * @returns a promise if the callback must wait
+ * @returns resolves when a callback may go on
  */
-export const createRounds = (perRound: number): (() => Promise<void> | undefined) => {
+export const createRounds = (perRound: number): (() => Promise<void>) => {
   const waiting: (() => void)[] = []
-  let begun = 0
-  const nextRound = (): void => {
-    begun = 0
+  let isPlanned = false
+  const beginRound = (): void => {
+    // Planned before these callbacks ask for their commit: so those that come meanwhile share it.
+    isPlanned = waiting.length > 0
+    if (isPlanned) setImmediate(beginRound)
     // Refusing callbacks takes time too. The more wait, the more continue; otherwise a burst would be answered with refusals alone.
-    for (const goOn of waiting.splice(0, Math.max(perRound, waiting.length / 2))) begin(goOn)
-  }
-  const begin = (goOn?: () => void): void => {
-    if (begun === 0) setImmediate(nextRound)
-    begun += 1
-    goOn?.()
+    for (const goOn of waiting.splice(0, Math.max(perRound, waiting.length / 2))) goOn()
   }
   return () => {
-    if (begun >= perRound || waiting.length > 0) return new Promise((resolve) => waiting.push(resolve))
-    begin()
-    return undefined
+    if (!isPlanned) setImmediate(beginRound)
+    isPlanned = true
+    return new Promise((goOn) => waiting.push(goOn))
   }
 }

@@ -4,6 +4,7 @@ import type { FastifyRequest } from 'fastify'
 import type { Directory } from '#index'
 import { callbackUrlOf, neededCommands } from '#live-engine'
 import { counter, gauge, histogram, onceAMinute, type Problem, type Settings } from '#platform'
+import { createClock } from '#store'
 import type { Log } from '../startup/adapters.js'
 
 /**
@@ -63,11 +64,12 @@ export const createCallbackMonitor = ({ settings: { live, publicUrl }, directory
   const since = new Date().toISOString()
   const missing = new Set(neededCommands(live))
   const refusals: RefusedCallback[] = []
-  let last: { readonly at: number; readonly command: string | undefined; readonly sender: string } | undefined
+  const clock = createClock()
+  let last: ReceivedCallback | null = null
   const warn = onceAMinute((reason, from, count) =>
     log('warn', `callback refused: ${reason} From ${from}; ${count} since this was last logged`),
   )
-  const lastReceived = (): ReceivedCallback | null => (last ? { ...last, at: new Date(last.at).toISOString() } : null)
+  const lastReceived = (): ReceivedCallback | null => last
   const anHourAgo = () => new Date(Date.now() - hourMs).toISOString()
   const inLastHour = () => directory.unreported(anHourAgo())
   const unreportedChanges = (): UnreportedChanges => {
@@ -91,12 +93,12 @@ export const createCallbackMonitor = ({ settings: { live, publicUrl }, directory
     received: ({ kind: result, occurredAt }: Received, command: string | undefined, sender: string): void => {
       callbacksReceived.inc({ result })
       if (result === 'test') return
-      const at = Date.now()
+      const at = clock.timestamp()
       last = { at, command, sender }
       // The clocks may differ by a little.
-      const delayMs = occurredAt === undefined ? null : Math.max(0, at - Date.parse(occurredAt))
+      const delayMs = occurredAt === undefined ? null : Math.max(0, Date.now() - Date.parse(occurredAt))
       if (delayMs !== null) callbackLag.observe(delayMs / 1000)
-      arrivals.add({ at: new Date(at).toISOString(), command: command?.slice(0, maxCommand) ?? null, sender, result, delayMs })
+      arrivals.add({ at, command: command?.slice(0, maxCommand) ?? null, sender, result, delayMs })
       if (command !== undefined) missing.delete(command)
     },
     /** Counts a callback that was refused. @param problem its text is one of a fixed set, and holds no secret */

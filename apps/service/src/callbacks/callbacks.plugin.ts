@@ -39,12 +39,12 @@ const acknowledgement = JSON.stringify(callbackAcknowledgement)
 export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync => {
   const { live, receive, admission, failedAttempts, monitor, forwarding, onCause } = parts
   const checkSender = createSenderCheck(live)
-  const turn = createRounds(perRound)
+  const nextRound = createRounds(perRound)
 
   return async (fastify) => {
     fastify.decorateRequest('callback')
     fastify.removeAllContentTypeParsers()
-    fastify.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit }, (_request, body, done) => done(null, body))
+    fastify.addContentTypeParser('application/json', { parseAs: 'buffer', bodyLimit }, (_request, body, done) => done(null, body))
 
     const admit = (request: FastifyRequest, reply: FastifyReply): void => {
       const sender = checkSender(request)
@@ -67,9 +67,7 @@ export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync =>
         const isWrong = error.status === 401 || error.status === 403
         return void sendProblem(reply, isWrong ? failedAttempts.count(request.ip, error) : error, callbackPath)
       }
-      const wait = turn()
-      if (wait) void wait.then(() => done())
-      else done()
+      done()
     })
     // Errors in the body, and an unavailable store.
     fastify.addHook('onError', (request, _reply, error, done) => {
@@ -84,6 +82,7 @@ export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync =>
           monitor.received({ kind: 'test' }, testCommand, request.ip)
           return { ...callbackAcknowledgement, ReceivedFrom: request.ip }
         }
+        await nextRound()
         const sent = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0)
         const encoding = request.headers['content-encoding']
         const body = encoding === undefined ? sent : await unpackBody(sent, encoding)
