@@ -6,7 +6,7 @@ import { indexAt, resolve, viewStream } from '../log/read-log.js'
 import { failures } from '../wire/failures.js'
 import type { ReadRequest } from '../wire/read-request.js'
 import { page } from '../wire/read-request.js'
-import { toCheckpoint, toConfirmation, toReadEvent } from '../wire/to-wire.js'
+import { toCaughtUp, toCheckpoint, toConfirmation, toReadEvent } from '../wire/to-wire.js'
 import { goLive } from './live.js'
 import type { Node } from './node.js'
 import type { Outlet } from './outlet.js'
@@ -46,6 +46,8 @@ const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolv
     }
     await breathe()
   }
+  // As servers from 23.10 on do.
+  await outlet.send(toCaughtUp())
   await goLive(node, outlet, next, (record) => {
     if (!filter) return [toResponse(record)]
     const responses = filter.matches(record) ? [toResponse(record)] : []

@@ -67,6 +67,8 @@ export const toConfirmation = (id: string): ReadResp => {
   return response
 }
 
+export const toCaughtUp = (): ReadResp => new streams.ReadResp().setCaughtUp(new streams.ReadResp.CaughtUp())
+
 export const toCheckpoint = (position: bigint): ReadResp => {
   const response = new streams.ReadResp()
   response.setCheckpoint(at(position, new Checkpoint()))

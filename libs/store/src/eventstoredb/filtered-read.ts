@@ -30,6 +30,9 @@ export const readLogFiltered = (client: EventStoreDBClient, range: LogRange): Re
 
 /** Stands for any message, whatever is in it. */
 const message = new streams.ReadResp().setEvent(new streams.ReadResp.ReadEvent())
+/** First byte of the message `caught_up` (field 8), which servers from 23.10 on send right after they have confirmed a subscription. */
+const caughtUpTag = 0x42
+const toNews = (bytes: Buffer) => (bytes[0] === caughtUpTag ? new streams.ReadResp() : message)
 
 /**
  * Says that the log has grown, once for each new event and now and then besides, from now on and without end. Nothing
@@ -39,7 +42,7 @@ export const listenToLog = (client: EventStoreDBClient): ReadStream<true> => {
   const request = requestOf({ direction: 'backwards', limit: 'live' })
   const { path, requestSerialize } = services.StreamsService.read
   const create = streamingCall(client, 'listenToLog', (grpc, metadata, options) =>
-    grpc.makeServerStreamRequest(path, requestSerialize, () => message, request, metadata, options),
+    grpc.makeServerStreamRequest(path, requestSerialize, toNews, request, metadata, options),
   )
   return new ReadStream<true>(create, () => true, {})
 }

@@ -1,7 +1,25 @@
+import { once } from 'node:events'
 import { PassThrough } from 'node:stream'
-import { expect, it } from 'vitest'
+import { EventStoreDBClient } from '@eventstore/db-client'
+import { expect, it, onTestFinished } from 'vitest'
 import type { RecordedEvent } from '#store'
+import { listenToLog } from '../../src/eventstoredb/filtered-read.js'
 import { createTail } from '../../src/eventstoredb/tail.js'
+import { aDouble } from './support.js'
+
+const doubles = aDouble()
+
+it('given a log that rests, when the server says that a new subscription has caught up, then that is no news', async () => {
+  const double = await doubles.start()
+  const client = EventStoreDBClient.connectionString(double.url)
+  onTestFinished(() => client.dispose())
+  let messages = 0
+  const listening = listenToLog(client).on('data', () => (messages += 1))
+  await once(listening, 'data')
+  double.dropSubscriptions()
+  await once(listening, 'error')
+  expect(messages, 'the confirmation alone').toBe(1)
+})
 
 it('given events just before the server listens, one of them in a stream that nobody follows, then followers still reach the end', async () => {
   const streams: string[] = []
