@@ -19,6 +19,7 @@ const faultingProjections = (times: number) => {
   let left = times
   const enabled: string[] = []
   const projections = {
+    areRunning: async () => left <= 0,
     status: async () => [statusOf(left > 0 ? 'Faulted' : 'Running')],
     enable: async (name: string) => {
       enabled.push(name)
@@ -41,6 +42,16 @@ describe('a projection that faulted', () => {
     await reviver.stop()
     expect(enabled).toEqual(['room-history'])
     expect(lines).toEqual(['error: projection room-history is faulted and is enabled again: took too long'])
+  })
+
+  it('given projections that run, then the events that they are behind are not counted', async () => {
+    const { projections } = faultingProjections(0)
+    const status = vi.spyOn(projections, 'status')
+    const reviver = createReviver(projections, () => undefined)
+    reviver.start()
+    await vi.advanceTimersByTimeAsync(10_000)
+    await reviver.stop()
+    expect(status).not.toHaveBeenCalled()
   })
 
   it('given one that faults on and on, then it is tried ever less often', async () => {
@@ -74,7 +85,7 @@ describe('a projection that faulted', () => {
   it('given a server that does not answer, then the next look comes all the same', async () => {
     let asked = 0
     const projections = {
-      status: async () => {
+      areRunning: async () => {
         asked += 1
         throw new Error('away')
       },

@@ -29,6 +29,7 @@ export const createReviver = (projections: Projections, log: Log) => {
     down.set(name, { waitMs: next, at: performance.now() + next })
   }
   const look = async (): Promise<void> => {
+    if (down.size === 0 && (await projections.areRunning())) return
     for (const state of await projections.status()) {
       if (state.status !== 'Running') await revive(state)
       else if (state.caughtUp) down.delete(state.name)

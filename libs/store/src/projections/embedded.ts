@@ -83,6 +83,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
       yield* wanted.slice(0, limit)
     },
     readEmittedFor: async (stream, events) => (projectionOf(stream)?.handle(events) ?? []).map(({ data }) => JSON.parse(data) as Json),
+    areRunning: async () => true,
     status: async () => {
       const head = await store.head()
       return definitions.map(({ name, version }) => ({

@@ -52,6 +52,8 @@ export interface Projections {
   /** The entries for consecutive events of the source, in their order. */
   readEmittedFor(stream: string, events: readonly RecordedEvent[]): Promise<readonly Json[]>
   status(): Promise<ProjectionStatus[]>
+  /** True if the status of each is `Running`. Unlike `status`, it does not count the events that they are behind. */
+  areRunning(): Promise<boolean>
   /**
    * Starts a new epoch: old output disappears at once, the log is read from the beginning.
    * Resolves when it has caught up with the log as it stood at the call.

@@ -111,6 +111,13 @@ export const createEsdbProjections = (
     readEmitted: read,
     readEmittedFor: (stream, events) => readEmittedFor(read, stream, events),
     status: () => Promise.all([...checked.keys()].map(status)),
+    areRunning: async () => {
+      const [unfed, ...states] = await Promise.all([
+        checkSystemProjections(quick),
+        ...[...checked.keys()].map((name) => stateOf(quick, name)),
+      ])
+      return unfed === undefined && states.every(({ status }) => status === 'Running')
+    },
     enable: async (name) => {
       named(name)
       await requireByCategory(server, connection)
