@@ -35,12 +35,15 @@ export const eventStore = async (bench: Bench): Promise<readonly Figure[]> => {
     return load
   }
 
+  /** The server's projections fall behind in each round, and would catch up at the cost of the next. */
+  const rested = (round: () => Promise<Load>): Promise<Load> => service.caughtUp().then(round)
+
   const figures: Figure[] = []
   for (const connections of [1, 32, 128]) {
     const loads = await alternate<'service' | 'fastify' | 'client', Load>(bench.rounds, {
-      service: () => toService({ connections }),
-      fastify: () => service.paused(() => toFastify({ connections })),
-      client: () => service.paused(() => byClient(connections)),
+      service: () => rested(() => toService({ connections })),
+      fastify: () => rested(() => service.paused(() => toFastify({ connections }))),
+      client: () => rested(() => service.paused(() => byClient(connections))),
     })
     const what = `EventStoreDB, ${connections} connection${connections === 1 ? '' : 's'}`
     const targets = connections === 1 ? { p50: { atMost: 1.5 } } : { rate: { atLeast: 0.75 } }
