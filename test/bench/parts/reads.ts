@@ -49,7 +49,10 @@ export const reads = async (bench: Bench): Promise<readonly Figure[]> => {
 
   const figures: Figure[] = []
   for (const [page, atLeast] of Object.entries(shareOfBare)) {
-    const loads = await alternate(bench.rounds, { service: fromLarge(page, 32), bare })
+    const contenders = { service: fromLarge(page, 32), bare }
+    // Not counted: the rooms are read for the first time, and the code is still being compiled.
+    await alternate(3, contenders)
+    const loads = await alternate(bench.rounds, contenders)
     const [values, floor] = [loads.service, loads.bare].map((each) => each.map(({ rate }) => rate))
     const what = `${page}, 32 connections`
     figures.push({ what, unit: '/s', values: values!, floor: { name: 'bare Fastify', values: floor! }, target: { atLeast } })
