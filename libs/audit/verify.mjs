@@ -236,10 +236,9 @@ var recordOf = ({ data, metadata }) => {
 var createSelection = (filter) => {
 	/** Erasures of events that were taken, and whether a record of each was. */
 	const erasures = /* @__PURE__ */ new Map();
-	const ofRoom = filter.roomId === void 0 ? {} : { roomId: filter.roomId };
 	const isNeeded = (event) => {
 		const record = recordOf(event);
-		return record !== void 0 && erasures.has(record.erasureId) && matches(ofRoom, event);
+		return record !== void 0 && erasures.has(record.erasureId) && matches({ roomId: filter.roomId }, event);
 	};
 	return {
 		takes: (event) => {
@@ -735,7 +734,7 @@ var storedIndex = (level, n) => storedCount((n + 1) * 2 ** level - 1) + level;
 var splitOf = (size) => 2 ** ((size - 1).toString(2).length - 1);
 var ones = (size) => size.toString(2).replaceAll("0", "").length;
 /** True if a number can be the size of a tree, or the place of a leaf. */
-var isCount = (n) => Number.isSafeInteger(n) && n >= 0;
+var isCount$1 = (n) => Number.isSafeInteger(n) && n >= 0;
 /**
 * A tree that grows by one leaf at a time in O(log n). It holds only the roots of its complete subtrees, at most 53.
 * @param size leaves that are stored already. Default: none
@@ -807,7 +806,7 @@ var readErasure = (value) => {
 // libs/audit/src/merkle/proofs.ts
 /** The root that a proof of inclusion leads to, for a verifier that learns the right one later; undefined for a malformed proof. */
 var inclusionRoot = (index, size, leafHash, proof) => {
-	if (!isCount(index) || !isCount(size) || index >= size || [leafHash, ...proof].some(({ length }) => length !== 32)) return void 0;
+	if (!isCount$1(index) || !isCount$1(size) || index >= size || [leafHash, ...proof].some(({ length }) => length !== 32)) return void 0;
 	const rootOf = (index, size, depth) => {
 		if (size === 1) return depth === 0 ? leafHash : void 0;
 		const sibling = proof[depth - 1];
@@ -1154,61 +1153,53 @@ var isRewritten = (fields, text) => {
 		return false;
 	}
 };
-var isText = (value) => typeof value === "string";
+/** The name of the first field that is missing, unknown or of another kind. */
+var invalidFieldOf = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
 var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-var kinds = {
-	text: isText,
-	texts: (value) => Array.isArray(value) && value.every(isText),
-	count: (value) => Number.isSafeInteger(value) && value >= 0,
-	truth: (value) => typeof value === "boolean",
-	object: isObject,
-	filter: (value) => isObject(value) && invalidFieldOf(value, filter) === void 0,
-	event: (value) => isObject(value) && invalidFieldOf(value, event) === void 0
-};
+var isText = (value) => typeof value === "string";
+var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
+var isFlag = (value) => typeof value === "boolean";
+var optional = (check) => (value) => value === void 0 || check(value);
+var optionalText = optional(isText);
+var optionalTexts = optional((value) => Array.isArray(value) && value.every(isText));
 var filter = {
-	roomId: "text?",
-	account: "text?",
-	from: "text?",
-	to: "text?",
-	types: "texts?"
+	roomId: optionalText,
+	account: optionalText,
+	from: optionalText,
+	to: optionalText,
+	types: optionalTexts
 };
 var event = {
-	id: "text",
-	stream: "text",
-	revision: "count",
-	type: "text",
-	data: "object",
-	metadata: "object"
+	id: isText,
+	stream: isText,
+	revision: isCount,
+	type: isText,
+	data: isObject,
+	metadata: isObject
 };
 var headFields = {
-	roomLedgerExport: "count",
-	filtered: "truth",
-	filter: "filter",
-	size: "count?",
-	origin: "text?",
-	sealed: "truth?",
-	notes: "texts?"
+	roomLedgerExport: isCount,
+	filtered: isFlag,
+	filter: (value) => isObject(value) && invalidFieldOf(value, filter) === void 0,
+	size: optional(isCount),
+	origin: optionalText,
+	sealed: optional(isFlag),
+	notes: optionalTexts
 };
 var rowFields = {
-	leaf: "text",
-	salt: "text?",
-	erasure: "text?",
-	content: "event",
-	index: "count?",
-	proof: "texts?"
+	leaf: isText,
+	salt: optionalText,
+	erasure: optionalText,
+	content: (value) => isObject(value) && invalidFieldOf(value, event) === void 0,
+	index: optional(isCount),
+	proof: optionalTexts
 };
 var endFields = {
-	checkpoint: "text",
-	events: "count",
-	leaves: "text?",
-	seal: "text?"
+	checkpoint: isText,
+	events: isCount,
+	leaves: optionalText,
+	seal: optionalText
 };
-/** The name of the first field that is missing, unknown or of another kind. */
-var invalidFieldOf = (fields, expected) => [...Object.keys(expected), ...Object.keys(fields)].find((name) => {
-	if (!Object.hasOwn(expected, name)) return true;
-	const [kind, isOptional] = [expected[name].replace("?", ""), expected[name].endsWith("?")];
-	return !(isOptional && fields[name] === void 0) && !kinds[kind](fields[name]);
-});
 // libs/audit/src/export/verify/trust.ts
 /**
 * Trust begins with one key, and extends to those that it leads to by statements of rotation.
@@ -1294,7 +1285,9 @@ var checkEnd = (findings, read, trust, allowUnsealed) => {
 	if (flaw) findings.add(flaw.kind, flaw.sentence, { line: lastLine });
 	if (!checkpoint) return void 0;
 	for (const name of ["size", "origin"]) if (head?.[name] !== void 0 && head[name] !== checkpoint[name]) findings.addLine("contradiction", 1, `other-${name}`, { last: lastLine });
-	checkRoot(findings, read, checkpoint);
+	if (!head?.filtered && !areEqual(read.root, checkpoint.root)) findings.add("root", { code: "other-root" });
+	const wrong = head?.filtered && head.size === checkpoint.size && read.proofs.firstNotUnder(checkpoint.root);
+	if (wrong && !findings.hasLine(wrong.line)) findings.addLine("proof", wrong.line, "proof-altered", {}, wrong.eventId);
 	const isAsSealed = checkSeal(findings, {
 		...read,
 		end
@@ -1302,14 +1295,6 @@ var checkEnd = (findings, read, trust, allowUnsealed) => {
 	for (const line of read.erasures.withoutRecord()) if (!findings.hasLine(line)) findings.addLine("altered", line, "emptied");
 	if (!isAsSealed && findings.count() === 0) findings.add("altered", { code: "not-as-sealed" });
 	return checkpoint;
-};
-var checkRoot = (findings, { head, root, proofs }, checkpoint) => {
-	if (!head?.filtered) {
-		if (!areEqual(root, checkpoint.root)) findings.add("root", { code: "other-root" });
-		return;
-	}
-	const wrong = head.size === checkpoint.size ? proofs.firstNotUnder(checkpoint.root) : void 0;
-	if (wrong && !findings.hasLine(wrong.line)) findings.addLine("proof", wrong.line, "proof-altered", {}, wrong.eventId);
 };
 /**
 * Checks the seal, if there is one, and names the first event that is not the one that the last line lists there.
@@ -1566,9 +1551,14 @@ var wordsOf = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
 /** Reads all lines once, and finds what each line shows by itself. @param olderSize events under the older checkpoint, if there is one */
 var readExport = async (lines, findings, olderSize) => {
 	const sum = createSum();
+	const proofs = createProofs();
+	const erasures = createErasures();
+	const hints = createHints();
+	const tree = createGrowingTree();
+	let olderRoot = olderSize === 0 ? tree.root() : void 0;
 	let head;
 	let end;
-	let events = createEventReader(findings, head, olderSize);
+	let checkRow = createRowCheck(head);
 	let lastLine = 0;
 	let isExport = false;
 	for await (const { bytes } of lines) {
@@ -1586,9 +1576,22 @@ var readExport = async (lines, findings, olderSize) => {
 		sum.update(bytes).update("\n");
 		if (lastLine === 1) {
 			head = headOf(line, findings);
-			events = createEventReader(findings, head, olderSize);
+			checkRow = createRowCheck(head);
+			if (line.is !== "row") continue;
 		}
-		if (lastLine > 1 || line.is === "row") events.read(lastLine, line);
+		if (line.is === "row") {
+			const { row } = line;
+			const flaw = checkRow(row);
+			if (line.flaw !== void 0) findings.addLine("altered", lastLine, line.flaw, {}, row.content.id);
+			else if (flaw) findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id);
+			if (head?.filtered) proofs.follow(lastLine, row, head.size);
+			if (row.erasure !== void 0) erasures.addErased(lastLine, sha256(line.content));
+			erasures.addRecord(row.content);
+		} else findings.addLine("altered", lastLine, "no-event", { why: line.is === "head" ? { code: "is-first-line" } : line.why });
+		const leafHash = line.is === "row" ? hashLeaf(line.row.leaf) : noLeaf;
+		hints.add(leafHash);
+		tree.append(leafHash);
+		if (tree.size() === olderSize) olderRoot = tree.root();
 	}
 	return {
 		/** Undefined when the first line is missing or was altered. */
@@ -1599,7 +1602,12 @@ var readExport = async (lines, findings, olderSize) => {
 		isExport: isExport || lastLine === 0,
 		/** SHA-256 over every byte before the last line. */
 		lines: sum.digest(),
-		...events.result()
+		events: hints.count(),
+		hints: hints.bytes(),
+		root: tree.root(),
+		olderRoot,
+		proofs,
+		erasures
 	};
 };
 var headOf = (line, findings) => {
@@ -1616,45 +1624,6 @@ var headOf = (line, findings) => {
 };
 /** Stands for the leaf of a line that cannot be read, so that the others keep their places. */
 var noLeaf = viewOf((/* @__PURE__ */ new Uint8Array(32)).fill(255));
-/**
-* Takes the lines between the first and the last one after another, and finds what each shows by itself.
-* @param head undefined when the first line is missing or was altered
-* @param olderSize events under the older checkpoint, if there is one
-*/
-var createEventReader = (findings, head, olderSize) => {
-	const checkRow = createRowCheck(head);
-	const proofs = createProofs();
-	const erasures = createErasures();
-	const hints = createHints();
-	const tree = createGrowingTree();
-	let olderRoot = olderSize === 0 ? tree.root() : void 0;
-	return {
-		read: (number, line) => {
-			if (line.is === "row") {
-				const { row } = line;
-				const flaw = checkRow(row);
-				if (line.flaw !== void 0) findings.addLine("altered", number, line.flaw, {}, row.content.id);
-				else if (flaw) findings.addLine(flaw.kind, number, flaw.code, flaw.values, row.content.id);
-				if (head?.filtered) proofs.follow(number, row, head.size);
-				if (row.erasure !== void 0) erasures.addErased(number, sha256(line.content));
-				erasures.addRecord(row.content);
-			} else findings.addLine("altered", number, "no-event", { why: line.is === "head" ? { code: "is-first-line" } : line.why });
-			const leafHash = line.is === "row" ? hashLeaf(line.row.leaf) : noLeaf;
-			hints.add(leafHash);
-			tree.append(leafHash);
-			if (tree.size() === olderSize) olderRoot = tree.root();
-		},
-		/** Findings that need the whole file. */
-		result: () => ({
-			events: hints.count(),
-			hints: hints.bytes(),
-			root: tree.root(),
-			olderRoot,
-			proofs,
-			erasures
-		})
-	};
-};
 /**
 * Follows the proofs of a filtered export. The right root is known only at the end; until then it is enough to remember the
 * first event, and the first one whose proof leads elsewhere.
@@ -1688,29 +1657,19 @@ var createRowCheck = (head) => {
 	const hasWholeStreams = !head?.filtered || isWholeRoom(head.filter);
 	const nextRevisions = /* @__PURE__ */ new Map();
 	let lastIndex = -1;
-	const flawOfRevision = ({ stream, revision }) => {
-		const next = nextRevisions.get(stream) ?? 0;
-		nextRevisions.set(stream, revision + 1);
-		return revision === next ? void 0 : {
+	return ({ content, index, proof }) => {
+		const { stream, revision } = content;
+		const expected = hasWholeStreams ? nextRevisions.get(stream) ?? 0 : revision;
+		if (hasWholeStreams) nextRevisions.set(stream, revision + 1);
+		const flaw = revision === expected ? void 0 : {
 			kind: "revision",
 			code: "other-revision",
 			values: {
 				revision,
 				stream,
-				expected: next
+				expected
 			}
 		};
-	};
-	const flawOfIndex = (index) => {
-		const isInOrder = index > lastIndex;
-		lastIndex = index;
-		return isInOrder ? void 0 : {
-			kind: "moved",
-			code: "place-altered"
-		};
-	};
-	return ({ content, index, proof }) => {
-		const flaw = hasWholeStreams ? flawOfRevision(content) : void 0;
 		if (!head) return flaw;
 		if (index !== void 0 !== head.filtered || proof !== void 0 !== head.filtered) return {
 			kind: "altered",
@@ -1720,7 +1679,12 @@ var createRowCheck = (head) => {
 			kind: "filter",
 			code: "other-filter"
 		};
-		return (index === void 0 ? void 0 : flawOfIndex(index)) ?? flaw;
+		const isMoved = index !== void 0 && index <= lastIndex;
+		lastIndex = index ?? lastIndex;
+		return isMoved ? {
+			kind: "moved",
+			code: "place-altered"
+		} : flaw;
 	};
 };
 // libs/audit/src/export/verify/verify-export.ts
@@ -1775,24 +1739,25 @@ var checkContinuation = (findings, { head, olderRoot }, now, older) => {
 /** Notes on the scope of a good verdict. */
 var notesOn = ({ head, end, events }, older) => {
 	const isSealed = end?.seal !== void 0;
-	if (!head?.filtered) return [...isSealed ? [] : [{ code: "unsealed" }], ...older ? [{
+	const notes = isSealed ? [] : [{ code: head?.filtered ? "unsealed-filtered" : "unsealed" }];
+	if (!head?.filtered) return older ? [...notes, {
 		code: "continues",
 		values: { older: older.size }
-	}] : []];
-	return [
-		...isSealed ? [] : [{ code: "unsealed-filtered" }],
-		{ code: "filtered" },
-		...isWholeRoom(head.filter) && events > 0 ? [{
-			code: "whole-room",
-			values: { last: events - 1 }
-		}] : [],
-		...isSealed ? [{ code: "sealed" }] : [],
-		...isSealed ? (head.notes ?? []).map((note) => ({
+	}] : notes;
+	notes.push({ code: "filtered" });
+	if (isWholeRoom(head.filter) && events > 0) notes.push({
+		code: "whole-room",
+		values: { last: events - 1 }
+	});
+	if (isSealed) {
+		notes.push({ code: "sealed" });
+		for (const note of head.notes ?? []) notes.push({
 			code: "of-this-room",
 			values: { note }
-		})) : [],
-		...older ? [{ code: "continuation-open" }] : []
-	];
+		});
+	}
+	if (older) notes.push({ code: "continuation-open" });
+	return notes;
 };
 /** A verdict in sentences: the first says whether the export is verified. */
 var reportOf = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }) => {

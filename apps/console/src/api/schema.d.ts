@@ -1995,7 +1995,7 @@ export interface components {
           }
         | {
             /** @enum {string} */
-            result: 'quarantined' | 'rejected'
+            result: 'rejected' | 'quarantined'
             why: string
           }
       )[]
@@ -2066,7 +2066,7 @@ export interface components {
       /** @enum {string} */
       kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
       /** @enum {string} */
-      status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+      status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
@@ -2389,7 +2389,7 @@ export interface components {
       /** @description How many rooms of `hold` are not recorded as gone: after `accept` the number falls. `null`: there never was a hold. */
       remaining: number | null
       /** @enum {string} */
-      state: 'held' | 'running' | 'accepted'
+      state: 'accepted' | 'held' | 'running'
       /** @description The latest hold; null when there never was one. */
       hold: {
         /** @description How many rooms the vendor did not show. */
@@ -2511,7 +2511,7 @@ export interface components {
          * @description `open`: it could not be reached of late, and no call is made. `probing`: one call finds out whether it is back.
          * @enum {string}
          */
-        breaker: 'open' | 'closed' | 'probing'
+        breaker: 'closed' | 'open' | 'probing'
         /** @description Calls that wait for their turn. */
         queued: number
         inFlight: number
@@ -2519,7 +2519,7 @@ export interface components {
         lastFailure: null | components['schemas']['CallFailure']
       }
       /** @enum {string} */
-      drift: 'held' | 'running' | 'accepted'
+      drift: 'accepted' | 'held' | 'running'
       /** @description `refused`: why this instance signs none at the moment. */
       checkpoint: {
         last: {
@@ -2635,7 +2635,7 @@ export interface components {
     }
     Reconciliation: {
       /** @enum {string} */
-      outcome: 'adopted' | 'changed' | 'unchanged'
+      outcome: 'changed' | 'adopted' | 'unchanged'
       /** @description Whether the vendor has the room. */
       exists: boolean
       /** @description Recent changes in the ledger. */
@@ -2655,7 +2655,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+        status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -2840,7 +2840,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+        status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -2893,7 +2893,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+        status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -7820,7 +7820,7 @@ export interface operations {
            *       "vendor": {
            *         "sandbox": true,
            *         "reachable": true,
-           *         "breaker": "open",
+           *         "breaker": "closed",
            *         "queued": 1,
            *         "inFlight": 1,
            *         "lastFailure": {
@@ -7829,7 +7829,7 @@ export interface operations {
            *           "cause": "cause"
            *         }
            *       },
-           *       "drift": "held",
+           *       "drift": "accepted",
            *       "checkpoint": {
            *         "last": {
            *           "size": 5,
@@ -8132,7 +8132,7 @@ export interface operations {
            *       "destroyCause": null,
            *       "roomId": "live-42",
            *       "reconciliation": {
-           *         "outcome": "adopted",
+           *         "outcome": "changed",
            *         "exists": true,
            *         "facts": [
            *           {
