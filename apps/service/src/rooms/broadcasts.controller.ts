@@ -5,6 +5,7 @@ import type { FastifyReply } from 'fastify'
 import { isRefusal } from '#ledger'
 import { RequireScopes, type Authenticated } from '#platform'
 import type { Broadcast } from '#room'
+import { attachment } from '../audit/export/send-lines.js'
 import { Audit, Rooms } from '../parts.js'
 import { orProblem } from '../http/refusals.js'
 import { broadcastsAsCsv } from './broadcasts-as-csv.js'
@@ -30,12 +31,7 @@ export class BroadcastsController {
     if (bom !== undefined && format !== 'csv') orProblem({ refused: 'bad-field', field: 'bom', message: 'goes with format=csv alone' })
     const first = orProblem(await this.queries.execute(new ListBroadcasts(format === 'csv' ? { ...filter, limit: 1 } : filter)))
     if (format !== 'csv') return void reply.send(first)
-    await this.audit.lineSender.send(request, reply, broadcastsAsCsv(this.pages(filter), bom), {
-      'Content-Type': 'text/csv; charset=utf-8; header=present',
-      'Content-Disposition': 'attachment; filename="broadcasts.csv"',
-      'Cache-Control': 'no-store',
-      'X-Accel-Buffering': 'no',
-    })
+    await this.audit.lineSender.send(request, reply, broadcastsAsCsv(this.pages(filter), bom), attachment('broadcasts.csv'))
   }
 
   @Get('summary')

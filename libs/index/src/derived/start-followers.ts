@@ -70,16 +70,15 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
     for (const { reject } of pending.values()) reject(new Error(why))
     pending.clear()
     for (const one of known.values()) one.status = { ...one.status, caughtUp: false }
-    const pauses = createBackoff(200, 10_000)
-    while (!isStopping && !isOpen) {
+    const report = (error: unknown) => log('error', `the thread that reads the log could not be started again: ${messageOf(error)}`)
+    for (const pauses = createBackoff(200, 10_000); ;) {
       await pause(pauses.next())
-      await open().catch((error: unknown) => log('error', `the thread that reads the log could not be started again: ${messageOf(error)}`))
+      if (isStopping) return
+      await open().catch(report)
+      if (isOpen) break
     }
     // Should it end meanwhile, it is started again from there.
-    if (isOpen)
-      await Promise.all([...started].map((name) => ask({ name, method: 'start' }))).catch((error: unknown) =>
-        log('error', messageOf(error)),
-      )
+    await Promise.all([...started].map((name) => ask({ name, method: 'start' }))).catch((error: unknown) => log('error', messageOf(error)))
   }
 
   await open()
