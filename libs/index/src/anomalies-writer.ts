@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { anomaliesAdded, anomaliesOf, usualLateMs, type Anomaly } from '#room'
-import type { TableWriter } from './writer.js'
+import type { TableWriter } from './room-change.js'
 
 const options = { lateMs: usualLateMs }
 

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { broadcastsOf, certainEndOf, certainTimesOf, longestOwnerOf, tellsOfBroadcasts, type Broadcast, type RoomState } from '#room'
-import type { RoomChange } from './writer.js'
+import type { RoomChange } from './room-change.js'
 
 /**
  * Writes what each life of a room came to. Its figures are a new row after each change: so a reader finds what has changed since it

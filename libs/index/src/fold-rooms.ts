@@ -12,7 +12,7 @@ import {
   type RoomState,
   type VendorAnswer,
 } from '#room'
-import type { RoomChange } from './writer.js'
+import type { RoomChange } from './room-change.js'
 
 export interface FoldedRoom extends RoomChange, Folded<RoomState> {
   readonly stream: string

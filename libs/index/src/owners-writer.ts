@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { ownershipsOf, ownersIn, type RecordedFact, type RoomState } from '#room'
-import type { TableWriter } from './writer.js'
+import type { TableWriter } from './room-change.js'
 
 /** An account that facts of a room name as an owner, whatever came of it: seen from another time it may have owned the room. */
 interface NamedOwner {

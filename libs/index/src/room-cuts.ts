@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
 import { cutsIn, type Cut } from '#room'
 import { isDoubtful } from './schema.js'
-import type { TableWriter } from './writer.js'
+import type { TableWriter } from './room-change.js'
 
 /** Events between two cuts that are kept, at the least. */
 const spacing = 25

@@ -1,23 +1,12 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { flagsOf, isOpen, isUnexplained, latestOf, unreportedChanges, viewOfRoom, type RoomState } from '#room'
+import { flagsOf, isOpen, isUnexplained, latestOf, unreportedChanges, viewOfRoom } from '#room'
 import { createAnomaliesWriter } from './anomalies-writer.js'
 import { createBroadcastsWriter } from './broadcasts-writer.js'
 import { foldText } from './filters.js'
 import { createOwnersWriter } from './owners-writer.js'
+import type { RoomChange, TableWriter } from './room-change.js'
 import { createCutsWriter } from './room-cuts.js'
 import { tablesOfRooms } from './schema.js'
-
-export interface RoomChange {
-  readonly roomId: string
-  readonly state: RoomState
-  /** The room as the rows show it so far; undefined when there are none. */
-  readonly previous: RoomState | undefined
-  /** When something was last recorded of it. */
-  readonly recordedAt: string
-}
-
-/** Brings some tables up to date with a room. */
-export type TableWriter = (change: RoomChange) => void
 
 /** Writes the rows of rooms; to be called in a transaction. */
 export const createWriter = (db: DatabaseSync) => {
