@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { mutate, spoil, type Chooser } from './junk.js'
 import type { RawRequest } from './raw-http.js'
 
@@ -65,11 +66,8 @@ const audit = [
   'kind=owner-gap',
 ]
 
-/**
- * Everything that has an address, and what it takes; but for the live feed, whose answer has no end, and the export of the
- * whole ledger, which is as long as that.
- */
-const routes: readonly Route[] = [
+/** Routes with what they take. Left out: answers without end, erasures, and webhooks, which would send to other hosts. */
+const listed: readonly Route[] = [
   ['POST', '/v1/rooms', (choose, roomId) => ({ roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: 'fuzz', ...info(choose) })],
   ['PATCH', '/v1/rooms/{roomId}', (choose) => ({ reason: 'fuzz', ...info(choose) })],
   ['PUT', '/v1/rooms/{roomId}/owner', ({ below }) => ({ newOwner: `owner-${below(10)}` })],
@@ -113,6 +111,25 @@ const routes: readonly Route[] = [
   ['GET', '/problems/not-found'],
   ['GET', '/nothing/here'],
 ]
+
+interface Described {
+  readonly tags?: readonly string[]
+  readonly requestBody?: { readonly content: { readonly 'application/json'?: { readonly example: object } } }
+}
+const { paths } = JSON.parse(readFileSync(new URL('../../../../docs/openapi.json', import.meta.url), 'utf8')) as {
+  readonly paths: Readonly<Record<string, Readonly<Record<string, Described>>>>
+}
+/** All other commands and queries, with the examples of the API's description: a new one needs no line above. */
+const described = Object.entries(paths).flatMap(([pattern, operations]) =>
+  Object.entries(operations).flatMap(([name, { tags, requestBody }]): Route[] => {
+    const [method, path] = [name.toUpperCase(), pattern.replaceAll(/\{\w+\}/g, '{roomId}')]
+    const isListed = listed.some((route) => route[0] === method && route[1] === path)
+    if (isListed || !tags?.some((tag) => tag === 'commands' || tag === 'queries')) return []
+    const example = requestBody?.content['application/json']?.example
+    return [[method, path, example && (() => example), method === 'GET' ? page : []]]
+  }),
+)
+const routes = [...listed, ...described]
 
 const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 'OPTIONS', 'TRACE', 'PROPFIND', 'QUERY']
 
