@@ -16,7 +16,7 @@ import {
   type RoomEvent,
   type RoomState,
 } from '../src/index.js'
-import { created, fact, updated } from './given.js'
+import { created, fact, ownerChanged, updated } from './given.js'
 import { longRooms } from './recorded-rooms.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
@@ -82,5 +82,15 @@ describe('a room of which only the newest facts are held', () => {
     const { sorted, life } = reduceRoom(room)
     expect(sorted.length).toBeLessThan(64)
     expect(life).toEqual(room.life)
+  })
+
+  it('given two changes of owner in one millisecond, whose order the next one decides, then they are held until newer ones have come', () => {
+    const tied = [ownerChanged(undefined, 'ben').at(1_000), ownerChanged(undefined, 'dora').at(1_000)]
+    const room = foldRoom([created('anna').at(0), ...tied, updated({ roomName: 'later' }).at(2_000)])
+    expect(reduceRoom(room, held).past).toBeUndefined()
+    const owners = ['ben', 'emil', 'fred', 'gina', 'hugo', 'ida', 'jon']
+    const later = owners.slice(1).map((to, n) => ownerChanged(owners[n], to).at(3_000 + n * 1_000))
+    const decided = evolveRoom(room, later)
+    expect(reduceRoom(decided, held).past).toBeDefined()
   })
 })

@@ -259,4 +259,19 @@ describe('deliveries to a target', () => {
     await push(standing, { source, send, keep: async () => true, onEnd: () => undefined, retryDelays }, stopping.signal)
     expect(unanswered).toEqual([])
   })
+
+  it('given an event that fails while an older one is still under way, then it is not sent again before its time', async () => {
+    const stopping = new AbortController()
+    const sent: string[] = []
+    const send = async ([item]: readonly Item<number>[]) => {
+      if (sent.push(item!.lane) > 2) stopping.abort()
+      if (item!.lane === 'failing') return { ok: false, why: '500' } as const
+      await sleep(1)
+      stopping.abort()
+      return { ok: true } as const
+    }
+    const retryDelays = { first: 60_000, max: 60_000 }
+    await push(begin('0'), { source: logOf(['slow', 'failing']), send, keep: async () => true, retryDelays }, stopping.signal)
+    expect(sent).toEqual(['slow', 'failing'])
+  })
 })

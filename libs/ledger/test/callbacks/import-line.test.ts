@@ -80,4 +80,10 @@ describe('a line of an import', () => {
   ])('given %s, then it is rejected', (_what, line, why) => {
     expect(readImportLine(line, now)).toEqual({ why: expect.stringMatching(why) })
   })
+
+  it('given a callback within six records, then it is found; within seven it is not', () => {
+    const within = (records: number): string => (records === 0 ? body : `{"record":${within(records - 1)}}`)
+    expect(readImportLine(within(6), now)).toMatchObject({ body })
+    expect(readImportLine(within(7), now)).toEqual({ why: expect.stringMatching(/holds no callback/) })
+  })
 })

@@ -53,6 +53,13 @@ describe('events that are rewritten at EventStoreDB', () => {
     }
   })
 
+  it('given a process that has not looked for rewritings yet, when it reads the whole log, then their records are not in it', async () => {
+    const { store, other } = await start()
+    const before = await collect(other.readAll())
+    await forget(store, 'room-ann')
+    expect(await collect(other.readAll())).toEqual(before)
+  })
+
   it('given a stream with another name, then it goes on under that, and the old one begins anew', async () => {
     const { store } = await start()
     await forget(store, 'room-ann')
