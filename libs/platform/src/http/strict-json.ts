@@ -12,7 +12,12 @@ import { findJsonFlaw } from './json-flaw.js'
  * Writes answers; a `JsonText` is sent as it is.
  */
 export const registerStrictJson = (fastify: FastifyInstance): void => {
-  fastify.setReplySerializer((answer) => (answer instanceof JsonText ? toPayload(answer) : JSON.stringify(answer)))
+  fastify.setReplySerializer((answer) => {
+    if (!(answer instanceof JsonText)) return JSON.stringify(answer)
+    const { text } = answer
+    // Fastify sends a `Buffer` too, though its types name only text. This one shares the memory of the bytes.
+    return typeof text === 'string' ? text : (Buffer.from(text.buffer, text.byteOffset, text.length) as unknown as string)
+  })
   fastify.removeAllContentTypeParsers()
   fastify.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit }, (request, body, done) => {
     try {
@@ -22,10 +27,6 @@ export const registerStrictJson = (fastify: FastifyInstance): void => {
     }
   })
 }
-
-/** Fastify sends a `Buffer` too, though its types name only text. This one shares the memory of the bytes. */
-const toPayload = ({ text }: JsonText<unknown>): string =>
-  typeof text === 'string' ? text : (Buffer.from(text.buffer, text.byteOffset, text.length) as unknown as string)
 
 interface BodyHeaders {
   readonly 'content-type'?: string | undefined
