@@ -3,7 +3,7 @@ import { createFailedAttempts, Problem } from '../src/index.js'
 
 const refusal = new Problem({ type: 'unauthorized', detail: 'No.' })
 
-/** On a clock that stands until it is told to go on. */
+/** On a clock that only the test advances. */
 const given = () => {
   let now = 0
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => now)
