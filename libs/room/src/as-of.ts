@@ -156,22 +156,24 @@ const spansOf = <V, T>({ placed, floor, end }: LifeSpan<T>, valueIn: (placed: Pl
     const last = spans.at(-1)
     const within: Within = { after: lastKnown, by: at }
     const isGap = named !== undefined && !(last && sameValue(named, last.value))
-    endLast(spans, isGap || !isChange ? { untilWithin: within } : { until: at })
-    if (isGap) spans.push({ value: named, from: null, since: null, sinceWithin: within, until: at, link: 'inferred', by })
-    const since = isChange ? { since: at } : { since: null, sinceWithin: within }
-    if (moment.type === 'RoomDestroyed') spans.push({ value, from: null, ...since, until: null, link: 'inferred', by })
-    else
-      spans.push({
-        value,
-        from: named ?? (isChange && last ? last.value : null),
-        ...since,
-        until: null,
-        link: !last ? 'first' : isGap || !isChange ? 'gap' : 'continuous',
-        by,
-      })
+    if (last) endSpan(last, isGap || !isChange ? { untilWithin: within } : { until: at })
+    if (isGap)
+      spans.push({ value: named, from: null, since: null, sinceWithin: within, until: at, untilWithin: undefined, link: 'inferred', by })
+    const isInferred = moment.type === 'RoomDestroyed'
+    spans.push({
+      value,
+      from: named ?? (isChange && last ? last.value : null),
+      since: isChange ? at : null,
+      sinceWithin: isChange ? undefined : within,
+      until: null,
+      untilWithin: undefined,
+      link: isInferred ? 'inferred' : !last ? 'first' : isGap || !isChange ? 'gap' : 'continuous',
+      by,
+    })
     lastKnown = at
   }
-  if (end) endLast(spans, end)
+  const last = spans.at(-1)
+  if (end && last) endSpan(last, end)
   return spans
 }
 
@@ -190,12 +192,10 @@ const isFoundBefore = <V, T>({ at }: Placed<T>, named: V, { by: look }: Span<V, 
   (!before || sameValue(named, before.value)) &&
   Date.parse(at) - Date.parse(look.at) <= latestAheadMs
 
-/** Ends the last span, wherever it ended before. */
-const endLast = <V, T>(spans: Span<V, T>[], end: End): void => {
-  const last = spans.pop()
-  if (!last) return
-  const { untilWithin: _, ...span } = last
-  spans.push({ ...span, until: null, ...end })
+/** Ends a span that is still being worked out, wherever it ended before. */
+const endSpan = (span: { until: string | null; untilWithin?: Within }, end: NonNullable<End>): void => {
+  span.until = 'until' in end ? end.until : null
+  span.untilWithin = 'until' in end ? undefined : end.untilWithin
 }
 
 /** True if a moment lies inside bounds: after the last one that is known, before the first. */
