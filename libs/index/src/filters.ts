@@ -1,12 +1,33 @@
 import { isOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './directory.js'
-import { when, type Condition } from './paging.js'
+import { when, type Condition, type PagedQuery } from './paging.js'
 
-export const roomConditions = (filter: RoomFilter): readonly Condition[] => {
-  const { status, owner, category, activityStatus, isPublicVisible, updatedSince, recordedSince, q } = filter
+const columns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
+/** SQLite's name of the primary key. */
+const byId = 'sqlite_autoindex_rooms_1'
+const indexes = {
+  ofAll: { updatedAt: 'rooms_by_update', createdAt: 'rooms_by_creation', roomId: byId },
+  ofOwner: { updatedAt: 'rooms_of_owner_by_update', createdAt: 'rooms_of_owner_by_creation', roomId: 'rooms_of_owner' },
+}
+
+/** The index is named: SQLite expects ten rooms of a status, and would walk all of them where another index finds the few. */
+export const roomsQuery = ({ status, sort = '-updatedAt', ...filter }: RoomFilter): PagedQuery => {
+  const by = sort.replace('-', '') as keyof typeof columns
+  return {
+    table: 'rooms',
+    index: filter.owner !== undefined ? indexes.ofOwner[by] : filter.recordedSince !== undefined ? byId : indexes.ofAll[by],
+    oneOf: (status ? [status] : ['active', 'destroyed']).map((one) => ['status = ?', one]),
+    where: roomConditions(filter),
+    order: by === 'roomId' ? [columns.roomId] : [columns[by], columns.roomId],
+    descending: sort.startsWith('-'),
+    // Within the statement: one for each room would take and give back SQLite's locks each time.
+    view: '(SELECT view FROM room_views WHERE room_views.room_id = rooms.room_id) AS view',
+  }
+}
+
+const roomConditions = (filter: RoomFilter): readonly Condition[] => {
+  const { owner, category, activityStatus, isPublicVisible, updatedSince, recordedSince, q } = filter
   return [
-    // Written out, not bound: only so does SQLite see that the indexes of active rooms will do.
-    ...(status === undefined ? [] : [[status === 'active' ? `status = 'active'` : `status = 'destroyed'`] as const]),
     ...when(owner, 'owner = ?'),
     ...when(category === undefined ? undefined : `,${category},`, 'instr(categories, ?)'),
     ...when(activityStatus, 'activity_status = ?'),

@@ -21,7 +21,11 @@ export const when = (value: SQLInputValue | undefined, sql: string): Condition[]
 
 export interface PagedQuery {
   readonly table: string
+  /** Default: SQLite chooses. */
+  readonly index?: string
   readonly where: readonly Condition[]
+  /** Each row fits one of these. The rows of each are read in their order, and merged. */
+  readonly oneOf?: readonly Condition[]
   /** The columns that order the rows, together unique among those that `where` leaves. */
   readonly order: readonly string[]
   readonly descending: boolean
@@ -51,16 +55,16 @@ export const readPage = <Item>(db: DatabaseSync, { limit, cursor }: PageRequest,
 }
 
 /** The values are those of all question marks but the last, the limit. */
-export const pageSql = ({ table, where, order, descending, view }: PagedQuery, after: readonly string[] = []) => {
+export const pageSql = (query: PagedQuery, after: readonly string[] = []) => {
+  const { table, index, where, oneOf = [['true']], order, descending, view } = query
   const beyond: Condition[] =
     after.length === 0 ? [] : [[`(${order.join()}) ${descending ? '<' : '>'} (${order.map(() => '?').join()})`, ...after]]
-  const conditions = [...where, ...beyond]
+  const parts = oneOf.map((one) => [one, ...where, ...beyond])
   const columns = view === undefined ? order : [...order, view]
-  const sql = `
-    SELECT ${columns.join()} FROM ${table}
-    ${conditions.length === 0 ? '' : `WHERE ${conditions.map(([condition]) => condition).join(' AND ')}`}
-    ORDER BY ${order.map((column) => `${column} ${descending ? 'DESC' : 'ASC'}`).join()} LIMIT ?`
-  return { sql, values: conditions.flatMap(([, ...values]) => values) }
+  const source = index === undefined ? table : `${table} INDEXED BY ${index}`
+  const selects = parts.map((conditions) => `SELECT ${columns.join()} FROM ${source} WHERE ${conditions.map(([sql]) => sql).join(' AND ')}`)
+  const sql = `${selects.join(' UNION ALL ')} ORDER BY ${order.map((column) => `${column} ${descending ? 'DESC' : 'ASC'}`).join()} LIMIT ?`
+  return { sql, values: parts.flat().flatMap(([, ...values]) => values) }
 }
 
 /** The cursor behind a row: the name of the list and its order, and the row's key. */

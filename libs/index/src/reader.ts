@@ -1,9 +1,9 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
 import type { Operation, Ownership, Standpoint } from '#room'
-import type { IndexedRoom, OperationFilter, RoomFilter, RoomSort, Unreported, UnreportedChange } from './directory.js'
+import type { IndexedRoom, OperationFilter, RoomFilter, Unreported, UnreportedChange } from './directory.js'
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastReader } from './broadcasts.js'
-import { operationConditions, roomConditions } from './filters.js'
+import { operationConditions, roomsQuery } from './filters.js'
 import { fromView, readPage, type PageRequest } from './paging.js'
 import { createCutsReader } from './room-cuts.js'
 import { createRoomStates } from './room-states.js'
@@ -12,7 +12,7 @@ import { createSearch } from './search.js'
 
 /** Both come in their order and are merged, so that a page costs no more than itself. */
 export const roomIdsSql = `
-  SELECT room_id FROM rooms WHERE room_id > :after UNION SELECT room_id FROM operations WHERE room_id > :after
+  SELECT room_id FROM room_views WHERE room_id > :after UNION SELECT room_id FROM operations WHERE room_id > :after
   ORDER BY room_id LIMIT :limit`
 
 export const activeRoomsSql = `SELECT room_id FROM rooms WHERE status = 'active' AND room_id > ? ORDER BY room_id LIMIT ?`
@@ -63,14 +63,7 @@ export const createReader = (db: DatabaseSync) => {
     ...createCutsReader(db),
     storedRoom: createRoomStates(db).read,
     /** Rooms that facts are known of. */
-    listRooms: ({ sort = '-updatedAt', ...query }: RoomFilter & PageRequest) =>
-      readPage<IndexedRoom>(db, query, {
-        table: 'rooms',
-        where: roomConditions(query),
-        ...roomOrder(sort),
-        // Within the statement: one for each room would take and give back SQLite's locks each time.
-        view: '(SELECT view FROM room_views WHERE room_views.room_id = rooms.room_id) AS view',
-      }),
+    listRooms: (query: RoomFilter & PageRequest) => readPage<IndexedRoom>(db, query, roomsQuery(query)),
     /** Whatever is recorded of a room from now on, `recordedSince` finds it with this time; undefined while there is no room. */
     recordedUntil: () => (newest.get()?.['recorded_at'] as string | null) ?? undefined,
     findOperation: (operationId: string) => {
@@ -109,9 +102,3 @@ export type Reader = ReturnType<typeof createReader>
 
 const operationOrder = { order: ['requested_at', 'operation_id'], descending: true }
 const ownershipOrder = { order: ['since', 'room_id', 'event_id'], descending: true }
-const columns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
-
-export const roomOrder = (sort: RoomSort): { order: readonly string[]; descending: boolean } => {
-  const column = columns[sort.replace('-', '') as keyof typeof columns]
-  return { order: column === 'room_id' ? [column] : [column, 'room_id'], descending: sort.startsWith('-') }
-}

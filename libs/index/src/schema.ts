@@ -9,20 +9,20 @@ const searched = 'owner, activity_status, is_public_visible, categories, folded_
 /** Of the row of an ownership: a bound of it stands in place of a moment. */
 export const isDoubtful = `instr(view, 'Within":{') > 0`
 
-/** The columns that hold numbers say no type: what the vendor once sent must not stop the index. */
+/**
+ * Every index of `rooms` begins with the status, so that one serves both statuses; a list of all rooms merges the two.
+ * The columns that hold numbers say no type: what the vendor once sent must not stop the index.
+ */
 const tables = `
   CREATE TABLE rooms (
-    room_id TEXT PRIMARY KEY, status TEXT NOT NULL, created_at TEXT NOT NULL, updated_at TEXT NOT NULL,
-    owner TEXT, activity_status, is_public_visible, categories TEXT NOT NULL, folded_id TEXT NOT NULL, folded_name TEXT NOT NULL
+    room_id TEXT, status TEXT, created_at TEXT NOT NULL, updated_at TEXT NOT NULL, owner TEXT, activity_status, is_public_visible,
+    categories TEXT NOT NULL, folded_id TEXT NOT NULL, folded_name TEXT NOT NULL, PRIMARY KEY (status, room_id)
   ) WITHOUT ROWID;
-  CREATE INDEX rooms_by_update ON rooms (updated_at, room_id, status, ${searched});
-  CREATE INDEX rooms_by_creation ON rooms (created_at, room_id, status, updated_at, ${searched});
-  CREATE INDEX active_rooms_by_update ON rooms (updated_at, room_id, ${searched}) WHERE status = 'active';
-  CREATE INDEX active_rooms_by_creation ON rooms (created_at, room_id, updated_at, ${searched}) WHERE status = 'active';
-  CREATE INDEX active_rooms ON rooms (room_id, updated_at, ${searched}) WHERE status = 'active';
-  CREATE INDEX rooms_of_owner_by_update ON rooms (owner, updated_at, room_id);
-  CREATE INDEX rooms_of_owner_by_creation ON rooms (owner, created_at, room_id);
-  CREATE INDEX rooms_of_owner ON rooms (owner, room_id);
+  CREATE INDEX rooms_by_update ON rooms (status, updated_at, room_id, ${searched});
+  CREATE INDEX rooms_by_creation ON rooms (status, created_at, room_id, updated_at, ${searched});
+  CREATE INDEX rooms_of_owner_by_update ON rooms (status, owner, updated_at, room_id);
+  CREATE INDEX rooms_of_owner_by_creation ON rooms (status, owner, created_at, room_id);
+  CREATE INDEX rooms_of_owner ON rooms (status, owner, room_id);
   CREATE TABLE room_views (room_id TEXT PRIMARY KEY, recorded_at TEXT NOT NULL, view TEXT NOT NULL) STRICT;
   CREATE INDEX rooms_by_recording ON room_views (recorded_at, room_id);
 
@@ -88,9 +88,8 @@ const tables = `
   ) STRICT, WITHOUT ROWID;
 `
 
-/** Where a room has rows. */
+/** Where a room has rows, beside `rooms` and the broadcasts. */
 export const tablesOfRooms = [
-  'rooms',
   'room_views',
   'room_states',
   'room_cuts',
@@ -103,7 +102,7 @@ export const tablesOfRooms = [
 ]
 
 /** The version grows with every change of the tables above, or of what belongs into them. */
-export const directoryTables: DerivedTables = { formatVersion: 17, tables }
+export const directoryTables: DerivedTables = { formatVersion: 18, tables }
 
 /** Whatever is recorded later counts as recorded then or later. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -22,7 +22,9 @@ export const createWriter = (db: DatabaseSync) => {
     .map((create) => create(db))
     .concat(broadcasts.write)
   const heard = db.prepare('INSERT INTO callbacks_heard VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)')
-  const drops = tablesOfRooms.map((table) => db.prepare(`DELETE FROM ${table} WHERE room_id = ?`))
+  const drops = tablesOfRooms
+    .map((table) => db.prepare(`DELETE FROM ${table} WHERE room_id = ?`))
+    .concat(db.prepare(`DELETE FROM rooms WHERE status IN ('active', 'destroyed') AND room_id = ?`))
   return {
     write: (changes: readonly RoomChange[]): void => {
       // Table by table: code and pages stay in the processor's cache, which saves a tenth of the time.
@@ -44,6 +46,7 @@ const lastCallbackAt = ({ state }: RoomChange): string =>
   )
 
 const createRoomsWriter = (db: DatabaseSync): TableWriter => {
+  const dropRoom = db.prepare('DELETE FROM rooms WHERE status = ? AND room_id = ?')
   const putRoom = db.prepare('INSERT OR REPLACE INTO rooms VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
   const putView = db.prepare(
     'INSERT INTO room_views VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET recorded_at = excluded.recorded_at, view = excluded.view',
@@ -53,6 +56,8 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
     if (!room) return
     putView.run(roomId, recordedAt, JSON.stringify({ ...room, flags: flagsOf(state) }))
     if (previous?.life === state.life) return
+    // The status is part of the key.
+    if (previous?.life?.status !== room.status) dropRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
     const { roomName = '', category = [], activityStatus = null, isPublicVisible } = room.info
     putRoom.run(
       roomId,

@@ -43,6 +43,6 @@ describe('rooms that are there', () => {
 
   it('given many rooms that have ended, when a page is read, then SQLite does not walk them', () => {
     const plan = createDerivedFile(':memory:', directoryTables).prepare(`EXPLAIN QUERY PLAN ${activeRoomsSql}`).all('a', 100)
-    expect(plan.map(({ detail }) => detail)).toEqual(['SEARCH rooms USING COVERING INDEX active_rooms (room_id>?)'])
+    expect(plan.map(({ detail }) => detail)).toEqual(['SEARCH rooms USING PRIMARY KEY (status=? AND room_id>?)'])
   })
 })

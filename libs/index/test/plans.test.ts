@@ -3,9 +3,9 @@ import { createDerivedFile } from '#index/derived'
 import type { OperationStatus } from '#room'
 import type { AnomalyFilter, OperationFilter, RoomFilter, RoomSort } from '../src/index.js'
 import { anomalyConditions, anomalyOrder } from '../src/anomalies.js'
-import { operationConditions, roomConditions } from '../src/filters.js'
+import { operationConditions, roomsQuery } from '../src/filters.js'
 import { pageSql } from '../src/paging.js'
-import { roomOrder, roomsNamingSql } from '../src/reader.js'
+import { roomsNamingSql } from '../src/reader.js'
 import { doubtfulLivesSql } from '../src/room-cuts.js'
 import { directoryTables } from '../src/schema.js'
 import { foundAccountsSql, foundRoomsSql } from '../src/search.js'
@@ -21,7 +21,10 @@ const planOf = ({ sql, values }: ReturnType<typeof pageSql>): string =>
 const sorts: RoomSort[] = ['updatedAt', '-updatedAt', 'createdAt', '-createdAt', 'roomId', '-roomId']
 const keyOf = (sort: RoomSort): string[] => (sort.endsWith('roomId') ? ['r1'] : ['2026-03-26T17:29:16.000Z', 'r1'])
 const planOfRooms = (filter: RoomFilter, sort: RoomSort, after?: string[]): string =>
-  planOf(pageSql({ table: 'rooms', where: roomConditions(filter), ...roomOrder(sort) }, after))
+  planOf(pageSql(roomsQuery({ ...filter, sort }), after))
+/** How the table of rooms is read, for each status. */
+const usedOfRooms = (...page: Parameters<typeof planOfRooms>): string[] =>
+  planOfRooms(...page).match(/(?<=(SEARCH|SCAN) rooms USING )[^(]*\(.*?\)/g) ?? []
 
 describe('how SQLite finds a page', () => {
   it('given any order, with or without an owner and a status, when a page is read, then rows come in order, without sorting', () => {
@@ -36,17 +39,27 @@ describe('how SQLite finds a page', () => {
     const filters: RoomFilter[] = [{ q: 'x' }, { category: 1 }, { activityStatus: 1 }, { isPublicVisible: true }]
     for (const filter of filters)
       for (const sort of sorts.filter((name) => !name.endsWith('roomId'))) {
-        expect(planOfRooms(filter, sort)).toMatch(/^SCAN rooms USING COVERING INDEX rooms_by_/)
-        expect(planOfRooms({ ...filter, status: 'active' }, sort)).toMatch(/COVERING INDEX active_rooms_by_/)
+        const walk = `COVERING INDEX rooms_by_${sort.endsWith('updatedAt') ? 'update' : 'creation'} (status=?)`
+        expect(usedOfRooms(filter, sort)).toEqual([walk, walk])
+        expect(usedOfRooms({ ...filter, status: 'active' }, sort)).toEqual([walk])
         expect(planOfRooms({ ...filter, updatedSince: 'x' }, sort)).toContain('COVERING INDEX rooms_by_')
       }
   })
 
+  it('given an owner and any other filter, when a page is read, then only the rooms of that owner are looked at', () => {
+    const filters: RoomFilter[] = [{}, { q: 'x' }, { category: 1 }, { updatedSince: 'x' }, { recordedSince: 'x' }]
+    const ofOwner = expect.stringContaining('(status=? AND owner=?')
+    for (const filter of filters)
+      for (const sort of sorts)
+        for (const after of [undefined, keyOf(sort)])
+          expect(usedOfRooms({ ...filter, owner: 'anna' }, sort, after)).toEqual([ofOwner, ofOwner])
+  })
+
   it('given what was recorded since, when a page is read, then only rooms of which something was are looked at', () => {
+    const byId = 'PRIMARY KEY (status=? AND room_id=?)'
     for (const sort of sorts) {
-      const plan = planOfRooms({ recordedSince: 'x' }, sort)
-      expect(plan).toContain('SEARCH room_views USING COVERING INDEX rooms_by_recording')
-      expect(plan).not.toContain('SCAN')
+      expect(planOfRooms({ recordedSince: 'x' }, sort)).toContain('SEARCH room_views USING COVERING INDEX rooms_by_recording')
+      for (const after of [undefined, keyOf(sort)]) expect(usedOfRooms({ recordedSince: 'x' }, sort, after)).toEqual([byId, byId])
     }
   })
 
@@ -88,8 +101,8 @@ describe('how SQLite finds a page', () => {
       db.prepare(`EXPLAIN QUERY PLAN ${sql}`).all(...Array.from({ length: sql.split('?').length - 1 }, () => 'x')),
     )
     expect(plans.map((plan) => plan.map(({ detail }) => detail))).toEqual([
-      ['SCAN rooms USING COVERING INDEX active_rooms_by_update'],
-      ['SCAN rooms USING COVERING INDEX rooms_by_update'],
+      ['SEARCH rooms USING COVERING INDEX rooms_by_update (status=?)'],
+      ['SEARCH rooms USING COVERING INDEX rooms_by_update (status=?)'],
       ['SCAN named_owners'],
     ])
   })
