@@ -32,6 +32,8 @@ export interface FollowOptions {
   readonly after?: bigint
   /** Only streams whose name begins with one of these. Default: every stream. */
   readonly prefixes?: readonly string[]
+  /** Under load, events may gather for some tenths of a second: whoever needs them sooner calls `hurryFollowers`. Default false. */
+  readonly canWait?: boolean
   /** Ends it at once; the iteration then finishes without an error. */
   readonly signal?: AbortSignal
 }
@@ -78,6 +80,9 @@ export interface EventLog {
    * has caught up each time it reaches the end of the log. Reads at the consumer's pace: a slow one holds nothing back but itself.
    */
   follow(options?: FollowOptions): AsyncIterable<LogBatch>
+
+  /** Has the followers of this log read on now: under load they let events gather first. Left out: they never do. */
+  readonly hurryFollowers?: () => void
 
   /** Position of the last event in the log; -1n when it is empty. */
   head(): Promise<bigint>
@@ -142,9 +147,6 @@ export interface EventStore extends EventLog {
    * @throws StoreUnavailable nothing has changed then
    */
   readonly compact?: () => Promise<void>
-
-  /** Somebody waits for a follower in another thread, which else hears of new events when some have gathered. Left out: it does not. */
-  readonly hurryFollowers?: () => void
 
   /**
    * Checks that an append would work now. Tried for real if no append has shown it lately, without leaving anything that grows.

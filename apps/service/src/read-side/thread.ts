@@ -28,7 +28,7 @@ export const followersOf =
     const directory = opening.adopt(await openIndexWriter({ ...at('directory'), deniesRoom }), (opened) => opened.stop())
     const audit = await keepAuditLog({ ...at('audit'), streams: evidenceStreams })
     opening.move()
-    return { followers: { directory, audit }, close: store.close }
+    return { followers: { directory, audit }, store }
   }
 
 const given = workerData as { readonly readSide?: ReadSideSettings } | null

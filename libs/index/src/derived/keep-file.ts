@@ -53,7 +53,7 @@ export const keepDerivedFile = async (
   const file = await openDerivedFile(options, tables)
   let writer = open(file.db)
   let status: FollowerStatus = { position: readLogCheckpoint(file.db)?.position ?? -1n, caughtUp: false, fileId: randomUUID() }
-  const progress = createProgress(status.position)
+  const progress = createProgress(status.position, store.hurryFollowers)
   let isClosed = false
   /** The file has to be replaced before the log is read on; that may fail, and is then tried again. */
   let isUnusable = false
@@ -90,6 +90,7 @@ export const keepDerivedFile = async (
     for await (const { events, position, caughtUp, deleted = [], rewritten } of store.follow({
       after: status.position,
       prefixes,
+      canWait: true,
       signal,
     })) {
       if (rewritten && !signal.aborted && gathered.length > 0) await takeFirst(gathered.length)

@@ -1,8 +1,9 @@
 /**
  * How far a reader of the log has come, and who waits for it.
  * @param position everything in the log up to here has been looked at; -1n before the first event
+ * @param hurry called when somebody begins to wait
  */
-export const createProgress = (position: bigint) => {
+export const createProgress = (position: bigint, hurry?: () => void) => {
   const waits = new Set<{ readonly wanted: bigint; readonly end: (reached: boolean) => void }>()
   return {
     /** Resolves the waits for that position. */
@@ -13,6 +14,7 @@ export const createProgress = (position: bigint) => {
     /** Resolves `true` when the position is reached, `false` after the time, or when `endWaits` is called first. Without a time it waits on. */
     waitFor: async (wanted: bigint, timeoutMs?: number): Promise<boolean> => {
       if (position >= wanted) return true
+      hurry?.()
       const { promise, resolve } = Promise.withResolvers<boolean>()
       const wait = { wanted, end: resolve }
       const timer = timeoutMs === undefined ? undefined : setTimeout(resolve, timeoutMs, false)

@@ -1,14 +1,14 @@
 import type { MessagePort } from 'node:worker_threads'
-import type { Rewriting } from '#store'
+import type { EventLog, Rewriting } from '#store'
 import type { FollowerStatus, FollowsLog } from './follows-log.js'
 import { messageOf } from './message-of.js'
 
 export type Log = (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void
 
-/** A call of the main thread. `close` ends all followers, and what they read from. */
+/** A call of the main thread. `hurry` has all followers read on; `close` ends them, and what they read from. */
 export type Call =
   | { readonly name: string; readonly method: 'start' | 'stop' | 'rebuild' | 'compact' | 'rewrite'; readonly change?: Rewriting }
-  | { readonly method: 'close' }
+  | { readonly method: 'hurry' | 'close' }
 
 export type FromThread =
   /** The answer with id 0 says whether the followers could be opened. */
@@ -21,8 +21,8 @@ export type OpenFollowers = (log: Log, changed: (name: string) => void) => Promi
 
 interface Served {
   readonly followers: Readonly<Record<string, FollowsLog>>
-  /** Closes what the followers read from. */
-  close(): Promise<void>
+  /** What they read from. */
+  readonly store: Pick<EventLog, 'hurryFollowers' | 'close'>
 }
 
 /** Opens followers of the log and does what the other end of the port asks of them (`startFollowers`). */
@@ -36,9 +36,10 @@ export const serveFollowers = (port: MessagePort, open: OpenFollowers): void => 
   let served: Served
   const changed = (name: string): void => send({ name, status: served.followers[name]!.status() })
   const carryOut = async (call: Call): Promise<void> => {
-    if (call.method !== 'close') return served.followers[call.name]![call.method](call.change!)
+    if ('name' in call) return served.followers[call.name]![call.method](call.change!)
+    if (call.method === 'hurry') return served.store.hurryFollowers?.()
     await Promise.all(Object.values(served.followers).map((follower) => follower.stop()))
-    await served.close()
+    await served.store.close()
   }
   const begin = async (): Promise<void> => {
     served = await open((...log) => send({ log }), changed)

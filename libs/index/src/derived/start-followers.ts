@@ -1,10 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { MessagePort, Worker } from 'node:worker_threads'
-import { createBackoff, StoreUnavailable } from '#store'
+import { createBackoff, createThrottle, StoreUnavailable } from '#store'
 import type { FollowerStatus, FollowsLog } from './follows-log.js'
 import { messageOf } from './message-of.js'
 import { createProgress } from './progress.js'
 import type { Call, FromThread, Log } from './serve-followers.js'
+
+/** Milliseconds: however many wait for the followers, their transactions are no smaller than what comes in this time. */
+const hurryEveryMs = 20
 
 /** A thread that serves followers, or what stands in for one. */
 export interface Thread {
@@ -36,11 +39,13 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
     thread.port.postMessage({ ...call, id: asked })
     return answerTo(asked)
   }
+  // A thread that is being started again reads on anyway.
+  const hurry = createThrottle(() => void ask({ method: 'hurry' }).catch(() => undefined), createBackoff(hurryEveryMs, hurryEveryMs))
   const hear = (message: FromThread): void => {
     if ('log' in message) return log(...message.log)
     if ('status' in message) {
       const { name, status } = message
-      const progress = known.get(name)?.progress ?? createProgress(-1n)
+      const progress = known.get(name)?.progress ?? createProgress(-1n, hurry)
       known.set(name, { status, progress })
       return progress.set(status.position)
     }

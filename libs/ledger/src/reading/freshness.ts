@@ -45,7 +45,6 @@ export const createFreshness = ({ store, ledger, directory }: FreshnessParts) =>
 
   const reach = async (model: ReadModel, position: bigint, deadline: number): Promise<boolean> => {
     if (model === 'ledger' || directory.status().position >= position) return true
-    store.hurryFollowers?.()
     return directory.waitFor(position, Math.max(0, Math.ceil(deadline - performance.now())))
   }
 

@@ -31,7 +31,7 @@ export interface EsdbEventStoreParts {
 export const createEsdbEventStore = ({ connection, reader, patience, head }: EsdbEventStoreParts): EventStore => {
   const { closing } = connection
   const appendToServer = createAppend(connection, reader, patience)
-  const follow = createTail(connection, reader)
+  const { follow, hurry } = createTail(connection, reader)
   const underWay = new Set<Promise<unknown>>()
   let writtenAt = -Infinity
   let newest = head
@@ -60,6 +60,7 @@ export const createEsdbEventStore = ({ connection, reader, patience, head }: Esd
       yield* reader.log(options, await reader.head())
     },
     follow: (options = {}) => follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing),
+    hurryFollowers: hurry,
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),

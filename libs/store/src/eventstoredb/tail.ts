@@ -1,4 +1,5 @@
 import {
+  createBackoff,
   createGrowthSignal,
   followLog,
   LogReplaced,
@@ -17,7 +18,9 @@ import { createPauses } from './retry.js'
 import { maxInBatch, shareReadings } from './shared-readings.js'
 
 /** Milliseconds between two readings while the log grows: what comes meanwhile is read in one go. */
-const gatherMs = 100
+const gatherMs = { first: 100, max: 400 }
+/** From so many events in a reading on the pauses grow, if all followers can wait: few long readings cost less. */
+const many = 20
 /** Milliseconds without news after which the server is asked for them anew: the line may be dead. */
 const silence = 30_000
 /** Milliseconds. */
@@ -27,14 +30,21 @@ const patienceBetween = 1_000
  * Follows the log, with one reading for all followers that stand at the same place. A log that grows is read again and again; of one
  * that rests, the server reports the next event. It would drop a subscriber that takes in each event of a busy log.
  */
-export const createTail = (connection: Connection, reader: Pick<Reader, 'log' | 'head' | 'stream' | 'isDeleted'>, listen = listenToLog) => {
+export const createTail = (
+  connection: Connection,
+  reader: Pick<Reader, 'log' | 'head' | 'stream' | 'isDeleted'>,
+  listen = listenToLog,
+  pause = pauseFor,
+) => {
   const { closing } = connection
   const growth = createGrowthSignal()
   /** Prefixes that any follower wants. */
   const prefixes = new Set<string>()
-  /** End of the log when it was last read to its end. */
+  /** Where the readings stand that have been at the end of the log, and keep up with it. */
   let end: bigint | undefined
-  let hasGrown = false
+  /** Events that were read since the last pause began. */
+  let taken = 0
+  let canAllWait = true
   /** The log will be read again soon, whatever the server reports. */
   let isPolling = false
   /** The newest event that was read, and how often the log turned out not to hold it any more. */
@@ -66,12 +76,13 @@ export const createTail = (connection: Connection, reader: Pick<Reader, 'log' | 
       head = await reader.head()
       events = await read(head)
     }
-    hasGrown ||= events.length > 0
+    taken += events.length
     mark = events.at(-1) ?? mark
     const position = events.at(-1)?.position ?? (head > after ? head : after)
     // Else the next reading may be far off, and what stands behind these events in other streams would count as not looked at.
-    const caughtUp = events.length === 0 || (isPolling && after === end && events.length < maxInBatch)
-    if (caughtUp) end = position
+    const keepsUp = isPolling && after === end
+    const caughtUp = events.length === 0 || (keepsUp && events.length < maxInBatch)
+    if (caughtUp || keepsUp) end = position
     return { events, position, caughtUp, deleted: [...deleted] }
   }
 
@@ -95,19 +106,22 @@ export const createTail = (connection: Connection, reader: Pick<Reader, 'log' | 
         await pauses.next()
       }
       isPolling = true
+      const gathering = createBackoff(gatherMs.first, gatherMs.max)
       do {
-        hasGrown = false
+        if (taken < many || !canAllWait) gathering.reset()
+        taken = 0
         growth.grown()
-        await pauseFor(gatherMs, closing)
+        await pause(gathering.next(), closing)
         await readings.idle()
-      } while (hasGrown && !closing.aborted)
+      } while (taken > 0 && !closing.aborted)
       isPolling = false
     }
   }
   let watching: Promise<void> | undefined
 
   /** @param ended ends it at once, whatever it is doing */
-  return ({ after, prefixes: wanted = [''] }: FollowOptions, ended: AbortSignal): AsyncGenerator<LogBatch> => {
+  const follow = ({ after, prefixes: wanted = [''], canWait = false }: FollowOptions, ended: AbortSignal): AsyncGenerator<LogBatch> => {
+    canAllWait &&= canWait
     for (const prefix of wanted) prefixes.add(prefix)
     readings.forget()
     const begunAt = replaced
@@ -129,4 +143,5 @@ export const createTail = (connection: Connection, reader: Pick<Reader, 'log' | 
     watching ??= watch()
     return followLog({ read, growth, ended }, after)
   }
+  return { follow, hurry: growth.grown }
 }

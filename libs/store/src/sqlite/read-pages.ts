@@ -19,6 +19,7 @@ export const createEventLog = (reader: LogReader, growth: GrowthSignal, closing:
     }
     return followLog({ read, growth, ended: signal ? AbortSignal.any([signal, closing]) : closing }, after)
   },
+  hurryFollowers: growth.grown,
   head: async () => BigInt(reader.head()),
   last: async (prefixes) => reader.lastOf(prefixes),
   holds: reader.holds,

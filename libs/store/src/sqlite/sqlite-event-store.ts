@@ -71,7 +71,7 @@ export const keepStore = (
   const closing = new AbortController()
   const growth = createGrowthSignal()
   const commits = commitsOf(path)
-  const othersTold = createThrottle(() => closing.signal.aborted || commits.postMessage(null), createBackoff(gatherMs.first, gatherMs.max))
+  const tellOthers = createThrottle(() => closing.signal.aborted || commits.postMessage(null), createBackoff(gatherMs.first, gatherMs.max))
   const open = () => ({
     assertInPlace: watchPlace(resolve(named), `${path}-wal`, log),
     writer: createLogWriter(file.db),
@@ -91,7 +91,7 @@ export const keepStore = (
       writtenAt = performance.now()
     }
     growth.grown()
-    othersTold.ask()
+    tellOthers()
     return results
   })
   let damage: StoreUnavailable | undefined
@@ -117,7 +117,6 @@ export const keepStore = (
   return {
     ...createEventLog(reader, growth, closing.signal),
     recognisesAny: true,
-    hurryFollowers: othersTold.hurry,
     revisionOf: (stream) => {
       assertOpen()
       return revisions.memo(stream)
