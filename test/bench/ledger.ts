@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { runProgram } from '../support/program.js'
 import { settingsFor } from '../support/settings-for.js'
 import { callbackAt, type Series } from './generator/series.js'
+import { checkout } from './service.js'
 
 /** The data folder of a service, filled with callbacks. */
 export interface Ledger {
@@ -52,7 +53,7 @@ export const importCallbacks = async (folder: string, series: Series, count: num
   lines.end()
   await once(lines, 'finish')
   const begun = performance.now()
-  const program = runProgram(['import', file], settingsFor(folder), folder)
+  const program = runProgram(['import', file], settingsFor(folder), folder, checkout)
   const { code } = await program.ended
   if (code !== 0 || !program.stdout().startsWith(`${count} recorded`))
     throw new Error(`the import failed: ${program.output().slice(0, 2000)}`)

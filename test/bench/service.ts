@@ -1,8 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { residentMb } from '../support/process-figures.js'
-import { serve, urlOf } from '../support/program.js'
+import { runProgram, urlOf } from '../support/program.js'
 import { settingsFor, writeKey } from '../support/settings-for.js'
 import { untilIdle } from './idle.js'
+
+/** Holds the `dist` that users run. Tests run a bundle, which starts sooner and takes less memory. */
+export const checkout = fileURLToPath(new URL('../..', import.meta.url))
 
 /** The built program, as `npm start` runs it. */
 export interface Service {
@@ -21,7 +25,7 @@ export interface Service {
 /** @param folder its data; what is there is opened again */
 export const startService = async (folder: string, env: Readonly<Record<string, string>> = {}): Promise<Service> => {
   const { secret } = await writeKey(folder)
-  const program = serve(folder, { ...settingsFor(folder), NODE_ENV: 'production', ...env })
+  const program = runProgram(['serve'], { ...settingsFor(folder), NODE_ENV: 'production', ...env }, folder, checkout)
   const end = async (signal: NodeJS.Signals): Promise<void> => {
     program.kill(signal)
     await program.ended
