@@ -66,10 +66,10 @@ describe('POST /v1/callbacks/import', () => {
   })
 
   it('given the callback came live before, then the line adds nothing, however it is written; nor does a second import', async () => {
-    await world.callback(JSON.parse(create('r-live', '"anna"', begun))).expect(200)
-    const again = `{"body": ${create('r-live', '"anna"', begun).replace('{', '{ ')} }`
+    await world.callback(JSON.parse(create('r-heard', '"anna"', begun))).expect(200)
+    const again = `{"body": ${create('r-heard', '"anna"', begun).replace('{', '{ ')} }`
     expect(await send(again, again)).toEqual([{ result: 'duplicate' }, { result: 'duplicate' }])
-    expect(await eventsOf('r-live')).toHaveLength(1)
+    expect(await eventsOf('r-heard')).toHaveLength(1)
   })
 
   it('given the same line twice in one call, then it is recorded once', async () => {
