@@ -74,7 +74,8 @@ describe('a room with a long past', () => {
       { numRuns: casesOf(20), endOnFailure: true },
     )
     expect(summarised).toBeGreaterThan(0)
-  })
+    // Thousands of callbacks, one after another: on the double of EventStoreDB and a busy machine they take five minutes.
+  }, 900_000)
 
   /** A room in its eighth life that has a summary, in a service that holds nothing of it. */
   const summarisedRoom = async () => {

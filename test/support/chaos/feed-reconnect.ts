@@ -154,8 +154,9 @@ const endedBy = async (field: Field, { url, program }: Spawned, signal: 'SIGKILL
 /** The ledger and what is made of it, once nothing more is written. */
 const atRest = async <T>(url: string, before: number, read: () => Promise<T>): Promise<{ ledger: readonly RecordedEvent[]; pages: T }> => {
   for (const deadline = Date.now() + 60_000; ;) {
-    const pages = await read()
+    // The ledger first: what is written while the pages are read must show as growth.
     const ledger = (await readLogOf(url, 'room-')).slice(before)
+    const pages = await read()
     await delay(1500)
     const still = (await readLogOf(url, 'room-')).length === before + ledger.length
     if (still || Date.now() > deadline) return { pages, ledger }
