@@ -32,7 +32,7 @@ export interface FollowOptions {
   readonly after?: bigint
   /** Only streams whose name begins with one of these. Default: every stream. */
   readonly prefixes?: readonly string[]
-  /** Under load, events may gather for some tenths of a second: whoever needs them sooner calls `hurryFollowers`. Default false. */
+  /** Under load, events may gather for some tenths of a second. Call `hurryFollowers` to get them sooner. Default false. */
   readonly canWait?: boolean
   /** Ends it at once; the iteration then finishes without an error. */
   readonly signal?: AbortSignal
