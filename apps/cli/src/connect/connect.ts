@@ -1,13 +1,13 @@
 import { createInterface } from 'node:readline'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type CallbackConfig, callbackUrlOf, createLiveEngine, findCallbackFlaws, neededCommands, type VendorFailure } from '#live-engine'
 import { readSettings, SettingsError, type Settings } from '#platform/settings'
 import { shownAddress } from '../doctor/check-connection.js'
 import { remedyFor } from '../doctor/check-vendor.js'
-import { type Finding, lineOf, note, ok } from '../doctor/finding.js'
-import { complain, print, Refused } from '../run-command.js'
+import { lineOf } from '../doctor/finding.js'
+import { print, Refused } from '../run-command.js'
 import { addressOf } from '../service.js'
 import { readEnv } from '../settings.js'
+import { awaitVendor } from './await-vendor.js'
 import { changeCallbacks, hasAddress, hasToken } from './change-callbacks.js'
 import { sendTestCallback } from './test-callback.js'
 
@@ -107,34 +107,4 @@ const isConfirmed = async (): Promise<boolean> => {
   print('Change this at the vendor? [y/N] ')
   for await (const line of createInterface({ input: process.stdin })) return /^y(es)?$/i.test(line.trim())
   return false
-}
-
-const askEveryMs = 1_000
-
-/**
- * Waits until the service has received a callback of the vendor's.
- * @param orEarlier one that came before will do too
- */
-const awaitVendor = async (publicUrl: string, timeoutMs: number, orEarlier: boolean): Promise<Finding> => {
-  const began = performance.now()
-  const first = await readState(publicUrl)
-  if (orEarlier && first?.lastReceivedAt) return ok('vendor', `its newest callback has arrived at ${first.lastReceivedAt}`)
-  complain('Waiting for the first callback: change something in a room. Ctrl-C stops only the waiting.')
-  for (let state = first; ; state = await readState(publicUrl)) {
-    // By the clock of the service: ours may be another.
-    if (first && state?.lastReceivedAt && Date.parse(state.lastReceivedAt) >= first.askedAt)
-      return ok('vendor', `its first callback has arrived, at ${state.lastReceivedAt}`)
-    if (performance.now() - began >= timeoutMs)
-      return note('vendor', 'none of its callbacks has been seen yet: GET /v1/callbacks shows the first, and what is refused')
-    await sleep(askEveryMs)
-  }
-}
-
-type Health = { readonly details?: { readonly callbacks?: { readonly lastReceivedAt: string | null } } }
-
-const readState = async (publicUrl: string) => {
-  const answer = await fetch(`${publicUrl}/health/ready`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
-  const health = (await answer?.json().catch(() => undefined)) as Health | undefined
-  const askedAt = Date.parse(answer?.headers.get('date') ?? '')
-  return health?.details?.callbacks && { lastReceivedAt: health.details.callbacks.lastReceivedAt, askedAt }
 }
