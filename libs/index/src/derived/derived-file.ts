@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import type { EventLog } from '#store'
-import { inTransaction, isBusy, isSqliteError, lockFile, takeCleanMark, writeCleanMark } from '#store/sqlite-file'
+import { inTransaction, isBusy, isSqliteError, lockFile, lockFileNames, takeCleanMark, writeCleanMark } from '#store/sqlite-file'
 import { isComputedFrom, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
 
 /** The tables of a derived file, beside its checkpoint. */
@@ -109,6 +109,7 @@ const tablesIn = (db: DatabaseSync): string =>
 
 /** Deletes what is there and makes an empty file. */
 export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedTables): DatabaseSync => {
+  using _ = lockFileNames()
   for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) rmSync(file + suffix, { force: true })
   const db = new DatabaseSync(file)
   try {

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite'
 import { StoreUnavailable } from '#store'
-import { isDamage } from '#store/sqlite-file'
+import { isDamage, lockFileNames } from '#store/sqlite-file'
 import type { DerivedFileOptions } from './derived-file.js'
 import type { FollowsLog } from './follows-log.js'
 import { messageOf } from './message-of.js'
@@ -26,8 +26,11 @@ export const readDerivedFile = <Reader>(
   const currentReader = (): Reader => {
     if (isClosed) throw new StoreUnavailable(`${file} was closed`)
     const { fileId } = keeper.status()
-    if (opened?.fileId === fileId) return opened.reader
+    return opened?.fileId === fileId ? opened.reader : reopen(fileId)
+  }
+  const reopen = (fileId: string): Reader => {
     close()
+    using _ = lockFileNames()
     const db = new DatabaseSync(file, { readOnly: true, timeout: 2_000 })
     opened = { db, reader: open(db), fileId }
     return opened.reader

@@ -1,5 +1,5 @@
-/** Tools for every SQLite file of the service: transactions, the meaning of errors, a lock for other processes, and a clean-shutdown mark. */
+/** Tools for every SQLite file of the service: transactions, the meaning of errors, locks, and a clean-shutdown mark. */
 export { takeCleanMark, writeCleanMark } from './clean-shutdown-mark.js'
 export { isBusy, isDamage, isSqliteError, resultCodeOf } from './errors.js'
-export { lockFile } from './lock-file.js'
+export { lockFile, lockFileNames } from './lock-file.js'
 export { inTransaction } from './transaction.js'

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as pause } from 'node:timers/promises'
-import { resultCodeOf, takeCleanMark } from '#store/sqlite-file'
+import { takeCleanMark } from '#store/sqlite-file'
 import { headPath, readHead, type Head } from './detect-loss.js'
 import { damaged } from './errors.js'
 import { formatVersion, isIntended } from './schema.js'
-import { findFlaw, findFlawAside, type Inspecting } from './soundness.js'
+import { findFlaw, findFlawAside, flawFrom, type Inspecting } from './soundness.js'
 
 export interface Patience {
   /** Bytes: a file up to this size is checked right here, without a thread of its own. */
@@ -75,9 +75,7 @@ const flawInReach = (path: string, format: number, head: Head | 'absent' | 'dama
       ? undefined
       : `the event at position ${head.position} is not the one that was acknowledged (${headPath(path)})`
   } catch (error) {
-    // Anything but access denied: the header, the schema or the first pages make no sense.
-    if ([3, 5, 6, 14, 23].includes(resultCodeOf(error) ?? 0)) throw error
-    return (error as Error).message
+    return flawFrom(error)
   }
 }
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { isBusy, isSqliteError, lockFile, writeCleanMark } from '#store/sqlite-file'
+import { isBusy, isSqliteError, lockFile, lockFileNames, writeCleanMark } from '#store/sqlite-file'
 import { assertSound, type Patience } from './assert-sound.js'
 import { createFile, syncDirectory, upgradeFile } from './create-file.js'
 import { openHead, type Head, type HeadFile } from './detect-loss.js'
@@ -16,7 +16,7 @@ export interface StoreFile {
   readonly path: string
   /**
    * Puts a copy (`copyContent`) in the place of the file, with what was appended since; `db` is another one then.
-   * @returns false while somebody reads the write-ahead log: nothing has changed
+   * @returns false while the search for damage runs, or somebody reads the write-ahead log: nothing has changed
    */
   replaceBy(copy: string): boolean
   /** The search for damage may go on while the store is already in use: what it has found, or why it failed. */
@@ -43,8 +43,8 @@ export const openFile = async (path: string, patience?: Patience): Promise<Store
 }
 
 const openLocked = async (named: string, patience: Patience | undefined): Promise<StoreFile> => {
-  // One name for one file, so that two links to it share one lock.
-  const path = existsSync(named) ? realpathSync(named) : named
+  // One name for one file, so that two links to it share one lock, and its threads one channel.
+  const path = existsSync(named) ? realpathSync(named) : join(realpathSync(dirname(named)), basename(named))
   inspectFile(path)
   using opening = new DisposableStack()
   opening.use(lockStore(path))
@@ -78,9 +78,11 @@ const openLocked = async (named: string, patience: Patience | undefined): Promis
     head,
     path,
     replaceBy: (copy) => {
+      if (inspecting?.isRunning()) return false
       addNewest(db, copy)
       // Only an empty one has nothing to say of the file that comes.
       if (db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) return false
+      using _ = lockFileNames()
       db.close()
       try {
         renameSync(copy, path)

@@ -2,6 +2,7 @@ import { realpathSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { BroadcastChannel } from 'node:worker_threads'
 import { createGrowthSignal, StoreUnavailable, type EventLog } from '#store'
+import { lockFileNames } from '#store/sqlite-file'
 import { createLogReader, guarded, type LogPage, type LogReader } from './read-log.js'
 import { createEventLog } from './read-pages.js'
 
@@ -27,6 +28,7 @@ export const openSqliteEventLog = (path: string): EventLog => {
   const growth = createGrowthSignal()
   const commits = commitsOf(realpathSync(path))
   const open = () => {
+    using _ = lockFileNames()
     const db = new DatabaseSync(path, { readOnly: true, timeout: 2_000 })
     return { db, reader: sharePages(createLogReader(db)) }
   }

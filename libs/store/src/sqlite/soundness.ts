@@ -25,15 +25,26 @@ const rowsASlice = 2_000
  * a busy machine. Reads only.
  *
  * @returns what is wrong
+ * @throws SQLite's error when the file cannot be reached
  */
 export const findFlaw = ({ path, unchecked = false, rowsOnly = false }: Inspection): string | undefined => {
   try {
-    using db = new DatabaseSync(path, { readOnly: true })
+    using db = new DatabaseSync(path, { readOnly: true, timeout: 2_000 })
     const check = rowsOnly ? 'ok' : String(db.prepare('PRAGMA integrity_check(1)').get()?.['integrity_check'])
     return check === 'ok' ? flawInRows(db, unchecked) : check.replaceAll('\n', ' ')
   } catch (error) {
-    return (error as Error).message
+    return flawFrom(error)
   }
+}
+
+/** Result codes that say nothing of a file's content: denied, locked, out of memory, not opened (sqlite.org/rescode.html). */
+const outOfReach = new Set([3, 5, 6, 7, 14, 23])
+
+/** What an error in reading says is wrong with the file. @throws the error, when the file could only not be reached */
+export const flawFrom = (error: unknown): string => {
+  const { errcode = 0, message } = error as Error & { readonly errcode?: number }
+  if (outOfReach.has(errcode & 0xff)) throw error
+  return message
 }
 
 const flawInRows = (db: DatabaseSync, unchecked: boolean): string | undefined => {
@@ -67,6 +78,8 @@ export const findFlawAside = (inspection: Inspection, afterMs = 0) => {
   }, afterMs)
   return {
     flaw,
+    /** Its thread has begun, and has not ended. */
+    isRunning: (): boolean => worker !== undefined && worker.threadId !== -1,
     stayBehind: () => void (worker ?? timer).unref(),
     end: async (): Promise<void> => {
       clearTimeout(timer)

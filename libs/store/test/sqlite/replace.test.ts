@@ -1,0 +1,67 @@
+import { execFile } from 'node:child_process'
+import { symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { setTimeout as pause } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
+import { openFile } from '../../src/sqlite/open-file.js'
+import { findFlaw } from '../../src/sqlite/soundness.js'
+import { appendOk, collect, eventsUpTo } from '../store-fixture.js'
+import { directoryForTest } from './temporary-directory.js'
+
+const filledStore = async (): Promise<string> => {
+  const path = join(directoryForTest(), 'store.db')
+  const store = await openSqliteEventStore(path)
+  await appendOk(store, 'room-1', eventsUpTo(20))
+  await store.close()
+  return path
+}
+
+describe('a file that other threads open while it is replaced', () => {
+  it('given the search for damage has begun, then the file is replaced only after it', async () => {
+    const path = await filledStore()
+    const copy = `${path}-copy`
+    const file = await openFile(path, { atOnce: 0, waitMs: 0 })
+    onTestFinished(() => file.close(true))
+    file.db.prepare('VACUUM INTO ?').run(copy)
+    const searched = vi.fn<(flaw: string | undefined) => void>()
+    void file.flaw.then(searched)
+    // The timer that begins the search is older than this one, and fires first.
+    do await pause(0)
+    while (!file.replaceBy(copy))
+    expect(searched).toHaveBeenCalledWith(undefined)
+  })
+
+  it('given the search finds the file locked or away, then it fails, and reports no damage', async () => {
+    const path = await filledStore()
+    using holder = new DatabaseSync(path)
+    holder.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')
+    expect(() => findFlaw({ path })).toThrow('locked')
+    expect(() => findFlaw({ path: `${path}-away` })).toThrow('unable to open')
+  })
+
+  it('given a thread that opens it all the time, then neither fails, and all events are there', async () => {
+    const path = await filledStore()
+    const [loader, child] = ['../../../../test/support/run-typescript.mjs', 'replacing-child.ts'].map((name) =>
+      join(import.meta.dirname, name),
+    )
+    await promisify(execFile)(process.execPath, ['--conditions=source', '--import', loader!, child!, path], { timeout: 240_000 })
+    const store = await openSqliteEventStore(path)
+    onTestFinished(() => store.close())
+    expect(await collect(store.readAll())).toHaveLength(20)
+  })
+
+  it('given a new store in a folder that is a link, then a log beside it gets what is appended afterwards', async () => {
+    const link = join(directoryForTest(), 'link')
+    symlinkSync(directoryForTest(), link)
+    const store = await openSqliteEventStore(join(link, 'store.db'))
+    onTestFinished(() => store.close())
+    const beside = openSqliteEventLog(join(link, 'store.db'))
+    onTestFinished(() => beside.close())
+    await store.compact!()
+    await appendOk(store, 'room-1', eventsUpTo(3))
+    await expect.poll(() => collect(beside.readAll())).toHaveLength(3)
+  })
+})
