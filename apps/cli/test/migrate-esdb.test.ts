@@ -42,6 +42,16 @@ it('given a log that EventStoreDB took over, when it is brought back into a new 
   await back.close()
 })
 
+it('given a stream that was deleted for good as the last thing at the server, then all events of the log are copied, its own too', async () => {
+  await migrateLog(source, server, silent)
+  double.log.tombstone('room-0', 'any')
+
+  const back = await openSqliteEventStore(join(folder, 'back.db'))
+  expect(await migrateLog(server, back, silent)).toMatchObject({ copied: 120, difference: undefined })
+  expect(await contentOf(back)).toEqual(await contentOf(source))
+  await back.close()
+})
+
 it('given a line that breaks before and after the server has committed, then nothing is lost, doubled or out of order', async () => {
   const on = 'append'
   double.faults.random({

@@ -9,7 +9,7 @@ import { streamingCall } from './streaming-call.js'
 
 export interface LogRange {
   readonly direction: 'forwards' | 'backwards'
-  /** Inclusive. Left out: the beginning forwards, the end backwards. */
+  /** Inclusive forwards, exclusive backwards. Left out: the beginning forwards, the end backwards. */
   readonly from?: bigint
   readonly limit: number | 'live'
   /** Left out, none, or an empty one among them: every stream that fits the pattern. */

@@ -5,11 +5,9 @@ import type { Connection } from './connection.js'
 import { drain, type Call } from './drain.js'
 import { faultOf } from './fault.js'
 import { readLogFiltered } from './filtered-read.js'
+import { readRange, silence } from './read-range.js'
 import { isDeletionMark, isSystem, toRecorded } from './recorded.js'
 import { closedError, createRetrying } from './retry.js'
-
-/** Milliseconds without an answer after which a read is broken off and begun again where it stood. */
-const silence = 5_000
 
 /** Reads go on behind the last event that came, however often the server goes away in between, as long as there is patience. */
 export const createReader = (connection: Connection, patience: number) => {
@@ -20,19 +18,20 @@ export const createReader = (connection: Connection, patience: number) => {
    * @param open begins to read where the reading stands
    * @param isWanted false for what was given already
    * @param isDone there is nothing left to ask for
+   * @param deleted gets each stream that is found deleted, and the position of its mark where that was read
    */
   async function* resumed(
     open: () => Call,
-    isDone: () => boolean = () => false,
-    isWanted: (event: RecordedEvent) => boolean = () => true,
-    deleted: (stream: string) => void = () => undefined,
+    isDone: () => boolean,
+    isWanted: (event: RecordedEvent) => boolean,
+    deleted: (stream: string, markedAt?: bigint) => void,
   ): AsyncGenerator<RecordedEvent> {
     const retrying = createRetrying(connection, patience)
     while (!isDone()) {
       try {
         for await (const resolved of drain<ResolvedEvent>(open, closing, silence)) {
           const event = toRecorded(resolved)
-          if (isDeletionMark(resolved)) deleted(resolved.event!.streamId)
+          if (isDeletionMark(resolved)) deleted(resolved.event!.streamId, resolved.event!.position?.commit)
           if (!event || !isWanted(event)) continue
           retrying.progressed()
           yield event
@@ -58,7 +57,12 @@ export const createReader = (connection: Connection, patience: number) => {
       })
     deletedStreams.delete(name)
     const isDone = () => isSystem(name) || left <= 0 || (next !== undefined && next < 0)
-    for await (const event of resumed(open, isDone, undefined, (stream) => deletedStreams.add(stream))) {
+    for await (const event of resumed(
+      open,
+      isDone,
+      () => true,
+      (stream) => deletedStreams.add(stream),
+    )) {
       next = event.revision + step
       left -= 1
       yield event
@@ -85,21 +89,29 @@ export const createReader = (connection: Connection, patience: number) => {
         prefixes,
       })
     const isDone = () => prefixes?.length === 0 || left <= 0 || (last !== undefined && position >= last)
-    for await (const event of resumed(open, isDone, (event) => event.position > position, deleted)) {
-      if (last !== undefined && event.position > last) return
-      position = event.position
-      left -= 1
-      yield event
-      if (left === 0) return
+    // The server counts marks of deletion against the limit: a reading that met one may have ended early.
+    let mayGoOn = true
+    const marked = (stream: string, markedAt = position): void => {
+      deleted?.(stream)
+      if (markedAt <= position) return
+      position = markedAt
+      mayGoOn = true
+    }
+    while (mayGoOn) {
+      mayGoOn = false
+      for await (const event of resumed(open, isDone, (event) => event.position > position, marked)) {
+        if (last !== undefined && event.position > last) return
+        position = event.position
+        left -= 1
+        yield event
+        if (left === 0) return
+      }
     }
   }
 
   /** @param prefixes left out: every stream but the system's */
-  const newest = async (prefixes?: readonly string[]): Promise<RecordedEvent | undefined> => {
-    const open = () => readLogFiltered(connection.client, { direction: 'backwards', limit: 1, prefixes })
-    for await (const event of resumed(open, () => prefixes?.length === 0)) return event
-    return undefined
-  }
+  const newest = async (prefixes?: readonly string[]): Promise<RecordedEvent | undefined> =>
+    prefixes?.length === 0 ? undefined : (await readRange(connection, patience, { direction: 'backwards', limit: 1, prefixes }))[0]
   const head = async (): Promise<bigint> => (await newest())?.position ?? -1n
 
   const categories = createCategories(connection, patience)
