@@ -2,10 +2,12 @@ import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
 import type { RecordedEvent } from '#store'
 import type { Connection } from './connection.js'
 import { drain } from './drain.js'
-import { readRange, silence } from './read-range.js'
+import { readRange } from './read-range.js'
 import { toRecorded } from './recorded.js'
 import { insist } from './retry.js'
 
+/** Milliseconds for one answer. */
+const silence = 3_000
 /** Of the newest events, a link may still be under way. */
 const recentEvents = 50
 /** Unlinked events are counted so far. */
@@ -17,7 +19,8 @@ const countedTo = 500
  * @param patience milliseconds for which a server that is unavailable is asked again
  */
 export const createCategories = (connection: Connection, patience: number) => {
-  const readRecent = () => readRange(connection, patience, { direction: 'backwards', limit: recentEvents, pattern: '^[^$-][^-]*-' })
+  const readRecent = () =>
+    readRange(connection, { patience, silence }, { direction: 'backwards', limit: recentEvents, pattern: '^[^$-][^-]*-' })
 
   /** The newest link of a category whose event is still there and fits. */
   const lastLinked = (category: string, types?: ReadonlySet<string>) =>
@@ -49,7 +52,9 @@ export const createCategories = (connection: Connection, patience: number) => {
       const linkedTo = (await lastLinked(category))?.event.position ?? -1n
       const isComplete = recent.length < recentEvents || (await isLinked(recent.at(-1)!))
       const range = { direction: 'forwards', limit: countedTo, prefixes: [prefix], ...(linkedTo >= 0n && { from: linkedTo }) } as const
-      const events = isComplete ? recent.filter(({ stream }) => stream.startsWith(prefix)) : await readRange(connection, patience, range)
+      const events = isComplete
+        ? recent.filter(({ stream }) => stream.startsWith(prefix))
+        : await readRange(connection, { patience, silence }, range)
       return events.filter(({ position }) => position > linkedTo).length
     },
 

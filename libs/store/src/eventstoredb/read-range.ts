@@ -6,17 +6,15 @@ import { readLogFiltered, type LogRange } from './filtered-read.js'
 import { toRecorded } from './recorded.js'
 import { insist } from './retry.js'
 
-/** Milliseconds without an answer after which a read is broken off and begun again. */
-export const silence = 5_000
-
 /**
  * Reads a few events of the log: fewer than the limit only where there are no more. The server counts marks of deletion against the
  * limit, so a reading that they have cut short is repeated with a larger one.
  * @param patience milliseconds for which a server that is unavailable is asked again
+ * @param silence milliseconds without an answer after which a read is broken off and begun again
  */
 export const readRange = async (
   connection: Connection,
-  patience: number,
+  { patience, silence }: { readonly patience: number; readonly silence: number },
   range: LogRange & { readonly limit: number },
 ): Promise<RecordedEvent[]> => {
   for (let { limit } = range; ; limit *= 4) {

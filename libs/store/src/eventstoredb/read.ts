@@ -5,9 +5,12 @@ import type { Connection } from './connection.js'
 import { drain, type Call } from './drain.js'
 import { faultOf } from './fault.js'
 import { readLogFiltered } from './filtered-read.js'
-import { readRange, silence } from './read-range.js'
+import { readRange } from './read-range.js'
 import { isDeletionMark, isSystem, toRecorded } from './recorded.js'
 import { closedError, createRetrying } from './retry.js'
+
+/** Milliseconds without an answer after which a read is broken off and begun again where it stood. */
+const silence = 5_000
 
 /** Reads go on behind the last event that came, however often the server goes away in between, as long as there is patience. */
 export const createReader = (connection: Connection, patience: number) => {
@@ -111,7 +114,9 @@ export const createReader = (connection: Connection, patience: number) => {
 
   /** @param prefixes left out: every stream but the system's */
   const newest = async (prefixes?: readonly string[]): Promise<RecordedEvent | undefined> =>
-    prefixes?.length === 0 ? undefined : (await readRange(connection, patience, { direction: 'backwards', limit: 1, prefixes }))[0]
+    prefixes?.length === 0
+      ? undefined
+      : (await readRange(connection, { patience, silence }, { direction: 'backwards', limit: 1, prefixes }))[0]
   const head = async (): Promise<bigint> => (await newest())?.position ?? -1n
 
   const categories = createCategories(connection, patience)
