@@ -19,15 +19,15 @@ export const createReader = (connection: Connection, patience: number) => {
 
   /**
    * @param open begins to read where the reading stands
-   * @param isWanted false for what was given already
    * @param isDone there is nothing left to ask for
    * @param deleted gets each stream that is found deleted, and the position of its mark where that was read
+   * @param isWanted false for what was given already
    */
   async function* resumed(
     open: () => Call,
     isDone: () => boolean,
-    isWanted: (event: RecordedEvent) => boolean,
     deleted: (stream: string, markedAt?: bigint) => void,
+    isWanted: (event: RecordedEvent) => boolean = () => true,
   ): AsyncGenerator<RecordedEvent> {
     const retrying = createRetrying(connection, patience)
     while (!isDone()) {
@@ -60,12 +60,7 @@ export const createReader = (connection: Connection, patience: number) => {
       })
     deletedStreams.delete(name)
     const isDone = () => isSystem(name) || left <= 0 || (next !== undefined && next < 0)
-    for await (const event of resumed(
-      open,
-      isDone,
-      () => true,
-      (stream) => deletedStreams.add(stream),
-    )) {
+    for await (const event of resumed(open, isDone, (stream) => deletedStreams.add(stream))) {
       next = event.revision + step
       left -= 1
       yield event
@@ -102,7 +97,7 @@ export const createReader = (connection: Connection, patience: number) => {
     }
     while (mayGoOn) {
       mayGoOn = false
-      for await (const event of resumed(open, isDone, (event) => event.position > position, marked)) {
+      for await (const event of resumed(open, isDone, marked, (event) => event.position > position)) {
         if (last !== undefined && event.position > last) return
         position = event.position
         left -= 1

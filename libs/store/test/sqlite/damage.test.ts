@@ -4,19 +4,11 @@ import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { appendOk, collect, event, eventsUpTo } from '../store-fixture.js'
 import { openFile } from '../../src/sqlite/open-file.js'
-import { openSqliteEventLog, openSqliteEventStore, type SqliteEventStoreOptions } from '../../src/sqlite/index.js'
+import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
 import { keepStore } from '../../src/sqlite/sqlite-event-store.js'
+import { filledStore } from './filled-store.js'
 import { directoryForTest } from './temporary-directory.js'
 
-const streams = ['room-1', 'room-2'] as const
-
-const filledStore = async (options: Partial<SqliteEventStoreOptions> = {}) => {
-  const path = join(directoryForTest(), 'store.db')
-  const store = await openSqliteEventStore({ path, ...options })
-  for (const stream of streams) await appendOk(store, stream, eventsUpTo(20))
-  await store.close()
-  return path
-}
 const alter = (path: string, sql: string) => {
   using db = new DatabaseSync(path)
   // What damage does knows no rules.

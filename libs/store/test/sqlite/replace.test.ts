@@ -9,15 +9,8 @@ import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index
 import { openFile } from '../../src/sqlite/open-file.js'
 import { findFlaw } from '../../src/sqlite/soundness.js'
 import { appendOk, collect, eventsUpTo } from '../store-fixture.js'
+import { filledStore } from './filled-store.js'
 import { directoryForTest } from './temporary-directory.js'
-
-const filledStore = async (): Promise<string> => {
-  const path = join(directoryForTest(), 'store.db')
-  const store = await openSqliteEventStore(path)
-  await appendOk(store, 'room-1', eventsUpTo(20))
-  await store.close()
-  return path
-}
 
 describe('a file that other threads open while it is replaced', () => {
   it('given the search for damage has begun, then the file is replaced only after it', async () => {
@@ -50,7 +43,7 @@ describe('a file that other threads open while it is replaced', () => {
     await promisify(execFile)(process.execPath, ['--conditions=source', '--import', loader!, child!, path], { timeout: 240_000 })
     const store = await openSqliteEventStore(path)
     onTestFinished(() => store.close())
-    expect(await collect(store.readAll())).toHaveLength(20)
+    expect(await collect(store.readAll())).toHaveLength(40)
   })
 
   it('given a new store in a folder that is a link, then a log beside it gets what is appended afterwards', async () => {
