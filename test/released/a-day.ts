@@ -5,8 +5,8 @@ interface Release {
   readonly url: string
   readonly sandbox: string
   readonly key: string
-  /** Signs callbacks. */
-  readonly token: string
+  /** Reads the token that signs callbacks. The sandbox saves it with its first change to a room. */
+  readonly readToken: () => string
   /** Of its OpenAPI description: by path, then by method. */
   readonly paths: Readonly<Record<string, { readonly get?: { readonly parameters?: readonly { readonly name: string }[] } }>>
 }
@@ -27,7 +27,7 @@ export interface Answer {
 const unasked =
   /^\/(metrics|session|verify|asyncapi|problems$|health\/live|v1\/(callbacks|events\/stream|audit\/(export|report|public-key$)))/
 /** Answers whose values differ from one moment to the next. */
-const passing = /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|audit\/(access-log|checkpoints)))/
+const passing = /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|audit\/(access-log|checkpoints)|broadcasts\/summary$))/
 
 /**
  * Uses a release as people do, through its API and its sandbox alone: commands with keys and on behalf of others, lost, late and
@@ -35,7 +35,7 @@ const passing = /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|a
  * @returns files that go with its data: what the sandbox took, commands with their keys, questions, and the answers; exports and what
  * verifies them
  */
-export const liveThroughADay = async ({ url, sandbox, key, token, paths }: Release): Promise<Record<string, string>> => {
+export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: Release): Promise<Record<string, string>> => {
   const ask = async (method: string, path: string, body?: object, headers: Record<string, string> = {}): Promise<Answer> => {
     const type = body && { 'Content-Type': 'application/json' }
     const response = await fetch(url + path, {
@@ -72,7 +72,7 @@ export const liveThroughADay = async ({ url, sandbox, key, token, paths }: Relea
   const callback = async (name: string, body: object): Promise<void> => {
     const time = String(Math.floor(Date.now() / 1000))
     const sign = createHash('sha256')
-      .update(token + time)
+      .update(readToken() + time)
       .digest('hex')
     const query = new URLSearchParams({ SdkAppid: '1400000000', CallbackCommand: name, contenttype: 'json', RequestTime: time, Sign: sign })
     const { status } = await ask('POST', `/callbacks/live?${query}`, { CallbackCommand: name, ...body })
@@ -114,7 +114,9 @@ export const liveThroughADay = async ({ url, sandbox, key, token, paths }: Relea
   await ask('POST', `/v1/audit/anomalies/${eventIds.at(-1)!}/reviews`, { note: 'Asked carla: it was her', kind })
   await ask('GET', '/v1/consumers/warehouse/events?limit=500')
 
+  const { items: erasures } = (await ask('GET', '/v1/erasures')).answer as { items: { erasureId: string }[] }
   const known: Readonly<Record<string, string>> = {
+    erasureId: erasures[0]!.erasureId,
     roomId: 'show',
     account: 'ben',
     operationId: (commands[0]!.answer as { operationId: string }).operationId,
@@ -142,6 +144,8 @@ export const liveThroughADay = async ({ url, sandbox, key, token, paths }: Relea
   for (const part of ['', '/history', '/owners'])
     for (const query of [`at=${time}`, `knownAt=${time}`]) await question(`/v1/rooms/show${part}?${query}`)
   await question('/v1/rooms/show/history?include=operations&order=desc')
+  for (const by of ['owner', 'day', 'room']) await question(`/v1/broadcasts/summary?by=${by}&to=${entries[0]!.recordedAt}`)
+  for (const part of ['', '/history', '/owners']) await question(`/v1/rooms/live_erased%3A1${part}`)
   await question(`/v1/audit/anomalies?kind=${kind}`)
   await question('/v1/consumers/warehouse/events?limit=500')
   const { items: problems = [] } = (await ask('GET', '/problems')).answer as { items?: { type: string }[] }

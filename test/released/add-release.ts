@@ -1,10 +1,12 @@
-import { execFileSync, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '../support/eventually.js'
 import { liveThroughADay } from './a-day.js'
+import { eraseAccountAndAddExpiredRoom, waitForRetention } from './erased-data.js'
 import { metricsIn } from './metrics-in.js'
 
 /**
@@ -45,32 +47,44 @@ const env = {
   CONFIRMATION_TIMEOUT_MS: '1500',
   AUDIT_CHECKPOINT_INTERVAL_MS: '500',
   DELIVERY_ALLOW: '127.0.0.1',
+  RETENTION_DAYS: '30',
 }
-const program = spawn(node, ['--disable-warning=ExperimentalWarning', main, 'serve'], {
-  cwd: home,
-  env,
-  stdio: ['ignore', 'pipe', 'inherit'],
-})
+let program: ChildProcess | undefined
+
+/** Starts the release in sandbox mode and reads its URLs and API key from the banner. */
+const startRelease = async (): Promise<{ url: string; sandbox: string; key: string }> => {
+  program = spawn(node, ['--disable-warning=ExperimentalWarning', main, 'serve'], { cwd: home, env, stdio: ['ignore', 'pipe', 'inherit'] })
+  let output = ''
+  program.stdout!.on('data', (chunk) => (output += String(chunk)))
+  await eventually(
+    () => output,
+    (text) => text.includes('/v1/events/stream\n'),
+  )
+  const valueOf = (label: string): string => new RegExp(`  ${label} +(\\S+)`).exec(output)?.[1] ?? ''
+  return { url: valueOf('Service'), sandbox: valueOf('Sandbox'), key: valueOf('API key') }
+}
+
+const stopRelease = async (): Promise<void> => {
+  program!.kill('SIGTERM')
+  await once(program!, 'exit')
+  // The sandbox writes its state after the service has exited.
+  await sleep(500)
+}
+
 try {
-  let banner = ''
-  for await (const piece of program.stdout) if (/Watch it happen/.test((banner += String(piece)))) break
-  program.stdout.resume()
-  const [url, sandbox, key] = ['Service', 'Sandbox', 'API key'].map((name) => new RegExp(`  ${name} +(\\S+)`).exec(banner)?.[1] ?? '')
+  await eraseAccountAndAddExpiredRoom(await startRelease())
+  await stopRelease()
+
+  // Retention runs at startup.
+  const { url, sandbox, key } = await startRelease()
+  await waitForRetention({ url, key })
   const text = async (path: string) => (await fetch(url + path)).text()
   const openApi = JSON.parse(await text('/openapi.json')) as { paths: Record<string, object> }
-  const state = JSON.parse(readFileSync(join(home, 'kept/sandbox.json'), 'utf8')) as { callbacks: { token: string } }
-  const day = await liveThroughADay({
-    url: url!,
-    sandbox: sandbox!,
-    key: key!,
-    token: state.callbacks.token,
-    paths: openApi.paths,
-  })
+  const readToken = (): string =>
+    (JSON.parse(readFileSync(join(home, 'kept/sandbox.json'), 'utf8')) as { callbacks: { token: string } }).callbacks.token
+  const day = await liveThroughADay({ url, sandbox, key, readToken, paths: openApi.paths })
   const metrics = metricsIn(await text('/metrics'))
-  program.kill('SIGTERM')
-  await once(program, 'exit')
-  // The sandbox writes its state after the service has ended.
-  await sleep(500)
+  await stopRelease()
 
   const schemas: unknown = JSON.parse(readFileSync(join(checkout, 'libs/feed/src/event-schemas.json'), 'utf8'))
   const offered = { settings: settingsOf(), commands: commandsOf(), metrics, schemas }
@@ -78,6 +92,6 @@ try {
   for (const [name, content] of Object.entries(files)) writeFileSync(join(home, name), content)
   execFileSync('tar', ['-czf', join(import.meta.dirname, `${commit}.tgz`), '-C', home, '.'])
 } finally {
-  program.kill()
+  program?.kill()
   rmSync(home, { recursive: true, force: true })
 }

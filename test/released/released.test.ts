@@ -10,9 +10,11 @@ import { startService, type RunningService } from '../../apps/service/src/startu
 import { linesOf, readTrust, verifyExport } from '#audit/export/verify'
 import { readSettings, SettingsError } from '#platform/settings'
 import { eventually } from '../support/eventually.js'
+import { filesWith } from '../support/files-with.js'
 import type { Answer } from './a-day.js'
 import { answerBreaks, apiBreaks, commandBreaks, formOf, inline, metricBreaks, missing, schemaBreaks } from './compare.js'
 import type { Command, Metric, Schema } from './compare.js'
+import { erasedAccount, expiredRoomId } from './erased-data.js'
 import { metricsIn } from './metrics-in.js'
 
 interface Offered {
@@ -182,18 +184,18 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
   }
 
   it('given what it answered, when the same is asked, then the answer holds all of it', async () => {
-    // Ports differ, cursors are opaque, notes are sentences for people, and one kind of anomaly has another name.
+    // Ports differ, cursors are opaque, notes and remaining steps are prose, and one kind of anomaly has another name.
     const comparable = (value: unknown): unknown =>
       JSON.parse(
         JSON.stringify(value)
           .replaceAll(/http:\/\/127\.0\.0\.1:\d+/g, '')
           .replaceAll(/"(nextCursor|cursor|position|delivered)":"[^"]*"/g, '"$1":"…"')
-          .replaceAll(/"notes":\[[^\]]*\]/g, '"notes":[]')
+          .replaceAll(/"(notes|remaining)":\[[^\]]*\]/g, '"$1":[]')
           .replaceAll('"new-operator"', '"operator-new-to-room"'),
       )
     // Anomalies came by room and time.
     const inOrder = ({ status, answer }: Pick<Answer, 'status' | 'answer'>, path: string): unknown => {
-      if (!path.startsWith('/v1/audit/anomalies')) return { status, answer }
+      if (path.split('?')[0] !== '/v1/audit/anomalies') return { status, answer }
       const { items, ...page } = answer as { readonly items: readonly { readonly roomId: string; readonly occurredAt: string }[] }
       return { status, answer: { ...page, items: items.toSorted((a, b) => (a.roomId + a.occurredAt < b.roomId + b.occurredAt ? -1 : 1)) } }
     }
@@ -204,6 +206,12 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
       breaks.push(...found.filter((one) => !isPassing || !/ (was|is) null/.test(one)))
     }
     expect(uncorrected(breaks)).toEqual([])
+  })
+
+  it('does not bring back an erased account or a room that retention emptied', async () => {
+    expect((await ask({ method: 'GET', path: `/v1/rooms/live_${erasedAccount}` })).status).toBe(404)
+    expect((await ask({ method: 'GET', path: `/v1/rooms/${expiredRoomId}` })).status).toBe(404)
+    expect([...filesWith(kept, erasedAccount), ...filesWith(kept, expiredRoomId)]).toEqual([])
   })
 
   it('given a change in it that nobody reported, then the question who owned the room is answered by the rules of today', async () => {

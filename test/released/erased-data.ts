@@ -1,0 +1,58 @@
+import { eventually } from '../support/eventually.js'
+
+/** A running release, with an API key that has every scope. */
+interface ReleaseApi {
+  readonly url: string
+  readonly key: string
+}
+
+export const erasedAccount = 'erased-host'
+/** A room that is old enough for `RETENTION_DAYS=30` to empty it. */
+export const expiredRoomId = 'last-years-show'
+
+const hourMs = 3_600_000
+const dayMs = 24 * hourMs
+
+const call = async <Body>({ url, key }: ReleaseApi, path: string, body?: object): Promise<Body> => {
+  const headers = { Authorization: `Bearer ${key}`, 'Content-Type': 'application/json' }
+  const response = await fetch(url + path, body ? { method: 'POST', headers, body: JSON.stringify(body) } : { headers })
+  if (!response.ok) {
+    throw new Error(`${path} returned ${response.status}: ${await response.text()}`)
+  }
+  return (await response.json()) as Body
+}
+
+/** Import lines for a two-hour broadcast that `owner` hands to ben halfway through. */
+const broadcastLines = (roomId: string, owner: string, daysAgo: number): string[] => {
+  const startedAt = Date.now() - daysAgo * dayMs
+  const line = (command: string, hour: number, fields: object): string =>
+    JSON.stringify({
+      CallbackCommand: `Live.CallbackAfter${command}`,
+      EventTime: startedAt + hour * hourMs,
+      Operator_Account: owner,
+      ...fields,
+    })
+  return [
+    line('CreateRoom', 0, { RoomInfo: { RoomId: roomId, RoomName: 'Evening show', RoomType: 'Live', Owner_Account: owner } }),
+    line('ChangeOwner', 1, { RoomId: roomId, OriginalOwner_Account: owner, CurrentOwner_Account: 'ben' }),
+    line('DestroyRoom', 2, { RoomId: roomId, EventType: 'DestroyByUser', Statistic: { TotalViewers: 40, TotalGiftCoins: 900 } }),
+  ]
+}
+
+/** Erases an account, and imports a room that retention empties at the next startup. */
+export const eraseAccountAndAddExpiredRoom = async (release: ReleaseApi): Promise<void> => {
+  const lines = [...broadcastLines(`live_${erasedAccount}`, erasedAccount, 3), ...broadcastLines(expiredRoomId, 'anna', 400)]
+  await call(release, '/v1/callbacks/import', { lines })
+  await call(release, '/v1/erasures', { account: erasedAccount, reason: 'Request 17' })
+  await eventually(
+    () => call<{ items: { status: string }[] }>(release, '/v1/erasures'),
+    ({ items }) => items[0]?.status === 'done',
+  )
+}
+
+export const waitForRetention = async (release: ReleaseApi): Promise<void> => {
+  await eventually(
+    () => call<{ retention: { rooms: number } }>(release, '/v1/status'),
+    ({ retention }) => retention.rooms > 0,
+  )
+}
