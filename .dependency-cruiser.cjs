@@ -2,12 +2,15 @@
 const lib = (name) => `^libs/${name}/src/`
 const door = '(.+/|)index\\.ts$'
 
-/** A lib may import only its own files and the named other libs' doors. Within a lib, folders follow from `no-circular`. */
+/** A lib may import only its own files, `async`, and the `index.ts` of the named libs. Within a lib, folders follow from `no-circular`. */
 const only = (name, allowed, exceptFor = '^$') => ({
   name: `${name}-imports-only-${allowed.join('-') || 'itself'}`,
   severity: 'error',
   from: { path: lib(name), pathNot: exceptFor },
-  to: { path: '^(libs|apps)/', pathNot: [lib(name), lib('store') + 'event\\.ts$', ...allowed.map((other) => lib(other) + door)] },
+  to: {
+    path: '^(libs|apps)/',
+    pathNot: [lib(name), lib('store') + 'event\\.ts$', ...['async', ...allowed].map((other) => lib(other) + door)],
+  },
 })
 
 module.exports = {
@@ -19,6 +22,13 @@ module.exports = {
       severity: 'error',
       from: { path: lib('room') },
       to: { pathNot: lib('room') },
+    },
+    {
+      name: 'async-has-no-dependencies',
+      comment: 'Every other lib, including the SDK, may import it.',
+      severity: 'error',
+      from: { path: lib('async') },
+      to: { pathNot: lib('async') },
     },
     only('formats', []),
     only('store', ['formats']),

@@ -28,6 +28,7 @@ const copyWith = async (files: Readonly<Record<string, string>>): Promise<string
 /** The rule, a file that breaks it, and what that file imports. */
 const planted = [
   ['room-is-pure', 'libs/room/src/planted.ts', 'node:fs'],
+  ['async-has-no-dependencies', 'libs/async/src/planted.ts', '#store'],
   ['store-imports-only-formats', 'libs/store/src/planted.ts', '#room'],
   ['index-imports-only-room-store', 'libs/index/src/planted.ts', '#audit'],
   ['libs-know-no-nest', 'libs/ledger/src/planted.ts', '@nestjs/common'],

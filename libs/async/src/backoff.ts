@@ -1,0 +1,43 @@
+export interface BackoffPolicy {
+  /** The delay after the first failure. */
+  readonly initialMs: number
+  /** The longest delay. Default: no limit. */
+  readonly maxMs?: number
+}
+
+/** Keeps the delay finite however many failures there were. */
+const maxDoublings = 30
+
+/**
+ * Returns the delay in milliseconds before the next attempt: `initialMs` after the first failure, doubling with each further failure up to
+ * `maxMs`. Callers add their own jitter.
+ *
+ * @param failures the number of consecutive failures. With 0 there is no delay.
+ */
+export const backoffDelay = (failures: number, { initialMs, maxMs = Infinity }: BackoffPolicy): number => {
+  if (failures < 1) {
+    return 0
+  }
+  return Math.min(maxMs, initialMs * 2 ** Math.min(failures - 1, maxDoublings))
+}
+
+/** Counts consecutive failures for a retry loop and returns the `backoffDelay` for each. */
+export class Backoff {
+  readonly #policy: BackoffPolicy
+  #failures = 0
+
+  constructor(policy: BackoffPolicy) {
+    this.#policy = policy
+  }
+
+  /** Records a failure and returns the milliseconds to wait before the next attempt. */
+  next(): number {
+    this.#failures += 1
+    return backoffDelay(this.#failures, this.#policy)
+  }
+
+  /** Records a success, so that the next failure gets the initial delay again. */
+  reset(): void {
+    this.#failures = 0
+  }
+}

@@ -1,0 +1,98 @@
+/** Each limit is optional. */
+export interface ConcurrencyLimits {
+  /** The most slots in use, over all keys. */
+  readonly maxTotal?: number
+  /** The most slots in use for one key. Set it below `maxTotal`, so that one key cannot lock the others out. */
+  readonly maxPerKey?: number
+  /** The largest combined weight of the slots in use, such as bytes. A heavier slot is granted only when no other slot is in use. */
+  readonly maxWeight?: number
+}
+
+/** Permission to run one piece of work. */
+export interface Slot {
+  readonly acquired: true
+  /** Gives the slot back, as soon as all work passed to `holdDuring` has finished. Further calls do nothing. */
+  readonly release: () => void
+  /** Keeps the slot in use until `work` settles, even if it is released earlier, for example because the client disconnected. */
+  readonly holdDuring: <Result>(work: Promise<Result>) => Promise<Result>
+}
+
+export interface LimitReached {
+  readonly acquired: false
+  /** If several limits are reached, the first in this order is reported. */
+  readonly limit: 'maxPerKey' | 'maxTotal' | 'maxWeight'
+}
+
+/** Limits the work in flight, in total and per key. Work over a limit is rejected, never queued. */
+export class ConcurrencyLimiter {
+  readonly #limits: Required<ConcurrencyLimits>
+  /** An idle key has no entry. */
+  readonly #inFlightByKey = new Map<string, number>()
+  #inFlight = 0
+  #weight = 0
+
+  constructor({ maxTotal = Infinity, maxPerKey = Infinity, maxWeight = Infinity }: ConcurrencyLimits) {
+    this.#limits = { maxTotal, maxPerKey, maxWeight }
+  }
+
+  /** The number of slots in use. */
+  get inFlight(): number {
+    return this.#inFlight
+  }
+
+  /** Takes a slot, which the caller must release, or reports the limit that prevents it. */
+  tryAcquire({ key = '', weight = 0 }: { readonly key?: string; readonly weight?: number } = {}): Slot | LimitReached {
+    const inFlightForKey = this.#inFlightByKey.get(key) ?? 0
+    if (inFlightForKey >= this.#limits.maxPerKey) {
+      return { acquired: false, limit: 'maxPerKey' }
+    }
+    if (this.#inFlight >= this.#limits.maxTotal) {
+      return { acquired: false, limit: 'maxTotal' }
+    }
+    if (this.#inFlight > 0 && this.#weight + weight > this.#limits.maxWeight) {
+      return { acquired: false, limit: 'maxWeight' }
+    }
+    this.#inFlightByKey.set(key, inFlightForKey + 1)
+    this.#inFlight += 1
+    this.#weight += weight
+    return createSlot(() => this.#free(key, weight))
+  }
+
+  #free(key: string, weight: number): void {
+    const remaining = this.#inFlightByKey.get(key)! - 1
+    if (remaining > 0) {
+      this.#inFlightByKey.set(key, remaining)
+    } else {
+      this.#inFlightByKey.delete(key)
+    }
+    this.#inFlight -= 1
+    this.#weight -= weight
+  }
+}
+
+/** Creates a slot that calls `free` exactly once: when it has been released and no work holds it. */
+const createSlot = (free: () => void): Slot => {
+  let isReleased = false
+  let isFreed = false
+  let holds = 0
+  const freeIfUnused = (): void => {
+    if (isReleased && holds === 0 && !isFreed) {
+      isFreed = true
+      free()
+    }
+  }
+  return {
+    acquired: true,
+    release: () => {
+      isReleased = true
+      freeIfUnused()
+    },
+    holdDuring: (work) => {
+      holds += 1
+      return work.finally(() => {
+        holds -= 1
+        freeIfUnused()
+      })
+    },
+  }
+}

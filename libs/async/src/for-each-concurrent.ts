@@ -1,0 +1,26 @@
+/** The number of appends that can share one commit of the store. */
+const defaultConcurrency = 500
+
+/**
+ * Runs `task` for each item, at most `concurrency` at a time.
+ *
+ * @throws the error of a failed task, once no task is running any more
+ */
+export const forEachConcurrent = async <Item>(
+  items: readonly Item[],
+  task: (item: Item) => Promise<unknown>,
+  concurrency = defaultConcurrency,
+): Promise<void> => {
+  // The workers share one iterator, so each item goes to exactly one of them.
+  const remaining = items.values()
+  const runWorker = async (): Promise<void> => {
+    for (const item of remaining) {
+      await task(item)
+    }
+  }
+  const outcomes = await Promise.allSettled(Array.from({ length: Math.min(concurrency, items.length) }, runWorker))
+  const failure = outcomes.find((outcome) => outcome.status === 'rejected')
+  if (failure) {
+    throw failure.reason
+  }
+}

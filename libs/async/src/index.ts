@@ -1,0 +1,6 @@
+export { Backoff, backoffDelay, type BackoffPolicy } from './backoff.js'
+export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReached, type Slot } from './concurrency-limiter.js'
+export { forEachConcurrent } from './for-each-concurrent.js'
+export { createKeyedBatcher } from './keyed-batcher.js'
+export { KeyedMutex } from './keyed-mutex.js'
+export { PeriodicTask, type PeriodicTaskOptions } from './periodic-task.js'

@@ -1,0 +1,77 @@
+export interface PeriodicTaskOptions {
+  /** Milliseconds from the end of one run to the start of the next. A function is called before each wait. */
+  readonly intervalMs: number | (() => number)
+  /** Performs one run. `stop()` aborts the signal, so that a long run can end early. */
+  readonly run: (signal: AbortSignal) => unknown
+  /** Receives the error of a failed run, and must not throw. The next run happens as scheduled. */
+  readonly onError: (error: Error) => void
+  /** Whether the first run begins in `start()` rather than after one interval. Default: false. */
+  readonly runOnStart?: boolean
+}
+
+/** `setTimeout` fires immediately for a longer delay. */
+const maxTimerMs = 2 ** 31 - 1
+
+/** Runs a background job repeatedly. Runs never overlap or queue up, and the timer does not keep the process alive. */
+export class PeriodicTask {
+  readonly #options: PeriodicTaskOptions
+  /** Defined from `start()` to `stop()`. */
+  #controller: AbortController | undefined
+  #timer: ReturnType<typeof setTimeout> | undefined
+  #currentRun: Promise<void> | undefined
+
+  constructor(options: PeriodicTaskOptions) {
+    this.#options = options
+  }
+
+  /** Starts the task, or does nothing if it is already started. A stopped task can be started again. */
+  start(): void {
+    if (this.#controller) {
+      return
+    }
+    this.#controller = new AbortController()
+    const { signal } = this.#controller
+    const begin = (): void => (this.#options.runOnStart ? this.#run(signal) : this.#schedule(signal))
+    if (this.#currentRun) {
+      // The last run before `stop()` has not finished yet.
+      void this.#currentRun.then(begin)
+    } else {
+      begin()
+    }
+  }
+
+  /** Cancels the next run and waits for the current one. A run that stops its own task must not await the result. */
+  async stop(): Promise<void> {
+    this.#controller?.abort()
+    this.#controller = undefined
+    clearTimeout(this.#timer)
+    await this.#currentRun
+  }
+
+  #schedule(signal: AbortSignal): void {
+    if (signal.aborted) {
+      return
+    }
+    const { intervalMs } = this.#options
+    const delayMs = typeof intervalMs === 'function' ? intervalMs() : intervalMs
+    this.#timer = setTimeout(() => this.#run(signal), Math.min(delayMs, maxTimerMs)).unref()
+  }
+
+  #run(signal: AbortSignal): void {
+    if (signal.aborted) {
+      return
+    }
+    this.#currentRun = this.#runAndReport(signal).finally(() => {
+      this.#currentRun = undefined
+      this.#schedule(signal)
+    })
+  }
+
+  async #runAndReport(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#options.run(signal)
+    } catch (error) {
+      this.#options.onError(error instanceof Error ? error : new Error(String(error), { cause: error }))
+    }
+  }
+}

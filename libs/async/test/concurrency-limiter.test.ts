@@ -1,0 +1,66 @@
+import { assert, expect, it } from 'vitest'
+import { ConcurrencyLimiter, type Slot } from '../src/index.js'
+
+const acquire = (limiter: ConcurrencyLimiter, request?: { key?: string; weight?: number }): Slot => {
+  const slot = limiter.tryAcquire(request)
+  assert(slot.acquired)
+  return slot
+}
+
+it('limits each key and the total, and names the limit that was reached', () => {
+  const limiter = new ConcurrencyLimiter({ maxTotal: 3, maxPerKey: 2 })
+  const first = acquire(limiter, { key: 'ann' })
+  acquire(limiter, { key: 'ann' })
+  acquire(limiter, { key: 'ben' })
+  expect(limiter.tryAcquire({ key: 'ann' })).toEqual({ acquired: false, limit: 'maxPerKey' })
+  expect(limiter.tryAcquire({ key: 'ben' })).toEqual({ acquired: false, limit: 'maxTotal' })
+  expect(limiter.inFlight).toBe(3)
+  first.release()
+  expect(limiter.tryAcquire({ key: 'ann' }).acquired).toBe(true)
+})
+
+it('limits the combined weight', () => {
+  const limiter = new ConcurrencyLimiter({ maxWeight: 10 })
+  const first = acquire(limiter, { weight: 6 })
+  acquire(limiter, { weight: 4 })
+  expect(limiter.tryAcquire({ weight: 1 })).toEqual({ acquired: false, limit: 'maxWeight' })
+  first.release()
+  expect(limiter.tryAcquire({ weight: 6 }).acquired).toBe(true)
+})
+
+it('grants a slot over the weight limit when no other slot is in use', () => {
+  const limiter = new ConcurrencyLimiter({ maxWeight: 10 })
+  expect(limiter.tryAcquire({ weight: 50 }).acquired).toBe(true)
+  expect(limiter.tryAcquire().acquired).toBe(false)
+})
+
+it('frees a slot only once', async () => {
+  const limiter = new ConcurrencyLimiter({})
+  const slot = acquire(limiter)
+  acquire(limiter)
+  slot.release()
+  slot.release()
+  await slot.holdDuring(Promise.resolve())
+  expect(limiter.inFlight).toBe(1)
+})
+
+it('keeps a released slot in use until its work has settled', async () => {
+  const limiter = new ConcurrencyLimiter({ maxTotal: 1 })
+  const slot = acquire(limiter)
+  const work = Promise.withResolvers<void>()
+  const result = slot.holdDuring(work.promise)
+  slot.release()
+  expect(limiter.inFlight).toBe(1)
+  work.reject(new Error('disk full'))
+  await expect(result).rejects.toThrow('disk full')
+  expect(limiter.inFlight).toBe(0)
+})
+
+it('keeps a slot in use after its work has finished until it is released', async () => {
+  const limiter = new ConcurrencyLimiter({ maxTotal: 1 })
+  const slot = acquire(limiter)
+  expect(await slot.holdDuring(Promise.resolve('done'))).toBe('done')
+  expect(limiter.inFlight).toBe(1)
+  slot.release()
+  expect(limiter.inFlight).toBe(0)
+})

@@ -1,0 +1,32 @@
+import { setImmediate } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { forEachConcurrent } from '../src/index.js'
+
+it('processes each item once, with no more tasks at a time than allowed', async () => {
+  const processed: number[] = []
+  let running = 0
+  let mostRunning = 0
+  const task = async (item: number): Promise<void> => {
+    running += 1
+    mostRunning = Math.max(mostRunning, running)
+    await setImmediate()
+    processed.push(item)
+    running -= 1
+  }
+  await forEachConcurrent([1, 2, 3, 4, 5], task, 2)
+  expect(processed).toEqual([1, 2, 3, 4, 5])
+  expect(mostRunning).toBe(2)
+})
+
+it('throws a failure only after the other tasks have finished', async () => {
+  const processed: number[] = []
+  const task = async (item: number): Promise<void> => {
+    if (item === 1) {
+      throw new Error('disk full')
+    }
+    await setImmediate()
+    processed.push(item)
+  }
+  await expect(forEachConcurrent([1, 2, 3], task, 2)).rejects.toThrow('disk full')
+  expect(processed).toEqual([2, 3])
+})

@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest'
+import { createKeyedBatcher } from '../src/index.js'
+
+/** A batcher that records its batches, each of which finishes when the test says so. */
+const createManualBatcher = () => {
+  const batches: string[][] = []
+  const outcomes: PromiseWithResolvers<readonly string[]>[] = []
+  const submit = createKeyedBatcher<string, string>((key, items) => {
+    batches.push([key, ...items])
+    outcomes.push(Promise.withResolvers())
+    return outcomes.at(-1)!.promise
+  })
+  return { submit, batches, outcomes }
+}
+
+it('batches the items that arrive while their key is busy, and returns each its own result', async () => {
+  const { submit, batches, outcomes } = createManualBatcher()
+  const first = submit('a', '1')
+  const others = [submit('a', '2'), submit('a', '3')]
+  const ofAnotherKey = submit('b', '4')
+  outcomes[0]!.resolve(['one'])
+  outcomes[1]!.resolve(['four'])
+  expect([await first, await ofAnotherKey]).toEqual(['one', 'four'])
+  outcomes[2]!.resolve(['two', 'three'])
+  expect(await Promise.all(others)).toEqual(['two', 'three'])
+  expect(batches).toEqual([
+    ['a', '1'],
+    ['b', '4'],
+    ['a', '2', '3'],
+  ])
+})
+
+it('rejects every call of a failed batch and runs the next batch', async () => {
+  const { submit, outcomes } = createManualBatcher()
+  const first = submit('a', '1')
+  const both = Promise.allSettled([submit('a', '2'), submit('a', '3')])
+  outcomes[0]!.resolve(['one'])
+  await first
+  outcomes[1]!.reject(new Error('disk'))
+  expect((await both).map(({ status }) => status)).toEqual(['rejected', 'rejected'])
+  const next = submit('a', '4')
+  outcomes[2]!.resolve(['four'])
+  expect(await next).toBe('four')
+})

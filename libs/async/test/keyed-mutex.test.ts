@@ -1,0 +1,52 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { KeyedMutex } from '../src/index.js'
+
+it('runs tasks with the same key one at a time, in call order', async () => {
+  const mutex = new KeyedMutex()
+  const seen: string[] = []
+  const work = (name: string, ms: number) => async () => {
+    seen.push(`${name} begins`)
+    await pause(ms)
+    seen.push(`${name} ends`)
+    return name
+  }
+  const results = await Promise.all([
+    mutex.runExclusive('room', work('a', 20)),
+    mutex.runExclusive('room', work('b', 5)),
+    mutex.runExclusive('room', work('c', 0)),
+  ])
+  expect(results).toEqual(['a', 'b', 'c'])
+  expect(seen).toEqual(['a begins', 'a ends', 'b begins', 'b ends', 'c begins', 'c ends'])
+})
+
+it('runs tasks with different keys concurrently', async () => {
+  const mutex = new KeyedMutex()
+  const gate = Promise.withResolvers<void>()
+  const blocked = mutex.runExclusive('blocked', () => gate.promise)
+  await mutex.runExclusive('free', async () => gate.resolve())
+  await expect(blocked).resolves.toBeUndefined()
+})
+
+it('rejects only the failed task and runs the next one', async () => {
+  const mutex = new KeyedMutex()
+  const outcomes = await Promise.allSettled([
+    mutex.runExclusive('room', async () => {
+      throw new Error('mine')
+    }),
+    mutex.runExclusive('room', async () => 'fine'),
+  ])
+  expect(outcomes).toEqual([
+    { status: 'rejected', reason: new Error('mine') },
+    { status: 'fulfilled', value: 'fine' },
+  ])
+})
+
+it('forgets idle keys', async () => {
+  const mutex = new KeyedMutex()
+  const work = Array.from({ length: 100 }, (_, n) => mutex.runExclusive(`key ${n % 10}`, async () => pause(1)))
+  expect(mutex.lockedKeys).toBe(10)
+  await Promise.all(work)
+  await pause(0)
+  expect(mutex.lockedKeys).toBe(0)
+})

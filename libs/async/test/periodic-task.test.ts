@@ -1,0 +1,95 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { PeriodicTask, type PeriodicTaskOptions } from '../src/index.js'
+
+beforeEach(() => {
+  vi.useFakeTimers({ now: 0 })
+})
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.useRealTimers()
+})
+
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
+
+/** Starts a task with an interval of 100 ms, and records its errors and the time at which each run begins. */
+const startTask = ({ run, ...options }: Partial<PeriodicTaskOptions> = {}) => {
+  const startTimes: number[] = []
+  const errors: Error[] = []
+  const task = new PeriodicTask({
+    intervalMs: 100,
+    run: (signal) => {
+      startTimes.push(Date.now())
+      return run?.(signal)
+    },
+    onError: (error) => errors.push(error),
+    ...options,
+  })
+  task.start()
+  return { task, startTimes, errors }
+}
+
+it('runs once per interval until it is stopped, even if it was started twice', async () => {
+  const { task, startTimes } = startTask()
+  task.start()
+  await vi.advanceTimersByTimeAsync(250)
+  await task.stop()
+  expect(vi.getTimerCount()).toBe(0)
+  expect(startTimes).toEqual([100, 200])
+})
+
+it('runs immediately with runOnStart', () => {
+  expect(startTask({ runOnStart: true }).startTimes).toEqual([0])
+})
+
+it('waits a full interval after a slow run instead of overlapping or catching up', async () => {
+  const { startTimes } = startTask({ run: () => sleep(350) })
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(startTimes).toEqual([100, 550, 1_000])
+})
+
+it('computes the interval before each wait, and does not run early if the interval exceeds the range of a timer', async () => {
+  const intervals = [10, 50, 2 ** 40]
+  const { startTimes } = startTask({ intervalMs: () => intervals.shift()! })
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(startTimes).toEqual([10, 60])
+})
+
+it('reports each failure as an Error and keeps running', async () => {
+  const bug = new TypeError('not a function')
+  const run = vi.fn<() => unknown>()
+  run.mockImplementationOnce(() => {
+    throw bug
+  })
+  run.mockRejectedValueOnce('timeout')
+  const { startTimes, errors } = startTask({ run })
+  await vi.advanceTimersByTimeAsync(300)
+  expect(startTimes).toEqual([100, 200, 300])
+  expect(errors[0]).toBe(bug)
+  expect(errors.slice(1)).toEqual([new Error('timeout', { cause: 'timeout' })])
+})
+
+it('aborts the signal of the current run on stop, and waits for that run', async () => {
+  const run = vi.fn<PeriodicTaskOptions['run']>(() => sleep(50))
+  const { task, startTimes } = startTask({ run, runOnStart: true })
+  const stoppedAt = task.stop().then(() => Date.now())
+  expect(run.mock.calls[0]![0].aborted).toBe(true)
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(await stoppedAt).toBe(50)
+  expect(startTimes).toEqual([0])
+})
+
+it('does not overlap runs when it is restarted during a run', async () => {
+  const { task, startTimes } = startTask({ run: () => sleep(50), runOnStart: true })
+  void task.stop()
+  task.start()
+  void task.stop()
+  task.start()
+  await vi.advanceTimersByTimeAsync(300)
+  expect(startTimes).toEqual([0, 50, 200])
+})
+
+it('does not keep the process alive', () => {
+  const setTimer = vi.spyOn(globalThis, 'setTimeout')
+  startTask()
+  expect((setTimer.mock.results[0]!.value as NodeJS.Timeout).hasRef()).toBe(false)
+})
