@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
+import { KeyedMutex } from '#async'
 import {
   addressProblem,
   createForwarding,
@@ -9,7 +10,7 @@ import {
   remainingAfterErasure,
   webhookStreams,
 } from '#feed/deliveries'
-import { createClock, createTurns } from '#store'
+import { createClock } from '#store'
 import { createConsumers, createFeed } from '#feed'
 import {
   callbackStreams,
@@ -57,7 +58,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const { sdkAppId, adminAccount, timeoutMs, callbackKeep: keep } = settings.live
   const { confirmationTimeoutMs, reconcileRate, requireReason } = settings
   const { timestamp: now } = createClock()
-  const { inTurn } = createTurns()
+  const roomMutex = new KeyedMutex()
   const stopping = new AbortController()
   const ledger = createRoomLedger(store, { sdkAppId, now }, measureConfirmed, {
     heldFor: directory.fileId,
@@ -69,7 +70,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
         `${stream}: its events before revision ${revision} are gone. Somebody deleted the stream at the event store, or set $maxAge, $maxCount or $tb on it`,
       ),
   })
-  const settling = { live, ledger, now, inTurn }
+  const settling = { live, ledger, now, roomMutex }
   const timing = { confirmationTimeoutMs, maxCallMs: maxQueueMs + 2 * timeoutMs, reconcileRate }
   const importMark = createImportMark(store, now)
   const { isImporting } = importMark

@@ -1,5 +1,6 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
-import { createTurns, type EventStore, type RecordedEvent } from '#store'
+import { KeyedMutex } from '#async'
+import { type EventStore, type RecordedEvent } from '#store'
 import { toCloudEvent, type CloudEvent } from './cloud-event.js'
 import type { Cursors, Place } from './cursor.js'
 import { readAfter, wants, type FeedFilter } from './filter.js'
@@ -23,7 +24,7 @@ export interface Reached {
 
 /** @returns makes a collector, which reads stretches of the feed and keeps the wanted events as text until there is enough */
 export const createCollecting = (store: EventStore, cursors: Cursors, address: () => string) => {
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
   return (filter: FeedFilter, { scan, limit, size }: Limits, toText: (event: CloudEvent) => string) => {
     const texts: string[] = []
     let taken = 0
@@ -52,7 +53,7 @@ export const createCollecting = (store: EventStore, cursors: Cursors, address: (
       /** @throws StoreUnavailable */
       readStore: async (ring: Ring, from: Place): Promise<Reached> => {
         // One stretch a round of the event loop, however many readers there are: in between, the process gets to its other work.
-        await inTurn('read', nextRound)
+        await mutex.runExclusive('read', nextRound)
         // Taken before the read begins: a reader that then reaches the end is past everything that the ring had seen.
         const seen = ring.last()
         let cursorOf: ((event: RecordedEvent) => string) | undefined

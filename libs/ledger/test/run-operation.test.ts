@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createTurns, StoreUnavailable, type EventStore } from '#store'
+import { StoreUnavailable, type EventStore } from '#store'
 import type { Admission, LiveEngine } from '#live-engine'
 import type { Operation } from '#room'
-import { boundTurns } from '../src/operations/run-operation.js'
+import { createCommandQueue } from '../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../src/operations/run-operation.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 
@@ -56,7 +57,7 @@ const given = () => {
       live,
       askAbout: () => undefined,
       requireReason: false,
-      inTurn: createTurns().inTurn,
+      roomMutex: new KeyedMutex(),
       stopping: new AbortController().signal,
     }),
     calls,
@@ -122,7 +123,7 @@ describe('a command that the vendor cannot be called for', () => {
 
   it('given too many wait for the same room, then the next is refused, and other rooms are not concerned', async () => {
     let open = (): void => undefined
-    const turns = boundTurns(createTurns().inTurn, 2)
+    const turns = createCommandQueue(new KeyedMutex(), 2)
     const first = turns('r', () => new Promise<void>((resolve) => void (open = resolve)))
     const second = turns('r', async () => 'second')
     expect(await turns('r', async () => 'third')).toMatchObject({ refused: 'by-vendor', failure: { cause: 'busy' } })

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { createClock, createTurns } from '#store'
+import { KeyedMutex } from '#async'
+import { createClock } from '#store'
 import type { LiveEngine } from '#live-engine'
 import { decideFact, decideOutcome, decideRequest, ledgerItself, type Fact, type OperationKind, type OperationParameters } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
@@ -49,7 +50,7 @@ const given = async (
     createSettler({
       ledger: createRoomLedger(store, { sdkAppId: 1, now }),
       now,
-      inTurn: createTurns().inTurn,
+      roomMutex: new KeyedMutex(),
       graceMs: 0,
       confirmationMs,
       promptMs: 0,

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { createClock, createTurns } from '#store'
+import { KeyedMutex } from '#async'
+import { createClock } from '#store'
 import type { LiveEngine } from '#live-engine'
 import { decideRequest, isOpen, type Operation } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
@@ -33,7 +34,7 @@ const given = async (roomIds: readonly string[], look: (roomId: string) => Look)
   const settler = createSettler({
     ledger,
     now,
-    inTurn: createTurns().inTurn,
+    roomMutex: new KeyedMutex(),
     graceMs: 0,
     confirmationMs: 0,
     promptMs: 0,

@@ -1,5 +1,6 @@
 import { onTestFinished } from 'vitest'
-import { createClock, createTurns } from '#store'
+import { KeyedMutex } from '#async'
+import { createClock } from '#store'
 import type { LiveEngine } from '#live-engine'
 import { decideObservation, type RecordedFact } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
@@ -35,7 +36,7 @@ export const given = async (roomIds: readonly string[], more: Partial<DriftParts
     doubts: createDoubts(hold, ({ missing }) => void held.push(missing)),
     ledger,
     now,
-    inTurn: createTurns().inTurn,
+    roomMutex: new KeyedMutex(),
     rate: 200,
     pauses: { first: 20, max: 40, round: 0, held: 20 },
     live: {

@@ -1,8 +1,8 @@
+import { createKeyedBatcher, forEachConcurrent } from '#async'
 import type { EventStore } from './event-store.js'
 import type { EventToAppend } from './event.js'
-import { createGathering, severalAtOnce } from './turns.js'
 import { createStreamHandler } from './handle-command.js'
-import { inAppends } from './append-rules.js'
+import { chunkForAppend } from './append-rules.js'
 
 /**
  * Appends events to a stream that many write to; each stands in it once. Resolves when all of them are durable.
@@ -26,7 +26,7 @@ const maxIds = 500_000
  * second is refused, and reads on. Events that come while an append is under way go together in the next.
  */
 export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOnceOptions = {}): AppendOnce => {
-  if (store.recognisesAny) return (stream, events) => severalAtOnce(events, (event) => store.append(stream, [event], 'any'))
+  if (store.recognisesAny) return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
 
   // The set grows in place: an id that is in the stream stays there.
   const streams = createStreamHandler<Set<string> | undefined>({
@@ -37,9 +37,9 @@ export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOn
     weigh: (ids) => ids?.size ?? 0,
     maxWeight: maxIds,
   })
-  return createGathering(async (stream: string, calls: readonly (readonly EventToAppend[])[]) => {
+  return createKeyedBatcher(async (stream: string, calls: readonly (readonly EventToAppend[])[]) => {
     const eachOnce = [...new Map(calls.flat().map((event) => [event.id, event])).values()]
-    for (const some of inAppends(eachOnce, sizeOf))
+    for (const some of chunkForAppend(eachOnce, sizeOf))
       await streams.handle(stream, (ids) => ({ events: some.filter(({ id }) => !ids?.has(id)), result: undefined }), { certain: false })
     return calls.map(() => undefined)
   })

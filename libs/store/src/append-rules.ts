@@ -65,7 +65,7 @@ export const checkAppend = (expected: ExpectedRevision, head: number, known: rea
 export const maxInAppend = { events: 200, characters: 256 * 1024 }
 
 /** Cuts a list into parts that one append can hold, in its order. @param sizeOf characters */
-export const inAppends = <T>(all: readonly T[], sizeOf: (one: T) => number): readonly (readonly T[])[] => {
+export const chunkForAppend = <T>(all: readonly T[], sizeOf: (one: T) => number): readonly (readonly T[])[] => {
   const appends: T[][] = []
   let characters = Infinity
   for (const one of all) {

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { LRUCache } from 'lru-cache'
+import { KeyedMutex } from '#async'
 import { StoreUnavailable, type EventStore } from './event-store.js'
 import type { EventToAppend, RecordedEvent } from './event.js'
-import { createTurns } from './turns.js'
 
 /** Too many others wrote to the stream in between. The outward answer is 503, as for a store that is unavailable. */
 export class ConcurrencyExhausted extends StoreUnavailable {
@@ -140,9 +140,9 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
     if (!truncated.has(stream)) onTruncated?.(stream, revision)
     truncated.add(stream)
   }
-  const writers = createTurns()
-  const readers = createTurns()
-  const wholes = createTurns()
+  const writers = new KeyedMutex()
+  const readers = new KeyedMutex()
+  const wholes = new KeyedMutex()
 
   const fold = ({ state }: Folded<State>, events: readonly RecordedEvent[]): Folded<State> => {
     const last = events.at(-1)!
@@ -191,13 +191,13 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
     dropOutdated()
     const { confirmed } = cache.get(stream) ?? {}
     if (confirmed && store.revisionOf?.(stream) === confirmed.revision) return confirmed
-    return readers.inTurn(stream, () => {
+    return readers.runExclusive(stream, () => {
       dropOutdated()
       return readOn(stream)
     })
   }
   const refreshWhole = (stream: string): Promise<Folded<State>> =>
-    readers.inTurn(stream, async () => {
+    readers.runExclusive(stream, async () => {
       dropOutdated()
       const held = cache.get(stream)?.confirmed
       return held && !isReduced(held.state) ? readOn(stream) : readWhole(stream)
@@ -277,12 +277,12 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
       const current = await refresh(stream)
       if (!isReduced(current.state)) return current
       // A whole state for one reader is not kept: decisions hardly ever need it.
-      const whole = await wholes.inTurn('', () => readFrom(stream, nothing))
+      const whole = await wholes.runExclusive('', () => readFrom(stream, nothing))
       if (whole.revision === current.revision) compare?.(stream, current.state, whole.state)
       return whole
     },
     handle: (stream, decide, how = {}) =>
-      writers.inTurn(stream, () =>
+      writers.runExclusive(stream, () =>
         handle(stream, decide, how).catch((error: unknown) => {
           cache.delete(stream)
           throw error

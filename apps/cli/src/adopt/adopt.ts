@@ -1,4 +1,4 @@
-import { severalAtOnce } from '#store'
+import { forEachConcurrent } from '#async'
 import { createProgress, type Advance } from '../progress.js'
 import { retry } from '../retry.js'
 import { complain, oneLine, print, Refused } from '../run-command.js'
@@ -63,7 +63,7 @@ export const adoptAll = async (adopter: Adopter, roomIds: readonly string[], adv
     else counts[result.outcome] += 1
     advance()
   }
-  await severalAtOnce(roomIds, adopt, atOnce)
+  await forEachConcurrent(roomIds, adopt, atOnce)
   return { ...counts, absent, failed }
 }
 

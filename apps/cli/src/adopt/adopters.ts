@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { createTurns } from '#store'
+import { KeyedMutex } from '#async'
 import { reconcile } from '#ledger'
 import { createLiveEngine, problemForVendorCode, type VendorFailure } from '#live-engine'
 import { loadSettings, type Environment } from '#platform/settings'
@@ -35,7 +35,7 @@ export const adoptDirectly = async (env: Environment): Promise<Adopter> => {
   const settings = loadSettings(env)
   const { store, ledger, now } = await openLedgerHere(settings, 'can adopt them: name it with --service URL and --key-file FILE.')
   const live = createLiveEngine(settings.live)
-  const parts = { live, now, ledger, inTurn: createTurns().inTurn }
+  const parts = { live, now, ledger, roomMutex: new KeyedMutex() }
   return {
     adopt: async (roomId) => {
       const result = await reconcile(parts, roomId)

@@ -1,6 +1,7 @@
 import type { KeyObject } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import { createTurns, pauseFor, type EventStore } from '#store'
+import { KeyedMutex } from '#async'
+import { pauseFor, type EventStore } from '#store'
 import { messageOf } from '#index/derived'
 import { readAdoptedKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
@@ -73,9 +74,9 @@ export const createAuditor = (options: AuditorOptions) => {
     if (!next && refused) log('info', 'checkpoints are signed again')
     refused = next
   }
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
   const sign = (wanted: 'due' | 'now'): Promise<SignedCheckpoint | undefined> =>
-    inTurn('sign', async () => {
+    mutex.runExclusive('sign', async () => {
       try {
         for (let tries = 1; !(await signOnce(wanted)); tries += 1)
           if (tries === maxTries) throw new Error('other instances sign faster than this one')

@@ -1,4 +1,5 @@
-import { bareEvent, ConcurrencyExhausted, createStreamHandler, createTurns, type EventStore, type Json, type JsonObject } from '#store'
+import { KeyedMutex } from '#async'
+import { bareEvent, ConcurrencyExhausted, createStreamHandler, type EventStore, type Json, type JsonObject } from '#store'
 import { beginning, type Located, type Place } from '../cursor.js'
 import { checkRegistration, evolveRegistry, type Registration, type Registry, type Wanted } from './registry.js'
 
@@ -51,7 +52,7 @@ const maxAttempts = 20
  */
 export const createConsumers = ({ store, locate, now, streams = feedStreams }: ConsumersOptions) => {
   const registry = createStreamHandler<Registry>({ store, initial: () => new Map(), evolve: evolveRegistry })
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
   /** None of the ledger's own events, so nothing is proven over it. */
   const event = (type: string, data: JsonObject) => bareEvent(type, data, now())
   const newest = (name: string, limit: number) =>
@@ -83,7 +84,7 @@ export const createConsumers = ({ store, locate, now, streams = feedStreams }: C
   }
 
   const move = (name: string, type: string, decide: (progress: Progress) => Promise<Decision>): Promise<Moved> =>
-    inTurn(name, async () => {
+    mutex.runExclusive(name, async () => {
       for (let tries = 0; tries < maxAttempts; tries += 1) {
         const found = await find(name)
         if (!found) return { ok: false, problem: 'unknown' }

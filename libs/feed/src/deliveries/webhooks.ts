@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
-import { createTurns } from '#store'
+import { KeyedMutex } from '#async'
 import type { Consumers, Feed, Registration } from '#feed'
 import { attemptOf, deliver, type Attempt } from './deliver.js'
 import { feedSource, type FeedEvent } from './feed-source.js'
@@ -123,8 +123,8 @@ export const createWebhooks = (options: WebhooksOptions) => {
     for (const registration of wanted.values()) run(registration, running.get(registration.id)?.done)
   }
 
-  const { inTurn } = createTurns()
-  const lookAgain = (): Promise<void> => inTurn('look', look).catch((error: Error) => log(`webhooks: ${error.message}`))
+  const mutex = new KeyedMutex()
+  const lookAgain = (): Promise<void> => mutex.runExclusive('look', look).catch((error: Error) => log(`webhooks: ${error.message}`))
   let timer: NodeJS.Timeout | undefined
   return {
     start: (): void => void (timer = setInterval(() => void lookAgain(), lookEvery)),
@@ -158,7 +158,7 @@ export const createWebhooks = (options: WebhooksOptions) => {
     },
     stop: async (): Promise<void> => {
       clearInterval(timer)
-      await inTurn('look', async () => running.forEach(({ stopping }) => stopping.abort()))
+      await mutex.runExclusive('look', async () => running.forEach(({ stopping }) => stopping.abort()))
       await allEnded()
     },
   }

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as pause } from 'node:timers/promises'
-import { createBackoff, createTurns, LogReplaced, pauseFor, type RecordedEvent, type Rewriting } from '#store'
+import { KeyedMutex } from '#async'
+import { createBackoff, LogReplaced, pauseFor, type RecordedEvent, type Rewriting } from '#store'
 import { isDamage } from '#store/sqlite-file'
 import { openDerivedFile, type DerivedFileOptions, type DerivedTables } from './derived-file.js'
 import type { FollowerStatus, FollowsLog } from './follows-log.js'
@@ -137,10 +138,10 @@ export const keepDerivedFile = async (
   let following: Promise<void> | undefined
   const start = (): void => void (following ??= follow((stopping = new AbortController()).signal))
   // Never two of these at a time: rows that one forgets must not be written on by what another has begun.
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
   /** Does something with the file between two batches of the log. */
   const between = (work: (wasFollowing: boolean) => void | Promise<void>): Promise<void> =>
-    inTurn('', async () => {
+    mutex.runExclusive('', async () => {
       if (isClosed) return
       const wasFollowing = following !== undefined
       stopping.abort()
@@ -154,7 +155,7 @@ export const keepDerivedFile = async (
     })
 
   return {
-    start: () => inTurn('', async () => void (isClosed || start())),
+    start: () => mutex.runExclusive('', async () => void (isClosed || start())),
     stop: () => {
       // First of all: those who wait keep others from ending.
       progress.endWaits()

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import { createTurns, type EventStore, type JsonObject } from '#store'
+import { KeyedMutex } from '#async'
+import { type EventStore, type JsonObject } from '#store'
 import { anomaliesOf, reviewType, roomStreamOf, type Anomaly, type AnomalyKind, type Requester, type Review, type ReviewData } from '#room'
 import { metadataOfAction, type Stamp } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
@@ -22,7 +23,7 @@ interface NewReview {
  * sent again, such as by a second click, is there once.
  */
 export const createReviews = (store: EventStore, { sdkAppId, now }: Stamp) => {
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
 
   const review = async ({ events, kinds: wanted, note, by, lateMs }: NewReview): Promise<readonly Review[] | Refusal> => {
     const rooms = new Map<string, readonly Anomaly[]>()
@@ -47,6 +48,6 @@ export const createReviews = (store: EventStore, { sdkAppId, now }: Stamp) => {
     }
     return Promise.all(looked.map(write))
   }
-  return (given: NewReview) => inTurn('reviews', () => review(given))
+  return (given: NewReview) => mutex.runExclusive('reviews', () => review(given))
 }
 export type Reviews = ReturnType<typeof createReviews>

@@ -1,4 +1,5 @@
-import { createAppendOnce, createGathering, inAppends, severalAtOnce, StreamDeleted, type EventStore } from '#store'
+import { createKeyedBatcher, forEachConcurrent } from '#async'
+import { createAppendOnce, chunkForAppend, StreamDeleted, type EventStore } from '#store'
 import type { CallbackFact, ReadCallback, SentCallback } from '#live-engine'
 import {
   decideFacts,
@@ -68,10 +69,10 @@ export const createCallbackReceiver = (parts: CallbackParts) => {
 
   const recordAll = async (_stream: string, callbacks: readonly ReadCallback[]): Promise<readonly Receipt[]> => {
     const receipts: Receipt[] = []
-    for (const some of inAppends(callbacks, sizeOf)) receipts.push(...(await record(some)))
+    for (const some of chunkForAppend(callbacks, sizeOf)) receipts.push(...(await record(some)))
     return receipts
   }
-  const recordInTurn = createGathering(recordAll)
+  const recordInTurn = createKeyedBatcher(recordAll)
 
   return {
     /** @throws StoreUnavailable whether it is recorded is then not known: it is to be sent again */
@@ -88,7 +89,7 @@ export const createCallbackReceiver = (parts: CallbackParts) => {
     receiveAll: async (all: readonly SentCallback[]): Promise<readonly Receipt[]> => {
       const callbacks = all.map(read)
       const receipts = new Map<ReadCallback, Receipt>()
-      await severalAtOnce([...Map.groupBy(callbacks, streamOf)], async ([stream, ofStream]) => {
+      await forEachConcurrent([...Map.groupBy(callbacks, streamOf)], async ([stream, ofStream]) => {
         for (const [index, receipt] of (await recordAll(stream, ofStream)).entries()) receipts.set(ofStream[index]!, receipt)
       })
       return callbacks.map((callback) => receipts.get(callback)!)

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate as nextRound } from 'node:timers/promises'
-import { bareEvent, createAppendOnce, createTurns, type EventStore, type RecordedEvent, type Rewriting, type Rewritten } from '#store'
+import { KeyedMutex } from '#async'
+import { bareEvent, createAppendOnce, type EventStore, type RecordedEvent, type Rewriting, type Rewritten } from '#store'
 import { deniesRoom } from '#live-engine'
 import type { FollowsLog } from '#index/derived'
 import { foldRoom, isOpen, readRoomEvents, roomIdOf, roomPrefix, type Requester } from '#room'
@@ -65,7 +66,7 @@ interface Pending extends ErasureRequest {
 
 /** Takes accounts out of all that was recorded; every proof stays (docs/adr/021-…). */
 export const createErasures = ({ store, stamp, derived, cursors, onRewritten, undisturbed = (work) => work(), log }: ErasuresParts) => {
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
   const record = createErasureRecord(store, stamp, cursors)
   const append = createAppendOnce(store)
   const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
@@ -170,14 +171,16 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
 
   /** Removes the old events from the disk, in the background. */
   const finish = (erasureId: string): void =>
-    void inTurn('finish', async () => {
-      await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
-      const id = deriveId('erasure done', erasureId)
-      await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
-    }).catch((error: Error) => {
-      log(`erasure ${erasureId}: what was erased is still on the disk (${error.message}); it is tried again in a minute`)
-      setTimeout(() => finish(erasureId), retryAfterMs).unref()
-    })
+    void mutex
+      .runExclusive('finish', async () => {
+        await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
+        const id = deriveId('erasure done', erasureId)
+        await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
+      })
+      .catch((error: Error) => {
+        log(`erasure ${erasureId}: what was erased is still on the disk (${error.message}); it is tried again in a minute`)
+        setTimeout(() => finish(erasureId), retryAfterMs).unref()
+      })
 
   const list = async (): Promise<readonly RecordedErasure[]> => {
     const events = await read(erasuresStream)
@@ -213,7 +216,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
      * @throws StoreUnavailable
      */
     erase: (request: ErasureRequest) =>
-      inTurn('erase', async () => {
+      mutex.runExclusive('erase', async () => {
         const { account, reason, by } = request
         const erasureId = randomUUID()
         const eraser = createEraser({ erasureId, account, alias: '' })
@@ -239,7 +242,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
       for (const { erasureId, status } of await list()) if (status === 'running') finish(erasureId)
     },
     /** Resolves when nothing is left to do on the disk. */
-    settled: (): Promise<void> => inTurn('finish', async () => undefined),
+    settled: (): Promise<void> => mutex.runExclusive('finish', async () => undefined),
   }
 }
 export type Erasures = ReturnType<typeof createErasures>

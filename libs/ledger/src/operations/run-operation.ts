@@ -1,7 +1,8 @@
 import { v7 as uuidV7 } from 'uuid'
+import { ConcurrencyLimiter, type KeyedMutex } from '#async'
 import type { Permit } from '#live-engine'
 import { type Command, decideRequest, isOpen, type Operation } from '#room'
-import { type EventStore, StoreUnavailable, type Turns } from '#store'
+import { type EventStore, StoreUnavailable } from '#store'
 import { deriveId } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { claimKey, findClaim, keyedOperationId } from './claim-key.js'
@@ -11,19 +12,18 @@ import { execute, type ExecuteParts, type VendorCall } from './execute.js'
 const maxWaiting = 100
 const retryAfterMs = 1000
 
-/** Turns that only so many may wait for; beyond that the answer is a refusal. */
-export const boundTurns = (inTurn: Turns['inTurn'], max = maxWaiting) => {
-  const waiting = new Map<string, number>()
-  return async <Answer>(roomId: string, work: () => Promise<Answer>): Promise<Answer | Refusal> => {
-    const before = waiting.get(roomId) ?? 0
-    if (before >= max) return { refused: 'by-vendor', failure: { outcome: 'held', cause: 'busy', retryAfterMs } }
-    waiting.set(roomId, before + 1)
+/** Wraps the room mutex so that a command is rejected when `maxPerRoom` commands already hold or wait for the lock of its room. */
+export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxWaiting) => {
+  const limiter = new ConcurrencyLimiter({ maxPerKey: maxPerRoom })
+  return async <Result>(roomId: string, task: () => Promise<Result>): Promise<Result | Refusal> => {
+    const slot = limiter.tryAcquire({ key: roomId })
+    if (!slot.acquired) {
+      return { refused: 'by-vendor', failure: { outcome: 'held', cause: 'busy', retryAfterMs } }
+    }
     try {
-      return await inTurn(roomId, work)
+      return await roomMutex.runExclusive(roomId, task)
     } finally {
-      const left = waiting.get(roomId)! - 1
-      if (left > 0) waiting.set(roomId, left)
-      else waiting.delete(roomId)
+      slot.release()
     }
   }
 }
@@ -49,7 +49,7 @@ interface OperationRunnerParts extends ExecuteParts {
 export const createOperationRunner = (parts: OperationRunnerParts) => {
   const { ledger, store, now, live, requireReason, stopping } = parts
   // One call per room at a time: the vendor promises no order, so the second is sent when the first was answered.
-  const inTurn = boundTurns(parts.inTurn)
+  const enqueue = createCommandQueue(parts.roomMutex)
 
   const carryOut = async (command: Command, { idempotencyKey, call }: OperationRequest, permit: Permit): Promise<Operation | Refusal> => {
     if (idempotencyKey !== undefined && !(await claimKey(store, now, command))) return { refused: 'idempotency-key-reused' }
@@ -91,7 +91,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
   return async (request: OperationRequest): Promise<Operation | Refusal> => {
     if (requireReason && !request.reason?.trim()) return { refused: 'reason-required' }
     const deadline = performance.now() + request.waitMs
-    const written = await inTurn(request.roomId, () => begin(request))
+    const written = await enqueue(request.roomId, () => begin(request))
     return isRefusal(written) ? written : waitForEnd(written, deadline)
   }
 }

@@ -1,5 +1,5 @@
+import { KeyedMutex } from '#async'
 import type { Directory, PartRequest, RoomPart } from '#index'
-import { createTurns } from '#store'
 import { asOf, operationIdOf, standingAt, type Cut, type RoomState, type Standing, type Standpoint } from '#room'
 import { isRefusal, type Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
@@ -33,7 +33,7 @@ export interface RoomReader<Kind> {
 }
 
 /** Long rooms are read whole one after another: each takes memory for all of its facts. */
-const { inTurn } = createTurns()
+const mutex = new KeyedMutex()
 
 /** Later than any time. */
 const never = '~'
@@ -60,7 +60,7 @@ export const openRoom = async <Kind extends Entry>(
     const entries = await readEntries<Kind>(projections, about, room)
     return isRefusal(entries) ? entries : { room, entries, standing: undefined }
   }
-  const readWhole = () => (past ? inTurn('whole', readAll) : readAll())
+  const readWhole = () => (past ? mutex.runExclusive('whole', readAll) : readAll())
   if (!past || indexed < 0 || at !== undefined || knownAt !== undefined)
     return { newest: factRevision, read: readWhole, readWhole, doubtful: () => [] }
 

@@ -1,4 +1,4 @@
-import type { Turns } from '#store'
+import type { KeyedMutex } from '#async'
 import { deniesRoom, type LiveEngine, type VendorFailure } from '#live-engine'
 import { decideObservation, isBackfilled, type Observation, type RoomState } from '#room'
 import { deriveId } from '../envelope.js'
@@ -9,7 +9,7 @@ export interface ReconcileParts {
   readonly ledger: RoomLedger
   readonly now: () => string
   /** One vendor call per room at a time: looks queue up with the commands. */
-  readonly inTurn: Turns['inTurn']
+  readonly roomMutex: KeyedMutex
 }
 
 /** The vendor gave no clear answer. */
@@ -31,7 +31,7 @@ export const observe = async ({ live, now }: ReconcileParts, roomId: string, ope
 
 /** Asks the vendor about a room and records what no callback reported. */
 export const reconcile = (parts: ReconcileParts, roomId: string) =>
-  parts.inTurn(roomId, async () => {
+  parts.roomMutex.runExclusive(roomId, async () => {
     const observation = await observe(parts, roomId)
     return 'failure' in observation ? observation : record(parts, observation)
   })
@@ -50,7 +50,7 @@ export interface UnaskedParts extends ReconcileParts {
  * @returns `skipped`: it was not to be looked at any more; `missing`: the vendor does not show it, and that is not recorded yet
  */
 export const reconcileUnasked = (parts: UnaskedParts, roomId: string) =>
-  parts.inTurn(roomId, async () => {
+  parts.roomMutex.runExclusive(roomId, async () => {
     const { ledger, isImporting, isWanted = () => true, decide, mayBeGone } = parts
     const before = await ledger.loadNewest(roomId)
     if (!isWanted(before) || (isBackfilled(before) && (await isImporting()))) return { outcome: 'skipped' } as const

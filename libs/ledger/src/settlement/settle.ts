@@ -27,7 +27,7 @@ export interface SettleParts extends UnaskedParts {
  *   `open`: it must be looked at again
  */
 export const settle = (parts: SettleParts, { roomId, operationId, kind }: Operation, contradictedBefore: boolean) =>
-  parts.inTurn(roomId, async (): Promise<'ended' | 'contradicted' | 'open'> => {
+  parts.roomMutex.runExclusive(roomId, async (): Promise<'ended' | 'contradicted' | 'open'> => {
     const { ledger, graceMs, mayBeGone } = parts
     const openIn = ({ operations }: RoomState): Operation | undefined =>
       operations.find((operation) => operation.operationId === operationId && isOpen(operation))

@@ -5,7 +5,7 @@ import { unpackToCommandError } from '@eventstore/db-client/dist/streams/appendT
 import { convertToCommandError } from '@eventstore/db-client/dist/utils/CommandError.js'
 import type { StreamsClient } from '@eventstore/db-client/generated/streams_grpc_pb.js'
 import type { BatchAppendReq as Request, BatchAppendResp as Answer } from '@eventstore/db-client/generated/streams_pb.js'
-import { type EventToAppend, type ExpectedRevision, inAppends } from '#store'
+import { type EventToAppend, type ExpectedRevision, chunkForAppend } from '#store'
 import type { Connection } from './connection.js'
 import { Stalled } from './drain.js'
 import { streamingCall } from './streaming-call.js'
@@ -14,7 +14,7 @@ const { BatchAppendReq } = streams
 
 /** One append as messages of a shared call, recognised by its correlation id. The server takes 16 MiB in each. */
 const appendRequests = (correlationId: string, stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Request[] => {
-  const parts = inAppends(events.map(toMessage), (message) => message.getData().length + message.getCustomMetadata().length)
+  const parts = chunkForAppend(events.map(toMessage), (message) => message.getData().length + message.getCustomMetadata().length)
   const requests = parts.map((part) => new BatchAppendReq().setCorrelationId(toUuid(correlationId)).setProposedMessagesList([...part]))
   requests[0]!.setOptions(toOptions(stream, expected))
   requests.at(-1)!.setIsFinal(true)

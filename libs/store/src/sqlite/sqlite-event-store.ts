@@ -2,15 +2,8 @@ import { rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setImmediate as nextRound, setTimeout as pause } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
-import {
-  createBackoff,
-  createThrottle,
-  createGrowthSignal,
-  createTurns,
-  StoreUnavailable,
-  type EventStore,
-  type RecordedEvent,
-} from '#store'
+import { KeyedMutex } from '#async'
+import { createBackoff, createThrottle, createGrowthSignal, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
 import type { Patience } from './assert-sound.js'
 import { copyContent } from './copy-file.js'
 import { createGroupCommit, createLogWriter, prepareAppend } from './write-log.js'
@@ -78,7 +71,7 @@ export const keepStore = (
     reader: createLogReader(file.db),
   })
   let opened = open()
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
   let writtenAt = -Infinity
   /** Of the last event of each stream that was asked about. */
   const revisions = new LRUCache<string, number>({ max: maxRevisions, memoMethod: (stream) => reader.revisionOf(stream) })
@@ -126,7 +119,7 @@ export const keepStore = (
       return group.append(prepareAppend(stream, events, expected))
     },
     rewrite: (changes) =>
-      inTurn('rewrite', async () => {
+      mutex.runExclusive('rewrite', async () => {
         const events = changes.map(({ now }) => now)
         const head = BigInt(reader.head())
         if (events.some(({ position }) => position === head)) throw new TypeError('the last event of the log cannot be rewritten')
@@ -152,7 +145,7 @@ export const keepStore = (
         return true
       }),
     compact: () =>
-      inTurn('rewrite', async () => {
+      mutex.runExclusive('rewrite', async () => {
         assertOpen()
         const copy = `${path}-new`
         try {
@@ -188,7 +181,7 @@ export const keepStore = (
       commits.close()
       await close(!damage)
       // Until the copy that was being made is removed.
-      await inTurn('rewrite', async () => undefined)
+      await mutex.runExclusive('rewrite', async () => undefined)
     },
   }
 }

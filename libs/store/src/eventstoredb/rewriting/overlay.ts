@@ -1,4 +1,4 @@
-import { inAppends, type EventToAppend, type JsonObject, type RecordedEvent, type Rewriting, type Rewritten } from '#store'
+import { chunkForAppend, type EventToAppend, type JsonObject, type RecordedEvent, type Rewriting, type Rewritten } from '#store'
 
 /** A stretch of a stream at the server. */
 export interface Stretch {
@@ -42,7 +42,7 @@ export const partsOf = (rewritingId: string, changes: readonly Rewritten[]): rea
   for (const { before, now } of changes)
     if (before.stream !== now.stream) ends.set(before.stream, { from: before.stream, to: now.stream, end: before.revision + 1 })
   const streams = [...new Set(changes.flatMap(({ before, now }) => [before.stream, now.stream]))]
-  const parts = inAppends(events, (event) => JSON.stringify(event).length)
+  const parts = chunkForAppend(events, (event) => JSON.stringify(event).length)
   return parts.map((some, index) => ({
     rewritingId,
     events: some,

@@ -1,13 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import {
-  bareEvent,
-  createTurns,
-  type EventStore,
-  type ExpectedRevision,
-  type ReadAllOptions,
-  type ReadStreamOptions,
-  type RecordedEvent,
-} from '#store'
+import { KeyedMutex } from '#async'
+import { bareEvent, type EventStore, type ExpectedRevision, type ReadAllOptions, type ReadStreamOptions, type RecordedEvent } from '#store'
 import { createOverlay, partsOf, type Stretch } from './overlay.js'
 
 /** The server's stream of replacements for events. No reader sees it. */
@@ -25,13 +18,13 @@ const kindOf = (stream: string): string => stream.slice(0, stream.indexOf('-') +
  */
 export const createRewritable = async (store: EventStore) => {
   const overlay = createOverlay()
-  const { inTurn } = createTurns()
+  const mutex = new KeyedMutex()
   let revision = -1
   let position = -1n
   const isAny = (): boolean => revision >= 0
 
   const findRewritten = (): Promise<bigint> =>
-    inTurn('find', async () => {
+    mutex.runExclusive('find', async () => {
       for await (const event of store.readStream(overlayStream, { from: revision + 1 })) {
         overlay.take(event)
         ;({ revision, position } = event)
@@ -109,7 +102,7 @@ export const createRewritable = async (store: EventStore) => {
   }
 
   const rewrite: EventStore['rewrite'] = (changes) =>
-    inTurn('rewrite', async () => {
+    mutex.runExclusive('rewrite', async () => {
       if (changes.length === 0) return true
       for (const part of partsOf(randomUUID(), changes)) {
         const event = bareEvent('EventsRewritten', part, new Date().toISOString())
