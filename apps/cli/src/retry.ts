@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { createBackoff } from '#store'
+import { Backoff } from '#async'
 
 const firstWaitMs = 500
 const maxWaitMs = 60_000
@@ -13,7 +13,7 @@ export const retry = async <Answer>(
   retryAfter: (answer: Answer) => number | undefined,
   tries: number,
 ): Promise<Answer> => {
-  const backoff = createBackoff(firstWaitMs, maxWaitMs)
+  const backoff = new Backoff({ initialMs: firstWaitMs, maxMs: maxWaitMs })
   for (let tried = 1; ; tried += 1) {
     const answer = await ask()
     const asked = retryAfter(answer)

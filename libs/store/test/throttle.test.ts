@@ -1,12 +1,13 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { createBackoff, createThrottle } from '../src/index.js'
+import { Backoff } from '#async'
+import { createThrottle } from '../src/index.js'
 
-it('given calls all the time, then they become few, and the first after a rest is made at once', () => {
+it('spaces out continuous calls, and passes the first call after an idle period immediately', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const begun = performance.now()
   const made: number[] = []
-  const ask = createThrottle(() => made.push(performance.now() - begun), createBackoff(20, 50))
+  const ask = createThrottle(() => made.push(performance.now() - begun), new Backoff({ initialMs: 20, maxMs: 50 }))
   for (let ms = 0; ms < 200; ms += 1, vi.advanceTimersByTime(1)) ask()
   vi.advanceTimersByTime(1000)
   ask()

@@ -1,4 +1,4 @@
-import { nextPause } from '#store'
+import { backoffDelay } from '#async'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import type { Log } from '../startup/adapters.js'
 
@@ -14,19 +14,19 @@ const graceMs = 5_000
  * what they do not know. It goes on from its checkpoint, so nothing is missed or emitted twice.
  */
 export const createReviver = (projections: Projections, log: Log) => {
-  const down = new Map<string, { waitMs: number; at: number }>()
+  const down = new Map<string, { restarts: number; at: number }>()
   let timer: NodeJS.Timeout | undefined
   let running: Promise<void> | undefined
 
   const revive = async ({ name, status, stateReason }: ProjectionStatus): Promise<void> => {
-    const { waitMs, at } = down.get(name) ?? { waitMs: 0, at: status === 'Faulted' ? 0 : performance.now() + graceMs }
-    down.set(name, { waitMs, at })
+    const { restarts, at } = down.get(name) ?? { restarts: 0, at: status === 'Faulted' ? 0 : performance.now() + graceMs }
+    down.set(name, { restarts, at })
     if (performance.now() < at) return
     log('error', `projection ${name} is ${status.toLowerCase()} and is enabled again: ${stateReason}`)
     await projections.enable(name)
     // The pause grows only after a successful enable, not when a server between two leaders refuses it.
-    const next = nextPause(waitMs, everyMs, maxWaitMs)
-    down.set(name, { waitMs: next, at: performance.now() + next })
+    const delayMs = backoffDelay(restarts + 1, { initialMs: everyMs, maxMs: maxWaitMs })
+    down.set(name, { restarts: restarts + 1, at: performance.now() + delayMs })
   }
   const look = async (): Promise<void> => {
     if (down.size === 0 && (await projections.areRunning())) return

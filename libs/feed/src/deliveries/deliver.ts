@@ -1,5 +1,6 @@
+import { Backoff } from '#async'
 import type { Consumers, Found, Registration } from '#feed'
-import { ConcurrencyExhausted, createBackoff, pauseFor, type JsonObject } from '#store'
+import { ConcurrencyExhausted, pauseFor, type JsonObject } from '#store'
 import { isTaken, type Answer } from './post.js'
 import { isFull, push, type PusherOptions } from './pusher.js'
 import type { Item, Outcome } from './source.js'
@@ -87,7 +88,7 @@ export const amend = async <Reason extends string = never>(
 /** Delivers to one consumer while it is this instance's turn, until the signal aborts. */
 export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOptions<Payload>): Promise<void> => {
   const { consumers, registration, me, source, idOf, maxAttempts, onAttempt, log } = options
-  const backoff = createBackoff(250, 10_000)
+  const backoff = new Backoff({ initialMs: 250, maxMs: 10_000 })
   /** Since the last write. They are stored with the place. */
   let attempts: Attempt[] = []
 

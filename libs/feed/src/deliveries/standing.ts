@@ -1,3 +1,5 @@
+import { backoffDelay } from '#async'
+
 /** Failures in a row. */
 export interface Failing {
   readonly failures: number
@@ -100,7 +102,7 @@ export const failedAgain = (
   retryAfter?: number,
 ): Failing => {
   const failures = before.failures + 1
-  const usual = Math.min(retryDelays.max, retryDelays.first * 2 ** Math.min(failures - 1, 30)) * (1 - chance / 4)
+  const usual = backoffDelay(failures, { initialMs: retryDelays.first, maxMs: retryDelays.max }) * (1 - chance / 4)
   const gap = retryAfter === undefined ? usual : Math.max(retryAfter, retryDelays.first)
   return { failures, since: failures > 1 ? before.since : new Date(now).toISOString(), retryAt: new Date(now + gap).toISOString(), why }
 }

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as pause } from 'node:timers/promises'
-import { KeyedMutex } from '#async'
-import { createBackoff, LogReplaced, pauseFor, type RecordedEvent, type Rewriting } from '#store'
+import { Backoff, KeyedMutex } from '#async'
+import { LogReplaced, pauseFor, type RecordedEvent, type Rewriting } from '#store'
 import { isDamage } from '#store/sqlite-file'
 import { openDerivedFile, type DerivedFileOptions, type DerivedTables } from './derived-file.js'
 import type { FollowerStatus, FollowsLog } from './follows-log.js'
@@ -113,7 +113,7 @@ export const keepDerivedFile = async (
   }
   /** After a failure it reads on from where it was, with growing pauses. */
   const follow = async (stopped: AbortSignal): Promise<void> => {
-    const pauses = createBackoff(200, 10_000)
+    const pauses = new Backoff({ initialMs: 200, maxMs: 10_000 })
     while (!stopped.aborted) {
       const attempt = new AbortController()
       const before = status.position

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { MessagePort, Worker } from 'node:worker_threads'
-import { createBackoff, createThrottle, StoreUnavailable } from '#store'
+import { Backoff } from '#async'
+import { createThrottle, StoreUnavailable } from '#store'
 import type { FollowerStatus, FollowsLog } from './follows-log.js'
 import { messageOf } from './message-of.js'
 import { createProgress } from './progress.js'
@@ -40,7 +41,10 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
     return answerTo(asked)
   }
   // A thread that is being started again reads on anyway.
-  const hurry = createThrottle(() => void ask({ method: 'hurry' }).catch(() => undefined), createBackoff(hurryEveryMs, hurryEveryMs))
+  const hurry = createThrottle(
+    () => void ask({ method: 'hurry' }).catch(() => undefined),
+    new Backoff({ initialMs: hurryEveryMs, maxMs: hurryEveryMs }),
+  )
   const hear = (message: FromThread): void => {
     if ('log' in message) return log(...message.log)
     if ('status' in message) {
@@ -76,7 +80,7 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
     pending.clear()
     for (const one of known.values()) one.status = { ...one.status, caughtUp: false }
     const report = (error: unknown) => log('error', `the thread that reads the log could not be started again: ${messageOf(error)}`)
-    for (const pauses = createBackoff(200, 10_000); ;) {
+    for (const pauses = new Backoff({ initialMs: 200, maxMs: 10_000 }); ;) {
       await pause(pauses.next())
       if (isStopping) return
       await open().catch(report)

@@ -1,5 +1,6 @@
+import { backoffDelay } from '#async'
 import type { Directory } from '#index'
-import { nextPause, pauseFor } from '#store'
+import { pauseFor } from '#store'
 import { decideObservation, type NewEvent, type Observation, openOperations, type RecordedFact, type RoomState } from '#room'
 import { reconcileUnasked, type UnaskedParts } from '../settlement/reconcile.js'
 import type { Doubts } from './doubts.js'
@@ -68,8 +69,8 @@ export const createDrift = (parts: DriftParts) => {
   let begun = false
   let last: string | undefined
   let nextAt = 0
-  /** Of the latest pause; 0 while looks are answered. */
-  let waitMs = 0
+  /** Consecutive failed checks; 0 while the vendor responds. */
+  let failures = 0
   let waitedSince = 0
   let roundBegan: number | undefined
   let roundMs: number | undefined
@@ -79,9 +80,9 @@ export const createDrift = (parts: DriftParts) => {
   const backOff = (lookBegan: number): void => {
     // Looks that were under way together fail together, and count as one.
     if (lookBegan < waitedSince) return
-    waitMs = nextPause(waitMs, pauses.first, pauses.max)
+    failures += 1
     waitedSince = performance.now()
-    nextAt = waitedSince + waitMs
+    nextAt = waitedSince + backoffDelay(failures, { initialMs: pauses.first, maxMs: pauses.max })
   }
   const fail = (error: unknown, began: number): void => {
     onError(error)
@@ -112,7 +113,7 @@ export const createDrift = (parts: DriftParts) => {
         return backOff(began)
       }
     }
-    waitMs = 0
+    failures = 0
   }
 
   /** @returns undefined at the end of a round. */
@@ -157,7 +158,7 @@ export const createDrift = (parts: DriftParts) => {
       .finally(() => underWay.delete(looking))
     underWay.add(looking)
     // After a pause one look tries whether the vendor is back, not many.
-    if (waitMs > 0) await looking
+    if (failures > 0) await looking
     else if (underWay.size >= maxConcurrent) await Promise.race(underWay)
   }
 

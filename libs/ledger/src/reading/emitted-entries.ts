@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { createBackoff, type RecordedEvent } from '#store'
+import { Backoff } from '#async'
+import { type RecordedEvent } from '#store'
 import type { Projections } from '#store/projections'
 import type { RoomState } from '#room'
 import type { Refusal } from '../refusal.js'
@@ -52,7 +53,7 @@ export const readEntries = async <Kind extends Entry>(
 /** Waits for the newest fact: a projection emits one entry for each, in the order of recording. */
 const hasEmitted = async (projections: Emitted, stream: string, { factRevision }: RoomState): Promise<boolean> => {
   const deadline = performance.now() + maxWaitMs
-  const pauses = createBackoff(firstPauseMs, maxPauseMs)
+  const pauses = new Backoff({ initialMs: firstPauseMs, maxMs: maxPauseMs })
   for (;;) {
     for await (const { data } of projections.readEmitted(stream, { direction: 'backwards', limit: 1 }))
       if ((data as { revision: number }).revision >= factRevision) return true

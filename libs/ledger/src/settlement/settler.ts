@@ -1,5 +1,5 @@
+import { backoffDelay } from '#async'
 import type { Directory } from '#index'
-import { nextPause } from '#store'
 import { fieldsAsked, type Life, type Operation, type RoomInfo, sameValue } from '#room'
 import { reconcileUnasked } from './reconcile.js'
 import { settle, type SettleParts } from './settle.js'
@@ -33,8 +33,8 @@ const limit = 500
 const sweepMs = 30_000
 /** Looks under way at the same time, each of another room: so that a vendor which hangs on some does not keep the others waiting. */
 const maxConcurrent = 32
-/** Milliseconds to wait after a look without a clear answer: at first, then twice as long each time, up to the longest. */
-const [firstRetryMs, maxRetryMs] = [500, 30_000]
+/** Applies after a check that got no clear response. */
+const retryBackoff = { initialMs: 500, maxMs: 30_000 }
 
 /** State of an operation, or of a room, that waits. Times are those of `performance.now()`, which never jumps. */
 interface Progress {
@@ -43,10 +43,13 @@ interface Progress {
   readonly seenAt: number
   /** A first look showed that an accepted command was not carried out. A restart looks twice again. */
   firstLookAt?: number
-  /** The vendor gave no clear answer: when to ask again, after how long a wait. */
+  /** When to retry, after a check that got no clear response. */
   retryAt?: number
-  waitMs: number
+  /** The number of such checks in a row. */
+  failures: number
 }
+
+const retryDelayOf = ({ failures }: Progress): number => backoffDelay(failures, retryBackoff)
 
 interface Task {
   readonly progress: Progress
@@ -73,7 +76,7 @@ export const createSettler = (parts: SettlerParts) => {
   const track = (key: string, status = ''): Progress => {
     const known = progressByKey.get(key)
     if (known?.status === status) return known
-    const progress = { waitMs: 0, ...known, status, seenAt: performance.now() }
+    const progress = { failures: 0, ...known, status, seenAt: performance.now() }
     progressByKey.set(key, progress)
     return progress
   }
@@ -125,7 +128,7 @@ export const createSettler = (parts: SettlerParts) => {
     const now = performance.now()
     return tasks
       .filter(({ at, roomId }) => at <= now && !underWay.has(roomId))
-      .toSorted((a, b) => a.progress.waitMs - b.progress.waitMs || a.at - b.at)
+      .toSorted((a, b) => retryDelayOf(a.progress) - retryDelayOf(b.progress) || a.at - b.at)
   }
 
   const attempt = async ({ progress, roomId, work }: Task): Promise<void> => {
@@ -133,9 +136,9 @@ export const createSettler = (parts: SettlerParts) => {
       onError(error, roomId)
       return false
     })
-    progress.waitMs = done ? 0 : nextPause(progress.waitMs, firstRetryMs, maxRetryMs)
+    progress.failures = done ? 0 : progress.failures + 1
     if (done) delete progress.retryAt
-    else progress.retryAt = performance.now() + progress.waitMs
+    else progress.retryAt = performance.now() + retryDelayOf(progress)
   }
 
   const sweep = (): void => {

@@ -1,9 +1,10 @@
+import { backoffDelay } from '#async'
+
 type BreakerState = 'closed' | 'open' | 'probing'
 
 /** Calls in a row without an answer after which the vendor counts as unavailable. */
 export const missesToOpen = 10
-const firstPauseMs = 1000
-const maxPauseMs = 5000
+const probeBackoff = { initialMs: 1000, maxMs: 5000 }
 
 /**
  * Tells from the calls if the vendor can be reached at all. One for the whole vendor: the faults it guards against, a lost
@@ -14,7 +15,7 @@ const maxPauseMs = 5000
 export const createBreaker = (now: () => number = () => performance.now()) => {
   let misses = 0
   let probing = false
-  let pauseMs = firstPauseMs
+  let failedProbes = 0
   let until = 0
   const isOpen = (): boolean => misses >= missesToOpen
   const state = (): BreakerState => (isOpen() ? (probing ? 'probing' : 'open') : 'closed')
@@ -24,7 +25,7 @@ export const createBreaker = (now: () => number = () => performance.now()) => {
     heard: (): void => {
       misses = 0
       probing = false
-      pauseMs = firstPauseMs
+      failedProbes = 0
     },
     /** The vendor could not be reached, did not answer in time, or a gateway answered in its place. @param probe it was the probe's. */
     missed: (probe = false): void => {
@@ -32,9 +33,9 @@ export const createBreaker = (now: () => number = () => performance.now()) => {
       if (isOpen() && !probe) return
       misses += 1
       if (!isOpen()) return
-      if (probe) pauseMs = Math.min(maxPauseMs, pauseMs * 2)
+      if (probe) failedProbes += 1
       probing = false
-      until = now() + pauseMs
+      until = now() + backoffDelay(1 + failedProbes, probeBackoff)
     },
     /** True for one caller when the pause is over: a single call of its own is to show whether the vendor is back. */
     claimProbe: (): boolean => {
@@ -43,6 +44,6 @@ export const createBreaker = (now: () => number = () => performance.now()) => {
       return true
     },
     /** Milliseconds after which it is worth asking again; 0 while it is closed. */
-    retryAfterMs: (): number => (isOpen() ? Math.max(firstPauseMs, until - now()) : 0),
+    retryAfterMs: (): number => (isOpen() ? Math.max(probeBackoff.initialMs, until - now()) : 0),
   }
 }

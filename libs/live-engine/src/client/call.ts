@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { backoffDelay } from '#async'
 import { pathOfCommand, restCommands } from '../wire/commands.js'
 import { classifyErrorCode, errorCodes } from '../wire/error-codes.js'
 import { signUserSig } from '../wire/user-sig.js'
@@ -9,11 +10,14 @@ import { type ConfigurationFault, createConfigurationFaults } from './configurat
 import { type Admission, createRateLimiter, type Permit } from './rate-limiter.js'
 import { createTransport, shutdown } from './transport.js'
 
+const maxThrottledRetries = 3
+const maxReadRetries = 2
+
 /**
  * The attempts that a call has left. Only reads are repeated when their outcome is unknown: a write that may have been done is never sent
  * twice. A call that the vendor refused undone (throttled, signature) may be sent again in either case.
  */
-const newRetryBudget = (isRead: boolean) => ({ throttled: 3, unknown: isRead ? 2 : 0, renewals: 1 })
+const newRetryBudget = (isRead: boolean) => ({ throttled: maxThrottledRetries, unknown: isRead ? maxReadRetries : 0, renewals: 1 })
 
 /** The next step after an answer: try again after so many milliseconds, perhaps with a new UserSig; undefined: give up. */
 const nextTry = (
@@ -21,8 +25,12 @@ const nextTry = (
   left: ReturnType<typeof newRetryBudget>,
 ): { readonly waitMs: number; readonly renew?: true } | undefined => {
   const code = vendor?.errorCode ?? 0
-  if (outcome === 'unknown' && (left.unknown -= 1) >= 0) return { waitMs: withJitter(100 * 2 ** (1 - left.unknown)) }
-  if (outcome === 'throttled' && (left.throttled -= 1) >= 0) return { waitMs: throttledWait(code, 200 * 2 ** (2 - left.throttled)) }
+  if (outcome === 'unknown' && (left.unknown -= 1) >= 0) {
+    return { waitMs: withJitter(backoffDelay(maxReadRetries - left.unknown, { initialMs: 100 })) }
+  }
+  if (outcome === 'throttled' && (left.throttled -= 1) >= 0) {
+    return { waitMs: throttledWait(code, backoffDelay(maxThrottledRetries - left.throttled, { initialMs: 200 })) }
+  }
   const isOfSignature = outcome === 'configuration' && ['resign', 'ambiguous'].includes(classifyErrorCode(code))
   return isOfSignature && (left.renewals -= 1) >= 0 ? { waitMs: 0, renew: true } : undefined
 }

@@ -1,17 +1,18 @@
 import { NotLeaderError } from '@eventstore/db-client'
-import { createBackoff, pauseFor, StoreUnavailable } from '#store'
+import { Backoff } from '#async'
+import { pauseFor, StoreUnavailable } from '#store'
 import type { Connection } from './connection.js'
 import { asPortError, faultOf, mayPass } from './fault.js'
 
 /** Pauses between tries: longer each time, and never quite the same, so that many callers do not come back at once. */
 export const createPauses = (signal: AbortSignal) => {
-  const backoff = createBackoff(20, 500)
+  const backoff = new Backoff({ initialMs: 20, maxMs: 500 })
   return {
     /** Ends early when the signal is given. */
     next: async (): Promise<void> => {
       await pauseFor(backoff.next() * (0.5 + Math.random() / 2), signal)
     },
-    reset: backoff.reset,
+    reset: (): void => backoff.reset(),
   }
 }
 

@@ -1,5 +1,5 @@
+import { Backoff } from '#async'
 import {
-  createBackoff,
   createGrowthSignal,
   followLog,
   LogReplaced,
@@ -106,7 +106,7 @@ export const createTail = (
         await pauses.next()
       }
       isPolling = true
-      const gathering = createBackoff(gatherMs.first, gatherMs.max)
+      const gathering = new Backoff({ initialMs: gatherMs.first, maxMs: gatherMs.max })
       do {
         if (taken < many || !canAllWait) gathering.reset()
         taken = 0

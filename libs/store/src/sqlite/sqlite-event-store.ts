@@ -2,8 +2,8 @@ import { rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setImmediate as nextRound, setTimeout as pause } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
-import { KeyedMutex } from '#async'
-import { createBackoff, createThrottle, createGrowthSignal, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
+import { Backoff, KeyedMutex } from '#async'
+import { createThrottle, createGrowthSignal, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
 import type { Patience } from './assert-sound.js'
 import { copyContent } from './copy-file.js'
 import { createGroupCommit, createLogWriter, prepareAppend } from './write-log.js'
@@ -64,7 +64,10 @@ export const keepStore = (
   const closing = new AbortController()
   const growth = createGrowthSignal()
   const commits = commitsOf(path)
-  const tellOthers = createThrottle(() => closing.signal.aborted || commits.postMessage(null), createBackoff(gatherMs.first, gatherMs.max))
+  const tellOthers = createThrottle(
+    () => closing.signal.aborted || commits.postMessage(null),
+    new Backoff({ initialMs: gatherMs.first, maxMs: gatherMs.max }),
+  )
   const open = () => ({
     assertInPlace: watchPlace(resolve(named), `${path}-wal`, log),
     writer: createLogWriter(file.db),
