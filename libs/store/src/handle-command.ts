@@ -144,6 +144,15 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
   const readers = new KeyedMutex()
   const wholes = new KeyedMutex()
 
+  /** Returns undefined if `compute` needs the whole state. Any other error is a bug and propagates. */
+  const attempt = <T>(compute: () => T): T | undefined => {
+    try {
+      return compute()
+    } catch (error) {
+      if (!needsWhole(error)) throw error
+      return undefined
+    }
+  }
   const fold = ({ state }: Folded<State>, events: readonly RecordedEvent[]): Folded<State> => {
     const last = events.at(-1)!
     return { state: evolve(state, events), revision: last.revision, position: last.position }
@@ -288,15 +297,6 @@ export const createStreamHandler = <State>(options: StreamHandlerOptions<State>)
           throw error
         }),
       ),
-  }
-}
-
-/** A decision on a state that is behind may throw for that alone: it is then made again on the stream as it is. */
-const attempt = <T>(decide: () => T): T | undefined => {
-  try {
-    return decide()
-  } catch {
-    return undefined
   }
 }
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import * as fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import {
   ConcurrencyExhausted,
   createStreamHandler,
@@ -145,6 +145,36 @@ describe('a command on a stream', () => {
     const next = handler.handle('sum-1', addOne())
     await expect(broken).rejects.toThrow('a defect')
     expect(await next).toMatchObject({ state: { total: 1 } })
+  })
+})
+
+describe('a programming error', () => {
+  const bug = new TypeError('cannot read properties of undefined')
+
+  it.each([{ isNew: false }, { isNew: true }])(
+    'rejects the command when deciding without a read throws (isNew: $isNew)',
+    async ({ isNew }) => {
+      const store = createMemoryStore()
+      const handler = handlerOn(store)
+      if (!isNew) {
+        await handler.handle('sum-1', addOne())
+      }
+      const head = await store.head()
+      const decide = vi.fn(addOne()).mockImplementationOnce(() => {
+        throw bug
+      })
+      await expect(handler.handle('sum-1', decide, { isNew })).rejects.toBe(bug)
+      expect(await store.head()).toBe(head)
+    },
+  )
+
+  it('rejects the command when folding the appended events throws, and the next load sees those events', async () => {
+    const failingEvolve = vi.fn(evolve).mockImplementationOnce(() => {
+      throw bug
+    })
+    const handler = createStreamHandler<Sum>({ store: createMemoryStore(), initial: () => ({ total: 0, ids: [] }), evolve: failingEvolve })
+    await expect(handler.handle('sum-1', addOne())).rejects.toBe(bug)
+    expect(await handler.load('sum-1')).toMatchObject({ state: { total: 1 }, revision: 0 })
   })
 })
 
