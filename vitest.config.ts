@@ -14,67 +14,59 @@ const eventStoreDb = {
 }
 const sqlite = { env: { TEST_ENGINE: 'sqlite' } }
 
-/** What a store makes a difference to. The rest (HTTP, the vendor, a process, a file) runs on one. */
-const onBothStores = ['test/e2e/{audit,callbacks,commands,feed,operating,rooms,webhooks}/*.test.ts', 'test/chaos/*.test.ts']
-/** Of these, the one that `npm test` runs on both. */
-const mainJob = 'test/e2e/rooms/main-job.test.ts'
-const onEventStoreDbAlone = 'test/e2e/eventstoredb/*.test.ts'
-/** A real server neither refuses on demand nor takes its files back. */
-const onDoubleAlone = 'test/e2e/eventstoredb/{unusable-server,restored-copy}.test.ts'
+/** Matches the test files with a suffix. Suffixes combine: `a.isolated.slow.test.ts` has two. CONTRIBUTING.md lists them. */
+const withSuffix = (suffix: string): string[] => [`{apps,libs,test}/**/*.${suffix}.{test,*.test}.ts`]
+
+/** Tests that start a browser, other programs, or many processes. CI runs them after `npm test`. */
+const slowTests = [...withSuffix('slow'), 'test/{browser,deploy,e2e/documented}/**/*.test.ts', 'test/chaos/*.test.ts']
+const longTests = withSuffix('long')
+const loadTests = withSuffix('load')
+const packageTests = withSuffix('package')
+/** `npm test` runs these on both stores. */
+const smokeTests = withSuffix('smoke')
+
+/** Tests whose result can depend on the store. The rest (HTTP, the vendor, processes, files) run on SQLite only. */
+const bothStoresTests = ['test/e2e/{audit,callbacks,commands,feed,operating,rooms,webhooks}/*.test.ts', 'test/chaos/*.test.ts']
+const eventStoreDbChaosTests = ['test/chaos/eventstoredb/*.test.ts']
+/** With a real server, these tests move from the SQLite projects, where they start the double, to the serialized project. */
+const realServerTests = real ? ['test/e2e/eventstoredb/*.test.ts'] : []
+/** An isolated test counts everything in its store or injects faults, so it cannot use the shared real server. */
+const notOnRealServer = real ? withSuffix('isolated') : []
+
 /** nestjs-pino keeps the first logger of a process: tests that read the log must not share one with a service. */
 const readingTheLog = 'libs/platform/test/{key-in-query,observability,problems}.test.ts'
-/** Slow, since they start a browser, other programs or many processes: `.ci/run` runs them after `npm test`. */
-const atEachPush = [
-  'test/{browser,deploy,e2e/documented}/*.test.ts',
-  'test/chaos/*.test.ts',
-  'test/chaos/sqlite/{damaged-files,disk-full,read-side-thread,torn-file}.test.ts',
-  'test/e2e/process/{as-built,program,whose-ledger,with-a-vendor}.test.ts',
-  'test/e2e/{sqlite/restored-backup,vendor/hanging,vendor/missing-callbacks}.test.ts',
-  'libs/store/test/eventstoredb/{defects/defects,projections/hostile}.test.ts',
-  'test/equality/texts.test.ts',
-  ...(real ? [] : ['test/e2e/eventstoredb/{erased-accounts,operators-hands,subscribe-directly,unusable-server}.test.ts']),
-]
-/** A service under more than it bears. */
-const sieges = ['test/chaos/sqlite/{feed-fanout,feed-never-reads,flood,fuzz,siege}.test.ts']
-/** What takes longest for the little that only it would find. */
-const long = [
-  'test/architecture/site.test.ts',
-  'test/browser/{analysts-day,busy-feed,long-history}.test.ts',
-  'test/chaos/sqlite/altered-export.test.ts',
-  'test/deploy/{build,installed}.test.ts',
-  'test/e2e/documented/warehouse-views.test.ts',
-  'test/equality/equality.test.ts',
-]
+const buildConsole = { globalSetup: 'test/browser/build-console.ts' }
 
 /**
- * `npm test` leaves out the projects that begin with "more"; `npm run test:all` runs them too. Each project has processes of its own,
- * which load the framework again: there are few.
+ * `npm test` skips the projects whose names begin with "more", and `npm run test:all` runs all of them.
+ * Keep the list short, because each project starts its own processes and loads the framework again.
  */
 const projects = [
   {
     name: 'main',
     include: ['{apps,libs}/*/test/**/*.test.ts', 'test/**/*.test.ts'],
-    exclude: [...sieges, ...long, ...atEachPush, readingTheLog, 'test/chaos/eventstoredb/*', ...(real ? [onEventStoreDbAlone] : [])],
-    globalSetup: 'test/browser/build-console.ts',
+    exclude: [...slowTests, ...longTests, ...loadTests, ...packageTests, ...eventStoreDbChaosTests, ...realServerTests, readingTheLog],
+    ...buildConsole,
     ...sqlite,
   },
-  {
-    name: 'service on EventStoreDB',
-    include: real ? [mainJob, onEventStoreDbAlone] : [mainJob],
-    exclude: [onDoubleAlone],
-    ...eventStoreDb,
-  },
+  { name: 'service on EventStoreDB', include: [...smokeTests, ...realServerTests], exclude: notOnRealServer, ...eventStoreDb },
   { name: 'the log', include: [readingTheLog] },
-  { name: 'more: at each push', include: atEachPush, exclude: long, globalSetup: 'test/browser/build-console.ts', ...sqlite },
-  { name: 'more: long', include: long, globalSetup: 'test/browser/build-console.ts', ...sqlite },
-  { name: 'more: sieges and floods', include: sieges, ...sqlite },
-  // npm fetches all that builds the package: a minute and a half of work.
-  { name: 'more: installed from a git address', include: ['test/deploy/installed.test.ts'], env: { INSTALL_FROM: 'git' } },
+  {
+    name: 'more: at each push',
+    include: slowTests,
+    exclude: [...longTests, ...loadTests, ...packageTests, ...eventStoreDbChaosTests, ...realServerTests],
+    ...buildConsole,
+    ...sqlite,
+  },
+  { name: 'more: long', include: longTests, ...buildConsole, ...sqlite },
+  { name: 'more: sieges and floods', include: loadTests, ...sqlite },
+  { name: 'more: installed from a tarball', include: packageTests, ...buildConsole, ...sqlite },
+  // npm downloads everything that builds the package, which takes about 90 seconds.
+  { name: 'more: installed from a git address', include: packageTests, env: { INSTALL_FROM: 'git' } },
   {
     name: 'more: service on EventStoreDB',
-    include: [...onBothStores, 'test/chaos/eventstoredb/*.test.ts'],
-    // All files share the rooms and the erasures of a real server: three files count them.
-    exclude: [mainJob, ...(real ? ['test/e2e/{operating/drift-held,operating/erasures,callbacks/missing-callbacks}.test.ts'] : [])],
+    include: [...bothStoresTests, ...eventStoreDbChaosTests],
+    exclude: [...smokeTests, ...notOnRealServer],
     ...eventStoreDb,
   },
 ].map((test) => ({ extends: true as const, test }))

@@ -1,4 +1,4 @@
-// Run by defects.test.ts in a process of its own: it must end by itself once the store is closed.
+// Run by defects.slow.test.ts in a process of its own: it must end by itself once the store is closed.
 import { openEsdbEventStore } from '../../../src/eventstoredb/index.js'
 import { eachItem } from '../../store-fixture.js'
 

@@ -1,4 +1,4 @@
-// Run by defects.test.ts in a process of its own, since it shows how the bare client ends a process:
+// Run by defects.slow.test.ts in a process of its own, since it shows how the bare client ends a process:
 // two clients, one of which loses its server while both have appends under way.
 import { EventStoreDBClient, jsonEvent } from '@eventstore/db-client'
 
