@@ -61,7 +61,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const roomMutex = new KeyedMutex()
   const stopping = new AbortController()
   const ledger = createRoomLedger(store, { sdkAppId, now }, measureConfirmed, {
-    heldFor: directory.fileId,
+    cacheEpoch: directory.fileId,
     stored: directory.storedRoom,
     onWrong: directory.repairRoom,
     onTruncated: (stream, revision) =>

@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import type { EventLog, Folded, RecordedEvent } from '#store'
+import type { EventLog, VersionedState, RecordedEvent } from '#store'
 import {
   evolveRoom,
   initialRoom,
@@ -14,7 +14,7 @@ import {
 } from '#room'
 import type { RoomChange } from './room-change.js'
 
-export interface FoldedRoom extends RoomChange, Folded<RoomState> {
+export interface FoldedRoom extends RoomChange, VersionedState<RoomState> {
   readonly stream: string
 }
 
@@ -37,7 +37,7 @@ const eventsAFold = 2_000
 export const createRoomFolder = (
   store: EventLog,
   { cacheSize = 100_000, deniesRoom = () => false, held }: FolderOptions,
-  stored: (roomId: string) => Folded<RoomState> | undefined,
+  stored: (roomId: string) => VersionedState<RoomState> | undefined,
 ) => {
   const rooms = new LRUCache<string, Pick<FoldedRoom, 'state' | 'revision'>>({
     maxSize: cacheSize,

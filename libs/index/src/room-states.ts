@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
-import type { Folded } from '#store'
+import type { VersionedState } from '#store'
 import type { RoomState } from '#room'
 
 /**
@@ -11,12 +11,12 @@ export const createRoomStates = (db: DatabaseSync) => {
   const put = db.prepare('INSERT OR REPLACE INTO room_states VALUES (?, ?, ?, ?, ?)')
   const find = db.prepare('SELECT revision, position, state, sha256 FROM room_states WHERE room_id = ?')
   return {
-    write: (roomId: string, { state, revision, position }: Folded<RoomState>): void => {
+    write: (roomId: string, { state, revision, position }: VersionedState<RoomState>): void => {
       const text = JSON.stringify(state)
       put.run(roomId, revision, position, text, checksumOf(roomId, revision, text))
     },
     /** @param onDamaged called for one that is not as it was written */
-    read: (roomId: string, onDamaged?: () => void): Folded<RoomState> | undefined => {
+    read: (roomId: string, onDamaged?: () => void): VersionedState<RoomState> | undefined => {
       const row = find.get(roomId)
       if (!row) return undefined
       const [revision, text] = [Number(row['revision']), String(row['state'])]

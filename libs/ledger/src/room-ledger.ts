@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events'
 import { stringify } from 'safe-stable-stringify'
-import { createStreamHandler, type EventStore, type Folded, type HandleOptions, type StreamHandlerOptions } from '#store'
+import { AggregateStore, type EventStore, type VersionedState, type CommandOptions, type AggregateStoreOptions } from '#store'
 import { deniesRoom } from '#live-engine'
 import {
   evolveRoom,
@@ -28,10 +28,10 @@ const cachedEntries = 100_000
 /** Takes an operation that a fact has just confirmed. */
 export type OnConfirmed = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
-/** See `createStreamHandler`. */
-interface HeldRooms extends Pick<StreamHandlerOptions<RoomState>, 'heldFor' | 'onTruncated'> {
+/** See `AggregateStore`. */
+interface HeldRooms extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
   /** A room as it was stored at a revision, without its past. */
-  readonly stored?: (roomId: string) => Folded<RoomState> | undefined
+  readonly stored?: (roomId: string) => VersionedState<RoomState> | undefined
   /** Called for a room that says something else without its past than with it. */
   readonly onWrong?: (roomId: string) => void
 }
@@ -46,27 +46,27 @@ export const createRoomLedger = (
   { stored, onWrong, ...held }: HeldRooms = {},
 ) => {
   const changes = new EventEmitter().setMaxListeners(0)
-  const rooms = createStreamHandler<RoomState>({
+  const rooms = new AggregateStore<RoomState>({
     store,
-    initial: () => initialRoom,
+    initialState: () => initialRoom,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, deniesRoom)),
     weigh: ({ sorted, operations, calls }) => 1 + sorted.length + operations.length + calls.length,
     maxWeight: cachedEntries,
-    reduced: {
-      reduce: reduceRoom,
-      isReduced: ({ past }) => past !== undefined,
-      needsWhole: (error) => error instanceof PastNeeded,
+    compaction: {
+      compact: reduceRoom,
+      isCompacted: ({ past }) => past !== undefined,
+      needsFullState: (error) => error instanceof PastNeeded,
       compare: (stream, reduced, whole) => {
         // Of a stream that was truncated since, the summary rightly knows more.
         if (reduced.firstRevision === whole.firstRevision && stringify(reduced.life) !== stringify(whole.life)) onWrong?.(roomIdOf(stream))
       },
-      ...(stored && { stored: (stream) => stored(roomIdOf(stream)) }),
+      ...(stored && { loadSnapshot: (stream) => stored(roomIdOf(stream)) }),
     },
     ...held,
   })
   let newest = -1n
   /** With all its facts. Takes time in proportion to them. */
-  const load = async (roomId: string): Promise<RoomState> => (await rooms.loadWhole(roomStreamOf(roomId))).state
+  const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(roomStreamOf(roomId))).state
   /** As it is now. A function that needs its past throws `PastNeeded`. */
   const loadNewest = async (roomId: string): Promise<RoomState> => (await rooms.load(roomStreamOf(roomId))).state
   return {
@@ -97,7 +97,7 @@ export const createRoomLedger = (
      * @returns `appended`: ids of the events that this very call wrote; empty when the ledger knew it all, or another instance was
      *   faster. `position`: of the stream's last event
      */
-    record: async (roomId: string, decide: (state: RoomState) => readonly NewEvent[], options?: HandleOptions) => {
+    record: async (roomId: string, decide: (state: RoomState) => readonly NewEvent[], options?: CommandOptions) => {
       const stream = roomStreamOf(roomId)
       const handled = await rooms.handle(
         stream,

@@ -1,7 +1,7 @@
 import { createKeyedBatcher, forEachConcurrent } from '#async'
 import type { EventStore } from './event-store.js'
 import type { EventToAppend } from './event.js'
-import { createStreamHandler } from './handle-command.js'
+import { AggregateStore } from './aggregate-store.js'
 import { chunkForAppend } from './append-rules.js'
 
 /**
@@ -29,18 +29,20 @@ export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOn
   if (store.recognisesAny) return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
 
   // The set grows in place: an id that is in the stream stays there.
-  const streams = createStreamHandler<Set<string> | undefined>({
+  const streams = new AggregateStore<Set<string> | undefined>({
     store,
-    initial: () => undefined,
+    initialState: () => undefined,
     evolve: (ids = new Set(), events) => (repeats ? events.reduce((all, { id }) => all.add(id), ids) : undefined),
-    fromEnd: !repeats,
+    lastEventOnly: !repeats,
     weigh: (ids) => ids?.size ?? 0,
     maxWeight: maxIds,
   })
   return createKeyedBatcher(async (stream: string, calls: readonly (readonly EventToAppend[])[]) => {
     const eachOnce = [...new Map(calls.flat().map((event) => [event.id, event])).values()]
     for (const some of chunkForAppend(eachOnce, sizeOf))
-      await streams.handle(stream, (ids) => ({ events: some.filter(({ id }) => !ids?.has(id)), result: undefined }), { certain: false })
+      await streams.handle(stream, (ids) => ({ events: some.filter(({ id }) => !ids?.has(id)), result: undefined }), {
+        verifyAuthor: false,
+      })
     return calls.map(() => undefined)
   })
 }

@@ -7,7 +7,8 @@ export type * from './event.js'
 export { LogReplaced, StoreUnavailable, StreamDeleted } from './event-store.js'
 export type * from './event-store.js'
 export { createGrowthSignal, followLog, type GrowthSignal } from './follow-log.js'
-export { ConcurrencyExhausted, createStreamHandler, type Folded, type HandleOptions, type StreamHandlerOptions } from './handle-command.js'
+export type { VersionedState } from './aggregate.js'
+export { AggregateStore, ConcurrencyExhausted, type AggregateStoreOptions, type CommandOptions } from './aggregate-store.js'
 export { lastingPartOf } from './lasting-part.js'
 export {
   beginningStream,

@@ -1,5 +1,5 @@
 import { KeyedMutex } from '#async'
-import { bareEvent, ConcurrencyExhausted, createStreamHandler, type EventStore, type Json, type JsonObject } from '#store'
+import { bareEvent, ConcurrencyExhausted, AggregateStore, type EventStore, type Json, type JsonObject } from '#store'
 import { beginning, type Located, type Place } from '../cursor.js'
 import { checkRegistration, evolveRegistry, type Registration, type Registry, type Wanted } from './registry.js'
 
@@ -51,7 +51,7 @@ const maxAttempts = 20
  * and it goes along to another store. Nothing of it is held in memory but which consumers there are.
  */
 export const createConsumers = ({ store, locate, now, streams = feedStreams }: ConsumersOptions) => {
-  const registry = createStreamHandler<Registry>({ store, initial: () => new Map(), evolve: evolveRegistry })
+  const registry = new AggregateStore<Registry>({ store, initialState: () => new Map(), evolve: evolveRegistry })
   const mutex = new KeyedMutex()
   /** None of the ledger's own events, so nothing is proven over it. */
   const event = (type: string, data: JsonObject) => bareEvent(type, data, now())

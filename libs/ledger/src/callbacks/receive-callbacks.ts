@@ -116,10 +116,10 @@ const recordFacts = async ({ ledger, store, askAbout }: CallbackParts, facts: re
     },
     {
       // It is on disk once, whichever instance was the one to write it.
-      certain: false,
+      verifyAuthor: false,
       // A room that was made has no stream yet, as a rule.
       isNew: facts[0]!.fact.type === 'RoomCreated',
-      learn: async () => {
+      beforeFullLoad: async () => {
         repeated = await recordedBefore(store, roomStreamOf(roomId), facts)
         return repeated.size > 0
       },

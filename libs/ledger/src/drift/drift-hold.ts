@@ -1,4 +1,4 @@
-import { bareEvent, createStreamHandler, type EventStore, type JsonObject, type RecordedEvent } from '#store'
+import { bareEvent, AggregateStore, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
 
 const driftStream = 'drift'
@@ -49,9 +49,9 @@ const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): Dri
  * @param now RFC 3339
  */
 export const createDriftHold = (store: EventStore, now: () => string) => {
-  const handler = createStreamHandler<DriftState>({
+  const handler = new AggregateStore<DriftState>({
     store,
-    initial: () => initial,
+    initialState: () => initial,
     evolve: (state, events) => events.reduce(evolve, state),
   })
   const asOfNow = (state: DriftState): DriftState =>

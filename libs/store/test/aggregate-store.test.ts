@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import {
   ConcurrencyExhausted,
-  createStreamHandler,
+  AggregateStore,
   StoreUnavailable,
   type EventStore,
   type EventToAppend,
@@ -22,22 +22,25 @@ const evolve = (state: Sum, events: readonly RecordedEvent[]): Sum => ({
   ids: [...state.ids, ...events.map(({ id }) => id)],
 })
 const handlerOn = (store: EventStore, options: { maxWeight?: number; weigh?: (state: Sum) => number; maxAttempts?: number } = {}) =>
-  createStreamHandler<Sum>({ store, initial: () => ({ total: 0, ids: [] }), evolve, ...options })
+  new AggregateStore<Sum>({ store, initialState: () => ({ total: 0, ids: [] }), evolve, ...options })
 
 const addOne =
   (id: string = randomUUID()) =>
   ({ total, ids }: Sum) => ({ events: ids.includes(id) ? [] : [event(1, { id })], result: total })
 
-/** A store on which something happens directly before an append reaches it. */
-const disturbed = (store: EventStore, disturb: (stream: string, events: readonly EventToAppend[]) => Promise<unknown>): EventStore => ({
+/** Wraps a store so that `interfere` runs just before each append. */
+const withInterference = (
+  store: EventStore,
+  interfere: (stream: string, events: readonly EventToAppend[]) => Promise<unknown>,
+): EventStore => ({
   ...store,
   append: async (stream, events, expected) => {
-    await disturb(stream, events)
+    await interfere(stream, events)
     return store.append(stream, events, expected)
   },
 })
-/** Like EventStoreDB, which answers a repeated append as it answered the first. */
-const tellingNothing = (store: EventStore): EventStore => ({
+/** Behaves like EventStoreDB, which responds to a repeated append exactly as it did to the first. */
+const hidingDuplicates = (store: EventStore): EventStore => ({
   ...store,
   append: async (...args) => {
     const result = await store.append(...args)
@@ -61,7 +64,7 @@ const counting = (store: EventStore) => {
 }
 
 describe('a command on a stream', () => {
-  it('sees the folded past, and answers with what it wrote and the state after it', async () => {
+  it('decides on the current state, and returns the appended IDs and the new state', async () => {
     const store = createMemoryStore()
     await appendOk(store, 'sum-1', [event(4), event(5)])
     const handled = await handlerOn(store).handle('sum-1', ({ total }, revision) => ({
@@ -72,7 +75,7 @@ describe('a command on a stream', () => {
     expect(handled.appended).toEqual((await collect(store.readStream('sum-1'))).slice(2).map(({ id }) => id))
   })
 
-  it('begins a stream that is not there', async () => {
+  it('creates a stream that does not exist', async () => {
     const handled = await handlerOn(createMemoryStore()).handle('sum-1', (state, revision) => ({
       events: [event(1)],
       result: { state, revision },
@@ -80,7 +83,7 @@ describe('a command on a stream', () => {
     expect(handled).toMatchObject({ result: { state: { total: 0 }, revision: -1 }, revision: 0, state: { total: 1 } })
   })
 
-  it('may write nothing, and is answered with the stream as it is', async () => {
+  it('returns the current state when the decision has no events', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(store)
     expect(await handler.handle('sum-1', () => ({ events: [], result: 'refused' }))).toMatchObject({
@@ -99,19 +102,19 @@ describe('a command on a stream', () => {
     expect(await store.head()).toBe(position)
   })
 
-  it('is decided again on what another writer was faster with', async () => {
+  it('decides again after a conflict with another writer', async () => {
     const store = createMemoryStore()
     let others = 3
-    const handler = handlerOn(disturbed(store, async (stream) => others-- > 0 && appendOk(store, stream, [event(100)])))
+    const handler = handlerOn(withInterference(store, async (stream) => others-- > 0 && appendOk(store, stream, [event(100)])))
     const handled = await handler.handle('sum-1', addOne())
     expect(handled).toMatchObject({ result: 300, revision: 3, state: { total: 301 } })
     expect(numbersOf(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 1])
   })
 
-  it('gives up when others are always faster', async () => {
+  it('throws ConcurrencyExhausted after maxAttempts conflicts', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(
-      disturbed(store, (stream) => appendOk(store, stream, [event(100)])),
+      withInterference(store, (stream) => appendOk(store, stream, [event(100)])),
       { maxAttempts: 5 },
     )
     const giving = handler.handle('sum-1', addOne())
@@ -120,24 +123,24 @@ describe('a command on a stream', () => {
     expect(numbersOf(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
   })
 
-  it('that another process wrote with the same id at the same moment is not claimed, and counts with what that one wrote', async () => {
+  it('does not claim an event that another process wrote with the same ID, and folds the stored content', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(
-      disturbed(store, (stream, [mine]) => appendOk(store, stream, [event(7, { id: mine!.id }), event(8)], 'noStream')),
+      withInterference(store, (stream, [mine]) => appendOk(store, stream, [event(7, { id: mine!.id }), event(8)], 'noStream')),
     )
     const handled = await handler.handle('sum-1', addOne())
     expect(handled).toMatchObject({ appended: [], state: { total: 15 }, revision: 1 })
     expect(await handler.load('sum-1')).toMatchObject({ state: { total: 15 }, revision: 1 })
   })
 
-  it('takes its turn with others on the same stream: none is lost, and none meets a conflict', async () => {
+  it('serializes concurrent commands on one stream, so that none conflicts or is lost', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(store, { maxAttempts: 1 })
     const handled = await Promise.all(Array.from({ length: 50 }, () => handler.handle('sum-1', addOne())))
     expect(handled.map(({ result }) => result)).toEqual(Array.from({ length: 50 }, (_, n) => n))
   })
 
-  it('leaves the next in line alone when its decision throws', async () => {
+  it('runs the next command after a decision throws', async () => {
     const handler = handlerOn(createMemoryStore())
     const broken = handler.handle('sum-1', () => {
       throw new Error('a defect')
@@ -160,7 +163,7 @@ describe('a programming error', () => {
         await handler.handle('sum-1', addOne())
       }
       const head = await store.head()
-      const decide = vi.fn(addOne()).mockImplementationOnce(() => {
+      const decide = vi.fn<ReturnType<typeof addOne>>(addOne()).mockImplementationOnce(() => {
         throw bug
       })
       await expect(handler.handle('sum-1', decide, { isNew })).rejects.toBe(bug)
@@ -169,17 +172,21 @@ describe('a programming error', () => {
   )
 
   it('rejects the command when folding the appended events throws, and the next load sees those events', async () => {
-    const failingEvolve = vi.fn(evolve).mockImplementationOnce(() => {
+    const failingEvolve = vi.fn<typeof evolve>(evolve).mockImplementationOnce(() => {
       throw bug
     })
-    const handler = createStreamHandler<Sum>({ store: createMemoryStore(), initial: () => ({ total: 0, ids: [] }), evolve: failingEvolve })
+    const handler = new AggregateStore<Sum>({
+      store: createMemoryStore(),
+      initialState: () => ({ total: 0, ids: [] }),
+      evolve: failingEvolve,
+    })
     await expect(handler.handle('sum-1', addOne())).rejects.toBe(bug)
     expect(await handler.load('sum-1')).toMatchObject({ state: { total: 1 }, revision: 0 })
   })
 })
 
-describe('a stream that is said to be new', () => {
-  it('is begun without being read', async () => {
+describe('the isNew hint', () => {
+  it('creates the stream without reading it', async () => {
     const { store, read } = counting(createMemoryStore())
     let readings = 0
     const handler = handlerOn({
@@ -194,14 +201,14 @@ describe('a stream that is said to be new', () => {
     expect([readings, read]).toEqual([0, []])
   })
 
-  it('and is not, is read, and decided on as it is', async () => {
+  it('decides on the stored state if the stream exists after all', async () => {
     const store = createMemoryStore()
     await appendOk(store, 'sum-1', eventsUpTo(3))
     const handled = await handlerOn(store).handle('sum-1', addOne(), { isNew: true })
     expect(handled).toMatchObject({ result: 3, revision: 3, state: { total: 4 } })
   })
 
-  it('and has begun with this very event, gets nothing more', async () => {
+  it('appends nothing if the stream already starts with the same event', async () => {
     const store = createMemoryStore()
     const id = randomUUID()
     const begin = ({ ids }: Sum) => ({ events: ids.includes(id) ? [] : [event(1, { id, metadata: { salt: randomUUID() } })], result: '' })
@@ -214,7 +221,7 @@ describe('a stream that is said to be new', () => {
 
 describe('an append whose outcome is unknown', () => {
   it.each([{ written: true }, { written: false }])(
-    'was it written ($written), the repetition writes it once in all',
+    'stores the event exactly once after a retry (first attempt written: $written)',
     async ({ written }) => {
       const store = createMemoryStore()
       let failing = true
@@ -237,8 +244,8 @@ describe('an append whose outcome is unknown', () => {
   )
 })
 
-describe('the cache of folded streams', () => {
-  it('reads only what is new of a stream that it holds, and not what it wrote itself', async () => {
+describe('the aggregate cache', () => {
+  it('reads only the events that other writers have added to a cached stream', async () => {
     const { store, read } = counting(createMemoryStore())
     const handler = handlerOn(store)
     await appendOk(store, 'sum-1', eventsUpTo(5_000))
@@ -251,7 +258,7 @@ describe('the cache of folded streams', () => {
     expect(read).toEqual([5_000])
   })
 
-  it('reads a stream once for all who ask at the same time', async () => {
+  it('reads a stream once for concurrent loads', async () => {
     const { store, read } = counting(createMemoryStore())
     await appendOk(store, 'sum-1', eventsUpTo(100))
     const handler = handlerOn(store)
@@ -261,9 +268,9 @@ describe('the cache of folded streams', () => {
   })
 
   it.each([
-    { name: 'has room for one', options: { maxWeight: 1 } },
-    { name: 'has room for none', options: { maxWeight: 1, weigh: () => 2 } },
-  ])('is right also when it $name', async ({ options }) => {
+    { name: 'has room for one state', options: { maxWeight: 1 } },
+    { name: 'has room for no state', options: { maxWeight: 1, weigh: () => 2 } },
+  ])('returns correct states when it $name', async ({ options }) => {
     const handler = handlerOn(createMemoryStore(), options)
     for (let n = 0; n < 10; n += 1) await handler.handle(`sum-${n % 3}`, addOne())
     expect(await handler.load('sum-0')).toMatchObject({ state: { total: 4 }, revision: 3 })
@@ -271,63 +278,66 @@ describe('the cache of folded streams', () => {
   })
 
   it.each([
-    { tells: true, certain: true },
-    { tells: false, certain: true },
-    { tells: false, certain: false },
-  ])('agrees with the log, whatever several processes do to the same streams ($tells, $certain)', async ({ tells, certain }) => {
-    const step = fc.record({
-      process: fc.nat(2),
-      stream: fc.nat(1),
-      action: fc.constantFrom('add', 'repeat', 'load'),
-      id: fc.integer({ min: 0, max: 6 }),
-      isNew: fc.boolean(),
-    })
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), fc.integer({ min: 1, max: 4 }), async (steps, maxWeight) => {
-        const store = tells ? createMemoryStore() : tellingNothing(createMemoryStore())
-        const processes = [0, 1, 2].map(() => handlerOn(store, { maxWeight }))
-        await Promise.all(
-          steps.map(async ({ process, stream, action, id, isNew }) => {
-            const handler = processes[process]!
-            if (action === 'load') return handler.load(`sum-${stream}`)
-            return handler.handle(`sum-${stream}`, addOne(action === 'repeat' ? `id ${id}` : randomUUID()), { certain, isNew })
-          }),
-        )
-        for (const stream of ['sum-0', 'sum-1']) {
-          const ids = (await collect(store.readStream(stream))).map(({ id }) => id)
-          expect(new Set(ids).size).toBe(ids.length)
-          for (const handler of processes) expect((await handler.load(stream)).state).toEqual({ total: ids.length, ids })
-        }
-      }),
-      { numRuns: casesOf(1_000) },
-    )
-  })
+    { reportsDuplicates: true, verifyAuthor: true },
+    { reportsDuplicates: false, verifyAuthor: true },
+    { reportsDuplicates: false, verifyAuthor: false },
+  ])(
+    'matches the log when several processes share streams (reportsDuplicates: $reportsDuplicates, verifyAuthor: $verifyAuthor)',
+    async ({ reportsDuplicates, verifyAuthor }) => {
+      const step = fc.record({
+        process: fc.nat(2),
+        stream: fc.nat(1),
+        action: fc.constantFrom('add', 'repeat', 'load'),
+        id: fc.integer({ min: 0, max: 6 }),
+        isNew: fc.boolean(),
+      })
+      await fc.assert(
+        fc.asyncProperty(fc.array(step, { maxLength: 30 }), fc.integer({ min: 1, max: 4 }), async (steps, maxWeight) => {
+          const store = reportsDuplicates ? createMemoryStore() : hidingDuplicates(createMemoryStore())
+          const processes = [0, 1, 2].map(() => handlerOn(store, { maxWeight }))
+          await Promise.all(
+            steps.map(async ({ process, stream, action, id, isNew }) => {
+              const handler = processes[process]!
+              if (action === 'load') return handler.load(`sum-${stream}`)
+              return handler.handle(`sum-${stream}`, addOne(action === 'repeat' ? `id ${id}` : randomUUID()), { verifyAuthor, isNew })
+            }),
+          )
+          for (const stream of ['sum-0', 'sum-1']) {
+            const ids = (await collect(store.readStream(stream))).map(({ id }) => id)
+            expect(new Set(ids).size).toBe(ids.length)
+            for (const handler of processes) expect((await handler.load(stream)).state).toEqual({ total: ids.length, ids })
+          }
+        }),
+        { numRuns: casesOf(1_000) },
+      )
+    },
+  )
 })
 
-describe('a stream whose state is held without its past', () => {
+describe('a compacted state', () => {
   interface Known extends Sum {
-    /** How many ids were left out. */
+    /** The number of IDs that compaction has removed. */
     readonly dropped: number
   }
   class PastNeeded extends Error {}
   const start: Known = { total: 0, ids: [], dropped: 0 }
-  const reduced = {
-    reduce: ({ ids, dropped, total }: Known): Known => ({ total, ids: ids.slice(-2), dropped: dropped + Math.max(0, ids.length - 2) }),
-    isReduced: ({ dropped }: Known) => dropped > 0,
-    needsWhole: (error: unknown) => error instanceof PastNeeded,
+  const compaction = {
+    compact: ({ ids, dropped, total }: Known): Known => ({ total, ids: ids.slice(-2), dropped: dropped + Math.max(0, ids.length - 2) }),
+    isCompacted: ({ dropped }: Known) => dropped > 0,
+    needsFullState: (error: unknown) => error instanceof PastNeeded,
   }
-  /** Adds one, unless the id is there; what was left out may hold it. */
+  /** Adds 1 unless the ID is already in the stream, which only the full state can rule out. */
   const addOnce = (id: string) => (state: Known) => {
     if (state.ids.includes(id)) return { events: [], result: 'known' }
     if (state.dropped > 0) throw new PastNeeded()
     return { events: [event(1, { id })], result: 'new' }
   }
   const open = (store: EventStore, more: object = {}) =>
-    createStreamHandler<Known>({
+    new AggregateStore<Known>({
       store,
-      initial: () => start,
+      initialState: () => start,
       evolve: (state, events) => ({ ...evolve(state, events), dropped: state.dropped }),
-      reduced: { ...reduced, ...more },
+      compaction: { ...compaction, ...more },
     })
   const ids = Array.from({ length: 6 }, () => randomUUID())
   const filled = async (): Promise<EventStore> => {
@@ -336,7 +346,7 @@ describe('a stream whose state is held without its past', () => {
     return store
   }
 
-  it('given a decision that needs more than is held, then the stream is read whole, and it is taken on that', async () => {
+  it('loads the full state for a decision that needs the omitted history', async () => {
     const handler = open(await filled())
     expect((await handler.load('s')).state).toMatchObject({ total: 6, dropped: 0 })
     expect((await handler.load('s')).state).toMatchObject({ total: 6, dropped: 4 })
@@ -344,44 +354,48 @@ describe('a stream whose state is held without its past', () => {
     expect(await handler.handle('s', addOnce(randomUUID()))).toMatchObject({ result: 'new', state: { total: 7 } })
   })
 
-  it('given a decision that learns what it needs, then the stream is not read whole', async () => {
+  it('skips the full load when beforeFullLoad finds the missing information', async () => {
     const { store, read } = counting(await filled())
     const handler = open(store)
     await handler.load('s')
     read.length = 0
     let isKnown = false
     const decide = (state: Known) => (isKnown ? { events: [], result: 'learnt' } : addOnce(ids[0]!)(state))
-    expect(await handler.handle('s', decide, { learn: async () => (isKnown = true) })).toMatchObject({ result: 'learnt' })
+    expect(await handler.handle('s', decide, { beforeFullLoad: async () => (isKnown = true) })).toMatchObject({ result: 'learnt' })
     expect(read).toEqual([])
   })
 
-  it('given a state that was stored, then it is read on from there, and whole where the store has less than that', async () => {
+  it('continues from a snapshot, and reloads the stream if the snapshot is ahead of the store', async () => {
     const { store, read } = counting(await filled())
-    const stored = (revision: number) => () => ({ state: { total: revision + 1, ids: [], dropped: revision + 1 }, revision, position: 0n })
-    expect(await open(store, { stored: stored(3) }).loadWhole('s')).toMatchObject({ state: { total: 6, dropped: 0 } })
+    const snapshotAt = (revision: number) => () => ({
+      state: { total: revision + 1, ids: [], dropped: revision + 1 },
+      revision,
+      position: 0n,
+    })
+    expect(await open(store, { loadSnapshot: snapshotAt(3) }).loadFull('s')).toMatchObject({ state: { total: 6, dropped: 0 } })
     read.length = 0
-    expect(await open(store, { stored: stored(3) }).load('s')).toMatchObject({ state: { total: 6 }, revision: 5 })
+    expect(await open(store, { loadSnapshot: snapshotAt(3) }).load('s')).toMatchObject({ state: { total: 6 }, revision: 5 })
     expect(read).toEqual([4, 5])
     const add = ({ total }: Known) => ({ events: [event(1)], result: total })
-    expect(await open(store, { stored: stored(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
+    expect(await open(store, { loadSnapshot: snapshotAt(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
   })
 
-  it('given a short stream whose held state is outdated, when it is asked for whole, then nothing of it is left out', async () => {
+  it('returns the full state from loadFull when a new cache epoch replaces the cached state with a snapshot', async () => {
     const store = createMemoryStore()
     for (const id of ids.slice(0, 2)) await appendOk(store, 's', [event(1, { id })], 'any')
     let file = 'first'
-    const handler = createStreamHandler<Known>({
+    const handler = new AggregateStore<Known>({
       store,
-      initial: () => start,
+      initialState: () => start,
       evolve: (state, events) => ({ ...evolve(state, events), dropped: state.dropped }),
-      heldFor: () => file,
-      reduced: {
-        ...reduced,
-        stored: () => (file === 'first' ? undefined : { state: { total: 1, ids: [], dropped: 1 }, revision: 0, position: 0n }),
+      cacheEpoch: () => file,
+      compaction: {
+        ...compaction,
+        loadSnapshot: () => (file === 'first' ? undefined : { state: { total: 1, ids: [], dropped: 1 }, revision: 0, position: 0n }),
       },
     })
     await handler.load('s')
     file = 'second'
-    expect((await handler.loadWhole('s')).state).toEqual({ total: 2, ids: ids.slice(0, 2), dropped: 0 })
+    expect((await handler.loadFull('s')).state).toEqual({ total: 2, ids: ids.slice(0, 2), dropped: 0 })
   })
 })

@@ -1,0 +1,81 @@
+import { LRUCache } from 'lru-cache'
+import type { Compaction, VersionedState } from './aggregate.js'
+
+export interface AggregateCacheOptions<State> {
+  /** Returns the weight of a state, in any unit. Default: 1 for each state. */
+  readonly weigh?: (state: State) => number
+  /** The total weight above which the least recently used states are evicted. Default: 10,000. */
+  readonly maxWeight?: number
+  /** The next load clears the cache whenever this returns a different value. */
+  readonly cacheEpoch?: () => unknown
+}
+
+export interface CacheEntry<State> {
+  /** The newest known state, including this process's own appends. Commands decide on it first. */
+  readonly latest: VersionedState<State>
+  /**
+   * The newest state that is known to match the stream. Reads continue from it.
+   *
+   * It trails `latest` only on EventStoreDB, which does not say whether it deduplicated an append. Another process may have stored
+   * different content under the same event IDs.
+   */
+  readonly confirmed: VersionedState<State>
+  /** The state is not compacted before it reaches this revision, because its full history was needed recently. */
+  readonly keepFullUntil: number
+}
+
+/**
+ * Late events arrive in bursts, so a full state that was needed once is likely to be needed again. It stays uncompacted until the stream
+ * has grown by this factor. The more a reload would cost, the longer that takes.
+ */
+const keepFullGrowthFactor = 1.125
+
+/** The most recently used states, by stream. It contains only durable events, and compacts states as they are stored. */
+export class AggregateCache<State> {
+  readonly #entries: LRUCache<string, CacheEntry<State>>
+  readonly #compaction: Compaction<State>
+  readonly #currentEpoch: () => unknown
+  #epoch: unknown
+
+  constructor(compaction: Compaction<State>, options: AggregateCacheOptions<State>) {
+    const { weigh = () => 1, maxWeight = 10_000, cacheEpoch = () => undefined } = options
+    this.#entries = new LRUCache({
+      maxSize: maxWeight,
+      sizeCalculation: ({ latest }) => Math.max(1, Math.ceil(weigh(latest.state))),
+    })
+    this.#compaction = compaction
+    this.#currentEpoch = cacheEpoch
+    this.#epoch = cacheEpoch()
+  }
+
+  get(stream: string): CacheEntry<State> | undefined {
+    return this.#entries.get(stream)
+  }
+
+  /** Stores a state, compacted unless its full history was needed recently. */
+  set(stream: string, latest: VersionedState<State>, confirmed = latest): void {
+    this.#store(stream, latest, confirmed, this.#entries.get(stream)?.keepFullUntil ?? -1)
+  }
+
+  /** Stores a state whose full history was just needed, and postpones its compaction. */
+  setFull(stream: string, full: VersionedState<State>): void {
+    this.#store(stream, full, full, full.revision * keepFullGrowthFactor)
+  }
+
+  delete(stream: string): void {
+    this.#entries.delete(stream)
+  }
+
+  clearIfEpochChanged(): void {
+    const epoch = this.#currentEpoch()
+    if (epoch !== this.#epoch) {
+      this.#entries.clear()
+    }
+    this.#epoch = epoch
+  }
+
+  #store(stream: string, latest: VersionedState<State>, confirmed: VersionedState<State>, keepFullUntil: number): void {
+    const stored = latest.revision < keepFullUntil ? latest : { ...latest, state: this.#compaction.compact(latest.state) }
+    this.#entries.set(stream, { latest: stored, confirmed: confirmed === latest ? stored : confirmed, keepFullUntil })
+  }
+}

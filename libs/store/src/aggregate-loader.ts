@@ -1,0 +1,141 @@
+import { KeyedMutex } from '#async'
+import type { AggregateCache } from './aggregate-cache.js'
+import type { AggregateDefinition, Compaction, VersionedState } from './aggregate.js'
+import type { EventStore } from './event-store.js'
+import type { RecordedEvent } from './event.js'
+
+export interface AggregateLoaderOptions<State> extends AggregateDefinition<State> {
+  readonly store: EventStore
+  /** Called once for each stream that has lost its events before `revision`, which EventStoreDB's retention settings can cause. */
+  readonly onTruncated?: (stream: string, revision: number) => void
+}
+
+/** Limits how many events are in memory while a long stream is read. */
+const eventsPerFold = 2000
+
+/** Builds the current state of a stream. It starts from the cache, a snapshot, or the first event, and keeps the cache up to date. */
+export class AggregateLoader<State> {
+  /** The state of a stream without events. */
+  readonly empty: VersionedState<State>
+
+  readonly #options: AggregateLoaderOptions<State>
+  readonly #compaction: Compaction<State>
+  readonly #cache: AggregateCache<State>
+  /** Serializes the reads of each stream, so that concurrent callers find the first caller's result in the cache. */
+  readonly #readMutex = new KeyedMutex()
+  /** Allows one uncached full read at a time, over all streams, because each needs memory in proportion to its stream. */
+  readonly #fullReadMutex = new KeyedMutex()
+  readonly #truncatedStreams = new Set<string>()
+
+  constructor(cache: AggregateCache<State>, compaction: Compaction<State>, options: AggregateLoaderOptions<State>) {
+    this.empty = { state: options.initialState(), revision: -1, position: -1n }
+    this.#options = options
+    this.#compaction = compaction
+    this.#cache = cache
+  }
+
+  /** Returns the current state, which may be compacted. Reads nothing if the store knows that the cached revision is the latest. */
+  async load(stream: string): Promise<VersionedState<State>> {
+    this.#cache.clearIfEpochChanged()
+    const cached = this.#cache.get(stream)?.confirmed
+    if (cached && this.#options.store.revisionOf?.(stream) === cached.revision) {
+      return cached
+    }
+    return this.#readMutex.runExclusive(stream, () => {
+      this.#cache.clearIfEpochChanged()
+      return this.#catchUp(stream)
+    })
+  }
+
+  /** Returns the full current state and caches it, because the next commands are likely to need it too. */
+  loadFullForCommand(stream: string): Promise<VersionedState<State>> {
+    return this.#readMutex.runExclusive(stream, async () => {
+      this.#cache.clearIfEpochChanged()
+      const cached = this.#cache.get(stream)?.confirmed
+      const isCachedInFull = cached !== undefined && !this.#compaction.isCompacted(cached.state)
+      return isCachedInFull ? this.#catchUp(stream) : this.#rebuild(stream)
+    })
+  }
+
+  /** Returns the full current state and leaves the compacted state in the cache, because commands rarely need more. */
+  async loadFullForQuery(stream: string): Promise<VersionedState<State>> {
+    const current = await this.load(stream)
+    if (!this.#compaction.isCompacted(current.state)) {
+      return current
+    }
+    const full = await this.#fullReadMutex.runExclusive('all streams', () => this.#readAfter(stream, this.empty))
+    if (full.revision === current.revision) {
+      this.#compaction.compare?.(stream, current.state, full.state)
+    }
+    return full
+  }
+
+  /** Applies one or more events to a state. */
+  fold({ state }: VersionedState<State>, events: readonly RecordedEvent[]): VersionedState<State> {
+    const { revision, position } = events.at(-1)!
+    return { state: this.#options.evolve(state, events), revision, position }
+  }
+
+  /** Calls `onTruncated`, at most once per stream. */
+  reportTruncated(stream: string, firstRevision: number): void {
+    if (!this.#truncatedStreams.has(stream)) {
+      this.#options.onTruncated?.(stream, firstRevision)
+      this.#truncatedStreams.add(stream)
+    }
+  }
+
+  /** Reads the events after the cached state, or else after the snapshot, and caches the result. */
+  async #catchUp(stream: string): Promise<VersionedState<State>> {
+    try {
+      const cached = this.#cache.get(stream)?.confirmed
+      const current = await this.#readAfter(stream, cached ?? this.#compaction.loadSnapshot?.(stream) ?? this.empty)
+      if (current.revision >= 0 && current !== cached) {
+        this.#cache.set(stream, current)
+      }
+      return current
+    } catch (error) {
+      if (!this.#compaction.needsFullState(error)) {
+        throw error
+      }
+      return this.#rebuild(stream)
+    }
+  }
+
+  /** Reads the stream from its first event and caches the full state. */
+  async #rebuild(stream: string): Promise<VersionedState<State>> {
+    const full = await this.#readAfter(stream, this.empty)
+    if (full.revision >= 0) {
+      this.#cache.setFull(stream, full)
+    }
+    return full
+  }
+
+  /** Reads the events after `start` and folds them into it. Returns `start` itself if there are none. */
+  async #readAfter(stream: string, start: VersionedState<State>): Promise<VersionedState<State>> {
+    const { store, lastEventOnly = false } = this.#options
+    const skipsHistory = lastEventOnly && start.revision < 0
+    const events = store.readStream(stream, skipsHistory ? { direction: 'backwards', limit: 1 } : { from: start.revision + 1 })
+
+    let current = start
+    let batch: RecordedEvent[] = []
+    for await (const event of events) {
+      const isFirstEvent = current.revision < 0 && batch.length === 0 && !skipsHistory
+      if (isFirstEvent && event.revision > 0) {
+        this.reportTruncated(stream, event.revision)
+      }
+      batch.push(event)
+      if (batch.length >= eventsPerFold) {
+        current = this.fold(current, batch)
+        batch = []
+      }
+    }
+    if (batch.length > 0) {
+      return this.fold(current, batch)
+    }
+    if (store.isDeleted?.(stream)) {
+      this.#cache.delete(stream)
+      return this.empty
+    }
+    return current
+  }
+}

@@ -1,0 +1,256 @@
+import { isDeepStrictEqual } from 'node:util'
+import { KeyedMutex } from '#async'
+import { AggregateCache, type AggregateCacheOptions } from './aggregate-cache.js'
+import { AggregateLoader, type AggregateLoaderOptions } from './aggregate-loader.js'
+import { noCompaction, type Compaction, type VersionedState } from './aggregate.js'
+import { StoreUnavailable, type AppendResult, type EventStore } from './event-store.js'
+import type { EventToAppend, RecordedEvent } from './event.js'
+
+/** Every attempt to append conflicted with another writer. Clients get a 503, as they do when the store is unavailable. */
+export class ConcurrencyExhausted extends StoreUnavailable {
+  override readonly name = 'ConcurrencyExhausted'
+}
+
+export interface Decision<Result> {
+  /** The events to append, possibly none. They must be plain JSON, without `undefined`. */
+  readonly events: readonly EventToAppend[]
+  /** Passed back to the caller of `handle`. */
+  readonly result: Result
+}
+
+/** Must be pure, because it may be called several times for one command. `revision` is -1 if the stream is empty. */
+export type Decide<State, Result> = (state: State, revision: number) => Decision<Result>
+
+/** The state after a command, with the result of its final decision. */
+export interface CommandOutcome<State, Result> extends VersionedState<State> {
+  readonly result: Result
+  /** The IDs of the events that this call wrote. See `CommandOptions.verifyAuthor`. */
+  readonly appended: readonly string[]
+}
+
+export interface CommandOptions {
+  /**
+   * Two processes may append the same event IDs at the same time, and EventStoreDB reports success to both. If true, the events are then
+   * read back to find out which process wrote them. If false, that read is saved, and `appended` may include the other process's events.
+   * Default: true.
+   */
+  readonly verifyAuthor?: boolean
+  /** A hint that the stream is probably empty. A cache miss then reads the stream only if the append conflicts. Default: false. */
+  readonly isNew?: boolean
+  /**
+   * Called when the decision needs the full state, before the whole stream is read. Return true if the missing information was found more
+   * cheaply. The decision is then tried once more on the compacted state.
+   */
+  readonly beforeFullLoad?: () => Promise<boolean>
+}
+
+export interface AggregateStoreOptions<State> extends AggregateLoaderOptions<State>, AggregateCacheOptions<State> {
+  /** How many times a command tries to append before it gives up. Default: 20. */
+  readonly maxAttempts?: number
+}
+
+/** A decision and the state that it was made on. */
+interface Proposal<State, Result> {
+  readonly basis: VersionedState<State>
+  readonly decision: Decision<Result>
+}
+
+type AppendSuccess = Extract<AppendResult, { readonly ok: true }>
+
+/** The stream is read again once the cached state has more unconfirmed events than this. See `CacheEntry.confirmed`. */
+const maxUnconfirmedEvents = 50
+
+/**
+ * Loads aggregates of one kind and runs commands on them with optimistic concurrency. Start reading at `#runCommand`.
+ *
+ * `AggregateLoader` reads streams and snapshots, and `AggregateCache` keeps recent states in memory.
+ */
+export class AggregateStore<State> {
+  readonly #store: EventStore
+  readonly #compaction: Compaction<State>
+  readonly #cache: AggregateCache<State>
+  readonly #loader: AggregateLoader<State>
+  readonly #maxAttempts: number
+  /** Serializes the commands on each stream, so that only other processes can cause a conflict. */
+  readonly #commandMutex = new KeyedMutex()
+
+  constructor(options: AggregateStoreOptions<State>) {
+    this.#store = options.store
+    this.#compaction = options.compaction ?? noCompaction()
+    this.#cache = new AggregateCache(this.#compaction, options)
+    this.#loader = new AggregateLoader(this.#cache, this.#compaction, options)
+    this.#maxAttempts = options.maxAttempts ?? 20
+  }
+
+  /** Returns the current state, which includes every acknowledged append. It may be compacted. */
+  load(stream: string): Promise<VersionedState<State>> {
+    return this.#loader.load(stream)
+  }
+
+  /** Returns the current state with its full history. This takes time and memory in proportion to the stream. */
+  loadFull(stream: string): Promise<VersionedState<State>> {
+    return this.#loader.loadFullForQuery(stream)
+  }
+
+  /**
+   * Runs a command: decides on the stream's state and appends the resulting events.
+   *
+   * @throws ConcurrencyExhausted after `maxAttempts` conflicts
+   * @throws StoreUnavailable if the store failed. The events may have been written, so retry with the same event IDs.
+   */
+  handle<Result>(stream: string, decide: Decide<State, Result>, options: CommandOptions = {}): Promise<CommandOutcome<State, Result>> {
+    return this.#commandMutex.runExclusive(stream, () =>
+      this.#runCommand(stream, decide, options).catch((error: unknown) => {
+        // The append may have succeeded, so the cached state cannot be trusted.
+        this.#cache.delete(stream)
+        throw error
+      }),
+    )
+  }
+
+  async #runCommand<Result>(
+    stream: string,
+    decide: Decide<State, Result>,
+    { verifyAuthor = true, isNew = false, beforeFullLoad }: CommandOptions,
+  ): Promise<CommandOutcome<State, Result>> {
+    // 1. Decide on the cached state if possible. Most commands then need no read at all.
+    let proposal = this.#decideOnCachedState(stream, decide, isNew)
+
+    // 2. Otherwise, load the current state and decide on that.
+    if (!proposal) {
+      const current = await this.#loader.load(stream)
+      proposal = await this.#decideOnLoadedState(stream, current, decide, beforeFullLoad)
+    }
+
+    for (let attempt = 1; ; attempt += 1) {
+      const { basis, decision } = proposal
+
+      // 3. If the decision has no events, the command is done.
+      if (decision.events.length === 0) {
+        return { ...basis, result: decision.result, appended: [] }
+      }
+
+      // 4. Append, on the condition that the stream is still at the revision that the decision saw.
+      const append = await this.#store.append(stream, decision.events, basis.revision < 0 ? 'noStream' : basis.revision)
+
+      // 5. On success, return the new state.
+      if (append.ok) {
+        return await this.#completeAppend(stream, proposal, append, verifyAuthor)
+      }
+
+      // 6. On a conflict, load the other writer's events, decide again, and go back to step 3.
+      if (attempt === this.#maxAttempts) {
+        throw new ConcurrencyExhausted(`Could not append to ${stream}: all ${attempt} attempts conflicted with other writers.`)
+      }
+      const current = await this.#loadAfterConflict(stream, basis.revision, append.actual)
+      proposal = await this.#decideOnLoadedState(stream, current, decide, beforeFullLoad)
+    }
+  }
+
+  /**
+   * The cached state may be stale. That is safe for a decision with events, because the append checks the revision. Nothing would check a
+   * decision without events, so such a decision is discarded.
+   *
+   * @returns undefined if the stream has to be loaded first
+   */
+  #decideOnCachedState<Result>(stream: string, decide: Decide<State, Result>, isNew: boolean): Proposal<State, Result> | undefined {
+    const entry = this.#cache.get(stream)
+    if (!entry && !isNew) {
+      return undefined
+    }
+    if (entry && entry.latest.revision - entry.confirmed.revision > maxUnconfirmedEvents) {
+      return undefined
+    }
+    const basis = entry?.latest ?? this.#loader.empty
+    const decision = this.#unlessFullStateNeeded(() => decide(basis.state, basis.revision))
+    return decision && decision.events.length > 0 ? { basis, decision } : undefined
+  }
+
+  /** Decides on a state that was just loaded. If that state is compacted and the decision needs more, decides on the full state. */
+  async #decideOnLoadedState<Result>(
+    stream: string,
+    current: VersionedState<State>,
+    decide: Decide<State, Result>,
+    beforeFullLoad: CommandOptions['beforeFullLoad'],
+  ): Promise<Proposal<State, Result>> {
+    const decideOnCurrent = (): Decision<Result> => decide(current.state, current.revision)
+    let decision = this.#unlessFullStateNeeded(decideOnCurrent)
+    if (!decision && (await beforeFullLoad?.())) {
+      decision = this.#unlessFullStateNeeded(decideOnCurrent)
+    }
+    if (decision) {
+      return { basis: current, decision }
+    }
+    const full = await this.#loader.loadFullForCommand(stream)
+    return { basis: full, decision: decide(full.state, full.revision) }
+  }
+
+  /** Computes the state after a successful append, without reading the stream if possible. */
+  async #completeAppend<Result>(
+    stream: string,
+    { basis, decision: { events, result } }: Proposal<State, Result>,
+    { revision, position, idempotent }: AppendSuccess,
+    verifyAuthor: boolean,
+  ): Promise<CommandOutcome<State, Result>> {
+    const firstRevision = revision - events.length + 1
+
+    // The store also reports success if it already had these event IDs. In that case, only the stream can tell what was stored.
+    const isOwnWrite = idempotent === false || (idempotent === 'unknown' && !verifyAuthor)
+    if (!isOwnWrite || firstRevision !== basis.revision + 1) {
+      const appended = await this.#findOwnEvents(stream, events, firstRevision)
+      return { ...(await this.#loader.load(stream)), result, appended }
+    }
+
+    const appended = events.map(({ id }) => id)
+    const recorded = events.map((event, index) => ({ ...event, stream, revision: firstRevision + index, position }))
+    const latest = this.#unlessFullStateNeeded(() => this.#loader.fold(basis, recorded))
+    if (!latest) {
+      return { ...(await this.#loader.loadFullForCommand(stream)), result, appended }
+    }
+    // EventStoreDB does not say whether it deduplicated the append, so the next read starts at the last confirmed revision.
+    const confirmed = idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? basis)
+    this.#cache.set(stream, latest, confirmed)
+    return { ...latest, result, appended }
+  }
+
+  /** Reads appended events back, and returns the IDs of the events that are stored with this process's content. */
+  async #findOwnEvents(stream: string, events: readonly EventToAppend[], firstRevision: number): Promise<readonly string[]> {
+    const storedById = new Map<string, RecordedEvent>()
+    for await (const stored of this.#store.readStream(stream, { from: firstRevision, limit: events.length })) {
+      storedById.set(stored.id, stored)
+    }
+    return events.filter((event) => hasSameContent(event, storedById.get(event.id))).map(({ id }) => id)
+  }
+
+  async #loadAfterConflict(stream: string, expectedRevision: number, actualRevision: number): Promise<VersionedState<State>> {
+    // A stream shrinks when an older backup is restored. The cached state and the snapshot then contain events that no longer exist.
+    const wasRestored = actualRevision < expectedRevision
+    if (wasRestored) {
+      this.#cache.delete(stream)
+    }
+    const current = await (wasRestored ? this.#loader.loadFullForCommand(stream) : this.#loader.load(stream))
+
+    // If the store's revision cannot be reached by reading, all events up to it were truncated. The next append must still expect it.
+    if (current.revision < actualRevision) {
+      this.#loader.reportTruncated(stream, actualRevision + 1)
+      return { ...current, revision: actualRevision }
+    }
+    return current
+  }
+
+  /** Returns undefined if `compute` needs history that compaction has removed. Any other error propagates. */
+  #unlessFullStateNeeded<Value>(compute: () => Value): Value | undefined {
+    try {
+      return compute()
+    } catch (error) {
+      if (!this.#compaction.needsFullState(error)) {
+        throw error
+      }
+      return undefined
+    }
+  }
+}
+
+/** Where the author matters, the metadata contains a random salt, so two processes never produce the same content. */
+const hasSameContent = (event: EventToAppend, stored: RecordedEvent | undefined): boolean =>
+  stored !== undefined && isDeepStrictEqual([event.data, event.metadata], [stored.data, stored.metadata])

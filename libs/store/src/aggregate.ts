@@ -1,0 +1,48 @@
+import type { RecordedEvent } from './event.js'
+
+/** The state of a stream at one revision. Readers share it, so it is never mutated. */
+export interface VersionedState<State> {
+  readonly state: State
+  /** The revision of the last event in the state, or -1 if the stream is empty. */
+  readonly revision: number
+  /** The log position of that event, or -1n if the stream is empty. */
+  readonly position: bigint
+}
+
+/** Describes one kind of aggregate: how its events become a state. */
+export interface AggregateDefinition<State> {
+  readonly initialState: () => State
+  /**
+   * Applies events in order and returns a new state. It must be pure, because readers still use the old state. It receives many events
+   * per call, because some folds are cheaper that way.
+   */
+  readonly evolve: (state: State, events: readonly RecordedEvent[]) => State
+  /** Set this if the state does not depend on earlier events. A cache miss then reads only the last event. Default: false. */
+  readonly lastEventOnly?: boolean
+  /** Default: `noCompaction`. */
+  readonly compaction?: Compaction<State>
+}
+
+/**
+ * Keeps the states of long streams small. A compacted state omits the old history that new events rarely depend on. When `evolve` or a
+ * decision does need that history, it throws, and is called again with the full state.
+ *
+ * Compacted states and snapshots are only caches. The stream is the source of truth.
+ */
+export interface Compaction<State> {
+  /** Returns the same state if nothing can be omitted. */
+  readonly compact: (state: State) => State
+  readonly isCompacted: (state: State) => boolean
+  /** Recognizes the error that `evolve` or a decision throws when it needs the omitted history. */
+  readonly needsFullState: (error: unknown) => boolean
+  /** Returns a persisted compacted state, so that a cache miss reads only the events after it. */
+  readonly loadSnapshot?: (stream: string) => VersionedState<State> | undefined
+  /** Receives both forms of the same revision after a reader has loaded the full state, so that a wrong snapshot can be detected. */
+  readonly compare?: (stream: string, compacted: State, full: State) => void
+}
+
+export const noCompaction = <State>(): Compaction<State> => ({
+  compact: (state) => state,
+  isCompacted: () => false,
+  needsFullState: () => false,
+})
