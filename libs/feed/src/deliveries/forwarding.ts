@@ -3,6 +3,7 @@ import type { Consumers, Registration } from '#feed'
 import { callbackSource, cursorOf, eventAt, first, locateCallback, shown, type RecordedCallbacks, type SentOn } from './callback-source.js'
 import { amend, deliver, standingOf } from './deliver.js'
 import { createPassOn, type ForwardResult } from './pass-on.js'
+import { SharedPause } from './pause.js'
 import { createPost, isTaken, type Answered } from './post.js'
 import { skip, type NotSkipped } from './skip.js'
 import { failingLanes } from './standing.js'
@@ -47,7 +48,11 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
 
   let pausing = new AbortController()
   let following: readonly Promise<void>[] = []
-  const start = (): void => {
+  let isStarted = false
+  const startLoops = (): void => {
+    if (!isStarted || pause.isActive) {
+      return
+    }
     pausing = new AbortController()
     const signal = AbortSignal.any([stopping.signal, pausing.signal])
     following = targets.map(async ({ name, send }) => {
@@ -67,6 +72,13 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
       })
     })
   }
+  const pause = new SharedPause({
+    suspend: () => {
+      pausing.abort()
+      return Promise.all(following)
+    },
+    resume: startLoops,
+  })
 
   /** The registered backends, each with how far it is. */
   async function* standings() {
@@ -98,13 +110,17 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
         else log(`forwarding to ${name}: there have been too many other addresses; only what is not recorded goes there`)
       }
     },
-    start,
-    /** Pauses forwarding during the work, then reads the progress of each backend again: it names rooms, which the work may rename. */
-    pausedFor: async (work: () => Promise<void>): Promise<void> => {
-      pausing.abort()
-      await Promise.all(following)
-      await work().finally(start)
+    start: (): void => {
+      if (!isStarted) {
+        isStarted = true
+        startLoops()
+      }
     },
+    /**
+     * Pauses forwarding during the task, then reloads the progress of each backend, because the task may rename the rooms in it.
+     * Calls may overlap: forwarding resumes after the last task.
+     */
+    pausedFor: (task: () => Promise<void>): Promise<void> => pause.run(task),
     /** Forwards a callback that is not recorded, without waiting for the result. */
     passOn: (callback: SentOn): void => {
       for (const target of targets) target.passOn.send(callback)

@@ -3,6 +3,7 @@ import { KeyedMutex } from '#async'
 import type { Consumers, Feed, Registration } from '#feed'
 import { attemptOf, deliver, type Attempt } from './deliver.js'
 import { feedSource, type FeedEvent } from './feed-source.js'
+import { SharedPause } from './pause.js'
 import type { Answer, Post } from './post.js'
 import { signedHeaders } from './signature.js'
 import type { RetryDelays } from './standing.js'
@@ -46,7 +47,7 @@ interface WebhooksOptions {
 
 const hour = 3_600_000
 /** Milliseconds between checks of the list of webhooks. */
-const lookEvery = 1_000
+const syncEveryMs = 1_000
 
 const endingOf = {
   gone: { state: 'paused', why: 'the target answered 410' },
@@ -110,9 +111,21 @@ export const createWebhooks = (options: WebhooksOptions) => {
     running.set(registration.id, { settings: JSON.stringify(settings), stopping, done })
   }
 
-  let isPaused = false
-  const look = async (): Promise<void> => {
-    const active = (await consumers.list()).filter((registration) => settingsOf(registration).state === 'active' && !isPaused)
+  let state: 'idle' | 'started' | 'stopped' = 'idle'
+  /** Counts the calls of `stopLoops`. A list of webhooks that was requested before such a call is outdated. */
+  let generation = 0
+
+  /** Starts and stops delivery loops so that they match the registered webhooks. */
+  const syncLoops = async (): Promise<void> => {
+    if (state !== 'started' || pause.isActive) {
+      return
+    }
+    const generationAtStart = generation
+    const registrations = await consumers.list()
+    if (generation !== generationAtStart) {
+      return
+    }
+    const active = registrations.filter((registration) => settingsOf(registration).state === 'active')
     const wanted = new Map(active.map((registration) => [registration.id, registration]))
     for (const [id, { settings, stopping }] of running) {
       const registration = wanted.get(id)
@@ -122,24 +135,49 @@ export const createWebhooks = (options: WebhooksOptions) => {
     }
     for (const registration of wanted.values()) run(registration, running.get(registration.id)?.done)
   }
+  /** Does not read the store, so it also works during an outage. */
+  const stopLoops = async (): Promise<void> => {
+    generation += 1
+    for (const { stopping } of running.values()) {
+      stopping.abort()
+    }
+    await allEnded()
+  }
 
-  const mutex = new KeyedMutex()
-  const lookAgain = (): Promise<void> => mutex.runExclusive('look', look).catch((error: Error) => log(`webhooks: ${error.message}`))
+  const syncMutex = new KeyedMutex()
+  const sync = (): Promise<void> =>
+    syncMutex.runExclusive('sync', syncLoops).catch((error: Error) => {
+      if (state !== 'stopped') {
+        log(`webhooks: ${error.message}`)
+      }
+    })
+  const activate = (): void => {
+    if (state === 'idle') {
+      state = 'started'
+    }
+  }
+  const pause = new SharedPause({ suspend: stopLoops, resume: sync })
   let timer: NodeJS.Timeout | undefined
   return {
-    start: (): void => void (timer = setInterval(() => void lookAgain(), lookEvery)),
-    /** Applies a change that this instance has made at once. */
-    changed: lookAgain,
-    /** Pauses deliveries during the work, then reads the progress of each webhook again: it names rooms, which the work may rename. */
-    pausedFor: async (work: () => Promise<void>): Promise<void> => {
-      isPaused = true
-      await lookAgain()
-      await allEnded()
-      await work().finally(() => {
-        isPaused = false
-        return lookAgain()
-      })
+    start: (): void => {
+      activate()
+      timer ??= setInterval(() => {
+        // During a store outage one sync takes many seconds. Queueing more would build a backlog.
+        if (syncMutex.lockedKeys === 0) {
+          void sync()
+        }
+      }, syncEveryMs)
     },
+    /** Applies a change that this instance has made at once. */
+    changed: (): Promise<void> => {
+      activate()
+      return sync()
+    },
+    /**
+     * Pauses deliveries during the task, then reloads each webhook and its progress, because the task may rename the rooms in them.
+     * Calls may overlap: deliveries resume after the last task.
+     */
+    pausedFor: (task: () => Promise<void>): Promise<void> => pause.run(task),
     /** Sends a CloudEvent that is not in the ledger. It shows whether the receiver can be reached, and accepts the signature. */
     test: async (registration: Registration): Promise<Attempt> => {
       const { name } = registration
@@ -157,9 +195,9 @@ export const createWebhooks = (options: WebhooksOptions) => {
       return attemptOf(await send(settingsOf(registration), [{ id, text }]), begun, id, 1)
     },
     stop: async (): Promise<void> => {
+      state = 'stopped'
       clearInterval(timer)
-      await mutex.runExclusive('look', async () => running.forEach(({ stopping }) => stopping.abort()))
-      await allEnded()
+      await stopLoops()
     },
   }
 }

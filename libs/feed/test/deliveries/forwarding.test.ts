@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { createClock } from '#store'
 import { createConsumers, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
@@ -14,7 +14,7 @@ afterEach(async () => {
 })
 
 /** A backend, and a ledger that passes callbacks on to it. @param answer the status for a body; 503 asks for two seconds */
-const given = async (answer: (body: string) => number) => {
+const given = async (answer: (body: string) => number, { isStarted = true } = {}) => {
   const taken: string[] = []
   const asked: number[] = []
   const server = createServer(async (request, response) => {
@@ -38,7 +38,9 @@ const given = async (answer: (body: string) => number) => {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/im?app=ours`
   const forwarding = createForwarding({ ...parts, urls: [url], me: undefined, log: () => undefined })
   await forwarding.register()
-  forwarding.start()
+  if (isStarted) {
+    forwarding.start()
+  }
   closing.push(forwarding.stop)
   const record = async (room: string, body: string, id: number) => {
     const callback = {
@@ -108,5 +110,51 @@ describe('callbacks that are passed on', () => {
     expect(await forwarding.ask({ ...callback, body: 'bad' })).toBeUndefined()
     forwarding.passOn({ ...callback, body: 'a gift' })
     await expect.poll(() => taken.at(-1)).toMatch('a gift')
+  })
+})
+
+describe('pausing forwarding', () => {
+  const noTask = async (): Promise<void> => undefined
+  /** A delivery loop reads the progress of its backend as soon as it starts, so these reads count the loops that were started. */
+  const setUp = async (options?: { readonly isStarted: boolean }) => {
+    const { forwarding, consumers, record, taken } = await given(() => 200, options)
+    return { forwarding, record, taken, loopStarts: vi.spyOn(consumers, 'find') }
+  }
+
+  it('resumes once, after the outer of two nested pauses', async () => {
+    const { forwarding, loopStarts, record, taken } = await setUp()
+    await forwarding.pausedFor(async () => {
+      loopStarts.mockClear()
+      await forwarding.pausedFor(noTask)
+      expect(loopStarts).not.toHaveBeenCalled()
+      await record('a', 'one', 1)
+    })
+    expect(loopStarts).toHaveBeenCalledOnce()
+    await expect.poll(() => taken).toEqual(['/im?app=ours&Sign=a one'])
+  })
+
+  it('resumes once, after the last of two overlapping pauses, even if the first one fails', async () => {
+    const { forwarding, loopStarts } = await setUp()
+    const secondTask = Promise.withResolvers<void>()
+    const first = forwarding.pausedFor(async () => {
+      loopStarts.mockClear()
+      throw new Error('failed')
+    })
+    const second = forwarding.pausedFor(() => secondTask.promise)
+    await expect(first).rejects.toThrow('failed')
+    expect(loopStarts).not.toHaveBeenCalled()
+    secondTask.resolve()
+    await second
+    expect(loopStarts).toHaveBeenCalledOnce()
+  })
+
+  it('starts one loop if pauses come before and during the start', async () => {
+    const { forwarding, loopStarts } = await setUp({ isStarted: false })
+    await forwarding.pausedFor(noTask)
+    await forwarding.pausedFor(async () => {
+      forwarding.start()
+      expect(loopStarts).not.toHaveBeenCalled()
+    })
+    expect(loopStarts).toHaveBeenCalledOnce()
   })
 })

@@ -1,5 +1,6 @@
-import { afterEach, describe, expect, it } from 'vitest'
-import { createClock, type EventStore } from '#store'
+import { setImmediate as nextRound } from 'node:timers/promises'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { createClock, StoreUnavailable, type EventStore } from '#store'
 import { createConsumers, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { recorded, write } from '../given.js'
@@ -87,3 +88,64 @@ describe('a webhook that fails', () => {
 })
 
 const ids = ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002']
+
+describe('the delivery loops of webhooks', () => {
+  const noTask = async (): Promise<void> => undefined
+  /** A delivery loop reads the progress of its webhook as soon as it starts, so these reads count the loops that were started. */
+  const setUp = async () => {
+    const { webhooks, consumers, stop } = await given(createMemoryStore(), () => 204)
+    onTestFinished(stop)
+    return { webhooks, consumers, loopStarts: vi.spyOn(consumers, 'find') }
+  }
+
+  it('resume once, after the outer of two nested pauses', async () => {
+    const { webhooks, loopStarts } = await setUp()
+    await webhooks.changed()
+    await webhooks.pausedFor(async () => {
+      loopStarts.mockClear()
+      await webhooks.pausedFor(noTask)
+      await webhooks.changed()
+      await nextRound()
+      expect(loopStarts).not.toHaveBeenCalled()
+    })
+    await nextRound()
+    expect(loopStarts).toHaveBeenCalledOnce()
+  })
+
+  it('stay stopped if a pause ends after the shutdown', async () => {
+    const { webhooks, loopStarts } = await setUp()
+    await webhooks.changed()
+    await webhooks.pausedFor(async () => {
+      await webhooks.stop()
+      loopStarts.mockClear()
+    })
+    await nextRound()
+    expect(loopStarts).not.toHaveBeenCalled()
+  })
+
+  it('can be paused while the list of webhooks cannot be read', { timeout: 10_000 }, async () => {
+    const { webhooks, consumers } = await setUp()
+    await webhooks.changed()
+    vi.spyOn(consumers, 'list').mockRejectedValue(new StoreUnavailable('down'))
+    const task = vi.fn<() => Promise<void>>(noTask)
+    await webhooks.pausedFor(task)
+    expect(task).toHaveBeenCalledOnce()
+  })
+
+  it('queue no checks behind one that hangs, and stop without waiting for it', { timeout: 10_000 }, async () => {
+    const { webhooks, consumers } = await setUp()
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const outage = Promise.withResolvers<never[]>()
+    const list = vi.spyOn(consumers, 'list').mockReturnValue(outage.promise)
+    webhooks.start()
+    vi.advanceTimersByTime(60_000)
+    outage.resolve([])
+    await nextRound()
+    expect(list).toHaveBeenCalledOnce()
+
+    list.mockReturnValue(new Promise(() => undefined))
+    vi.advanceTimersByTime(1_000)
+    await webhooks.stop()
+  })
+})
