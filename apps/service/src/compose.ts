@@ -150,6 +150,7 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
 
   const forget = (): void => {
     feed.forget()
+    rooms.pages.clear()
     // The projections of a server know only the old events.
     if (!store.findRewritten) for (const { name } of projectionDefinitions) void projections.rebuild(name)
   }
@@ -173,9 +174,17 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     derived: forgetting ? [forgetting.derived] : [directory, auditLog],
     onRewritten: forget,
     undisturbed,
+    stopping: stopping.signal,
     log: (message: string) => log('error', message),
   }
-  const erasures = createErasures({ ...erasing, cursors: feed.cursors })
+  /** The sandbox keeps its state beside the ledger. */
+  const forgetAtSandbox = async (account: string): Promise<void> => {
+    if (!settings.sandbox) return
+    await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' }).catch((error: Error) =>
+      log('warn', `the sandbox still knows the erased account: ${error.message}`),
+    )
+  }
+  const erasures = createErasures({ ...erasing, cursors: feed.cursors, onErased: forgetAtSandbox })
   const retention = createRetention({ ...erasing, directory, days: settings.retentionDays })
   const { monitor } = callbacks
   const observed = { ...adapters, settings, auditor, settlement, retention, monitor, streams, consumers, registered, forwarding, now }
@@ -183,13 +192,6 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   measure(observed)
   const operations = {
     erasures,
-    /** The stand-in of the vendor keeps its state beside the ledger. */
-    forgetAtSandbox: async (account: string) => {
-      if (!settings.sandbox) return
-      await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' }).catch((error: Error) =>
-        log('warn', `the sandbox still knows the erased account: ${error.message}`),
-      )
-    },
     /** Steps that are left to the operator after an erasure, as sentences. */
     remaining: () =>
       remainingAfterErasure({ consumers, webhooks: registered, keepsOriginals: settings.eventStore.kind === 'eventstoredb' }),

@@ -30,7 +30,6 @@ export class EraseAccountHandler implements ICommandHandler<EraseAccount> {
     if (dryRun) return { ...(await erasures.count(request.account)), remaining: await remaining() }
     const erasure = await erasures.erase(request)
     if ('refused' in erasure) return erasure
-    await this.operations.forgetAtSandbox(request.account)
     return { ...erasure, remaining: await remaining() }
   }
 }

@@ -32,6 +32,10 @@ export interface ErasuresParts {
   readonly onRewritten: () => void
   /** Does the work while nothing writes down names of rooms that it has in memory. Default: nothing does. */
   readonly undisturbed?: (work: () => Promise<void>) => Promise<void>
+  /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
+  readonly onErased?: (account: string) => Promise<void>
+  /** Ends the retries in the background. */
+  readonly stopping?: AbortSignal
   readonly log: (message: string) => void
 }
 
@@ -65,7 +69,17 @@ interface Pending extends ErasureRequest {
 }
 
 /** Takes accounts out of all that was recorded; every proof stays (docs/adr/021-…). */
-export const createErasures = ({ store, stamp, derived, cursors, onRewritten, undisturbed = (work) => work(), log }: ErasuresParts) => {
+export const createErasures = ({
+  store,
+  stamp,
+  derived,
+  cursors,
+  onRewritten,
+  onErased,
+  stopping,
+  undisturbed = (work) => work(),
+  log,
+}: ErasuresParts) => {
   const mutex = new KeyedMutex()
   const record = createErasureRecord(store, stamp, cursors)
   const append = createAppendOnce(store)
@@ -155,6 +169,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
     await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
     const change: Rewriting = { streams: [...new Set([...streams, ...places])], ids }
     await Promise.all(derived.map((one) => (isRepeated ? one.rebuild() : one.rewrite(change))))
+    await onErased?.(pending.account)
     await forgetPending(erasureId)
     onRewritten()
   }
@@ -178,6 +193,7 @@ export const createErasures = ({ store, stamp, derived, cursors, onRewritten, un
         await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
       })
       .catch((error: Error) => {
+        if (stopping?.aborted) return
         log(`erasure ${erasureId}: what was erased is still on the disk (${error.message}); it is tried again in a minute`)
         setTimeout(() => finish(erasureId), retryAfterMs).unref()
       })

@@ -2,39 +2,73 @@ import { LRUCache } from 'lru-cache'
 import { JsonText } from '#formats'
 import { isRefusal, type Refusal } from '../refusal.js'
 
-/** Of all pages that are held together. */
+/** The total size of all cached pages. */
 const maxCharacters = 8 * 1024 * 1024
 
-interface Held {
+interface CachedPage {
   readonly version: number | string
   readonly page: JsonText<unknown>
 }
 
-/** Gives a page again while its source has not changed: dashboards ask for the same pages again and again. */
+/** Caches each page until its source changes, because dashboards request the same pages repeatedly. */
 export const createPageMemory = () => {
-  const underWay = new Map<string, Promise<unknown>>()
-  const pages = new LRUCache<string, Held>({ maxSize: maxCharacters, sizeCalculation: ({ page }, key) => key.length + page.text.length })
+  const loadsInFlight = new Map<string, Promise<unknown>>()
+  const pages = new LRUCache<string, CachedPage>({
+    maxSize: maxCharacters,
+    sizeCalculation: ({ page }, key) => key.length + page.text.length,
+  })
+  /** Counts the calls of `clear`. */
+  let generation = 0
+
   /**
-   * @param asked all that the page depends on but its source
-   * @param version of the source, such as the revision of a room, from before the page is read
+   * @param keyParts everything that the page depends on, except its source
+   * @param version the version of the source before the page is read, such as the revision of a room
    */
-  return async <Page extends object>(
-    asked: readonly unknown[],
-    version: Held['version'],
+  const getOrLoad = async <Page extends object>(
+    keyParts: readonly unknown[],
+    version: CachedPage['version'],
     read: () => Promise<Page | Refusal>,
   ): Promise<JsonText<Page> | Refusal> => {
-    const key = JSON.stringify(asked)
-    const held = pages.get(key)
-    if (held?.version === version) return held.page as JsonText<Page>
-    // Requests for the same page meanwhile share this reading.
-    const readingKey = `${version} ${key}`
-    const known = underWay.get(readingKey)
-    if (known) return known as Promise<JsonText<Page> | Refusal>
-    const reading = read().then((page) => (isRefusal(page) ? (page as Refusal) : new JsonText(page as Page)))
-    underWay.set(readingKey, reading)
-    const page = await reading.finally(() => underWay.delete(readingKey))
-    if (!isRefusal(page)) pages.set(key, { version, page })
-    return page
+    const key = JSON.stringify(keyParts)
+    const cached = pages.get(key)
+    if (cached?.version === version) {
+      return cached.page as JsonText<Page>
+    }
+
+    const readAsText = async (): Promise<JsonText<Page> | Refusal> => {
+      const page = await read()
+      return isRefusal(page) ? (page as Refusal) : new JsonText(page as Page)
+    }
+    const load = async (): Promise<JsonText<Page> | Refusal> => {
+      const generationAtStart = generation
+      const page = await readAsText()
+      if (generation !== generationAtStart) {
+        // The page may contain erased data. `version` is outdated too, so the new result is not cached.
+        return readAsText()
+      }
+      if (!isRefusal(page)) {
+        pages.set(key, { version, page })
+      }
+      return page
+    }
+
+    // Concurrent requests for the same page share one load.
+    const loadKey = `${generation} ${version} ${key}`
+    if (!loadsInFlight.has(loadKey)) {
+      loadsInFlight.set(
+        loadKey,
+        load().finally(() => loadsInFlight.delete(loadKey)),
+      )
+    }
+    return loadsInFlight.get(loadKey) as Promise<JsonText<Page> | Refusal>
   }
+
+  /** Drops all pages, including those that are being loaded. Call this after events were rewritten: versions can then repeat. */
+  const clear = (): void => {
+    generation += 1
+    pages.clear()
+  }
+
+  return Object.assign(getOrLoad, { clear })
 }
 export type PageMemory = ReturnType<typeof createPageMemory>

@@ -34,3 +34,25 @@ describe('pages of a room that were read', () => {
     expect(await pages([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })
   })
 })
+
+describe('clearing the page cache', () => {
+  it('reloads a page whose version has not changed', async () => {
+    const pages = createPageMemory()
+    await pages([], 1, async () => ({ owner: 'ann' }))
+    pages.clear()
+    expect(await pages([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
+  })
+
+  it('does not return, share, or cache the result of a load that was in flight', async () => {
+    const pages = createPageMemory()
+    const slowRead = Promise.withResolvers<{ owner: string }>()
+    const reads = [slowRead.promise]
+    const read = async () => reads.pop() ?? { owner: 'carla' }
+    const before = pages([], 1, read)
+    pages.clear()
+    const after = pages([], 1, read)
+    slowRead.resolve({ owner: 'ann' })
+    const page = { text: '{"owner":"carla"}' }
+    expect([await before, await after, await pages([], 1, read)]).toEqual([page, page, page])
+  })
+})
