@@ -7,7 +7,6 @@ import { derivedFile, serveFollowers, type Log, type OpenFollowers } from '#inde
 import { openEventLog } from '#ledger/open'
 import { keepAuditLog } from '#audit'
 import type { EventLog } from '#store'
-import { keepTickShape } from '../startup/keep-tick-shape.js'
 
 /** The settings that the thread needs. */
 export type ReadSideSettings = Pick<Settings, 'eventStore' | 'dataDir'>
@@ -35,6 +34,5 @@ export const followersOf =
 const given = workerData as { readonly readSide?: ReadSideSettings } | null
 // Loaded as a thread of its own; tests load it beside what asks.
 if (given?.readSide && parentPort) {
-  keepTickShape()
   serveFollowers(parentPort, followersOf(given.readSide))
 }

@@ -1,6 +1,5 @@
 import { plainText, SettingsError, type Environment } from '#platform/settings'
 import { checkedSettings } from './checked-settings.js'
-import { keepTickShape } from './keep-tick-shape.js'
 import type { RunningService } from './start.js'
 
 export { checkedSettings } from './checked-settings.js'
@@ -16,7 +15,6 @@ const fail = (error: unknown): never => {
 
 /** Runs the service as a program: exit codes, signals, and one message when it cannot start. */
 export const run = async (env: Environment): Promise<RunningService> => {
-  keepTickShape()
   let service: RunningService | undefined
   let stopping = false
   const stop = (): void => {
