@@ -168,7 +168,16 @@ export const operations: { readonly [operationId: string]: Details } = {
   },
   receiveCallback: {
     answers: { 200: ['Ledger-Position'] },
-    problems: ['unauthorized', 'forbidden', 'payload-too-large', 'unsupported-media-type', 'too-many-requests', 'store-unavailable'],
+    problems: [
+      'unauthorized',
+      'forbidden',
+      'payload-too-large',
+      'unsupported-media-type',
+      'too-many-requests',
+      'store-unavailable',
+      'forward-target-unreachable',
+      'forward-target-timeout',
+    ],
   },
   signIn: { answers: { 200: ['Set-Cookie'] }, problems: ['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable'] },
   signOut: { answers: { 204: ['Set-Cookie'] }, problems: ['forbidden'] },

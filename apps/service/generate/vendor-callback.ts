@@ -42,7 +42,7 @@ export const callbackBody: Operation['requestBody'] = {
 
 export const callbackAnswer: JsonSchema = {
   type: 'object',
-  description: 'To a before-hook it is the answer of the first backend in LIVE_CALLBACK_FORWARD_URL, whatever that says.',
+  description: 'For a before-hook, the service relays the status and body of the first target in LIVE_CALLBACK_FORWARD_URL instead.',
   properties: { ActionStatus: text, ErrorInfo: text, ErrorCode: { type: 'integer' } },
   required: ['ActionStatus', 'ErrorInfo', 'ErrorCode'],
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { KeyedMutex } from '#async'
 import {
   addressProblem,
+  BeforeHookRelay,
   createForwarding,
   createPost,
   createWebhooks,
@@ -13,6 +14,7 @@ import {
 import { createClock } from '#store'
 import { createConsumers, createFeed } from '#feed'
 import {
+  BeforeHookRecorder,
   callbackStreams,
   createAccessLog,
   createAnomalies,
@@ -36,6 +38,7 @@ import { isPlausible } from '#room'
 import { checkpointStream, createAuditor, openCheckpointStream } from '#audit'
 import type { Adapters, Log } from './startup/adapters.js'
 import { createLineSender } from './audit/export/send-lines.js'
+import { BeforeHookService } from './callbacks/before-hook-service.js'
 import { createCallbackMonitor, openArrivals } from './callbacks/callback-monitor.js'
 import { createReaders } from './feed/readers.js'
 import { createStreams } from './feed/send-stream.js'
@@ -98,7 +101,10 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible })
   const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, askAbout })
   const arrivals = openArrivals(join(settings.dataDir, 'derived', 'callbacks.json'))
+  const beforeHookRelay = new BeforeHookRelay(settings.live.callbackForwardUrls, countForward)
+  const beforeHookRecorder = new BeforeHookRecorder(store, { sdkAppId, now }, (message) => log('error', message))
   const callbacks = {
+    beforeHooks: new BeforeHookService(read, beforeHookRelay, beforeHookRecorder, now),
     receive: receiver.receive,
     importLines: createCallbackImport(receiver, importMark, now),
     quarantine: createQuarantine(store, receiver.receive, now),

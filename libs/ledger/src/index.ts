@@ -3,6 +3,7 @@ export { createAccessLog, type Access, type AccessFilter, type AccessLog, type A
 export { createAnomalies, type Anomalies, type AnomaliesFound } from './anomalies/read-anomalies.js'
 export { createReviews, type Reviews } from './anomalies/reviews.js'
 export { beginLedger, readBeginning } from './beginning.js'
+export { BeforeHookRecorder } from './callbacks/before-hook-recorder.js'
 export { createImportMark } from './callbacks/import-mark.js'
 export { createCallbackImport, type CallbackImport, type ImportResult } from './callbacks/import-callbacks.js'
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type Replayed } from './callbacks/quarantine.js'

@@ -1,4 +1,4 @@
-import { callbackCommands } from './wire/commands.js'
+import { callbackCommands, canonicalCommand, nonBlockingSwitch } from './wire/commands.js'
 
 /** The vendor's callback configuration of an application. */
 export interface CallbackConfig {
@@ -26,9 +26,17 @@ export const callbackPath = '/callbacks/live'
 export const callbackUrlOf = (publicUrl: string, pathSecret: string | undefined): string =>
   `${publicUrl}${callbackPath}${pathSecret === undefined ? '' : `/${pathSecret}`}`
 
-export const neededCommands = ({ callbackKeep }: Pick<CallbackNeeds, 'callbackKeep'>): readonly string[] => [
-  ...new Set([...Object.values(callbackCommands), ...callbackKeep]),
-]
+/** The commands that the vendor must send, by their canonical names. Keeping the non-blocking switch must never turn it on. */
+export const neededCommands = ({ callbackKeep }: Pick<CallbackNeeds, 'callbackKeep'>): readonly string[] => {
+  const keptCommands = callbackKeep.filter((command) => command !== nonBlockingSwitch).map(canonicalCommand)
+  return [...new Set([...Object.values(callbackCommands), ...keptCommands])]
+}
+
+/** The needed commands that the vendor does not send under any of their names. */
+export const findMissingCommands = (configured: readonly string[], needs: Pick<CallbackNeeds, 'callbackKeep'>): readonly string[] => {
+  const subscribed = new Set(configured.map(canonicalCommand))
+  return neededCommands(needs).filter((command) => !subscribed.has(command))
+}
 
 /** `off` = none are sent; `other-address` = they go elsewhere; the rest go to this ledger, which refuses or lacks some. */
 export type CallbackFlaw = 'off' | 'other-address' | 'other-path-secret' | 'commands-missing' | 'unsigned' | 'other-token'
@@ -43,7 +51,7 @@ export const findCallbackFlaws = ({ url, commands, token }: CallbackConfig, need
   const { callbackPathSecret, callbackTokens } = needs
   const flaws: Readonly<Record<Exclude<CallbackFlaw, 'off' | 'other-address'>, boolean>> = {
     'other-path-secret': address !== callbackUrlOf(host, callbackPathSecret),
-    'commands-missing': neededCommands(needs).some((command) => !commands.includes(command)),
+    'commands-missing': findMissingCommands(commands, needs).length > 0,
     unsigned: callbackTokens.length > 0 && token === undefined,
     'other-token': callbackTokens.length > 0 && token !== undefined && !callbackTokens.includes(token),
   }

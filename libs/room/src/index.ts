@@ -1,5 +1,6 @@
 /** The domain: what a room's facts, requests and outcomes mean. Pure functions over plain data. */
 // The events of a room's stream.
+export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'
 export * from './events.js'
 export * from './room-stream.js'
 export * from './reviews.js'

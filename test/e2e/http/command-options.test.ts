@@ -54,7 +54,7 @@ describe('what headers ask of a command', () => {
 
 describe('what settings ask of commands and callbacks', () => {
   const secret = 'kept-secret.of-the-path'
-  const kept = 'Live.CallbackBeforeSendGift'
+  const kept = 'Live.CallbackAfterEndBattle'
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -120,12 +120,12 @@ describe('what settings ask of commands and callbacks', () => {
 
   it('given LIVE_CALLBACK_KEEP, then what it names is kept once and whole, its neighbours are not', async () => {
     const path = `/callbacks/live/${secret}`
-    const gift = { CallbackCommand: kept, RoomId: 'gifts', Operator_Account: 'anna', GiftWater: { GiftId: 'rose', Count: 3 } }
-    for (let i = 0; i < 2; i += 1) await world.callback(gift, { path }).expect(200, { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 })
-    await world.callback({ ...gift, CallbackCommand: 'Live.CallbackAfterStartBattle' }, { path }).expect(200)
+    const battle = { CallbackCommand: kept, RoomId: 'battles', Operator_Account: 'anna' }
+    for (let i = 0; i < 2; i += 1) await world.callback(battle, { path }).expect(200, { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 })
+    await world.callback({ ...battle, CallbackCommand: 'Live.CallbackAfterStartBattle' }, { path }).expect(200)
     const events = await world.store.events('callbackKept-')
     expect(events).toMatchObject([
-      { stream: `callbackKept-${kept}`, type: 'CallbackKept', metadata: { callback: { body: JSON.stringify(gift) } } },
+      { stream: `callbackKept-${kept}`, type: 'CallbackKept', metadata: { callback: { body: JSON.stringify(battle) } } },
     ])
   })
 

@@ -144,45 +144,6 @@ describe('a backend that refuses a callback for good', () => {
   })
 })
 
-describe('before-hooks', () => {
-  let world: World
-  let backend: Backend
-  let other: Backend
-  let answer: Parameters<typeof startReceiver>[0]
-  const refusal = JSON.stringify({ ActionStatus: 'OK', ErrorInfo: 'no gifts today', ErrorCode: 1 })
-  const gift = { CallbackCommand: 'Live.CallbackBeforeSendGift', RoomId: 'gifts' }
-  beforeAll(async () => {
-    backend = await startReceiver((...what) => answer!(...what))
-    other = await startReceiver(() => ({ status: 200, body: 'not asked' }))
-    world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: `${backend.url},${other.url}` })
-  })
-  afterAll(async () => {
-    await world.close()
-    await backend.close()
-    await other.close()
-  })
-
-  it('given an answer of the first backend, then that is what the vendor gets', async () => {
-    answer = () => ({ status: 200, headers: { 'Content-Type': 'application/json' }, body: refusal })
-    const { text } = await world.callback(gift).expect(200)
-    expect(text).toBe(refusal)
-    await arrived(other, 'gifts')
-  })
-
-  it.each<[string, typeof answer]>([
-    ['that fails', () => ({ status: 500, body: refusal })],
-    ['that says nothing', () => 204],
-    ['that does not answer', () => new Promise(() => undefined)],
-  ])('given a backend %s, then the vendor gets OK in time', async (_, how) => {
-    answer = how
-    const begun = performance.now()
-    const { body } = await world.callback(gift).expect(200)
-    expect(body).toEqual({ ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 })
-    // The service waits for a second and a half, a busy machine longer. An attempt elsewhere may take ten.
-    expect(performance.now() - begun).toBeLessThan(5_000)
-  })
-})
-
 describe('several backends', () => {
   it('given one that hangs and one that is new, then the others get all, and each goes on where it was', async () => {
     let hangs = true

@@ -57,7 +57,10 @@ const summary = ({ recorded, duplicate, quarantined, kept, ignored, rejected }: 
 /** Resolves when the lines are on disk. Blank ones are skipped. @param before the tally of all earlier lines */
 const importBatch = async (importer: Importer, batch: readonly Line[], before: Tally) => {
   const lines = batch.filter(({ why, text }) => why !== undefined || text.trim() !== '')
-  const results = (await importer.importLines(lines.filter(({ why }) => why === undefined).map(({ text }) => text))).values()
+  const readable = lines.filter(({ why }) => why === undefined)
+  const texts = readable.map(({ text }) => text)
+  const lineNumbers = readable.map(({ number }) => number)
+  const results = (await importer.importLines(texts, lineNumbers)).values()
   const rejected: Rejected[] = []
   const tally = { ...before }
   for (const { number, text, why } of lines) {

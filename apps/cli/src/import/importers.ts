@@ -16,7 +16,7 @@ export interface Importer {
   /** Lines that are given to it together, and their characters. */
   readonly batch: { readonly count: number; readonly size: number }
   /** @returns what became of each line, in their order, when all of them are on disk. @throws Refused */
-  importLines(lines: readonly string[]): Promise<readonly ImportResult[]>
+  importLines(lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]>
   close(): Promise<void>
 }
 
@@ -52,8 +52,8 @@ const timeoutMs = 60_000
 const tries = 10
 
 export const importThrough = ({ address, call }: Service): Importer => {
-  const send = async (lines: readonly string[]): Promise<readonly ImportResult[]> => {
-    const body = JSON.stringify({ lines })
+  const send = async (lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]> => {
+    const body = JSON.stringify({ lines, lineNumbers })
     const answer = await retry(
       () => call('/v1/callbacks/import', { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) }),
       (answer) => (answer instanceof Response ? undefined : answer.retryAfterMs),
@@ -67,10 +67,11 @@ export const importThrough = ({ address, call }: Service): Importer => {
     target: address,
     firstEvent: async () => undefined,
     batch: { count: 500, size: 120_000 },
-    importLines: async (lines) => {
+    importLines: async (lines, lineNumbers) => {
       const fits = lines.map((line) => Buffer.byteLength(JSON.stringify(line)) <= maxBytes)
       const sent = lines.filter((_, index) => fits[index])
-      const results = (sent.length > 0 ? await send(sent) : []).values()
+      const sentNumbers = lineNumbers.filter((_, index) => fits[index])
+      const results = (sent.length > 0 ? await send(sent, sentNumbers) : []).values()
       const why = `the line takes more than ${maxBytes} bytes as JSON, which no service takes: import it without --service`
       return fits.map((does) => (does ? results.next().value! : { result: 'rejected', why }))
     },

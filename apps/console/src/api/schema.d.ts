@@ -1386,6 +1386,13 @@ export interface components {
     ImportBody: {
       /** @description Lines as in the file of `room-ledger import`, each as text. */
       lines: string[]
+      /**
+       * @description The position of each line in its file. Identical before-hooks are duplicates only at the same position, so send this when a file takes several requests. Default: 1, 2, and so on.
+       * @example [
+       *       1
+       *     ]
+       */
+      lineNumbers?: number[]
     }
     ConsumerBody: {
       /** @description Where it begins: `start`, `now` (what comes after this request), behind the event of a cursor, or at a time. */
@@ -3131,7 +3138,7 @@ export interface components {
       batch: number | null
       from: string
       /** @enum {string} */
-      state: 'active' | 'paused' | 'failed'
+      state: 'active' | 'failed' | 'paused'
       /** @description Why it is not active, if no client has paused it. */
       why: string | null
       /** Format: date-time */
@@ -3164,7 +3171,7 @@ export interface components {
       batch: number | null
       from: string
       /** @enum {string} */
-      state: 'active' | 'paused' | 'failed'
+      state: 'active' | 'failed' | 'paused'
       /** @description Why it is not active, if no client has paused it. */
       why: string | null
       /** Format: date-time */
@@ -3591,6 +3598,24 @@ export interface components {
     'store-unavailable.not-ready.overloaded': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description The forward target is unreachable */
+    'forward-target-unreachable': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description The forward target timed out */
+    'forward-target-timeout': {
+      headers: {
         [name: string]: unknown
       }
       content: {
@@ -8806,7 +8831,9 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
+      502: components['responses']['forward-target-unreachable']
       503: components['responses']['store-unavailable.not-ready.overloaded']
+      504: components['responses']['forward-target-timeout']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }

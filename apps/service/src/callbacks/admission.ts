@@ -70,6 +70,9 @@ export interface AdmissionLimits {
  */
 export const usualLimits: AdmissionLimits = { callbacks: 500, bytes: 32 * 1024 * 1024 }
 
+/** Before-hooks wait for a forward target instead of the store. Their separate limit keeps a slow store from blocking gifts. */
+export const beforeHookLimits: AdmissionLimits = { callbacks: 2_000, bytes: 64 * 1024 * 1024 }
+
 /** Counts the callbacks in progress, from before the body is read until the work ends. */
 export const createAdmission = (limits: AdmissionLimits = usualLimits): Admission => {
   let callbacks = 0

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { FastifyRequest } from 'fastify'
 import type { Directory } from '#index'
-import { callbackUrlOf, neededCommands } from '#live-engine'
+import { callbackUrlOf, canonicalCommand, neededCommands } from '#live-engine'
 import { counter, gauge, histogram, onceAMinute, type Problem, type Settings } from '#platform'
 import { createClock } from '#store'
 import type { Log } from '../startup/adapters.js'
@@ -99,7 +99,7 @@ export const createCallbackMonitor = ({ settings: { live, publicUrl }, directory
       const delayMs = occurredAt === undefined ? null : Math.max(0, Date.now() - Date.parse(occurredAt))
       if (delayMs !== null) callbackLag.observe(delayMs / 1000)
       arrivals.add({ at, command: command?.slice(0, maxCommand) ?? null, sender, result, delayMs })
-      if (command !== undefined) missing.delete(command)
+      if (command !== undefined) missing.delete(canonicalCommand(command))
     },
     /** Counts a callback that was refused. @param problem its text is one of a fixed set, and holds no secret */
     refused: ({ status, message: reason }: Problem, { ip: sender, query }: FastifyRequest): void => {

@@ -1,10 +1,10 @@
 import { CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import { ApiOperation, ApiProperty, ApiTags } from '@nestjs/swagger'
-import { ArrayMaxSize, ArrayMinSize, IsArray, IsString } from 'class-validator'
+import { ApiOperation, ApiProperty, ApiPropertyOptional, ApiTags } from '@nestjs/swagger'
+import { ArrayMaxSize, ArrayMinSize, IsArray, IsInt, IsString, Min, ValidateIf } from 'class-validator'
 import { Body, Controller, Get, HttpCode, Post, Req } from '@nestjs/common'
 import type { FastifyRequest } from 'fastify'
 import type { ImportResult } from '#ledger'
-import { RequireScopes } from '#platform'
+import { invalid, RequireScopes } from '#platform'
 import { CommandWith } from '../http/messages.js'
 import { Callbacks } from '../parts.js'
 
@@ -20,6 +20,20 @@ export class ImportBody {
   @ArrayMaxSize(maxLines)
   @IsString({ each: true })
   lines!: string[]
+
+  @ApiPropertyOptional({
+    type: 'array',
+    items: { type: 'integer', minimum: 1 },
+    maxItems: maxLines,
+    example: [1],
+    description:
+      'The position of each line in its file. Identical before-hooks are duplicates only at the same position, so send this when a file takes several requests. Default: 1, 2, and so on.',
+  })
+  @ValidateIf((_body, value) => value !== undefined)
+  @IsArray()
+  @IsInt({ each: true })
+  @Min(1, { each: true })
+  lineNumbers?: number[]
 }
 
 class ImportCallbacks extends CommandWith<ImportBody, { readonly results: readonly ImportResult[] }> {}
@@ -29,8 +43,11 @@ class ImportCallbacks extends CommandWith<ImportBody, { readonly results: readon
 export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacks> {
   constructor(private readonly callbacks: Callbacks) {}
 
-  async execute({ given: { lines } }: ImportCallbacks) {
-    return { results: await this.callbacks.importLines(lines) }
+  async execute({ given: { lines, lineNumbers } }: ImportCallbacks) {
+    if (lineNumbers && lineNumbers.length !== lines.length) {
+      throw invalid('lineNumbers', 'must have one number for each line')
+    }
+    return { results: await this.callbacks.importLines(lines, lineNumbers) }
   }
 }
 

@@ -1,9 +1,11 @@
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
-import { isBeforeHook, type Forwarding } from '#feed/deliveries'
+import type { Forwarding } from '#feed/deliveries'
 import type { CallbackReceiver } from '#ledger'
 import { callbackAcknowledgement, callbackPath, testCommand, type VerifiedSender } from '#live-engine'
 import { bodyLimit, logQuietly, Problem, sendProblem, toProblem, type FailedAttempts, type Settings } from '#platform'
-import { createRounds, createSenderCheck, type Admission, type Place } from './admission.js'
+import { isBeforeHook, isBeforeHookCommand } from '#room'
+import { beforeHookLimits, createAdmission, createRounds, createSenderCheck, type Admission, type Place } from './admission.js'
+import type { BeforeHookService } from './before-hook-service.js'
 import type { CallbackMonitor } from './callback-monitor.js'
 import { headersOf, queryOf } from './request-snapshot.js'
 import { unpackBody } from './unpack-body.js'
@@ -22,7 +24,8 @@ export interface CallbackRouteParts {
   /** Limits how often a client may send a wrong `Sign` or path secret. */
   readonly failedAttempts: FailedAttempts
   readonly monitor: Pick<CallbackMonitor, 'received' | 'refused'>
-  readonly forwarding: Pick<Forwarding, 'targets' | 'ask' | 'passOn'>
+  readonly forwarding: Pick<Forwarding, 'targets' | 'passOn'>
+  readonly beforeHooks: Pick<BeforeHookService, 'handle'>
   /** Called during the request, with the operation that caused the fact. */
   readonly onCause: ((operationId: string) => void) | undefined
 }
@@ -37,7 +40,8 @@ const acknowledgement = JSON.stringify(callbackAcknowledgement)
  * sent when the fact is on disk.
  */
 export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync => {
-  const { live, receive, admission, failedAttempts, monitor, forwarding, onCause } = parts
+  const { live, receive, admission, failedAttempts, monitor, forwarding, beforeHooks, onCause } = parts
+  const beforeHookAdmission = createAdmission(beforeHookLimits)
   const checkSender = createSenderCheck(live)
   const nextRound = createRounds(perRound)
 
@@ -48,7 +52,8 @@ export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync =>
 
     const admit = (request: FastifyRequest, reply: FastifyReply): void => {
       const sender = checkSender(request)
-      const place = admission.enter(bytesToCome(request))
+      const limiter = isBeforeHookCommand(sender.command) ? beforeHookAdmission : admission
+      const place = limiter.enter(bytesToCome(request))
       if (!place) {
         logQuietly(reply.raw)
         throw new Problem({ type: 'overloaded', detail: 'Too many callbacks at once. This one was not recorded.' })
@@ -82,10 +87,21 @@ export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync =>
           monitor.received({ kind: 'test' }, testCommand, request.ip)
           return { ...callbackAcknowledgement, ReceivedFrom: request.ip }
         }
-        await nextRound()
         const sent = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0)
         const encoding = request.headers['content-encoding']
         const body = encoding === undefined ? sent : await unpackBody(sent, encoding)
+        if (isBeforeHook(sender.command, body.toString())) {
+          const { result, response } = await place.during(
+            beforeHooks.handle({
+              callback: { ...sender, receivedFrom: request.ip, body },
+              original: { query: queryOf(request.raw), headers: headersOf(request.raw), body: sent },
+              requestId: request.id,
+            }),
+          )
+          monitor.received({ kind: result }, sender.command, request.ip)
+          return reply.status(response.status).headers(response.headers).send(response.body)
+        }
+        await nextRound()
         const came = forwarding.targets.length > 0 ? { query: queryOf(request.raw), headers: headersOf(request.raw) } : undefined
         const kept = came && (body === sent ? came : { ...came, packed: sent.toString('base64') })
         const receipt = await place
@@ -97,10 +113,7 @@ export const callbackRoutes = (parts: CallbackRouteParts): FastifyPluginAsync =>
           })
         if (receipt.kind === 'refused') throw new Problem({ type: 'invalid-request', detail: `The body cannot be used: ${receipt.why}.` })
         monitor.received(receipt, sender.command, request.ip)
-        if (came && isBeforeHook(sender.command ?? '')) {
-          const answer = await forwarding.ask({ ...came, body: sent })
-          if (answer) return reply.headers(answer.headers).send(answer.body)
-        } else if (came && receipt.kind === 'ignored') forwarding.passOn({ ...came, body: sent })
+        if (came && receipt.kind === 'ignored') forwarding.passOn({ ...came, body: sent })
         if (receipt.kind === 'recorded') {
           void reply.header('Ledger-Position', receipt.position)
           if (receipt.operationId !== undefined) onCause?.(receipt.operationId)

@@ -120,6 +120,7 @@ export const createApp = async ({ settings, service, apiKeys, log, tracing }: Ht
     failedAttempts: failures('signs of callbacks'),
     monitor: service.callbacks.monitor,
     forwarding: service.deliveries.forwarding,
+    beforeHooks: service.callbacks.beforeHooks,
     onCause: tracing?.causedBy,
   })
   return {

@@ -73,6 +73,7 @@ export const startWith = async (settings: Settings): Promise<RunningService> => 
       stop: async () => {
         const allClosed = connections.close(finishWithinMs)
         await Promise.all([app.close(), endListening(), service.windDown()]).finally(allClosed)
+        await service.callbacks.beforeHooks.close()
         await service.signLastCheckpoint()
         await closeAdapters(adapters)
       },

@@ -1,5 +1,5 @@
 import { bisect, type EventStore, type RecordedEvent } from '#store'
-import type { CallbackEvidence, CallbackRequest } from '#room'
+import { isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
 import type { Item, Source } from './source.js'
 
 /** A callback as it is passed on. */
@@ -23,9 +23,6 @@ const readCursor = (cursor: string) => {
 }
 /** The cursor before the first callback. */
 export const first = 'start'
-
-/** The vendor waits for the answer to a before-hook, so it is of no use later. */
-export const isBeforeHook = (command: string): boolean => /^\w+\.CallbackBefore/i.test(command)
 
 export interface RecordedCallbacks {
   readonly store: EventStore
@@ -99,7 +96,13 @@ export const callbackSource = (callbacks: RecordedCallbacks): Source<SentOn> => 
 
 const toItem = (event: RecordedEvent): readonly Item<SentOn>[] => {
   const { request, body, command } = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
-  if (!request || body === undefined || command === undefined || isBeforeHook(command)) return []
+  if (!request || body === undefined || command === undefined) {
+    return []
+  }
+  // Earlier releases stored before-hooks with their request. Sending one again would charge for a gift twice.
+  if (isBeforeHook(command, body)) {
+    return []
+  }
   const { packed, ...came } = request
   const payload = { ...came, body: packed === undefined ? body : Buffer.from(packed, 'base64') }
   return [{ lane: event.stream, revision: event.revision, cursor: cursorOf(event), payload }]

@@ -1,10 +1,10 @@
-import { createHash } from 'node:crypto'
 import type { Consumers, Registration } from '#feed'
 import { callbackSource, cursorOf, eventAt, first, locateCallback, shown, type RecordedCallbacks, type SentOn } from './callback-source.js'
 import { amend, deliver, standingOf } from './deliver.js'
+import { nameOf, withQuery } from './forward-target.js'
 import { createPassOn, type ForwardResult } from './pass-on.js'
 import { SharedPause } from './pause.js'
-import { createPost, isTaken, type Answered } from './post.js'
+import { createPost } from './post.js'
 import { skip, type NotSkipped } from './skip.js'
 import { failingLanes } from './standing.js'
 
@@ -21,29 +21,18 @@ interface ForwardingOptions extends RecordedCallbacks {
 }
 
 const retryDelays = { first: 1_000, max: 60_000 }
-/** Milliseconds that the vendor may wait for the answer to a before-hook. */
-const hookTimeoutMs = 1_500
-/** Bytes of that answer. */
-const maxAnswer = 64 * 1024
-
-/** The name of a backend in metrics, logs and the API. It shows no query. */
-const nameOf = (url: string): string =>
-  `${new URL(url).host.replaceAll(/[^\w.-]/g, '-')}-${createHash('sha256').update(url).digest('hex').slice(0, 8)}`
-
-const withQuery = (url: string, query: string): string => url + (query && (url.includes('?') ? '&' : '?') + query)
 
 /** Forwards callbacks to the backends that received them before the ledger did. */
 export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callbacks }: ForwardingOptions) => {
   const { store, prefixes } = callbacks
   const stopping = new AbortController()
-  // Each backend, and the hooks, have connections of their own, so that one that hangs does not delay the others.
+  // Each backend has its own connections, so that one that hangs does not delay the others.
   const targets = urls.map((url) => {
     const name = nameOf(url)
     const sender = createPost(undefined)
     const send = ({ query, headers, body }: SentOn, timeoutMs?: number) => sender.post(withQuery(url, query), headers, body, { timeoutMs })
     return { url, name, sender, send, passOn: createPassOn(send, (result) => onAttempt?.(name, result), stopping.signal) }
   })
-  const hooks = createPost(undefined)
   const registrations = new Map<string, Registration>()
 
   let pausing = new AbortController()
@@ -125,16 +114,6 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
     passOn: (callback: SentOn): void => {
       for (const target of targets) target.passOn.send(callback)
     },
-    /** Asks the first backend for the answer to a before-hook. @returns undefined if none comes in time */
-    ask: async (callback: SentOn): Promise<Answered | undefined> => {
-      const [backend, ...others] = targets
-      if (!backend) return undefined
-      for (const { passOn } of others) passOn.send(callback)
-      const { query, headers, body } = callback
-      const answer = await hooks.post(withQuery(backend.url, query), headers, body, { timeoutMs: hookTimeoutMs, maxBodyBytes: maxAnswer })
-      onAttempt?.(backend.name, isTaken(answer) ? 'taken' : 'lost')
-      return isTaken(answer) && answer.said && answer.said.body.length > 0 ? answer.said : undefined
-    },
     /** Seconds for which the oldest callback has waited for each backend; 0 = none waits. @throws StoreUnavailable */
     waiting: () =>
       Array.fromAsync(standings(), async ({ name, standing: { place, lanes } }) => {
@@ -184,7 +163,7 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
     stop: async (): Promise<void> => {
       stopping.abort()
       const ended = Promise.all([...following, ...targets.map(({ passOn }) => passOn.ended())])
-      await Promise.all([hooks, ...targets.map(({ sender }) => sender)].map(({ closeAfter }) => closeAfter(ended)))
+      await Promise.all(targets.map(({ sender }) => sender.closeAfter(ended)))
     },
   }
 }

@@ -1,5 +1,6 @@
 export { addressProblem } from './allowed.js'
-export { isBeforeHook } from './callback-source.js'
+export { BeforeHookRelay, type HookResponse } from './before-hook-relay.js'
+export type { SentOn } from './callback-source.js'
 export { amend, standingOf, type Attempt } from './deliver.js'
 export { createForwarding, forwardStreams, type Forwarding } from './forwarding.js'
 export { createPost } from './post.js'

@@ -23,13 +23,8 @@ const readRetryAfter = (status: number, headers: IncomingHttpHeaders): number | 
 const readDate = (text: string): number =>
   /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)/.test(text) ? Date.parse(text.endsWith('GMT') ? text : `${text} GMT`) : NaN
 
-/** The answer of a target. Must not be logged. */
-export interface Answered {
-  readonly headers: Readonly<Record<string, string>>
-  readonly body: Buffer
-}
-/** An answer, or why there is none. `said`: only if `maxBodyBytes` was set. `retryAfter`: milliseconds for which the target wants no request. */
-export type Answer = ({ readonly status: number; readonly said?: Answered } | { readonly failure: string }) & {
+/** An answer, or why there is none. `retryAfter`: milliseconds for which the target wants no request. */
+export type Answer = ({ readonly status: number } | { readonly failure: string }) & {
   readonly retryAfter?: number | undefined
 }
 
@@ -46,8 +41,6 @@ const maxRead = 64 * 1024
 interface PostOptions {
   /** Milliseconds for the whole attempt. Default: 10,000. */
   readonly timeoutMs?: number | undefined
-  /** Maximum bytes of the answer to return. Default: none. */
-  readonly maxBodyBytes?: number
 }
 
 export interface NetworkOptions {
@@ -86,7 +79,7 @@ export const createPost = (allowed: Allowed | undefined, { lookup = dnsLookup, c
       body: string | Uint8Array,
       options: PostOptions = {},
     ): Promise<Answer> => {
-      const { timeoutMs = defaultTimeoutMs, maxBodyBytes = 0 } = options
+      const { timeoutMs = defaultTimeoutMs } = options
       // undici does not abort a request that waits for a connection: the wait ends here, and the request is not sent later.
       const overdue = Promise.withResolvers<never>()
       const stopping = new AbortController()
@@ -99,7 +92,6 @@ export const createPost = (allowed: Allowed | undefined, { lookup = dnsLookup, c
       try {
         const answering = request(url, { dispatcher: agent, method: 'POST', headers, body, signal })
         const { statusCode: status, headers: given, body: answer } = await Promise.race([answering, overdue.promise])
-        if (maxBodyBytes > 0) return { status, said: { headers: aboutBody(given), body: await readAtMost(answer, maxBodyBytes) } }
         await answer.dump({ limit: maxRead, signal }).catch(() => undefined)
         return { status, retryAfter: readRetryAfter(status, given) }
       } catch (error) {
@@ -119,21 +111,3 @@ export const createPost = (allowed: Allowed | undefined, { lookup = dnsLookup, c
   }
 }
 export type Post = ReturnType<typeof createPost>
-
-/** The headers that are needed to read the body. */
-const aboutBody = (headers: IncomingHttpHeaders): Readonly<Record<string, string>> => ({
-  'content-type': headers['content-type'] ?? 'application/json',
-  ...(headers['content-encoding'] && { 'content-encoding': headers['content-encoding'] }),
-})
-
-/** @throws Error when there is more */
-const readAtMost = async (answer: AsyncIterable<Buffer>, max: number): Promise<Buffer> => {
-  const parts: Buffer[] = []
-  let size = 0
-  for await (const part of answer) {
-    size += part.length
-    if (size > max) throw new Error('the answer is too long')
-    parts.push(part)
-  }
-  return Buffer.concat(parts)
-}

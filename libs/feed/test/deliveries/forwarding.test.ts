@@ -103,13 +103,19 @@ describe('callbacks that are passed on', () => {
     await expect.poll(async () => (await forwarding.list())[0]!.lastAnswers[0]?.callback).toBe('1@room-a')
   })
 
-  it('given a hook, then the backend says what is answered; where it refuses, nothing is', async () => {
-    const { forwarding, taken } = await given((body) => (body === 'bad' ? 500 : 200))
-    const callback = { query: '', headers: {}, body: 'may she enter?' }
-    expect((await forwarding.ask(callback))?.body.toString()).toBe('{"ErrorCode":7}')
-    expect(await forwarding.ask({ ...callback, body: 'bad' })).toBeUndefined()
-    forwarding.passOn({ ...callback, body: 'a gift' })
-    await expect.poll(() => taken.at(-1)).toMatch('a gift')
+  it('forwards an unrecorded callback', async () => {
+    const { forwarding, taken } = await given(() => 200)
+    forwarding.passOn({ query: '', headers: {}, body: 'a member entered' })
+    await expect.poll(() => taken.at(-1)).toMatch('a member entered')
+  })
+
+  it('never forwards a stored before-hook, even if only its body names the command', async () => {
+    const { taken, record } = await given(() => 200)
+    await record('a', '{"CallbackCommand":"Live.CallbackBeforeSendGift"}', 1)
+    await record('a', '{"CallbackCommand":"Live.Pk.Callback\\u0042eforeInvite"}', 2)
+    await record('a', '{"RoomName":"Live.CallbackBeforeSendGift"}', 3)
+    await expect.poll(() => taken.at(-1)).toMatch('RoomName')
+    expect(taken).toHaveLength(1)
   })
 })
 

@@ -1,4 +1,3 @@
-import type { SentCallback } from '#live-engine'
 import { readImportLine } from './import-line.js'
 import type { ImportMark } from './import-mark.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
@@ -12,14 +11,21 @@ export type ImportResult =
 /**
  * Backfills callbacks, which take the same way as those that come live.
  * @param now RFC 3339
- * @returns takes lines (JSON) and gives the result of each, in their order, when all of them are on disk
+ * @returns takes lines (JSON) and gives the result of each, in their order, when all of them are on disk. `lineNumbers` has
+ * the position of each line in its file (default: 1, 2, …), which is all that distinguishes identical before-hooks.
  */
 export const createCallbackImport =
   ({ receiveAll }: CallbackReceiver, { during }: ImportMark, now: () => string) =>
-  async (lines: readonly string[]): Promise<readonly ImportResult[]> => {
+  async (lines: readonly string[], lineNumbers?: readonly number[]): Promise<readonly ImportResult[]> => {
     const time = now()
     const read = lines.map((line) => readImportLine(line, time))
-    const sent = read.filter((line): line is SentCallback => 'body' in line)
+    const sent = read.flatMap((line, index) => {
+      if ('why' in line) {
+        return []
+      }
+      const lineNumber = lineNumbers?.[index] ?? index + 1
+      return [{ ...line, occurrence: `line ${lineNumber} ${line.receivedAt ?? ''}` }]
+    })
     const receipts = (await during(() => receiveAll(sent))).values()
     return read.map((line) => {
       if ('why' in line) return { result: 'rejected', why: line.why }

@@ -7,6 +7,7 @@ import { deriveId, metadataOfAction } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { quarantinePrefix } from '../streams.js'
 import type { CallbackReceiver, Receipt } from './receive-callbacks.js'
+import type { StoredResponse } from './set-aside.js'
 
 export interface QuarantinedCallback {
   readonly eventId: string
@@ -54,8 +55,9 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
       const { callback, recordedAt } = present(event)
       // Of an imported callback, the time of recording is not that of receipt.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === imported ? undefined : recordedAt)
-      // It is passed on from where it was kept, not once more.
-      const receipt = await receive({ ...callback, receivedAt, request: undefined })
+      const response = event.data['response'] as StoredResponse | undefined
+      // The quarantined event is the one that gets forwarded, so the replay omits the request.
+      const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })
       if (receipt.kind === 'quarantined' || receipt.kind === 'refused') return { refused: 'still-not-recognised', why: receipt.why }
       const result = receipt.kind
       const metadata = { ...metadataOfAction(by, now), $causationId: eventId }

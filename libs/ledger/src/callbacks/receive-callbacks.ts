@@ -1,9 +1,11 @@
+import { randomUUID } from 'node:crypto'
 import { createKeyedBatcher, forEachConcurrent } from '#async'
 import { createAppendOnce, chunkForAppend, StreamDeleted, type EventStore } from '#store'
 import type { CallbackFact, ReadCallback, SentCallback } from '#live-engine'
 import {
   decideFacts,
   fieldsAsked,
+  isBeforeHook,
   isUnexplained,
   latestAheadMs,
   needsAnotherLook,
@@ -12,7 +14,7 @@ import {
   type RoomState,
 } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
-import { isSetAside, setAside, streamAsideOf } from './set-aside.js'
+import { isSetAside, setAside, streamAsideOf, type BeforeHookDetails } from './set-aside.js'
 
 /**
  * What became of a callback. `refused` = it could not be read as JSON, and nothing of it is kept; `position` is that of the room's
@@ -27,6 +29,9 @@ export type Receipt =
     }
   | { readonly kind: 'duplicate' | 'kept' | 'ignored' }
   | { readonly kind: 'quarantined' | 'refused'; readonly why: string }
+
+/** The details apply only if the callback is a before-hook. Without an `occurrence`, each before-hook is a new event. */
+export type IncomingCallback = SentCallback & BeforeHookDetails
 
 export interface CallbackParts {
   readonly ledger: RoomLedger
@@ -43,7 +48,13 @@ export interface CallbackParts {
 /** The way of callbacks whose senders have been checked: read, decide, append. What it resolves to is on disk. */
 export const createCallbackReceiver = (parts: CallbackParts) => {
   const appendOnce = createAppendOnce(parts.store)
-  const read = (sent: SentCallback): ReadCallback => parts.read(sent, parts.now())
+  const read = (sent: IncomingCallback): ReadCallback & BeforeHookDetails => {
+    const callback = parts.read(sent, parts.now())
+    if (!isSetAside(callback) || !isBeforeHook(sent.command, callback.callback.body)) {
+      return callback
+    }
+    return { ...callback, occurrence: sent.occurrence ?? randomUUID(), response: sent.response }
+  }
 
   /** Records callbacks that belong to one stream, in their order. */
   const record = async (callbacks: readonly ReadCallback[]): Promise<readonly Receipt[]> => {
@@ -76,7 +87,7 @@ export const createCallbackReceiver = (parts: CallbackParts) => {
 
   return {
     /** @throws StoreUnavailable whether it is recorded is then not known: it is to be sent again */
-    receive: async (sent: SentCallback): Promise<Receipt> => {
+    receive: async (sent: IncomingCallback): Promise<Receipt> => {
       const callback = read(sent)
       return recordInTurn(streamOf(callback), callback)
     },
@@ -86,7 +97,7 @@ export const createCallbackReceiver = (parts: CallbackParts) => {
      * rooms do not wait for each other.
      * @returns what became of each, when all of them are on disk
      */
-    receiveAll: async (all: readonly SentCallback[]): Promise<readonly Receipt[]> => {
+    receiveAll: async (all: readonly IncomingCallback[]): Promise<readonly Receipt[]> => {
       const callbacks = all.map(read)
       const receipts = new Map<ReadCallback, Receipt>()
       await forEachConcurrent([...Map.groupBy(callbacks, streamOf)], async ([stream, ofStream]) => {

@@ -1,10 +1,20 @@
 import type { EventToAppend, JsonObject } from '#store'
-import type { ReadCallback } from '#live-engine'
+import { cloudRecordingChanged, type ReadCallback } from '#live-engine'
 import { deriveId, newSalt, type Stamp } from '../envelope.js'
 import { keptPrefix, quarantinePrefix } from '../streams.js'
 
+/** The response that the vendor received for a before-hook. */
+export type StoredResponse = { readonly status: number; readonly body: string }
+
+/** A before-hook has no ID or time of its own, so its content does not identify it. */
+export interface BeforeHookDetails {
+  /** Distinguishes identical hooks. The same content with the same occurrence is a duplicate. */
+  readonly occurrence?: string | undefined
+  readonly response?: StoredResponse | undefined
+}
+
 /** A callback that is no fact and is kept whole: in quarantine where it was not recognised. */
-export type CallbackSetAside = Extract<ReadCallback, { kind: 'kept' | 'unrecognised' }>
+export type CallbackSetAside = Extract<ReadCallback, { kind: 'kept' | 'unrecognised' }> & BeforeHookDetails
 
 export const isSetAside = (callback: ReadCallback): callback is CallbackSetAside =>
   callback.kind === 'kept' || callback.kind === 'unrecognised'
@@ -12,8 +22,8 @@ export const isSetAside = (callback: ReadCallback): callback is CallbackSetAside
 /** One stream for each command. */
 export const streamAsideOf = ({ kind, command }: CallbackSetAside): string => `${kind === 'kept' ? keptPrefix : quarantinePrefix}${command}`
 
-/** The event that keeps it; the same callback again, however it is written, gets the same id. */
-export const setAside = ({ sdkAppId, now }: Stamp, { kind, callback, ...data }: CallbackSetAside): EventToAppend => {
+/** Builds the event that stores the callback. A duplicate gets the same ID, however its JSON is formatted. */
+export const setAside = ({ sdkAppId, now }: Stamp, { kind, callback, occurrence, response, ...data }: CallbackSetAside): EventToAppend => {
   const { command: addressed, receivedAt, bodySha256, contentSha256 = bodySha256 } = callback
   const [category, type] = kind === 'kept' ? ['callbackKept', 'CallbackKept'] : ['callbackQuarantine', 'CallbackQuarantined']
   const recordedAt = now()
@@ -28,5 +38,11 @@ export const setAside = ({ sdkAppId, now }: Stamp, { kind, callback, ...data }: 
     sdkAppId,
     callback: callback as unknown as JsonObject,
   }
-  return { id: deriveId(category, sdkAppId, data.command, addressed, contentSha256), type, data, metadata }
+  // Only this command ignores the spelling in the query. The IDs of the other commands are released and must not change.
+  const queryCommand = kind === 'kept' && data.command === cloudRecordingChanged ? cloudRecordingChanged : addressed
+  const identity = [category, sdkAppId, data.command, queryCommand, contentSha256]
+  if (occurrence !== undefined) {
+    identity.push(occurrence)
+  }
+  return { id: deriveId(...identity), type, data: response ? { ...data, response } : data, metadata }
 }

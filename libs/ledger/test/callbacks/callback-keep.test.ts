@@ -18,8 +18,23 @@ describe('a vendor command that shall be kept', () => {
     },
   )
 
+  const recordingNames = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
+  it.each(recordingNames.flatMap((setting) => recordingNames.map((bodyCommand) => [setting, bodyCommand] as const)))(
+    'with LIVE_CALLBACK_KEEP=%s, stores a body named %s once under either name in the query',
+    async (setting, bodyCommand) => {
+      const store = createMemoryStore()
+      const { receive } = receiverOn(store, { keep: [setting] })
+      const body = JSON.stringify({ CallbackCommand: bodyCommand, EventGroupId: 3 })
+      for (const command of recordingNames) {
+        expect(await receive({ command, body, receivedFrom: '127.0.0.1' })).toEqual({ kind: 'kept' })
+      }
+      const events = await Array.fromAsync(store.readAll({ prefixes: ['callback'] }))
+      expect(events.map(({ stream }) => stream)).toEqual(['callbackKept-Live.CallbackAfterCloudRecordingChanged'])
+    },
+  )
+
   // "Recording related" was added to the vendor's list in March 2026 (tc 647/64413), and others will be.
-  it.each(['Follow.CallbackAfterCloudRecordingChanged', 'Live.CallbackAfterWhatIsYetToCome', 'Call.CallbackAfterRecordChanged'])(
+  it.each(['Live.CallbackAfterCloudRecordingChanged', 'Live.CallbackAfterWhatIsYetToCome', 'Call.CallbackAfterRecordChanged'])(
     'given LIVE_CALLBACK_KEEP names %s, then it is kept, whether this version knows it or not; its neighbour is not',
     async (command) => {
       const store = createMemoryStore()

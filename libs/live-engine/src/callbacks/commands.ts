@@ -1,7 +1,7 @@
 import type { Fact } from '#room'
 import { readRoomInfo, readStatistics } from '../room-info.js'
 import { toTextOrDigits, type FieldReader } from '../translate/field-reader.js'
-import { callbackCommands, memberStateChanged, memberStateChangedOfOtherPages, otherCallbackCommands } from '../wire/commands.js'
+import { callbackCommands, canonicalCommand, otherCallbackCommands } from '../wire/commands.js'
 import type { VendorObject } from '../wire/json.js'
 
 type RoomCommand = (typeof callbackCommands)[keyof typeof callbackCommands]
@@ -40,14 +40,12 @@ export const dispatchCallback = (
 }
 
 /** True if the list has the command, under either of the vendor's two names for it. */
-export const isNamed = (names: readonly string[], command: string): boolean =>
-  names.includes(command) || (command === memberStateChanged && names.includes(memberStateChangedOfOtherPages))
+export const isNamed = (names: readonly string[], command: string): boolean => names.some((name) => canonicalCommand(name) === command)
 
 /** One name for what the vendor calls by two. */
 const canonical = (command: string, said: string | undefined, body: VendorObject): string => {
   const { metadataSet, metadataDeleted } = callbackCommands
-  if (command === memberStateChangedOfOtherPages) return memberStateChanged
-  if (command !== metadataSet && command !== metadataDeleted) return command
+  if (command !== metadataSet && command !== metadataDeleted) return canonicalCommand(command)
   // The page of the delete names the command of the set in its address; the body distinguishes the two.
   if (isSent(body['Keys']) !== isSent(body['Metadata'])) return isSent(body['Keys']) ? metadataDeleted : metadataSet
   return said === metadataDeleted ? metadataDeleted : metadataSet

@@ -44,6 +44,21 @@ export const memberStateChanged = 'Live.CallbackAfterMemberStateChanged'
 /** Some pages use this name in the address, though not in the body (trtc 64424). */
 export const memberStateChangedOfOtherPages = 'Live.CallbackMemberStateChanged'
 
+export const cloudRecordingChanged = 'Live.CallbackAfterCloudRecordingChanged'
+/** The name on the international page (trtc 78428). */
+const cloudRecordingChangedAlias = 'Follow.CallbackAfterCloudRecordingChanged'
+
+const commandAliases: ReadonlyMap<string, string> = new Map([
+  [memberStateChangedOfOtherPages, memberStateChanged],
+  [cloudRecordingChangedAlias, cloudRecordingChanged],
+])
+
+/** The vendor has two names for some commands. Returns the name in the vendor's list of commands. */
+export const canonicalCommand = (command: string): string => commandAliases.get(command) ?? command
+
+/** A switch in the list of commands, not a callback. While it is on, the vendor allows an action whose before-hook failed (trtc 72210). */
+export const nonBlockingSwitch = 'Live.CallbackBeforeCallBackNotBlock'
+
 /** Commands of the vendor's list that state no fact about a room (trtc 64413; the last has two names: tc 647/78428, cn 269/129603). */
 export const otherCallbackCommands = [
   memberStateChanged,
@@ -53,14 +68,14 @@ export const otherCallbackCommands = [
   'Live.CallbackAfterStartBattle',
   'Live.CallbackAfterEndBattle',
   'Live.CallbackBeforeSendGift',
-  'Live.CallbackBeforeCallBackNotBlock',
+  nonBlockingSwitch,
   'Mic.CallbackAfterSeatInfoChanged',
   'Group.CallbackBeforeSendMsg',
   'Group.CallbackAfterSendMsg',
   'Follow.CallbackAfterFollowAdd',
   'Follow.CallbackAfterFollowDelete',
-  'Follow.CallbackAfterCloudRecordingChanged',
-  'Live.CallbackAfterCloudRecordingChanged',
+  cloudRecordingChangedAlias,
+  cloudRecordingChanged,
 ] as const
 
 /** No command of the vendor's: ours, for finding out whether callbacks arrive. It is acknowledged, and nothing is made of it. */

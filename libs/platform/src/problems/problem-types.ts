@@ -113,6 +113,16 @@ export const problemTypes = {
     'The vendor said OK and did not do it',
     'No callback came, and two checks of the room, at least 5 seconds apart, did not show the change. `vendor` has the OK.',
   ),
+  'forward-target-unreachable': kind(
+    502,
+    'The forward target is unreachable',
+    'The first target in `LIVE_CALLBACK_FORWARD_URL` sent no valid response to a before-hook. The hook is not retried.',
+  ),
+  'forward-target-timeout': kind(
+    504,
+    'The forward target timed out',
+    'The first target in `LIVE_CALLBACK_FORWARD_URL` did not respond to a before-hook within 1.9 s. The hook is not retried.',
+  ),
   'not-caught-up': kind(503, 'Not caught up yet', 'The answer would lack something: `minPosition`, or a part of a room. Try again.'),
   'not-ready': kind(503, 'Not ready', 'The service is starting or stopping, or something that it needs is missing; `errors` names it.'),
   'issuer-unavailable': kind(503, 'Token issuer unavailable', 'The token cannot be checked at the moment. Try again with the same token.'),

@@ -1,0 +1,73 @@
+import { describe, expect, it } from 'vitest'
+import { BeforeHookRecorder } from '#ledger'
+import { createCallbackReader } from '#live-engine'
+import { isPlausible } from '#room'
+import { StoreUnavailable, type EventStore } from '#store'
+import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
+import { BeforeHookService } from '../src/callbacks/before-hook-service.js'
+
+const command = 'Live.CallbackBeforeSendGift'
+const body = JSON.stringify({ CallbackCommand: command, RoomId: 'gifts' })
+const request = { callback: { command, body, receivedFrom: '::1' }, original: { query: '', headers: {}, body }, requestId: 'request-1' }
+const decline = { status: 200, headers: {}, body: Buffer.from('{"ErrorCode":102100}') }
+
+/** @param wrapAppend replaces each append to the store */
+const setUp = (wrapAppend: (append: () => ReturnType<EventStore['append']>) => ReturnType<EventStore['append']>) => {
+  const memory = createMemoryStore()
+  const store: EventStore = { ...memory, append: (...args) => wrapAppend(() => memory.append(...args)) }
+  const now = (): string => new Date().toISOString()
+  const errors: string[] = []
+  const recorder = new BeforeHookRecorder(store, { sdkAppId: 1, now }, (message) => errors.push(message))
+  const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep: [command], isPlausible })
+  const service = new BeforeHookService(read, { send: async () => decline, close: async () => undefined }, recorder, now)
+  return { service, errors, readEvents: () => Array.fromAsync(memory.readAll()) }
+}
+
+describe('before-hooks while the store is failing', () => {
+  it('responds while an append hangs, and stores the hook before closing', async () => {
+    const storeResumed = Promise.withResolvers<void>()
+    const { service, readEvents } = setUp((append) => storeResumed.promise.then(append))
+    expect(await service.handle(request)).toEqual({ result: 'kept', response: decline })
+    const closed = service.close()
+    storeResumed.resolve()
+    await closed
+    expect(await readEvents()).toHaveLength(1)
+  })
+
+  it.each([false, true])('stores the hook once after an outage (failed append was stored: %s)', async (wasStored) => {
+    let attempts = 0
+    const { service, errors, readEvents } = setUp(async (append) => {
+      attempts += 1
+      if (attempts > 1) {
+        return append()
+      }
+      if (wasStored) {
+        await append()
+      }
+      throw new StoreUnavailable('down')
+    })
+    expect((await service.handle(request)).response).toEqual(decline)
+    await expect.poll(() => attempts).toBe(2)
+    await service.close()
+    expect(await readEvents()).toMatchObject([{ data: { response: { status: 200, body: '{"ErrorCode":102100}' } } }])
+    expect(errors).toEqual([])
+  })
+
+  it('logs the hooks that are lost at shutdown', async () => {
+    const { service, errors } = setUp(() => Promise.reject(new StoreUnavailable('down')))
+    await service.handle(request)
+    await service.handle(request)
+    await service.close()
+    expect(errors).toEqual(['2 before-hooks got a response but were not stored: the store was unavailable at shutdown'])
+  })
+
+  it('limits the queue and logs the hooks that do not fit', async () => {
+    const { service, errors, readEvents } = setUp((append) => append())
+    const largeBody = JSON.stringify({ CallbackCommand: command, Padding: 'x'.repeat(250_000) })
+    const largeRequest = { ...request, callback: { ...request.callback, body: largeBody } }
+    await Promise.all(Array.from({ length: 140 }, () => service.handle(largeRequest)))
+    await service.close()
+    const lostCount = 140 - (await readEvents()).length
+    expect(errors).toEqual([`${lostCount} before-hooks got a response but were not stored: too many were waiting for the store`])
+  })
+})

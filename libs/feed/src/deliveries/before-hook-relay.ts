@@ -1,0 +1,107 @@
+import { Agent, request } from 'undici'
+import type { SentOn } from './callback-source.js'
+import { nameOf, withQuery } from './forward-target.js'
+import type { ForwardResult } from './pass-on.js'
+
+/** The vendor waits 2 s for our response. The timeout covers connecting, sending, and reading the whole response. */
+const timeoutMs = 1_900
+const maxResponseBytes = 1024 * 1024
+/** Per target. High enough that a hook does not spend its timeout waiting for a free connection. */
+const maxConnections = 2_000
+/** The headers that the vendor needs to read the body. */
+const relayedHeaders = ['content-type', 'content-encoding']
+
+export interface HookResponse {
+  readonly status: number
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: Buffer
+}
+
+/** `unreachable` also covers a connection that broke and a response that cannot be relayed. */
+export type RelayResult = HookResponse | 'unreachable' | 'timeout'
+
+interface Target {
+  readonly url: string
+  readonly name: string
+  readonly agent: Agent
+}
+
+/** Sends each before-hook to every forward target exactly once. It never retries, because the target may already have charged. */
+export class BeforeHookRelay {
+  private readonly targets: readonly Target[]
+  private readonly inFlight = new Set<Promise<RelayResult>>()
+
+  constructor(
+    urls: readonly string[],
+    private readonly onAttempt?: (target: string, result: ForwardResult) => void,
+  ) {
+    // Separate connection pools keep a hanging target, or a backlog of recorded callbacks, from delaying a hook.
+    this.targets = [...new Set(urls)].map((url) => ({
+      url,
+      name: nameOf(url),
+      agent: new Agent({ connections: maxConnections, allowH2: false }),
+    }))
+  }
+
+  /** @returns the result of the first target, without waiting for the others; undefined if there are no targets */
+  async send(hook: SentOn): Promise<RelayResult | undefined> {
+    const results = this.targets.map((target) => {
+      const result = this.sendTo(target, hook).finally(() => this.inFlight.delete(result))
+      this.inFlight.add(result)
+      return result
+    })
+    return results[0]
+  }
+
+  /** Waits for the hooks in flight, then closes the connections. */
+  async close(): Promise<void> {
+    await Promise.all(this.inFlight)
+    await Promise.all(this.targets.map(({ agent }) => agent.destroy()))
+  }
+
+  private async sendTo(target: Target, hook: SentOn): Promise<RelayResult> {
+    const abort = new AbortController()
+    // undici does not reject an aborted request that is still connecting, so the timeout needs its own promise.
+    const timeout = Promise.withResolvers<'timeout'>()
+    const timer = setTimeout(() => {
+      timeout.resolve('timeout')
+      abort.abort()
+    }, timeoutMs)
+    const response = post(target, hook, abort.signal).catch(() => 'unreachable' as const)
+    const result = await Promise.race([timeout.promise, response])
+    clearTimeout(timer)
+
+    const isAccepted = typeof result === 'object' && result.status < 300
+    this.onAttempt?.(target.name, isAccepted ? 'taken' : 'lost')
+    return result
+  }
+}
+
+const post = async ({ url, agent }: Target, { query, headers, body }: SentOn, signal: AbortSignal): Promise<HookResponse> => {
+  const response = await request(withQuery(url, query), { dispatcher: agent, method: 'POST', headers, body, signal })
+  const responseBody = await readBody(response.body)
+  if (response.statusCode > 599) {
+    throw new Error(`${response.statusCode} is not a valid HTTP status.`)
+  }
+  const responseHeaders: Record<string, string> = { 'content-type': 'application/json' }
+  for (const name of relayedHeaders) {
+    const [value] = [response.headers[name]].flat()
+    if (value) {
+      responseHeaders[name] = value
+    }
+  }
+  return { status: response.statusCode, headers: responseHeaders, body: responseBody }
+}
+
+const readBody = async (stream: AsyncIterable<Buffer>): Promise<Buffer> => {
+  const chunks: Buffer[] = []
+  let size = 0
+  for await (const chunk of stream) {
+    size += chunk.length
+    if (size > maxResponseBytes) {
+      throw new Error(`The response is larger than ${maxResponseBytes} bytes.`)
+    }
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks)
+}

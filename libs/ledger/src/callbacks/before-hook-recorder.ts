@@ -1,0 +1,109 @@
+import { randomUUID } from 'node:crypto'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { createAppendOnce, pauseFor, StoreUnavailable, type AppendOnce, type EventStore, type EventToAppend } from '#store'
+import type { Stamp } from '../envelope.js'
+import { setAside, streamAsideOf, type CallbackSetAside, type StoredResponse } from './set-aside.js'
+
+const retryDelayMs = 1_000
+/** Limits memory use during a store outage. Measured in characters of JSON. */
+const maxQueueSize = 32 * 1024 * 1024
+/** A longer response body is truncated, so that the event always fits in one append. */
+const maxResponseLength = 64 * 1024
+
+interface QueuedHook {
+  readonly stream: string
+  readonly event: EventToAppend
+  readonly size: number
+  /** Set after a failed append, which may have been stored anyway. */
+  isRetry: boolean
+}
+
+/** Stores before-hooks in the background, so that a slow or unavailable store never delays the response to the vendor. */
+export class BeforeHookRecorder {
+  private readonly appendNew: AppendOnce
+  /** Detects duplicates, which on EventStoreDB requires reading the whole stream. */
+  private readonly appendAgain: AppendOnce
+  private readonly closing = new AbortController()
+  private readonly queue = new Set<QueuedHook>()
+  private queueSize = 0
+  private droppedCount = 0
+  private draining: Promise<void> | undefined
+
+  constructor(
+    store: EventStore,
+    private readonly stamp: Stamp,
+    private readonly logError: (message: string) => void,
+  ) {
+    this.appendNew = createAppendOnce(store, { repeats: false })
+    this.appendAgain = createAppendOnce(store)
+  }
+
+  /** Queues the hook as a new event, even if an identical hook is already stored. */
+  record(hook: CallbackSetAside, { status, body }: StoredResponse): void {
+    const response = { status, body: body.slice(0, maxResponseLength).toWellFormed() }
+    const event = setAside(this.stamp, { ...hook, occurrence: randomUUID(), response })
+    const size = JSON.stringify(event).length
+    if (this.queueSize + size > maxQueueSize) {
+      this.droppedCount += 1
+      return
+    }
+    this.queue.add({ stream: streamAsideOf(hook), event, size, isRetry: false })
+    this.queueSize += size
+    this.draining ??= this.drain()
+  }
+
+  /** Makes a last attempt to store the queued hooks, and logs how many are lost. */
+  async close(timeoutMs: number): Promise<void> {
+    this.closing.abort()
+    await Promise.race([this.draining, sleep(timeoutMs, undefined, { ref: false })])
+    if (this.queue.size > 0) {
+      this.logLoss(this.queue.size, 'the store was unavailable at shutdown')
+    }
+  }
+
+  private async drain(): Promise<void> {
+    // Lets the response go out first, and lets hooks that arrive together share a commit.
+    await nextTurn()
+    while (this.queue.size > 0) {
+      const isLastAttempt = this.closing.signal.aborted
+      const byStream = Map.groupBy(this.queue, ({ stream }) => stream)
+      const results = await Promise.all([...byStream].map(([stream, hooks]) => this.append(stream, hooks)))
+      if (this.droppedCount > 0) {
+        this.logLoss(this.droppedCount, 'too many were waiting for the store')
+        this.droppedCount = 0
+      }
+      if (results.includes('unavailable')) {
+        if (isLastAttempt) {
+          break
+        }
+        await pauseFor(retryDelayMs, this.closing.signal)
+      }
+    }
+    this.draining = undefined
+  }
+
+  private async append(stream: string, hooks: readonly QueuedHook[]): Promise<'done' | 'unavailable'> {
+    const append = hooks.some(({ isRetry }) => isRetry) ? this.appendAgain : this.appendNew
+    const events = hooks.map(({ event }) => event)
+    try {
+      await append(stream, events)
+    } catch (error) {
+      if (error instanceof StoreUnavailable) {
+        for (const hook of hooks) {
+          hook.isRetry = true
+        }
+        return 'unavailable'
+      }
+      this.logLoss(hooks.length, (error as Error).message)
+    }
+    for (const hook of hooks) {
+      this.queue.delete(hook)
+      this.queueSize -= hook.size
+    }
+    return 'done'
+  }
+
+  private logLoss(count: number, reason: string): void {
+    this.logError(`${count} before-hooks got a response but were not stored: ${reason}`)
+  }
+}

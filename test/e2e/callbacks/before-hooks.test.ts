@@ -1,0 +1,207 @@
+import { request as httpRequest } from 'node:http'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { gzipSync } from 'node:zlib'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { startReceiver } from '../../support/receiver.js'
+import type { StoredEvent } from '../../support/test-store.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
+
+type Backend = Awaited<ReturnType<typeof startReceiver>>
+type Respond = NonNullable<Parameters<typeof startReceiver>[0]>
+
+const giftCommand = 'Live.CallbackBeforeSendGift'
+const approval = '{"ActionStatus":"OK","ErrorInfo":"","ErrorCode":0}'
+const decline = '{"ActionStatus":"OK","ErrorInfo":"balance too low","ErrorCode":102100}'
+const giftIn = (roomId: string) => ({ CallbackCommand: giftCommand, RoomId: roomId, GiftWater: { GiftId: 'rose', Count: 1 } })
+
+/** Uses fetch, because a relayed response does not have to match the OpenAPI document. */
+const send = async (world: World, body: object | string, command = giftCommand): Promise<{ status: number; body: string }> => {
+  const { url } = world.callback('', { command })
+  const response = await fetch(url, { method: 'POST', body: typeof body === 'string' ? body : JSON.stringify(body) })
+  return { status: response.status, body: await response.text() }
+}
+
+const readStored = async (world: World, marker: string): Promise<StoredEvent[]> => {
+  const events = await world.store.events('callback')
+  return events.filter(({ metadata }) => JSON.stringify(metadata['callback'] ?? '').includes(marker))
+}
+const waitForStored = (world: World, marker: string, count: number): Promise<StoredEvent[]> =>
+  eventually(
+    () => readStored(world, marker),
+    ({ length }) => length >= count,
+  )
+const countRequests = ({ deliveries }: Backend, marker: string): number => deliveries.filter(({ body }) => body.includes(marker)).length
+
+describe('before-hooks with forward targets', () => {
+  let world: World
+  let first: Backend
+  let second: Backend
+  let respond: Respond
+  beforeAll(async () => {
+    first = await startReceiver((...request) => respond(...request))
+    second = await startReceiver(({ body }) => (body.includes('CallbackBefore') ? 500 : 204))
+    world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: `${first.url},${second.url}`, LIVE_CALLBACK_KEEP: giftCommand })
+  })
+  beforeEach(() => {
+    respond = () => ({ status: 200, body: decline })
+  })
+  afterAll(async () => {
+    await world.close()
+    await first.close()
+    await second.close()
+  })
+
+  it.each([
+    [200, decline],
+    [200, ''],
+    [204, ''],
+    [403, 'Forbidden'],
+    [500, approval],
+    [503, '<html>down</html>'],
+  ])('relays and stores status %i with body %j', async (status, body) => {
+    const roomId = `relay-${status}-${body.length}`
+    respond = () => ({ status, body })
+    expect(await send(world, giftIn(roomId))).toEqual({ status, body })
+    const [event] = await waitForStored(world, roomId, 1)
+    expect(event!.data).toEqual({ command: giftCommand, response: { status, body } })
+  })
+
+  it('relays a decline that takes 1.6 s', async () => {
+    respond = () => sleep(1_600, { status: 200, body: decline })
+    expect(await send(world, giftIn('slow'))).toEqual({ status: 200, body: decline })
+  })
+
+  it('responds with 504 when the target does not respond in time', async () => {
+    respond = () => new Promise(() => undefined)
+    const { body, text } = await world.callback(giftIn('hanging')).expect(504)
+    expect(body.type).toBe('/problems/forward-target-timeout')
+    const [event] = await waitForStored(world, 'hanging', 1)
+    expect(event!.data['response']).toEqual({ status: 504, body: text })
+  })
+
+  it('responds with 502 when the target is down', async () => {
+    await first.refuse()
+    const response = await Promise.resolve(world.callback(giftIn('down'))).finally(first.listenAgain)
+    expect(response.body).toMatchObject({ status: 502, type: '/problems/forward-target-unreachable' })
+  })
+
+  it('does not resend when a reused connection is reset', async () => {
+    await send(world, giftIn('warm-up'))
+    respond = () => 'reset'
+    expect((await send(world, giftIn('reset'))).status).toBe(502)
+    expect(countRequests(first, '"reset"')).toBe(1)
+  })
+
+  it('sends concurrent hooks without queueing them behind each other', async () => {
+    const count = 50
+    const allArrived = Promise.withResolvers<void>()
+    respond = async () => {
+      if (countRequests(first, 'concurrent') === count) {
+        allArrived.resolve()
+      }
+      await allArrived.promise
+      return { status: 200, body: decline }
+    }
+    const responses = await Promise.all(Array.from({ length: count }, () => send(world, giftIn('concurrent'))))
+    expect(responses).toEqual(Array.from({ length: count }, () => ({ status: 200, body: decline })))
+  })
+
+  it('sends every kind of before-hook to each target exactly once', async () => {
+    const hooks: [marker: string, queryCommand: string, body: string][] = [
+      ['once-kept', giftCommand, JSON.stringify(giftIn('once-kept'))],
+      ['once-message', 'Group.CallbackBeforeSendMsg', '{"CallbackCommand":"Group.CallbackBeforeSendMsg","GroupId":"once-message"}'],
+      ['once-unknown', 'Live.Pk-2.CallbackBeforeInvite', '{"CallbackCommand":"Live.Pk-2.CallbackBeforeInvite","RoomId":"once-unknown"}'],
+      ['once-array', giftCommand, '["once-array","CallbackBefore"]'],
+      ['once-body-only', '', JSON.stringify(giftIn('once-body-only'))],
+      ['once-mismatch', 'Live.CallbackAfterDestroyRoom', JSON.stringify(giftIn('once-mismatch'))],
+    ]
+    for (const [, command, body] of hooks) {
+      expect(await send(world, body, command)).toEqual({ status: 200, body: decline })
+    }
+    await waitForStored(world, 'once-', 5)
+    // Other unrecorded callbacks are retried after 3 s.
+    await sleep(3_500)
+    for (const [marker] of hooks) {
+      expect([marker, countRequests(first, marker), countRequests(second, marker)]).toEqual([marker, 1, 1])
+    }
+  })
+
+  it('rejects a body that is not JSON without forwarding it', async () => {
+    expect((await send(world, 'not-json')).status).toBe(400)
+    expect(countRequests(first, 'not-json')).toBe(0)
+  })
+
+  it('relays a compressed response and stores it decompressed', async () => {
+    respond = () => ({ status: 200, headers: { 'Content-Encoding': 'gzip' }, body: gzipSync(decline) })
+    expect(await send(world, giftIn('compressed'))).toEqual({ status: 200, body: decline })
+    const [event] = await waitForStored(world, 'compressed', 1)
+    expect(event!.data['response']).toEqual({ status: 200, body: decline })
+  })
+
+  it('relays while the in-flight limit for recorded callbacks is reached', async () => {
+    const otherCallback = { CallbackCommand: 'Live.CallbackAfterStartBattle' }
+    const { url } = world.callback(otherCallback)
+    // Each unfinished upload reserves 256 KiB of the 32 MiB limit.
+    const uploads = Array.from({ length: 130 }, () => httpRequest(url, { method: 'POST', headers: { 'Content-Length': 256 * 1024 } }))
+    try {
+      for (const upload of uploads) {
+        upload.on('error', () => undefined).flushHeaders()
+      }
+      await expect.poll(async () => (await send(world, otherCallback, otherCallback.CallbackCommand)).status).toBe(503)
+      expect(await send(world, giftIn('overloaded'))).toEqual({ status: 200, body: decline })
+    } finally {
+      for (const upload of uploads) {
+        upload.destroy()
+      }
+    }
+  })
+
+  it('relays and stores a hook that is in flight at shutdown', async () => {
+    respond = () => sleep(500, { status: 200, body: decline })
+    const response = send(world, giftIn('shutdown'))
+    await expect.poll(() => countRequests(first, 'shutdown'), { interval: 5 }).toBe(1)
+    await world.restart()
+    expect(await response).toEqual({ status: 200, body: decline })
+    expect(await readStored(world, 'shutdown')).toMatchObject([{ data: { response: { status: 200, body: decline } } }])
+  })
+})
+
+describe('before-hooks without forward targets', () => {
+  let world: World
+  beforeAll(async () => {
+    world = await createWorld({ LIVE_CALLBACK_KEEP: giftCommand })
+  })
+  afterAll(() => world.close())
+
+  it('stores identical gifts as separate events with the response', async () => {
+    await Promise.all([1, 2, 3].map(() => world.callback(giftIn('identical')).expect(200, approval)))
+    await world.restart()
+    const events = await readStored(world, 'identical')
+    expect(events.map(({ data }) => data['response'])).toEqual([1, 2, 3].map(() => ({ status: 200, body: approval })))
+  })
+
+  it('replays each quarantined hook once and keeps its response', async () => {
+    const command = 'Live.CallbackBeforeTakeSeat'
+    const hook = { CallbackCommand: command, RoomId: 'replayed' }
+    await world.callback(hook).expect(200)
+    await world.callback(hook).expect(200)
+    await world.restart({ LIVE_CALLBACK_KEEP: `${giftCommand},${command}` })
+    const quarantined = await readStored(world, 'replayed')
+    for (const { id } of [...quarantined, ...quarantined]) {
+      await world.api('post', `/v1/quarantine/${id}/replay`).expect(200)
+    }
+    const kept = await world.store.events(`callbackKept-${command}`)
+    expect(kept.map(({ data }) => data['response'])).toEqual([1, 2].map(() => ({ status: 200, body: approval })))
+  })
+
+  it('deduplicates imported hooks by line number', async () => {
+    const line = JSON.stringify({ body: giftIn('imported'), receivedAt: '2026-03-26T17:29:16.000Z' })
+    const importLines = (body: object) => world.api('post', '/v1/callbacks/import').send(body)
+    await importLines({ lines: [line, line] }).expect(200)
+    await importLines({ lines: [line, line] }).expect(200)
+    expect(await readStored(world, 'imported')).toHaveLength(2)
+    await importLines({ lines: [line, line], lineNumbers: [2, 3] }).expect(200)
+    expect(await readStored(world, 'imported')).toHaveLength(3)
+    await importLines({ lines: [line, line], lineNumbers: [4] }).expect(400)
+  })
+})
