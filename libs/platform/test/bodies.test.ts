@@ -179,7 +179,10 @@ describe('queries', () => {
 
   it('given known parameters once, then they get through as text', async () => {
     expect((await running.http.get('/v1/things?q=12')).body).toEqual({ q: '12' })
-    expect((await running.http.get('/v1/things?q=')).body).toEqual({ q: '' })
+  })
+
+  it.each(['', '%20', '+%09'])('treats the blank parameter q=%s as absent', async (blank) => {
+    expect((await running.http.get(`/v1/things?q=${blank}`).expect(200)).body).toEqual({})
   })
 
   it.each(['q=1&q=1', 'q=1&%71=2', 'q=1&x=1&q='])('given a parameter twice, as in %s, then 400 says so', async (query) => {

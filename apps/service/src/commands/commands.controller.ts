@@ -135,7 +135,11 @@ class ChangeOwnerHandler implements ICommandHandler<ChangeOwner> {
   }
 }
 
-export class DestroyRoom extends CommandWith<{ roomId: string; query: Reasoned; asked: Asked }, Operation | Refusal> {}
+class DestroyRoomQuery extends Reasoned {
+  /** The reason is recorded as sent, and is part of the request that an Idempotency-Key identifies. */
+  static readonly keepsBlankValues = true
+}
+export class DestroyRoom extends CommandWith<{ roomId: string; query: DestroyRoomQuery; asked: Asked }, Operation | Refusal> {}
 
 @CommandHandler(DestroyRoom)
 class DestroyRoomHandler implements ICommandHandler<DestroyRoom> {
@@ -198,7 +202,7 @@ export class CommandsController {
   @ApiOperation({ summary: 'Dissolve a room' })
   async destroyRoom(
     @RoomId() roomId: string,
-    @Query() query: Reasoned,
+    @Query() query: DestroyRoomQuery,
     @AskedBy() asked: Asked,
     @Res({ passthrough: true }) reply: FastifyReply,
   ) {

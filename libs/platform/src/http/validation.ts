@@ -30,9 +30,23 @@ class StrictValidationPipe extends ValidationPipe {
     const text = JSON.stringify(value)
     const before = known.get(text)
     if (before) return before
-    const query = Object.freeze((await this.check(value, metadata)) as object)
+    const query = Object.freeze((await this.checkQuery(value as object, metadata)) as object)
     if (text.length <= maxQueryText) known.set(text, query)
     return query
+  }
+
+  /**
+   * Treats a blank parameter as absent, because dashboards send one when a field is cleared. The query must also be valid as sent, so
+   * an unknown parameter is still rejected, and a blank `dryRun` never falls back to the destructive default.
+   */
+  private async checkQuery(query: object, metadata: ArgumentMetadata): Promise<unknown> {
+    const validated = await this.check(query, metadata)
+    const parameters = Object.entries(query)
+    const nonBlankParameters = parameters.filter(([, value]) => !isBlank(value))
+    if (nonBlankParameters.length === parameters.length || keepsBlankValues(metadata.metatype)) {
+      return validated
+    }
+    return this.check(Object.fromEntries(nonBlankParameters), metadata)
   }
 
   private async check(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
@@ -59,6 +73,12 @@ class StrictValidationPipe extends ValidationPipe {
 
 /** A body of which nothing is required says so, and need not be sent: `static readonly isOptional = true`. */
 const isOptional = (type: ArgumentMetadata['metatype']): boolean => (type as { readonly isOptional?: boolean }).isOptional === true
+
+const isBlank = (value: unknown): boolean => typeof value === 'string' && value.trim() === ''
+
+/** A query whose parameters are data, not filters, declares `static readonly keepsBlankValues = true`. */
+const keepsBlankValues = (type: ArgumentMetadata['metatype']): boolean =>
+  (type as { readonly keepsBlankValues?: boolean }).keepsBlankValues === true
 
 const toProblem = (problems: readonly ValidationError[]): Problem => {
   const fields = problems.flatMap((problem) => flatten(problem, ''))
