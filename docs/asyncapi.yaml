@@ -1118,6 +1118,9 @@ components:
           type: string
         newOwner:
           type: string
+        isCloudRecordEnabled:
+          type: boolean
+          description: Whether the vendor records the room. Only a create sets it, and the vendor never reports it.
       additionalProperties: false
       description: 'The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update.'
     Requester:

@@ -1,7 +1,7 @@
 import type { RoomInfo, Statistics } from '#room'
 import type { FieldReader } from './translate/field-reader.js'
 import { readCreateTime, toRfc3339 } from './translate/time.js'
-import type { VendorRoomInfo, VendorStatistic } from './wire/requests.js'
+import type { VendorNewRoomInfo, VendorRoomInfo, VendorStatistic } from './wire/requests.js'
 
 type Kind = 'text' | 'flag' | 'integer' | 'integers'
 
@@ -49,6 +49,16 @@ const settable = [
 
 export type SettableInfo = Pick<RoomInfo, (typeof settable)[number]>
 
+/** The attributes that a create may set. */
+export interface NewRoomInfo extends Omit<SettableInfo, 'notice'> {
+  /** For the `AudioSalon` and `Karaoke` templates. A video template may override it. */
+  readonly maxSeatCount?: number
+  /** Defaults to true, which makes the room eligible for the vendor's automatic recording. */
+  readonly isUnlimitedRoomEnabled?: boolean
+  /** Takes effect only with `isUnlimitedRoomEnabled`. If omitted, the recording setting in the vendor's console applies. */
+  readonly isCloudRecordEnabled?: boolean
+}
+
 /** The attributes that an answer or callback names; the others are absent. */
 export const readRoomInfo = (reader: FieldReader): RoomInfo =>
   said(infoEntries.map(([name, [vendorName, kind]]) => [name, reader[kind](vendorName)]))
@@ -82,6 +92,18 @@ export const readRoom = (reader: FieldReader, asked?: string): VendorRoom | unde
 
 /** The attributes under the vendor's names; nothing that its pages do not list. */
 export const toVendorInfo = (info: SettableInfo): VendorRoomInfo => said(settable.map((name) => [infoFields[name][0], info[name]]))
+
+/** The attributes of a create under the vendor's names. */
+export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
+  const { Notice: _notice, ...sharedFields } = toVendorInfo(info)
+  const createOptions = said([
+    ['MaxSeatCount', info.maxSeatCount],
+    // The REST API defaults to false, but the vendor's own clients send true, and our rooms should behave like theirs.
+    ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? true],
+    ['IsCloudRecordEnabled', info.isCloudRecordEnabled],
+  ])
+  return { ...sharedFields, ...createOptions }
+}
 
 /** Leaves out undefined values. */
 export const said = (entries: readonly (readonly [string, unknown])[]): object => {

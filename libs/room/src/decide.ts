@@ -9,7 +9,7 @@ import {
   type Request,
   type RoomEventMetadata,
 } from './events.js'
-import { equalFields, fieldsCarried } from './evidence.js'
+import { equalFields, fieldsCarried, getBindingParameters } from './evidence.js'
 import { evolveOperations, isOpen, requestTypes, type Operation } from './operations.js'
 import { contentOf, placeNewest } from './room.js'
 import { compareMoments, momentOf, orderOf, placeFacts, type Order } from './timeline.js'
@@ -152,7 +152,7 @@ const requestsMetBy = ({ operations }: Pick<RoomState, 'operations'>, { ours, oc
 }
 
 const fulfils = (fact: Fact, { kind, parameters, seen }: Operation): boolean => {
-  const { owner, newOwner, ...asked } = parameters
+  const { owner, newOwner, ...asked } = getBindingParameters(parameters)
   switch (fact.type) {
     case 'RoomCreated':
       return kind === 'create-room' && (owner ?? fact.data.owner) === fact.data.owner && agrees(asked, fact.data.info)

@@ -12,7 +12,7 @@ export interface RoomInfo {
   readonly isPublicVisible?: boolean
   readonly takeSeatMode?: string
   readonly notice?: string
-  // The rest is only ever read from the vendor, never asked for (`seatTemplate`: on create).
+  // An update cannot set the remaining fields. A create can set `seatTemplate`, `maxSeatCount`, and `isUnlimitedRoomEnabled`.
   readonly roomType?: string
   readonly seatTemplate?: string
   readonly isSeatEnabled?: boolean
@@ -50,6 +50,8 @@ export interface Requester {
 export interface OperationParameters extends RoomInfo {
   readonly owner?: string
   readonly newOwner?: string
+  /** Whether the vendor records the room. Only a create sets it, and the vendor never reports it. */
+  readonly isCloudRecordEnabled?: boolean
 }
 
 interface RequestData {

@@ -21,6 +21,15 @@ export interface Look {
 export const fieldsAsked = ({ kind, parameters }: Asked): readonly string[] =>
   kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
 
+/**
+ * The parameters that the vendor's room must match. The vendor documents `maxSeatCount` only for audio templates, so a different seat
+ * count in a video room does not mean that the create failed.
+ */
+export const getBindingParameters = (parameters: OperationParameters): OperationParameters => {
+  const { maxSeatCount: _, ...withoutSeatCount } = parameters
+  return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
+}
+
 /** The requested fields that a fact shows to be as asked. */
 export const fieldsShown = ({ kind, parameters }: Asked, fact: Fact): readonly string[] => {
   const { newOwner, owner, ...info } = parameters
@@ -160,7 +169,8 @@ const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: Look): rea
   const said: Record<string, unknown> = { ...info, owner, newOwner: owner }
   const isOtherwise = (field: string): boolean =>
     !exists || (said[field] !== undefined && !sameValue(said[field], valueAsked(operation, field)))
-  return fieldsAsked(operation).filter((field) => !seen.includes(field) && isOtherwise(field))
+  const bindingFields = fieldsAsked({ kind, parameters: getBindingParameters(operation.parameters) })
+  return bindingFields.filter((field) => !seen.includes(field) && isOtherwise(field))
 }
 
 /**

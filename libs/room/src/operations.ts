@@ -177,6 +177,9 @@ const wholeAnswers: Partial<Record<OperationKind, Fact['type']>> = {
   'destroy-room': 'RoomDestroyed',
 }
 
+/** Options of a create that its callback may omit or override. No read follows that callback, so they stay unverified. */
+const createOptions: ReadonlySet<string> = new Set(['maxSeatCount', 'isUnlimitedRoomEnabled', 'isCloudRecordEnabled'])
+
 const confirm = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
   const { source, occurredAt, recordedAt, attribution = 'unique' } = event.metadata
   const isLook = event.type === 'RoomObserved'
@@ -189,13 +192,13 @@ const confirm = (operation: Operation, event: RecordedFact, operations: readonly
   const missing = fieldsAsked(operation).filter((field) => !seen.includes(field))
   // The fields of an update may come apart, and what a look found changed is only part of what the look itself will show.
   if (missing.length > 0 && !isLook && event.type !== wholeAnswers[operation.kind]) return { ...operation, seen }
-  const unverified = isLook && missing.length > 0 && { unverified: missing }
+  const unverified = isLook ? missing : missing.filter((field) => createOptions.has(field))
   return {
     ...operation,
     status: 'confirmed',
     seen,
     cause: null,
-    confirmation: { eventId: event.id, source, occurredAt, recordedAt, attribution, ...unverified },
+    confirmation: { eventId: event.id, source, occurredAt, recordedAt, attribution, ...(unverified.length > 0 && { unverified }) },
   }
 }
 

@@ -1330,6 +1330,12 @@ export interface components {
       seatTemplate: string
       /** @description Owner account; default: the admin account. At most 32 bytes. */
       owner?: string
+      /** @description Number of seats for the AudioSalon and Karaoke templates. A video template may override it. */
+      maxSeatCount?: number
+      /** @description Enables stream mixing for large audiences. Defaults to true, as in the vendor's own tools, which makes the room eligible for the vendor's automatic recording. The vendor bills for recording. */
+      isUnlimitedRoomEnabled?: boolean
+      /** @description Whether the vendor records the room. Takes effect only if isUnlimitedRoomEnabled is true. If omitted, the recording setting in the vendor's console applies. */
+      isCloudRecordEnabled?: boolean
       /** @description Name of the room. At most 100 bytes. */
       roomName?: string
       /** @description How many members fit in */
@@ -2024,6 +2030,8 @@ export interface components {
     OperationParameters: {
       owner?: string
       newOwner?: string
+      /** @description Whether the vendor records the room. Only a create sets it, and the vendor never reports it. */
+      isCloudRecordEnabled?: boolean
       roomName?: string
       maxMemberCount?: number
       isMessageDisabled?: boolean

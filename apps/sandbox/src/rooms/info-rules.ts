@@ -21,7 +21,7 @@ const integer =
   }
 
 /** Limits in bytes as the create and update pages print them (tc 647/63401, cn 647/110037); none is printed for CustomInfo. */
-const rules: { readonly [Name in keyof RoomInfo]: Rule } = {
+const rules: Readonly<Record<keyof RoomInfo, Rule>> = {
   RoomName: text(limits.roomNameBytes),
   CoverURL: text(limits.coverUrlBytes),
   BackgroundURL: text(200),
@@ -35,6 +35,7 @@ const rules: { readonly [Name in keyof RoomInfo]: Rule } = {
   IsPublicVisible: flag,
   IsSeatEnabled: flag,
   IsUnlimitedRoomEnabled: flag,
+  IsCloudRecordEnabled: flag,
   TakeSeatMode: (value, name) => {
     if (value !== 'FreeToTake' && value !== 'ApplyToTake') throw illegal(`${name} must be FreeToTake or ApplyToTake`)
   },
@@ -46,7 +47,7 @@ const rules: { readonly [Name in keyof RoomInfo]: Rule } = {
 
 const allFields = Object.keys(rules) as (keyof RoomInfo)[]
 export const createFields = allFields.filter((name) => name !== 'Notice')
-const fixed: readonly (keyof RoomInfo)[] = ['BackgroundURL', 'SeatTemplate', 'MaxSeatCount', 'IsSeatEnabled']
+const fixed: readonly (keyof RoomInfo)[] = ['BackgroundURL', 'SeatTemplate', 'MaxSeatCount', 'IsSeatEnabled', 'IsCloudRecordEnabled']
 export const updateFields = allFields.filter((name) => !fixed.includes(name))
 
 /** Takes the named fields that are there, checked. Fields of other names are passed over, as the vendor does with what it does not know. */

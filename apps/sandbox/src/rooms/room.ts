@@ -2,7 +2,7 @@ import type { VendorRoomInfo } from '#live-engine/wire'
 
 type NotSettable = 'RoomId' | 'RoomType' | 'Owner_Account' | 'CreateTime' | 'ViewCount'
 /** The attributes of a room, in the wire's own names and units. */
-export type RoomInfo = Required<Omit<VendorRoomInfo, NotSettable>>
+export type RoomInfo = Required<Omit<VendorRoomInfo, NotSettable>> & { readonly IsCloudRecordEnabled?: boolean }
 
 /** The account that does something, and its client. `platform` is the callback's OptPlatform. */
 export interface Actor {

@@ -87,6 +87,22 @@ class NewRoomFields {
   @Name(48, 'Room id') roomId: string
   @Name(64, "The vendor's seat template, e.g. VideoDynamicGrid9Seats") seatTemplate: string
   @OptionalName(32, 'Owner account; default: the admin account') owner?: string
+
+  @OptionalInteger('Number of seats for the AudioSalon and Karaoke templates. A video template may override it.', {
+    ...integers,
+    minimum: 1,
+  })
+  maxSeatCount?: number
+
+  @OptionalFlag(
+    "Enables stream mixing for large audiences. Defaults to true, as in the vendor's own tools, which makes the room eligible for the vendor's automatic recording. The vendor bills for recording.",
+  )
+  isUnlimitedRoomEnabled?: boolean
+
+  @OptionalFlag(
+    "Whether the vendor records the room. Takes effect only if isUnlimitedRoomEnabled is true. If omitted, the recording setting in the vendor's console applies.",
+  )
+  isCloudRecordEnabled?: boolean
 }
 /** The vendor's create knows no notice. */
 export class CreateRoomBody extends IntersectionType(NewRoomFields, OmitType(RoomInfoFields, ['notice'] as const), Reasoned) {}

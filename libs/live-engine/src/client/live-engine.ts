@@ -1,10 +1,17 @@
 import type { Statistics } from '#room'
 import type { CallbackConfig } from '../callback-needs.js'
-import { readRoom, readStatistics, type SettableInfo, toVendorInfo, type VendorRoom } from '../room-info.js'
+import {
+  type NewRoomInfo,
+  readRoom,
+  readStatistics,
+  type SettableInfo,
+  toVendorInfo,
+  toVendorNewRoomInfo,
+  type VendorRoom,
+} from '../room-info.js'
 import { FieldReader } from '../translate/field-reader.js'
 import { configCommands, restCommands } from '../wire/commands.js'
 import { errorCodes } from '../wire/error-codes.js'
-import type { VendorRoomInfo } from '../wire/requests.js'
 import type { Answer, VendorResult } from './answer.js'
 import { type Caller, createCaller, type LiveEngineSettings } from './call.js'
 import type { Permit } from './rate-limiter.js'
@@ -52,14 +59,11 @@ const createCalls = ({ call, admit, ...others }: Caller, background: boolean) =>
      */
     admit: (command: WriteCommand) => admit(restCommands[command]),
     createRoom: (
-      { roomId, seatTemplate, owner, info }: { roomId: string; seatTemplate: string; owner?: string; info: Omit<SettableInfo, 'notice'> },
+      { roomId, seatTemplate, owner, info }: { roomId: string; seatTemplate: string; owner?: string; info: NewRoomInfo },
       permit?: Permit,
     ) => {
-      const { Notice: _notice, ...rest } = toVendorInfo(info)
-      // The vendor's own clients create every room with IsUnlimitedRoomEnabled, documented here (trtc 64423) with default
-      // false: a room of ours shall behave as one that they made. On update it is not documented, so it is not sent.
-      const own = { RoomId: roomId, RoomType: 'Live', SeatTemplate: seatTemplate, Owner_Account: owner, IsUnlimitedRoomEnabled: true }
-      return write(restCommands.createRoom, { RoomInfo: { ...rest, ...own } satisfies VendorRoomInfo }, permit)
+      const identity = { RoomId: roomId, RoomType: 'Live', SeatTemplate: seatTemplate, Owner_Account: owner }
+      return write(restCommands.createRoom, { RoomInfo: { ...toVendorNewRoomInfo(info), ...identity } }, permit)
     },
     updateRoomInfo: ({ roomId, info }: { roomId: string; info: SettableInfo }, permit?: Permit) =>
       write(restCommands.updateRoomInfo, { RoomInfo: { RoomId: roomId, ...toVendorInfo(info) } }, permit),

@@ -1,4 +1,4 @@
-import { createLiveEngine, type SettableInfo, type VendorFailure, type VendorResult, type VendorRoom } from '#live-engine'
+import { createLiveEngine, type NewRoomInfo, type SettableInfo, type VendorFailure, type VendorResult, type VendorRoom } from '#live-engine'
 import type { Statistics } from '#room'
 
 export interface ClientOptions {
@@ -18,7 +18,7 @@ export interface ClientOptions {
 /** The vendor's room APIs. Each method throws a `VendorError` if the vendor did not say OK. */
 export interface Client {
   readonly createRoom: (
-    room: { readonly roomId: string; readonly seatTemplate: string; readonly owner?: string } & Omit<SettableInfo, 'notice'>,
+    room: { readonly roomId: string; readonly seatTemplate: string; readonly owner?: string } & NewRoomInfo,
   ) => Promise<void>
   readonly updateRoomInfo: (room: { readonly roomId: string } & SettableInfo) => Promise<void>
   readonly changeRoomOwner: (change: { readonly roomId: string; readonly newOwner: string }) => Promise<void>

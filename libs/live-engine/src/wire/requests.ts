@@ -14,3 +14,6 @@ export type VendorRoomInfo = { readonly [Name in keyof RoomInfo as VendorName<Na
 }
 
 export type VendorStatistic = { readonly [Name in keyof Statistics as VendorName<Name>]: Statistics[Name] }
+
+/** The `RoomInfo` of `create_room`. No response or callback includes `IsCloudRecordEnabled`. */
+export type VendorNewRoomInfo = VendorRoomInfo & { readonly IsCloudRecordEnabled?: boolean }

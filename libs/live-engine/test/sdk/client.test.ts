@@ -54,3 +54,17 @@ it('given the vendor refuses, throttles or breaks off, then the error says what 
   // Turned away and sent again: one call more. Broken off: not sent again.
   expect(vendor.calls).toHaveLength(4)
 })
+
+it('sends the seat count and the recording options of a create', async () => {
+  const { vendor, client } = await clientOf(ok())
+
+  await client.createRoom({
+    roomId: 'live-42',
+    seatTemplate: 'Karaoke',
+    maxSeatCount: 6,
+    isUnlimitedRoomEnabled: false,
+    isCloudRecordEnabled: false,
+  })
+
+  expect(vendor.calls[0]!.body).toMatchObject({ RoomInfo: { MaxSeatCount: 6, IsUnlimitedRoomEnabled: false, IsCloudRecordEnabled: false } })
+})
