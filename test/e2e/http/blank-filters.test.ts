@@ -61,13 +61,11 @@ describe('a blank query parameter', () => {
       for (const blank of blankValues) {
         const before = await summarize(url, requiredQuery)
         const actual = await summarize(url, { ...requiredQuery, [name]: blank })
-        const label = `${name}=${JSON.stringify(blank)}`
-        if (required) {
-          expect.soft(actual.status, label).toBe(400)
-        } else if (actual.status !== 400) {
-          // A background task, such as signing a checkpoint, may add the first result between two requests.
-          expect.soft([before, await summarize(url, requiredQuery)], label).toContainEqual(actual)
-        }
+        // A background task, such as signing a checkpoint, may add the first result between two requests.
+        const after = await summarize(url, requiredQuery)
+        const rejected = { status: 400, hasResults: false }
+        const acceptable = required ? [rejected] : [rejected, before, after]
+        expect.soft(acceptable, `${name}=${JSON.stringify(blank)}`).toContainEqual(actual)
       }
     }
   })
