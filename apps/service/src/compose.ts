@@ -43,7 +43,7 @@ import { createCallbackMonitor, openArrivals } from './callbacks/callback-monito
 import { createReaders } from './feed/readers.js'
 import { createStreams } from './feed/send-stream.js'
 import { createChecks } from './health/checks.js'
-import { countAttempt, countForward, countLook, measureConfirmed } from './health/counters.js'
+import { countAttempt, countForward, countLook, measureConfirmed, reportUnrecordedOutcomes } from './health/counters.js'
 import { measure } from './health/gauges.js'
 import { createIndexLag } from './health/lag.js'
 import { createForgetting } from './operating/forgetting.js'
@@ -201,7 +201,14 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
     /** Steps that are left to the operator after an erasure, as sentences. */
     remaining: () =>
       remainingAfterErasure({ consumers, webhooks: registered, keepsOriginals: settings.eventStore.kind === 'eventstoredb' }),
-    run: createOperationRunner({ ...settling, store, requireReason, askAbout, stopping: stopping.signal }),
+    run: createOperationRunner({
+      ...settling,
+      store,
+      requireReason,
+      askAbout,
+      stopping: stopping.signal,
+      onOutcomeNotRecorded: reportUnrecordedOutcomes(log),
+    }),
     settling,
     driftHold,
     status: createStatus(observed, checks),

@@ -1,9 +1,11 @@
+import { hash, randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { StoreUnavailable, type EventStore } from '#store'
+import { bareEvent, StoreUnavailable, type EventStore } from '#store'
 import type { Admission, LiveEngine } from '#live-engine'
-import type { Operation } from '#room'
+import { decideRequest, type Operation } from '#room'
+import { claimStreamOf, keyedOperationId } from '../src/operations/claim-key.js'
 import { createCommandQueue } from '../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../src/operations/run-operation.js'
 import { createRoomLedger } from '../src/room-ledger.js'
@@ -40,6 +42,7 @@ const given = () => {
   }
   const now = () => new Date().toISOString()
   const calls: string[] = []
+  const unrecorded: { operationId: string; error: Error }[] = []
   let admission: Admission = { permit: { take: async () => 'go', release: () => undefined } }
   const live = {
     admit: async () => admission,
@@ -56,11 +59,13 @@ const given = () => {
       now,
       live,
       askAbout: () => undefined,
+      onOutcomeNotRecorded: ({ operationId }, error) => void unrecorded.push({ operationId, error }),
       requireReason: false,
       roomMutex: new KeyedMutex(),
       stopping: new AbortController().signal,
     }),
     calls,
+    unrecorded,
     store,
     refuse: (refused: 'busy' | 'away'): void => void (admission = { refused, retryAfterMs: 2500 }),
     setAway: (is: boolean): void => void (away = is),
@@ -74,6 +79,17 @@ describe('a command whose store goes away', () => {
     loseStore('before the outcome')
     expect(await run(destroy)).toMatchObject({ kind: 'destroy-room', status: 'requested' })
     expect(calls).toEqual(['destroy-room'])
+  })
+
+  it('reports a vendor response that could not be recorded', async () => {
+    const { run, unrecorded, loseStore } = given()
+    await run(destroy)
+    expect(unrecorded).toEqual([])
+
+    loseStore('before the outcome')
+    const { operationId } = (await run(destroy)) as Operation
+
+    expect(unrecorded).toEqual([{ operationId, error: expect.any(StoreUnavailable) }])
   })
 
   it('given the answer is held back, when the store goes away meanwhile, then the answer is what was known last', async () => {
@@ -132,5 +148,54 @@ describe('a command that the vendor cannot be called for', () => {
     await first
     expect(await second).toBe('second')
     expect(await turns('r', async () => 'fourth')).toBe('fourth')
+  })
+})
+
+describe('an Idempotency-Key that release 9db1f1e recorded', () => {
+  const reused = { refused: 'idempotency-key-reused' }
+  const requestFor = (onBehalfOf: string | undefined): OperationRequest => ({
+    ...destroy,
+    idempotencyKey: 'k',
+    requestedBy: { ...destroy.requestedBy, ...(onBehalfOf !== undefined && { onBehalfOf }) },
+  })
+
+  /** That release stored the header without decoding it, and left the person out of the claim. */
+  const recordLegacyOperation = async (header: string) => {
+    const { run, store, calls } = given()
+    const operationId = keyedOperationId(destroy.requestedBy, 'k')
+    const now = new Date().toISOString()
+    const { requestedBy } = requestFor(header)
+    const sha256 = hash('sha256', JSON.stringify(['destroy-room', 'fading', [], null]))
+    await store.append(claimStreamOf(operationId), [bareEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now)], 'noStream')
+    await createRoomLedger(store, { sdkAppId: 1, now: () => now }).record('fading', (state) => {
+      const decision = decideRequest(state, { ...destroy, requestedBy, operationId, requestId: randomUUID() })
+      return decision.ok ? decision.events : []
+    })
+    return { run, calls, operationId }
+  }
+
+  it.each([
+    ['J%C3%BCrgen', 'Jürgen'],
+    ['%e6%9d%8e%20%e9%9b%b7', '李 雷'],
+    ['Jürgen%20M', 'Jürgen M'],
+    ['%20ann%40example.com', 'ann@example.com'],
+    ['a+b%2541', 'a+b%41'],
+    ['100%', '100%'],
+    ['ann', 'ann'],
+  ])('matches a retry with On-Behalf-Of: %s', async (header, person) => {
+    const { run, calls, operationId } = await recordLegacyOperation(header)
+
+    expect(await run(requestFor(person))).toMatchObject({ operationId })
+    expect(await run(requestFor('somebody else'))).toEqual(reused)
+    expect(await run(requestFor(undefined))).toEqual(reused)
+    expect(await run({ ...requestFor(person), reason: 'another body' })).toEqual(reused)
+    expect(calls).toEqual([])
+  })
+
+  it('does not cause the names in newer operations to be decoded twice', async () => {
+    const { run } = given()
+    await run(requestFor('%41nn'))
+
+    expect(await run(requestFor('Ann'))).toEqual(reused)
   })
 })

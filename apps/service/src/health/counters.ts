@@ -1,6 +1,7 @@
 import type { LookResult, OnConfirmed } from '#ledger'
 import { remedyForVendorCode, type LiveEngineSettings } from '#live-engine'
 import { counter, histogram } from '#platform'
+import type { Operation } from '#room'
 
 const calls = counter(
   'room_ledger_vendor_calls_total',
@@ -58,6 +59,23 @@ const confirmation = histogram(
 /** Measures how long an operation waited for its fact. */
 export const measureConfirmed: OnConfirmed = ({ kind, requestedAt }, { source, recordedAt }) =>
   confirmation.observe({ kind, source }, Math.max(0, Date.parse(recordedAt) - Date.parse(requestedAt)) / 1000)
+
+const unrecordedOutcomes = counter(
+  'room_ledger_operation_outcomes_unrecorded_total',
+  'Vendor responses to commands that could not be recorded because the store was unavailable, by kind of operation',
+  ['kind'],
+)
+
+/** Returns a listener that counts and logs each vendor response that could not be recorded. */
+export const reportUnrecordedOutcomes =
+  (log: (level: 'error', message: string) => void) =>
+  ({ operationId, kind }: Operation, error: Error): void => {
+    unrecordedOutcomes.inc({ kind })
+    log(
+      'error',
+      `Could not record the vendor's response to operation ${operationId} (${kind}): ${error.message}. The service will resolve the operation when the store is available again.`,
+    )
+  }
 
 const forwarded = counter(
   'room_ledger_forwards_total',

@@ -33,12 +33,28 @@ export const claimKey = async (store: EventStore, now: () => string, command: Co
   const sha256 = hashOf(command, requestedBy.onBehalfOf)
   // The claim's id names the command too: the same claim again is a retry, another body or person is a conflict.
   const claim = bareEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
-  if ((await store.append(claimStreamOf(operationId), [claim], 'noStream')).ok) return true
-  // Claims of release 9db1f1e leave the person out: the operation names them.
-  const isSamePerson = recorded !== undefined && recorded.requestedBy.onBehalfOf === requestedBy.onBehalfOf
-  const fitting = [forgottenClaim, sha256, ...(isSamePerson ? [hashOf(command)] : [])]
-  const earlier = await findClaim(store, operationId)
-  return fitting.includes(String(earlier?.sha256))
+  if (recorded === undefined && (await store.append(claimStreamOf(operationId), [claim], 'noStream')).ok) {
+    return true
+  }
+  const claimedHash = (await findClaim(store, operationId))?.sha256
+  // Release 9db1f1e left the person out of the hash, so only the recorded operation identifies them.
+  if (recorded !== undefined && claimedHash === hashOf(command)) {
+    return isSamePerson(recorded.requestedBy.onBehalfOf, requestedBy.onBehalfOf)
+  }
+  return claimedHash === sha256 || claimedHash === forgottenClaim
+}
+
+/** Release 9db1f1e recorded `On-Behalf-Of` without percent-decoding it, whereas the name in a new request is decoded. */
+const isSamePerson = (recordedName: string | undefined, requestedName: string | undefined): boolean => {
+  if (recordedName === undefined || recordedName === requestedName) {
+    return recordedName === requestedName
+  }
+  try {
+    return decodeURIComponent(recordedName).trim() === requestedName
+  } catch {
+    // The recorded name contains a literal percent sign.
+    return false
+  }
 }
 
 const hashOf = ({ kind, roomId, parameters, reason }: Command, person?: string): string => {

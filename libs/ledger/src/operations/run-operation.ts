@@ -40,6 +40,8 @@ interface OperationRunnerParts extends ExecuteParts {
   readonly requireReason: boolean
   /** Once aborted, no answer is held back any longer: the service stops, and takes no callback that could end an operation. */
   readonly stopping: AbortSignal
+  /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
+  readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailable) => void
 }
 
 /**
@@ -61,8 +63,15 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     })
     if (refusal) return refusal
     const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
-    // From here on the vendor may have done it. "Try again" would be wrong: the settlement ends an operation that stays open.
-    if (appended.length > 0) await execute(parts, operation, call, permit).catch(ignoreUnavailable)
+    if (appended.length > 0) {
+      await execute(parts, operation, call, permit).catch((error: unknown) => {
+        if (!(error instanceof StoreUnavailable)) {
+          throw error
+        }
+        // The vendor may have carried out the command, so return the open operation instead of an error that invites a retry.
+        parts.onOutcomeNotRecorded(operation, error)
+      })
+    }
     return operation
   }
 
