@@ -14,21 +14,26 @@ if ('problems' in read) {
 }
 
 const sandbox = createSandbox(read.settings)
-const url = await sandbox.listen().catch((error: NodeJS.ErrnoException) => {
+let ending = false
+const end = (): void => {
+  if (ending) {
+    return
+  }
+  ending = true
+  void listening.then(() => sandbox.close()).then(() => process.exit(0))
+}
+// Register before listening: a supervisor may send a signal as soon as the port is open.
+process.on('SIGTERM', end)
+process.on('SIGINT', end)
+
+const listening = sandbox.listen().catch((error: NodeJS.ErrnoException) => {
   if (error.code !== 'EADDRINUSE') throw error
   console.error(`Port ${read.settings.port} is in use by another program: set SANDBOX_PORT to another port, or to 0 for any free one.`)
   process.exit(BAD_SETTINGS)
 })
+const url = await listening
 console.log(`Sandbox of the vendor listens at ${url}`)
 
-let ending = false
-const end = () => {
-  if (ending) return
-  ending = true
-  void sandbox.close().then(() => process.exit(0))
-}
-process.on('SIGTERM', end)
-process.on('SIGINT', end)
 // Started by another program and left alone by it, even by its crash: there is nobody to stand in for any more.
 process.on('disconnect', end)
 process.on('message', ({ callbackUrl }: { readonly callbackUrl: string }) => sandbox.setCallback(callbackUrl, read.settings.callbackToken))

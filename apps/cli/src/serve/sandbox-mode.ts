@@ -2,6 +2,7 @@ import { fork } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import type { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { join } from 'node:path'
 import { addressHere, assertFreePort, SettingsError, type Environment } from '#platform/settings'
@@ -31,7 +32,8 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
   const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
   const child = fork(sandboxEntry, {
     // Standard output is the service's: its lines are JSON.
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    // Standard error is piped, because inheriting a descriptor would make it blocking for this process too.
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: {
       ...env,
       // The stand-in asks for no credential: only this machine reaches it, wherever the service can be reached from.
@@ -45,13 +47,16 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
       SANDBOX_STATE_FILE: env['SANDBOX_STATE_FILE'] || join(dataDir, 'sandbox.json'),
     },
   })
-  const ended = once(child, 'exit').then(() => {
+  const childErrors = child.stderr as Socket
+  childErrors.pipe(process.stderr)
+  const ended = once(child, 'close').then(() => {
     throw new Error('The sandbox ended before it was ready.')
   })
   const ready = Promise.race([once(child, 'message'), ended]).then(([message]) => {
     // The stand-in ends when this process does; it must not keep it alive.
     child.unref()
     child.channel?.unref()
+    childErrors.unref()
     return (message as { readonly url: string }).url
   })
   // Each program chooses its own free port by listening: one that is chosen for it may be taken before it listens.
@@ -65,8 +70,12 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
     /** Resolves when it answers; rejects when it ends before. */
     ready,
     /** Sends callbacks to the port at which the service listens: with `PORT=0` it is not known before. */
-    callBack: (serviceUrl: string): void => {
-      if (port === 0) child.send({ callbackUrl: callbackUrlAt(Number(new URL(serviceUrl).port)) })
+    callBack: async (serviceUrl: string): Promise<void> => {
+      if (port !== 0) {
+        return
+      }
+      const callbackUrl = callbackUrlAt(Number(new URL(serviceUrl).port))
+      await new Promise<void>((resolve, reject) => child.send({ callbackUrl }, (error) => (error ? reject(error) : resolve())))
     },
   }
 }

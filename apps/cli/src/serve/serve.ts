@@ -1,4 +1,5 @@
-import { namesVendor, SettingsError, type Environment } from '#platform/settings'
+import { setImmediate } from 'node:timers/promises'
+import { makeOutputNonBlocking, namesVendor, SettingsError, type Environment } from '#platform/settings'
 import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
 import { endWithNpm } from './end-with-npm.js'
@@ -16,27 +17,49 @@ interface ServiceProgram {
 const badSettings = 78
 
 /** Starts the service. A failed start prints one message on standard error, and sets the exit code. */
-export const serve = (): Promise<void> =>
-  start().catch((error: unknown) => {
+export const serve = async (): Promise<void> => {
+  makeOutputNonBlocking()
+  let isServiceStarted = false
+  let isStopping = false
+  const onSignal = (): void => {
+    isStopping = true
+    // Once started, the service shuts down and exits by itself.
+    if (!isServiceStarted) {
+      process.exit(0)
+    }
+  }
+  process.on('SIGTERM', onSignal).on('SIGINT', onSignal)
+
+  try {
+    await start(() => (isServiceStarted = true))
+  } catch (error) {
+    // A signal to the whole process group also stops the sandbox, and the resulting error may arrive just before the signal does.
+    await setImmediate()
+    // Shutdown interrupts the requests that create the demo rooms. That is not a failure.
+    if (isStopping) {
+      return
+    }
     fail(error, error instanceof SettingsError ? badSettings : 1)
     // Parts that have started already would keep the process alive.
     process.exit()
-  })
+  }
+}
 
 /**
  * Without any `LIVE_*` setting but the limits, a stand-in of the vendor is started beside it, and the settings name the
  * stand-in as the vendor: the service knows no difference.
  */
-const start = async (): Promise<void> => {
+const start = async (onServiceStart: () => void): Promise<void> => {
   endWithNpm()
   // Set by `bin/room-ledger.js` where it had to find another Node: it waits for this process, which ends with it.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()
   const { run, checkedSettings } = (await import(serviceEntry)) as ServiceProgram
   const sandbox = namesVendor(env) ? undefined : await enterSandboxMode(env, checkedSettings)
+  onServiceStart()
   const [{ url }] = await Promise.all([run(sandbox?.env ?? env), sandbox?.ready])
   if (!sandbox) return
-  sandbox.callBack(url)
+  await sandbox.callBack(url)
   const roomId = await seedDemo(url, sandbox.url, sandbox.apiKey)
   print(`${banner(url, sandbox.url, sandbox.apiKey, roomId)}\n`)
 }

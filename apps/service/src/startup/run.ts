@@ -1,4 +1,4 @@
-import { plainText, SettingsError, type Environment } from '#platform/settings'
+import { makeOutputNonBlocking, plainText, SettingsError, type Environment } from '#platform/settings'
 import { checkedSettings } from './checked-settings.js'
 import type { RunningService } from './start.js'
 
@@ -15,6 +15,7 @@ const fail = (error: unknown): never => {
 
 /** Runs the service as a program: exit codes, signals, and one message when it cannot start. */
 export const run = async (env: Environment): Promise<RunningService> => {
+  makeOutputNonBlocking()
   let service: RunningService | undefined
   let stopping = false
   const stop = (): void => {

@@ -1,8 +1,27 @@
 import type { DynamicModule } from '@nestjs/common'
 import { LoggerModule } from 'nestjs-pino'
 import { type DestinationStream, stdSerializers } from 'pino'
+import { Counter } from 'prom-client'
+import { registry } from './instruments.js'
+import { getDroppedLines } from './non-blocking-output.js'
 import { ObserveRequests } from './observe-requests.js'
 import { plainText } from './plain-text.js'
+
+registry.registerMetric(
+  new Counter({
+    name: 'room_ledger_log_lines_dropped_total',
+    help: 'Log lines that were dropped because their destination was full, stalled, or closed, by stream (stdout, stderr)',
+    labelNames: ['stream'],
+    registers: [],
+    // The buffers keep their own counts, because they are created before the metrics library is loaded.
+    collect() {
+      this.reset()
+      for (const { stream, count } of getDroppedLines()) {
+        this.inc({ stream }, count)
+      }
+    },
+  }),
+)
 
 /** Names of fields that may hold secrets in a logged object. */
 const secretNames = [
@@ -47,9 +66,9 @@ export const describeError = ({ type, message, stack, code }: LoggedError): Logg
  * JSON lines on stdout: no bodies, no queries, no headers, so no secret gets in; where code logs an object that holds one all
  * the same, it is blanked. Requests are logged at `debug`, failed ones (5xx) at `error`.
  * @param level e.g. `info`.
- * @param destination default: stdout.
+ * @param destination defaults to `process.stdout`. Pino's own default would bypass `makeOutputNonBlocking` and block on a full disk.
  */
-export const loggingModule = (level: string, destination?: DestinationStream): DynamicModule => {
+export const loggingModule = (level: string, destination: DestinationStream = process.stdout): DynamicModule => {
   const options = {
     level,
     serializers: { err: stdSerializers.wrapErrorSerializer(describeError) },
@@ -61,7 +80,7 @@ export const loggingModule = (level: string, destination?: DestinationStream): D
   return {
     module: ObserveRequests,
     // No route: its middleware would make a logger for each request, also where nothing is logged.
-    imports: [LoggerModule.forRoot({ pinoHttp: destination ? [options, destination] : options, forRoutes: [] })],
+    imports: [LoggerModule.forRoot({ pinoHttp: [options, destination], forRoutes: [] })],
   }
 }
 

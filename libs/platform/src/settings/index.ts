@@ -2,6 +2,7 @@
 export { KeysFileError, openApiKeys, type ApiKeys, type KnownKey } from '../auth/api-keys.js'
 export { addressHere } from './addresses.js'
 export { bodyLimit } from '../http/body-limit.js'
+export { makeOutputNonBlocking } from '../observability/non-blocking-output.js'
 export { plainText } from '../observability/plain-text.js'
 export { namesVendor, withEnvFile, type Environment } from './environment.js'
 export { nameOfStore, readEventStore, storeForms, type EventStoreSettings } from './event-store-address.js'
