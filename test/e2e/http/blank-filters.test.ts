@@ -50,7 +50,7 @@ describe('a blank query parameter', () => {
     if (Array.isArray(list)) {
       return { status, hasResults: list.length > 0 }
     }
-    return { status, hasResults: text.includes('anna') }
+    return { status, hasResults: response.ok && text.includes('anna') }
   }
 
   it.each(routes)('is ignored or rejected by GET $path', async ({ path, parameters }) => {
