@@ -65,8 +65,8 @@ export const compose = (settings: Settings, adapters: Adapters, log: Log, apiKey
   const stopping = new AbortController()
   const ledger = createRoomLedger(store, { sdkAppId, now }, measureConfirmed, {
     cacheEpoch: directory.fileId,
-    stored: directory.storedRoom,
-    onWrong: directory.repairRoom,
+    loadSnapshot: directory.storedRoom,
+    onSnapshotMismatch: directory.repairRoom,
     onTruncated: (stream, revision) =>
       log(
         'error',

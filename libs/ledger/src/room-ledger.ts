@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events'
 import { stringify } from 'safe-stable-stringify'
-import { AggregateStore, type EventStore, type VersionedState, type CommandOptions, type AggregateStoreOptions } from '#store'
+import { AggregateStore, type AggregateStoreOptions, type CommandOptions, type EventStore, type VersionedState } from '#store'
 import { deniesRoom } from '#live-engine'
 import {
   evolveRoom,
@@ -20,107 +20,166 @@ import { positionIn, toAppend, type Stamp } from './envelope.js'
 import type { Refusal } from './refusal.js'
 
 /**
- * How many facts, operations, requests and outcomes the folded rooms in memory hold together: 15,000 open rooms. A callback to one that is
- * not held costs nearly twice as much.
+ * The total number of facts, operations, requests, and outcomes in all cached rooms, which is enough for 15,000 open rooms. A callback for
+ * a room that is not cached costs nearly twice as much.
  */
-const cachedEntries = 100_000
+const maxCachedItems = 100_000
 
-/** Takes an operation that a fact has just confirmed. */
+/** Receives an operation that a fact has just confirmed. */
 export type OnConfirmed = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
-/** See `AggregateStore`. */
-interface HeldRooms extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
-  /** A room as it was stored at a revision, without its past. */
-  readonly stored?: (roomId: string) => VersionedState<RoomState> | undefined
-  /** Called for a room that says something else without its past than with it. */
-  readonly onWrong?: (roomId: string) => void
+export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
+  /** Returns the persisted compacted state of a room, if there is one. */
+  readonly loadSnapshot?: (roomId: string) => VersionedState<RoomState> | undefined
+  /** Called when the compacted state of a room disagrees with its full history. */
+  readonly onSnapshotMismatch?: (roomId: string) => void
 }
 
-/**
- * The rooms: read from their streams, changed only by appending what a pure decision calls for.
- */
+/** The events to append to a room's stream, either alone or with a result for the caller of `record`. */
+export type RoomDecision<Result> = readonly NewEvent[] | { readonly events: readonly NewEvent[]; readonly result: Result }
+
+export interface RecordOutcome<Result> {
+  /** The result of the final decision. */
+  readonly result: Result
+  /** The room after the append. It may be compacted. */
+  readonly state: RoomState
+  /** The IDs of the events that this call wrote. Empty if there was nothing to record, or if another instance recorded it first. */
+  readonly appended: readonly string[]
+  /** The position of the stream's last event. */
+  readonly position: string
+}
+
+/** Loads rooms from their streams and records decisions about them. A room changes only through `record`. */
 export const createRoomLedger = (
   store: EventStore,
   stamp: Stamp,
   onConfirmed: OnConfirmed = () => undefined,
-  { stored, onWrong, ...held }: HeldRooms = {},
+  options: RoomLedgerOptions = {},
 ) => {
+  const rooms = createRoomAggregates(store, options)
+  /** Emits the name of a stream after this process has appended to it. */
   const changes = new EventEmitter().setMaxListeners(0)
-  const rooms = new AggregateStore<RoomState>({
-    store,
-    initialState: () => initialRoom,
-    evolve: (state, events) => evolveRoom(state, readRoomEvents(events, deniesRoom)),
-    weigh: ({ sorted, operations, calls }) => 1 + sorted.length + operations.length + calls.length,
-    maxWeight: cachedEntries,
-    compaction: {
-      compact: reduceRoom,
-      isCompacted: ({ past }) => past !== undefined,
-      needsFullState: (error) => error instanceof PastNeeded,
-      compare: (stream, reduced, whole) => {
-        // Of a stream that was truncated since, the summary rightly knows more.
-        if (reduced.firstRevision === whole.firstRevision && stringify(reduced.life) !== stringify(whole.life)) onWrong?.(roomIdOf(stream))
-      },
-      ...(stored && { loadSnapshot: (stream) => stored(roomIdOf(stream)) }),
-    },
-    ...held,
-  })
-  let newest = -1n
-  /** With all its facts. Takes time in proportion to them. */
+  let newestPosition = -1n
+
   const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(roomStreamOf(roomId))).state
-  /** As it is now. A function that needs its past throws `PastNeeded`. */
   const loadNewest = async (roomId: string): Promise<RoomState> => (await rooms.load(roomStreamOf(roomId))).state
+
+  const reportConfirmations = ({ operations }: RoomState, appended: readonly string[]): void => {
+    for (const operation of operations) {
+      if (operation.confirmation && appended.includes(operation.confirmation.eventId)) {
+        onConfirmed(operation, operation.confirmation)
+      }
+    }
+  }
+
   return {
+    /** Returns the room with all its facts. This takes time in proportion to their number. */
     load,
+
+    /** Returns the current room, which may be compacted. Domain functions throw if they need the omitted history. */
     loadNewest,
-    /** Some of its events, and the room as if there were no others. @param from revision @param to exclusive */
+
+    /** Reads the events from revision `from` up to, but not including, `to`, and folds them as if the stream had no other events. */
     loadPart: async (roomId: string, from = 0, to = Number.MAX_SAFE_INTEGER) => {
       const events = await Array.fromAsync(store.readStream(roomStreamOf(roomId), { from, limit: to - from }))
       return { events, room: foldRoom(readRoomEvents(events, deniesRoom)) }
     },
-    /** Log position of the newest event written through here; -1n at the start. */
-    newest: (): bigint => newest,
-    /** Why there is nothing to show of a room that was loaded just now. */
+
+    /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
+    newest: (): bigint => newestPosition,
+
+    /** Returns the refusal for a room that was just loaded and not found. It says whether the room's stream was deleted. */
     unknown: (roomId: string): Refusal => ({
       refused: 'unknown-room',
       roomId,
       isDeleted: store.isDeleted?.(roomStreamOf(roomId)) ?? false,
     }),
-    /** Of the room's last event; -1 while there is none. */
+
+    /** Returns the revision of the room's last event, or -1 if it has none. */
     revisionOf: async (roomId: string): Promise<number> => (await rooms.load(roomStreamOf(roomId))).revision,
+
+    /** Finds an operation. The full history is read only if the compacted room does not contain it. */
     findOperation: async (roomId: string, operationId: string): Promise<Operation | undefined> => {
-      const findIn = ({ operations }: RoomState) => operations.find((operation) => operation.operationId === operationId)
-      const newest = await loadNewest(roomId)
-      return findIn(newest) ?? (newest.past && findIn(await load(roomId)))
-    },
-    /**
-     * Decides on the room as it stands and appends; on a conflict with another writer it reads on and decides again.
-     * @returns `appended`: ids of the events that this very call wrote; empty when the ledger knew it all, or another instance was
-     *   faster. `position`: of the stream's last event
-     */
-    record: async (roomId: string, decide: (state: RoomState) => readonly NewEvent[], options?: CommandOptions) => {
-      const stream = roomStreamOf(roomId)
-      const handled = await rooms.handle(
-        stream,
-        (state) => {
-          const decided = decide(state)
-          const lives = livesOf(state, decided)
-          return { events: decided.map((event, index) => toAppend(event, stamp, lives[index])), result: undefined }
-        },
-        options,
-      )
-      if (handled.appended.length > 0) {
-        if (handled.position > newest) newest = handled.position
-        changes.emit(stream)
-        for (const operation of handled.state.operations)
-          if (operation.confirmation && handled.appended.includes(operation.confirmation.eventId))
-            onConfirmed(operation, operation.confirmation)
+      const findIn = ({ operations }: RoomState): Operation | undefined =>
+        operations.find((operation) => operation.operationId === operationId)
+      const room = await loadNewest(roomId)
+      const operation = findIn(room)
+      if (operation || !isCompacted(room)) {
+        return operation
       }
-      return { state: handled.state, appended: handled.appended, position: positionIn(roomId, handled.revision) }
+      return findIn(await load(roomId))
     },
-    /** Resolves when the room has changed, at the latest after so many milliseconds. */
+
+    /**
+     * Decides on the room's current state and appends the resulting events.
+     *
+     * @param decide must be pure, because it may be called several times, for example after a conflict with another writer. To pass a
+     *   value to the caller, return `{ events, result }`.
+     * @throws StoreUnavailable if the store failed. The events may have been written, so retry with the same event IDs.
+     */
+    record: async <Result = undefined>(
+      roomId: string,
+      decide: (state: RoomState) => RoomDecision<Result>,
+      commandOptions?: CommandOptions,
+    ): Promise<RecordOutcome<Result>> => {
+      const stream = roomStreamOf(roomId)
+      const { result, state, appended, revision, position } = await rooms.handle(
+        stream,
+        (current) => {
+          const decision = decide(current)
+          const events = 'events' in decision ? decision.events : decision
+          const lives = livesOf(current, events)
+          return {
+            events: events.map((event, index) => toAppend(event, stamp, lives[index])),
+            // For a plain list of events, `Result` defaults to undefined.
+            result: ('events' in decision ? decision.result : undefined) as Result,
+          }
+        },
+        commandOptions,
+      )
+      if (appended.length > 0) {
+        if (position > newestPosition) {
+          newestPosition = position
+        }
+        changes.emit(stream)
+        reportConfirmations(state, appended)
+      }
+      return { result, state, appended, position: positionIn(roomId, revision) }
+    },
+
+    /** Resolves when this process appends to the room, or after the timeout. Appends of other instances are not noticed. */
     changed: async (roomId: string, timeoutMs: number): Promise<void> => {
       await once(changes, roomStreamOf(roomId), { signal: AbortSignal.timeout(Math.ceil(timeoutMs)) }).catch(() => undefined)
     },
   }
 }
 export type RoomLedger = ReturnType<typeof createRoomLedger>
+
+const isCompacted = (room: RoomState): boolean => room.past !== undefined
+
+/** Connects the room domain to the generic aggregate store. */
+const createRoomAggregates = (
+  store: EventStore,
+  { loadSnapshot, onSnapshotMismatch, ...storeOptions }: RoomLedgerOptions,
+): AggregateStore<RoomState> =>
+  new AggregateStore<RoomState>({
+    store,
+    initialState: () => initialRoom,
+    evolve: (state, events) => evolveRoom(state, readRoomEvents(events, deniesRoom)),
+    weigh: ({ sorted, operations, calls }) => 1 + sorted.length + operations.length + calls.length,
+    maxWeight: maxCachedItems,
+    compaction: {
+      compact: reduceRoom,
+      isCompacted,
+      needsFullState: (error) => error instanceof PastNeeded,
+      loadSnapshot: (stream) => loadSnapshot?.(roomIdOf(stream)),
+      compare: (stream, compacted, full) => {
+        // If the stream was truncated after the snapshot was taken, the snapshot correctly knows more than the stream.
+        const wasTruncated = compacted.firstRevision !== full.firstRevision
+        if (!wasTruncated && stringify(compacted.life) !== stringify(full.life)) {
+          onSnapshotMismatch?.(roomIdOf(stream))
+        }
+      },
+    },
+    ...storeOptions,
+  })

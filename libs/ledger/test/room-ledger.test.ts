@@ -18,7 +18,7 @@ const request = (state: Parameters<typeof decideRequest>[0]) => {
   return decision.ok ? decision.events : []
 }
 
-/** Lets appends through only when so many wait: all of them have then decided on the same state. */
+/** Blocks appends until `callers` of them are waiting, so that all of them have decided on the same state. */
 const withBarrier = (store: EventStore, callers: number): EventStore => {
   const waiting: (() => void)[] = []
   return {
@@ -36,7 +36,7 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
 }
 
 describe('the rooms of several instances on one store', () => {
-  it('given the same request at two instances at once, when both record it, then it stands once, and one of them alone has written it', async () => {
+  it('stores a request once when two instances record it concurrently, and reports one of them as its author', async () => {
     const log = createMemoryStore()
     const store = withBarrier(log, 2)
     const now = () => new Date().toISOString()
@@ -48,10 +48,24 @@ describe('the rooms of several instances on one store', () => {
     expect((await Array.fromAsync(log.readStream('room-shared'))).map(({ id }) => id)).toEqual([command.requestId])
     expect(recorded[0]!.state).toEqual(recorded[1]!.state)
   })
+
+  it('returns the result of the final decision after a conflict', async () => {
+    const store = withBarrier(createMemoryStore(), 2)
+    const now = () => new Date().toISOString()
+    const recordRequest = (operationId: string) =>
+      createRoomLedger(store, { sdkAppId: 1, now }).record('shared', (state) => {
+        const decision = decideRequest(state, { ...command, operationId, requestId: deriveId('request', operationId) })
+        return { events: decision.ok ? decision.events : [], result: { earlierOperations: state.operations.length } }
+      })
+
+    const outcomes = await Promise.all([recordRequest('first'), recordRequest('second')])
+
+    expect(outcomes.map(({ result }) => result.earlierOperations).toSorted()).toEqual([0, 1])
+  })
 })
 
-describe('what is written', () => {
-  it('given facts that one look brings and a request, when they are recorded, then each fact bears its life and the request none', async () => {
+describe('recorded events', () => {
+  it('stamps each fact with its life, and a request with none', async () => {
     const log = createMemoryStore()
     const ledger = createRoomLedger(log, { sdkAppId: 1, now: () => new Date().toISOString() })
     const look = (exists: boolean) => ({

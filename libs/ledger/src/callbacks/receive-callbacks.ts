@@ -2,17 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { createKeyedBatcher, forEachConcurrent } from '#async'
 import { createAppendOnce, chunkForAppend, StreamDeleted, type EventStore } from '#store'
 import type { CallbackFact, ReadCallback, SentCallback } from '#live-engine'
-import {
-  decideFacts,
-  fieldsAsked,
-  isBeforeHook,
-  isUnexplained,
-  latestAheadMs,
-  needsAnotherLook,
-  roomStreamOf,
-  type NewEvent,
-  type RoomState,
-} from '#room'
+import { decideFacts, fieldsAsked, isBeforeHook, isUnexplained, latestAheadMs, needsAnotherLook, roomStreamOf, type RoomState } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
 import { isSetAside, setAside, streamAsideOf, type BeforeHookDetails } from './set-aside.js'
 
@@ -116,14 +106,17 @@ export type CallbackReceiver = ReturnType<typeof createCallbackReceiver>
 const recordFacts = async ({ ledger, store, askAbout }: CallbackParts, facts: readonly CallbackFact[]): Promise<readonly Receipt[]> => {
   const { roomId } = facts[0]!.fact.data
   let repeated: ReadonlySet<CallbackFact> = new Set()
-  let decided: ReadonlyMap<CallbackFact, readonly NewEvent[]> = new Map()
-  const { state, appended, position } = await ledger.record(
+  const {
+    result: eventsByFact,
+    state,
+    appended,
+    position,
+  } = await ledger.record(
     roomId,
     (before) => {
       const left = facts.filter((fact) => !repeated.has(fact))
       const events = decideFacts(before, left)
-      decided = new Map(left.map((fact, index) => [fact, events[index]!]))
-      return events.flat()
+      return { events: events.flat(), result: new Map(left.map((fact, index) => [fact, events[index]!])) }
     },
     {
       // It is on disk once, whichever instance was the one to write it.
@@ -138,7 +131,7 @@ const recordFacts = async ({ ledger, store, askAbout }: CallbackParts, facts: re
   )
   if (appended.length > 0 && needsLook(state, appended)) askAbout(roomId)
   return facts.map((fact) => {
-    const written = decided.get(fact)?.find(({ id }) => appended.includes(id))
+    const written = eventsByFact.get(fact)?.find(({ id }) => appended.includes(id))
     if (!written) return { kind: 'duplicate' }
     const { operationId, occurredAt, timeSource } = written.metadata
     return { kind: 'recorded', position, operationId, ...(timeSource !== 'received' && { occurredAt }) }

@@ -55,13 +55,17 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
 
   const carryOut = async (command: Command, { idempotencyKey, call }: OperationRequest, permit: Permit): Promise<Operation | Refusal> => {
     if (idempotencyKey !== undefined && !(await claimKey(store, now, command))) return { refused: 'idempotency-key-reused' }
-    let refusal: Refusal | undefined
-    const { appended, state } = await ledger.record(command.roomId, (current) => {
-      const decision = decideRequest(current, command)
-      refusal = decision.ok ? undefined : { refused: 'precondition-failed', revision: decision.revision }
-      return decision.ok ? decision.events : []
+    const {
+      result: decision,
+      appended,
+      state,
+    } = await ledger.record(command.roomId, (current) => {
+      const result = decideRequest(current, command)
+      return { events: result.ok ? result.events : [], result }
     })
-    if (refusal) return refusal
+    if (!decision.ok) {
+      return { refused: 'precondition-failed', revision: decision.revision }
+    }
     const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
     if (appended.length > 0) {
       await execute(parts, operation, call, permit).catch((error: unknown) => {

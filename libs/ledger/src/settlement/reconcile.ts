@@ -62,11 +62,10 @@ export const reconcileUnasked = (parts: UnaskedParts, roomId: string) =>
 
 /** @returns `adopted`: the ledger had no fact of the room before, and has one now; `found`: the facts that were added, in the order of recording */
 const record = async ({ ledger }: ReconcileParts, observation: Observation, decide = decideObservation) => {
-  let wasKnown = true
-  const { state, appended } = await ledger.record(observation.roomId, (current) => {
-    wasKnown = current.life !== undefined
-    return decide(current, observation)
-  })
+  const { result, state, appended } = await ledger.record(observation.roomId, (current) => ({
+    events: decide(current, observation),
+    result: { wasKnown: current.life !== undefined },
+  }))
   const found = state.sorted.filter(({ id }) => appended.includes(id)).toSorted((a, b) => a.revision - b.revision)
-  return { outcome: 'looked', exists: observation.exists, adopted: !wasKnown && state.life !== undefined, found, state } as const
+  return { outcome: 'looked', exists: observation.exists, adopted: !result.wasKnown && state.life !== undefined, found, state } as const
 }

@@ -36,17 +36,18 @@ export const settle = (parts: SettleParts, { roomId, operationId, kind }: Operat
     const observation = await observe(parts, roomId, operationId)
     if ('failure' in observation) return 'open'
     const isBelieved = observation.exists || kind === 'destroy-room' || (await mayBeGone())
-    let contradicted = false
-    const { state } = await ledger.record(roomId, (current) => {
+    const { result, state } = await ledger.record(roomId, (current) => {
       const operation = openIn(current)
       const events = operation ? decideSettlement(current, operation, observation, graceMs, contradictedBefore) : []
-      contradicted = events === 'contradicted'
-      if (events === 'contradicted') return []
-      // The operation ends all the same.
-      return isBelieved ? events : events.filter(({ event }) => event.type === 'RequestRejected')
+      if (events === 'contradicted') {
+        return { events: [], result: { isContradicted: true } }
+      }
+      // While a missing room is in doubt, no fact is recorded, but the operation is still rejected.
+      const eventsToRecord = isBelieved ? events : events.filter(({ event }) => event.type === 'RequestRejected')
+      return { events: eventsToRecord, result: { isContradicted: false } }
     })
     if (!openIn(state)) return 'ended'
-    return contradicted ? 'contradicted' : 'open'
+    return result.isContradicted ? 'contradicted' : 'open'
   })
 
 /** Decides on an open operation by a look at the vendor: done, not done, or, with no events, to be looked at again. */
