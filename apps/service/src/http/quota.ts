@@ -1,6 +1,11 @@
-import { createPlaces, Problem, type PlaceLimits, type Requester } from '#platform'
+import { ConcurrencyLimiter } from '#async'
+import { Problem, type Requester } from '#platform'
 
-export interface QuotaOptions extends PlaceLimits {
+export interface QuotaOptions {
+  /** The limit for all credentials together. */
+  readonly max: number
+  /** The limit for one credential. */
+  readonly maxEach: number
   /** The limited thing, as in `one credential may have 3 exports under way`. */
   readonly what: string
   /** Seconds. */
@@ -9,20 +14,19 @@ export interface QuotaOptions extends PlaceLimits {
 
 /** Places for answers that last. */
 export const createQuota = ({ what, max, maxEach, retryAfter }: QuotaOptions) => {
-  const places = createPlaces({ max, maxEach })
+  const limiter = new ConcurrencyLimiter({ maxTotal: max, maxPerKey: maxEach })
   return {
-    open: places.open,
+    open: (): number => limiter.inFlight,
     /**
      * Takes a place. @returns gives it back; to be called once.
      * @throws Problem 429 when the credential has its share, 503 when there is no place at all
      */
     take: (by: Requester | undefined): (() => void) => {
-      const holder = JSON.stringify([by?.kind, by?.id])
-      const limit = places.full(holder)
-      if (limit === 'each')
+      const slot = limiter.tryAcquire({ key: JSON.stringify([by?.kind, by?.id]) })
+      if (slot.acquired) return slot.release
+      if (slot.limit === 'maxPerKey')
         throw new Problem({ type: 'too-many-requests', detail: `One credential may have ${maxEach} ${what}.`, retryAfter })
-      if (limit === 'all') throw new Problem({ type: 'overloaded', detail: `There are ${max} ${what}: no more are taken.`, retryAfter })
-      return places.take(holder)
+      throw new Problem({ type: 'overloaded', detail: `There are ${max} ${what}: no more are taken.`, retryAfter })
     },
   }
 }

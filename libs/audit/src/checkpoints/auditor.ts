@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import { KeyedMutex } from '#async'
-import { pauseFor, type EventStore } from '#store'
+import { KeyedMutex, PeriodicTask } from '#async'
+import { type EventStore } from '#store'
 import { messageOf } from '#index/derived'
 import { readAdoptedKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
@@ -90,26 +90,41 @@ export const createAuditor = (options: AuditorOptions) => {
       }
     })
 
-  const stopping = new AbortController()
-  const run = async (): Promise<void> => {
-    while (!stopping.signal.aborted) {
-      await sign('due').catch((error: unknown) => {
-        if (!(error instanceof CheckpointRefused)) warn(`no checkpoint could be signed (${messageOf(error)})`)
-      })
+  const periodicSigning = new PeriodicTask({
+    runOnStart: true,
+    intervalMs: () => {
       const waitMs = dueInMs()
-      await pauseFor(waitMs > 0 ? Math.min(intervalMs, Math.max(minPauseMs, waitMs)) : intervalMs, stopping.signal)
+      return waitMs > 0 ? Math.min(intervalMs, Math.max(minPauseMs, waitMs)) : intervalMs
+    },
+    run: () => sign('due'),
+    onError: (error) => {
+      // `sign` has already logged a refusal.
+      if (!(error instanceof CheckpointRefused)) {
+        warn(`no checkpoint could be signed (${messageOf(error)})`)
+      }
+    },
+  })
+  const stopAndSignLast = async (): Promise<void> => {
+    await periodicSigning.stop()
+    if (refused?.kind === 'inconsistent' || refused?.kind === 'key-replaced') {
+      return
     }
-    if (refused?.kind === 'inconsistent' || refused?.kind === 'key-replaced') return
     await sign('now').catch((error: unknown) => warn(`no last checkpoint (${messageOf(error)})`))
   }
-  let running: Promise<void> | undefined
+  let isStarted = false
+  let stopped: Promise<void> | undefined
   return {
-    /** Signs once an interval, when the tree has grown. */
-    start: (): void => void (running ??= run()),
-    /** Ends; signs what is not under a checkpoint yet, if that takes no longer than three seconds. */
+    /** Signs a checkpoint once per interval, if the tree has grown. */
+    start: (): void => {
+      isStarted = true
+      periodicSigning.start()
+    },
+    /** Stops, and waits up to three seconds for a final checkpoint that covers the remaining events. */
     stop: async (): Promise<void> => {
-      stopping.abort()
-      await (running && Promise.race([running, pause(maxEndMs, undefined, { ref: false })]))
+      if (isStarted) {
+        stopped ??= stopAndSignLast()
+        await Promise.race([stopped, pause(maxEndMs, undefined, { ref: false })])
+      }
     },
     /**
      * `last`: the last checkpoint that this process has seen. `refused`: why the last attempt signed nothing. `sinkFailure`:

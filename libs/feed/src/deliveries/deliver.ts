@@ -1,4 +1,4 @@
-import { Backoff } from '#async'
+import { Backoff, PeriodicTask } from '#async'
 import type { Consumers, Found, Registration } from '#feed'
 import { ConcurrencyExhausted, pauseFor, type JsonObject } from '#store'
 import { isTaken, type Answer } from './post.js'
@@ -148,9 +148,11 @@ export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOpt
       const now = await consumers.find(registration.name)
       if (now?.registration.id !== registration.id || (!isKeeping && known === revision && now.revision !== known)) superseded.abort()
     }
-    const watching = setInterval(() => void lookForOthers().catch(() => undefined), watchEvery)
+    // A failed check needs no report: the next write of the progress detects a takeover or an unavailable store too.
+    const takeoverWatch = new PeriodicTask({ intervalMs: watchEvery, run: lookForOthers, onError: () => undefined })
+    takeoverWatch.start()
     const ended = AbortSignal.any([signal, superseded.signal])
-    const reached = await push(mine, { ...options, send, keep }, ended).finally(() => clearInterval(watching))
+    const reached = await push(mine, { ...options, send, keep }, ended).finally(() => void takeoverWatch.stop())
     backoff.reset()
     // Lets another instance take over at once, and stores the last attempts.
     if (signal.aborted) await keep({ ...reached, by: null })

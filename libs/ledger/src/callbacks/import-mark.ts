@@ -1,3 +1,4 @@
+import { PeriodicTask } from '#async'
 import { bareEvent, type EventStore } from '#store'
 
 const importStream = 'imports'
@@ -23,12 +24,13 @@ export const createImportMark = (store: EventStore, now: () => string) => {
     /** Marks the time that this work takes as one of an import. @throws StoreUnavailable */
     during: async <Result>(work: () => Promise<Result>): Promise<Result> => {
       await mark()
-      // Another mark follows a missed one, and the work itself reports an unavailable store.
-      const timer = setInterval(() => void mark().catch(() => undefined), markEveryMs)
+      // A failed mark needs no report: another mark follows, and the work itself fails if the store is unavailable.
+      const heartbeat = new PeriodicTask({ intervalMs: markEveryMs, run: mark, onError: () => undefined })
+      heartbeat.start()
       try {
         return await work()
       } finally {
-        clearInterval(timer)
+        await heartbeat.stop()
         await mark()
       }
     },

@@ -1,4 +1,4 @@
-import { backoffDelay } from '#async'
+import { backoffDelay, PeriodicTask } from '#async'
 import type { Directory } from '#index'
 import { pauseFor } from '#store'
 import { decideObservation, type NewEvent, type Observation, openOperations, type RecordedFact, type RoomState } from '#room'
@@ -49,8 +49,6 @@ const defaultPauses = {
 const maxInDoubt = 100
 /** A vendor that answers slowly must not make the walk slower than was asked for, up to this many looks at a time. */
 const maxConcurrent = 16
-/** Node's timers take a longer time for none at all. */
-const maxTimer = 2 ** 31 - 1
 
 /**
  * Walks all rooms that the ledger holds to be there, round after round at a steady pace, and records what callbacks missed.
@@ -62,9 +60,7 @@ const maxTimer = 2 ** 31 - 1
 export const createDrift = (parts: DriftParts) => {
   const pauses = { ...defaultPauses, ...parts.pauses }
   const { doubts, now, quietMs, onLook, onError } = parts
-  const stopping = new AbortController()
   const underWay = new Set<Promise<void>>()
-  let walking: Promise<void> | undefined
   let page: readonly string[] = []
   let begun = false
   let last: string | undefined
@@ -75,7 +71,7 @@ export const createDrift = (parts: DriftParts) => {
   let roundBegan: number | undefined
   let roundMs: number | undefined
 
-  const until = (at: number): Promise<unknown> => pauseFor(Math.min(maxTimer, Math.max(0, at - performance.now())), stopping.signal)
+  const msUntil = (at: number): number => Math.max(0, at - performance.now())
 
   const backOff = (lookBegan: number): void => {
     // Looks that were under way together fail together, and count as one.
@@ -125,18 +121,18 @@ export const createDrift = (parts: DriftParts) => {
     return last
   }
 
-  const endRound = async (): Promise<void> => {
+  const endRound = async (signal: AbortSignal): Promise<void> => {
     // A round is over when its last answers are in.
     await Promise.all(underWay)
     doubts.endRound()
     if (roundBegan !== undefined) {
       roundMs = performance.now() - roundBegan
-      await until(roundBegan + pauses.round)
+      await pauseFor(msUntil(roundBegan + pauses.round), signal)
     }
     roundBegan = performance.now()
   }
 
-  const step = async (began: number): Promise<void> => {
+  const step = async (began: number, signal: AbortSignal): Promise<void> => {
     if (await doubts.isHeld()) {
       nextAt = began + pauses.held
       return
@@ -149,7 +145,7 @@ export const createDrift = (parts: DriftParts) => {
     }
     const again = doubts.next()
     const roomId = again ?? nextRoom()
-    if (roomId === undefined) return endRound()
+    if (roomId === undefined) return endRound(signal)
     const inDoubt = doubts.isAwaited() ? maxInDoubt : doubts.isOpen() ? Math.min(10 * parts.rate, maxInDoubt) : 0
     nextAt = Math.max(nextAt, performance.now()) + 1000 / Math.max(parts.rate, inDoubt)
     if (parts.isTaken(roomId)) return onLook('skipped', roomId, [])
@@ -162,23 +158,22 @@ export const createDrift = (parts: DriftParts) => {
     else if (underWay.size >= maxConcurrent) await Promise.race(underWay)
   }
 
-  const walk = async (): Promise<void> => {
-    for (;;) {
-      await until(nextAt)
-      if (stopping.signal.aborted) return
+  const scan = new PeriodicTask({
+    intervalMs: () => msUntil(nextAt),
+    run: async (signal) => {
       const began = performance.now()
-      await step(began).catch((error: unknown) => fail(error, began))
-    }
-  }
+      await step(began, signal).catch((error: unknown) => fail(error, began))
+    },
+    onError,
+  })
 
   return {
     start: (): void => {
-      if (parts.rate > 0) walking = walk().catch(onError)
+      if (parts.rate > 0) scan.start()
     },
     /** Waits for the looks under way. */
     stop: async (): Promise<void> => {
-      stopping.abort()
-      await walking
+      await scan.stop()
       await Promise.all(underWay)
     },
     /** How long the last full round took, in milliseconds; undefined while there was none. */

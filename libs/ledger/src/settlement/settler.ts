@@ -1,4 +1,4 @@
-import { backoffDelay } from '#async'
+import { backoffDelay, PeriodicTask } from '#async'
 import type { Directory } from '#index'
 import { fieldsAsked, type Life, type Operation, type RoomInfo, sameValue } from '#room'
 import { reconcileUnasked } from './reconcile.js'
@@ -69,8 +69,6 @@ export const createSettler = (parts: SettlerParts) => {
   const progressByKey = new Map<string, Progress>()
   const rooms = new Set<string>()
   const underWay = new Map<string, Promise<void>>()
-  let timer: NodeJS.Timeout | undefined
-  let looking: Promise<void> | undefined
   let nextSweep = 0
 
   const track = (key: string, status = ''): Progress => {
@@ -111,11 +109,11 @@ export const createSettler = (parts: SettlerParts) => {
     return answered
   }
 
-  const dueTasks = async (): Promise<readonly Task[]> => {
+  const dueTasks = async (signal: AbortSignal): Promise<readonly Task[]> => {
     const tasks: Task[] = []
     for (let page = openOperations({ limit }); page.length > 0; page = openOperations({ limit, after: page.at(-1) }))
       for (const operation of page) {
-        if (!timer) return []
+        if (signal.aborted) return []
         const progress = track(operation.operationId, operation.status)
         tasks.push({ progress, roomId: operation.roomId, at: await dueOf(operation, progress), work: () => settleOne(operation, progress) })
       }
@@ -148,29 +146,23 @@ export const createSettler = (parts: SettlerParts) => {
     nextSweep = performance.now() + sweepMs
   }
 
-  const look = async (): Promise<void> => {
+  const startDueTasks = async (signal: AbortSignal): Promise<void> => {
     sweep()
-    for (const task of await dueTasks()) {
-      if (!timer || underWay.size >= maxConcurrent) return
+    for (const task of await dueTasks(signal)) {
+      if (signal.aborted || underWay.size >= maxConcurrent) return
       if (underWay.has(task.roomId)) continue
       const attempted = attempt(task).finally(() => underWay.delete(task.roomId))
       underWay.set(task.roomId, attempted)
     }
   }
 
+  const ticker = new PeriodicTask({ intervalMs: tickMs, run: startDueTasks, onError: (error) => onError(error, '') })
+
   return {
-    start: (): void => {
-      timer = setInterval(() => {
-        looking ??= look()
-          .catch((error: unknown) => onError(error, ''))
-          .finally(() => (looking = undefined))
-      }, tickMs)
-    },
-    /** Waits for the looks under way. */
+    start: (): void => ticker.start(),
+    /** Waits for the checks in flight. */
     stop: async (): Promise<void> => {
-      clearInterval(timer)
-      timer = undefined
-      await looking
+      await ticker.stop()
       await Promise.all(underWay.values())
     },
     /** The ledger and the vendor seem to differ on a room: ask at the next tick. */

@@ -1,35 +1,7 @@
+import { ConcurrencyLimiter } from '#async'
 import type { Authenticated } from '../auth/decorators.js'
 import { Problem } from '../problems/problem.js'
 import { networkOf } from './addresses.js'
-
-export interface PlaceLimits {
-  /** Of all together. */
-  readonly max: number
-  /** Of one holder: fewer, so that none can keep the others out. */
-  readonly maxEach: number
-}
-
-/** Counts what lasts, such as requests in work, for each holder and for all. */
-export const createPlaces = ({ max, maxEach }: PlaceLimits) => {
-  const taken = new Map<string, number>()
-  let open = 0
-  return {
-    open: (): number => open,
-    /** Which limit a holder has reached; undefined: there is a place. */
-    full: (holder: string): 'each' | 'all' | undefined => ((taken.get(holder) ?? 0) >= maxEach ? 'each' : open >= max ? 'all' : undefined),
-    /** Takes a place. @returns gives it back; to be called once. */
-    take: (holder: string): (() => void) => {
-      open += 1
-      taken.set(holder, (taken.get(holder) ?? 0) + 1)
-      return () => {
-        open -= 1
-        const left = taken.get(holder)! - 1
-        if (left > 0) taken.set(holder, left)
-        else taken.delete(holder)
-      }
-    },
-  }
-}
 
 /** Milliseconds of a round of the event loop that are meant for requests. */
 const usualRoundMs = 2
@@ -75,30 +47,35 @@ export const createFairRounds = (roundMs = usualRoundMs): ((client: string) => P
 }
 
 export interface WorkLimits {
-  /** Requests of one client that are in work: of a credential, or of an address that shows none. Default: 2,000. */
+  /** The most requests in flight for one client, which is a credential or, without one, an IP network. Default: 2,000. */
   readonly perClient?: number
-  /** Of all credentials together, and as many of all who show none: these cannot keep the others out. Default: 8,000. */
+  /** The most requests in flight in total. Anonymous requests are counted separately, so they cannot lock others out. Default: 8,000. */
   readonly all?: number
 }
 
 /**
- * Bounds the requests in work, from their headers to the last byte of their answer; streams and requests that wait are among them.
- * @returns to be waited for before a request is begun. @throws Problem 429 or 503
+ * Limits the requests in flight, from their headers to the last byte of their response. Streams and long polls count too.
+ *
+ * @returns a function to await before handling a request. It throws a 429 or 503 `Problem` if a limit is reached.
  */
 export const createRequestsInWork = ({ perClient = 2_000, all = 8_000 }: WorkLimits = {}) => {
-  const limits = { max: all, maxEach: perClient }
-  const places = { known: createPlaces(limits), unknown: createPlaces(limits) }
-  const turn = createFairRounds()
+  const limits = { maxTotal: all, maxPerKey: perClient }
+  const authenticatedLimiter = new ConcurrencyLimiter(limits)
+  const anonymousLimiter = new ConcurrencyLimiter(limits)
+  const waitForRound = createFairRounds()
 
-  return ({ identified, ip }: Authenticated, { raw: answer }: { readonly raw: NodeJS.EventEmitter }): Promise<void> => {
+  return ({ identified, ip }: Authenticated, { raw: response }: { readonly raw: NodeJS.EventEmitter }): Promise<void> => {
     const client = identified ? `${identified.kind} ${identified.id}` : networkOf(ip)
-    const { full, take } = places[identified ? 'known' : 'unknown']
-    const limit = full(client)
-    if (limit === 'each')
-      throw new Problem({ type: 'too-many-requests', detail: `${perClient} requests of this client are in work: no more are taken.` })
-    if (limit === 'all') throw new Problem({ type: 'overloaded', detail: `${all} requests are in work: no more are taken.` })
-    answer.once('close', take(client))
-    return turn(client)
+    const limiter = identified ? authenticatedLimiter : anonymousLimiter
+    const slot = limiter.tryAcquire({ key: client })
+    if (!slot.acquired) {
+      if (slot.limit === 'maxPerKey') {
+        throw new Problem({ type: 'too-many-requests', detail: `Too many concurrent requests from this client (limit: ${perClient}).` })
+      }
+      throw new Problem({ type: 'overloaded', detail: `Too many concurrent requests (limit: ${all}). Retry shortly.` })
+    }
+    response.once('close', slot.release)
+    return waitForRound(client)
   }
 }
 export type RequestsInWork = ReturnType<typeof createRequestsInWork>
