@@ -27,6 +27,29 @@ const fact = (revision: number, data: JsonObject, metadata: JsonObject = {}, str
 const eraseIn = (events: readonly RecordedEvent[], account = 'ann') => createEraser({ ...erasure, account }).eraseIn(events)
 const left = (event: RecordedEvent, account?: string) => eraseIn([event], account)[0]?.now
 
+describe('the stored response of a before-hook', () => {
+  const command = 'Live.CallbackBeforeSendGift'
+  const storedHook = (sender: string, responseBody: string): RecordedEvent => {
+    const callback = { command, receivedFrom: '::1', bodySha256: '', body: JSON.stringify({ Operator_Account: sender }) }
+    return fact(0, { command, response: { status: 200, body: responseBody } }, { callback }, `callbackKept-${command}`)
+  }
+
+  it.each([
+    ['only the request names the account', 'ann', 'ann', '{"ErrorInfo":"Ann Smith has 3 coins"}'],
+    ['only the response names the account', 'ann', 'ben', '{"ErrorInfo":"ann has 3 coins"}'],
+    ['the response is not JSON', 'ann', 'ben', 'no such user: ann'],
+    ['the account follows an escape', 'ann', 'ben', String.raw`{"ErrorInfo":"blocked:\nann"}`],
+    ['the response escapes a letter', 'ann', 'ben', String.raw`{"ErrorInfo":"\u0061nn"}`],
+    ['the response escapes a Chinese account', '张三', 'ben', String.raw`{"ErrorInfo":"\u5f20\u4e09"}`],
+  ])('loses its body when %s', (_, account, sender, responseBody) => {
+    expect(left(storedHook(sender, responseBody), account)?.data).toEqual({ command, response: { status: 200, body: '' } })
+  })
+
+  it('is unchanged when a numeric account equals its error code', () => {
+    expect(left(storedHook('ben', '{"ErrorCode":102100}'), '102100')).toBeUndefined()
+  })
+})
+
 describe('what names an account', () => {
   it.each<[string, JsonObject, JsonObject]>([
     ['an owner', { from: 'ann', to: 'ben' }, { from: 'erased:7', to: 'ben' }],

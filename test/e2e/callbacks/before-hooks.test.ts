@@ -156,6 +156,14 @@ describe('before-hooks with forward targets', () => {
     }
   })
 
+  it('erases an account that only the stored response names', async () => {
+    respond = () => ({ status: 200, body: String.raw`{"ErrorCode":102100,"ErrorInfo":"blocked by\nzelda"}` })
+    await send(world, giftIn('erasure'))
+    await waitForStored(world, 'erasure', 1)
+    await world.api('post', '/v1/erasures').send({ account: 'zelda', reason: 'requested by the user' }).expect(202)
+    expect(JSON.stringify((await world.store.events('callback')).map(({ data }) => data))).not.toContain('zelda')
+  })
+
   it('relays and stores a hook that is in flight at shutdown', async () => {
     respond = () => sleep(500, { status: 200, body: decline })
     const response = send(world, giftIn('shutdown'))

@@ -3,6 +3,7 @@ import { rewordOpaque, type Json, type JsonObject, type RecordedEvent, type Rewr
 import { tryParse } from '#formats'
 import type { CallbackEvidence } from '#room'
 import { isCovered } from '#audit'
+import type { StoredResponse } from '../callbacks/set-aside.js'
 import { evidenceStreams } from '../streams.js'
 import { markOf } from './record.js'
 
@@ -28,6 +29,12 @@ const ownWords = new Set(
 const withNamesInside = new Set(['entries', 'lanes'])
 /** Drops free text: it may say more of an account than its name. */
 const withoutFreeText = ({ reason: _reason, ...data }: JsonObject): JsonObject => ('note' in data ? { ...data, note: '' } : data)
+
+/** Separates the stored response of a before-hook, whose body is JSON inside a string and must be searched like a callback body. */
+const splitResponse = (allData: JsonObject): { readonly data: JsonObject; readonly response?: StoredResponse } => {
+  const { response, ...data } = allData
+  return response === undefined ? { data } : { data, response: response as StoredResponse }
+}
 
 /**
  * Takes an account out of events. Where a field holds an account, it is compared whole. In any other text, and in the names of
@@ -90,13 +97,18 @@ export const createEraser = ({ erasureId, account, alias }: Erasure) => {
   const isNamed = (event: RecordedEvent): boolean => {
     if (!mayBeNamed(event)) return false
     const { callback, ...metadata } = event.metadata
-    if (inStream(event.stream) !== event.stream || isChanged(event.data) || isChanged(metadata)) return true
+    const { data, response } = splitResponse(event.data)
+    if (inStream(event.stream) !== event.stream || isChanged(data) || isChanged(metadata)) return true
+    if (response !== undefined && namesIn({ body: response.body })) {
+      return true
+    }
     return callback !== undefined && namesIn(callback as Partial<CallbackEvidence>)
   }
 
   /** @returns undefined where nothing is to change */
   const erase = (before: RecordedEvent, isNamed: boolean, ids: ReadonlyMap<string, string>): Rewritten | undefined => {
-    const { id, stream, data, metadata } = before
+    const { id, stream, metadata } = before
+    const { data, response } = splitResponse(before.data)
     const { salt: _salt, callback, ...rest } = metadata
     const left = { data: reword(data, '', ids) as JsonObject, metadata: reword(rest, '', ids) as JsonObject }
     if (!isNamed && JSON.stringify([data, rest]) === JSON.stringify([left.data, left.metadata])) return undefined
@@ -104,9 +116,11 @@ export const createEraser = ({ erasureId, account, alias }: Erasure) => {
     // Nothing is proved over the others, and they have no salt.
     if (!isCovered(evidenceStreams, stream)) return { before, now: moved }
     const kept = callback !== undefined && { callback: isNamed ? emptied(callback as unknown as CallbackEvidence) : callback }
+    const remainingData = isNamed ? withoutFreeText(left.data) : left.data
+    const remainingResponse = response && isNamed ? { ...response, body: '' } : response
     const now = {
       ...moved,
-      data: isNamed ? withoutFreeText(left.data) : left.data,
+      data: remainingResponse ? { ...remainingData, response: remainingResponse } : remainingData,
       metadata: { ...left.metadata, ...kept, erasure: markOf(erasureId, before) },
     }
     return { before, now }
