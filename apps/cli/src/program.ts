@@ -37,6 +37,7 @@ export const createProgram = (): Command => {
     .requiredOption('--url <url>', 'how the vendor reaches the service, such as https://ledger.example.org')
     .option('--dry-run', 'only show what would change')
     .option('--yes', 'change it without asking')
+    .option('--non-blocking', 'let gifts through while the ledger is down; only if no callbacks are forwarded')
     .option('--wait <seconds>', 'how long to wait for the first callback', '180')
     .action(lazy(async () => (await import('./connect/connect.js')).connectVendor))
 

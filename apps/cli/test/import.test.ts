@@ -11,6 +11,7 @@ import { callProgram } from '../../../test/support/call-program.js'
 import { startService } from '../../../test/support/sandbox.js'
 import { callWith, secretKey, settingsFor, writeKey } from '../../../test/support/settings-for.js'
 import { runProgram, serve, urlOf, type Program } from '../../../test/support/program.js'
+import { readLogOf } from '../../../test/support/test-store.js'
 
 const begun = Date.parse('2026-03-01T10:00:00.000Z')
 let folder: string
@@ -103,6 +104,26 @@ const eventsInStore = async (): Promise<number> => {
 }
 const counts = (recorded: number, duplicate: number, rejected = 0, quarantined = 0): string =>
   `${recorded} recorded, ${duplicate} in the ledger already, ${quarantined} not recognised and kept in quarantine, 0 kept, 0 of no room's facts, ${rejected} rejected.\n`
+
+describe('importing before-hooks', () => {
+  it('stores identical lines separately across batches, and adds nothing when the file is imported again', async () => {
+    const command = 'Live.CallbackBeforeSendGift'
+    env['LIVE_CALLBACK_KEEP'] = command
+    const line = JSON.stringify({ body: { CallbackCommand: command, RoomId: 'gifts' }, receivedAt: new Date(begun).toISOString() })
+    // An import through the service sends 500 lines per request, and a direct import takes all of them at once.
+    const file = write(`${line}\n`.repeat(501))
+    const keyFile = join(folder, 'admin.key')
+    writeFileSync(keyFile, 'a-key-for-trying')
+    const countGifts = async (): Promise<number> => (await readLogOf(env['EVENT_STORE_URL']!, 'callbackKept-')).length
+
+    await withService(async (url) => {
+      expect((await run(file, '--service', url, '--key-file', keyFile)).code).toBe(0)
+    })
+    expect(await countGifts()).toBe(501)
+    expect((await run(file)).code).toBe(0)
+    expect(await countGifts()).toBe(501)
+  })
+})
 
 describe('importing while no service runs', () => {
   it('given lines in any order, then the rooms are as if the callbacks had come; a second run adds nothing, nor does a live duplicate', async () => {

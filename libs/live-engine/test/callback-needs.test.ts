@@ -13,6 +13,14 @@ const right: CallbackConfig = {
   token: 'old',
 }
 
+describe('commands with two names', () => {
+  const names = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
+  it.each([names, names.toReversed()])('accepts a subscription to %s when %s is kept', (subscribed, kept) => {
+    const config = { url: 'https://ledger.test/callbacks/live', commands: [...Object.values(callbackCommands), subscribed] }
+    expect(findCallbackFlaws(config, { callbackPathSecret: undefined, callbackTokens: [], callbackKeep: [kept] })).toEqual([])
+  })
+})
+
 describe('whether the vendor calls this ledger', () => {
   it.each([
     ['all as it should be, with more commands and either token', right, []],

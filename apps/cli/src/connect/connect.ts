@@ -1,6 +1,15 @@
 import { createInterface } from 'node:readline'
-import { type CallbackConfig, callbackUrlOf, createLiveEngine, findCallbackFlaws, neededCommands, type VendorFailure } from '#live-engine'
+import {
+  type CallbackConfig,
+  callbackUrlOf,
+  createLiveEngine,
+  findCallbackFlaws,
+  findMissingCommands,
+  nonBlockingSwitch,
+  type VendorFailure,
+} from '#live-engine'
 import { readSettings, SettingsError, type Settings } from '#platform/settings'
+import { checkBeforeHooks, checkHookTakeover } from '../doctor/check-before-hooks.js'
 import { shownAddress } from '../doctor/check-connection.js'
 import { remedyFor } from '../doctor/check-vendor.js'
 import { lineOf } from '../doctor/finding.js'
@@ -15,15 +24,22 @@ interface ConnectOptions {
   readonly url: string
   readonly dryRun?: boolean
   readonly yes?: boolean
+  /** Turns on the vendor's switch that allows a gift when its before-hook fails. */
+  readonly nonBlocking?: boolean
   /** Seconds. */
   readonly wait: string
 }
 
 /** The command: has the vendor send its callbacks to the service at `url`. Exit code 0 when they can arrive there, else 1. */
-export const connectVendor = async ({ url, dryRun = false, yes = false, wait }: ConnectOptions): Promise<number> => {
+export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlocking = false, wait }: ConnectOptions): Promise<number> => {
   const publicUrl = addressOf(['--url', url])
   if (!/^\d{1,6}$/.test(wait)) throw new Refused('--wait must be a number of seconds, such as 180')
   const live = readVendorSettings()
+  if (nonBlocking && live.callbackForwardUrls.length > 0) {
+    throw new Refused(
+      '--non-blocking cannot be used with LIVE_CALLBACK_FORWARD_URL: gifts would go through unpaid while your backend is down. Nothing was changed.',
+    )
+  }
   const vendor = createLiveEngine(live)
   try {
     const found = await vendor.getCallbackConfig()
@@ -32,12 +48,18 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, wait }: 
     const wanted = {
       url: callbackUrlOf(publicUrl, live.callbackPathSecret),
       // Commands that others have chosen do no harm here.
-      commands: [...new Set([...config.commands, ...neededCommands(live)])],
+      commands: [
+        ...new Set([...config.commands, ...findMissingCommands(config.commands, live), ...(nonBlocking ? [nonBlockingSwitch] : [])]),
+      ],
       token: live.callbackTokens[0] ?? config.token,
     }
     const isForeign = findCallbackFlaws(config, { ...live, publicUrl }).includes('other-address')
     print(describe(config, wanted, live.callbackTokens))
     if (isForeign) print(`\n${takenFrom(config.url!, live.callbackForwardUrls)}\n`)
+    const takeoverWarnings = isForeign ? checkHookTakeover(config.commands, live.callbackForwardUrls) : []
+    for (const finding of [...takeoverWarnings, ...checkBeforeHooks(wanted.commands, live.callbackForwardUrls)]) {
+      print(`\n${lineOf(finding)}`)
+    }
     const test = await sendTestCallback(publicUrl, live)
     print(`\n${lineOf(test)}`)
     const isSame = hasAddress(config, wanted) && hasToken(config, wanted)

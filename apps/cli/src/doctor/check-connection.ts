@@ -1,6 +1,7 @@
-import { callbackPath, createLiveEngine, findCallbackFlaws, neededCommands, type CallbackConfig } from '#live-engine'
+import { callbackPath, createLiveEngine, findCallbackFlaws, findMissingCommands, type CallbackConfig } from '#live-engine'
 import { addressHere, type Settings } from '#platform/settings'
 import { sendTestCallback } from '../connect/test-callback.js'
+import { checkBeforeHooks } from './check-before-hooks.js'
 import { fix, note, ok, skip, type Finding } from './finding.js'
 
 /**
@@ -29,7 +30,7 @@ export const shownAddress = (url: string): string =>
 /** @param isMissed callbacks are expected to arrive by now */
 const findingsOf = (config: CallbackConfig, live: Settings['live'], publicUrl: string | undefined, isMissed: boolean): Finding[] => {
   const { url = '', commands } = config
-  const missing = neededCommands(live).filter((command) => !commands.includes(command))
+  const missing = findMissingCommands(commands, live)
   const says = {
     off: 'the vendor sends no callbacks yet',
     'other-address': `the vendor sends callbacks to ${shownAddress(url)}, and not to this ledger`,
@@ -40,8 +41,13 @@ const findingsOf = (config: CallbackConfig, live: Settings['live'], publicUrl: s
     'other-token': 'the vendor signs callbacks with another token than LIVE_CALLBACK_TOKEN: they are refused',
   }
   const flaws = findCallbackFlaws(config, { ...live, publicUrl })
-  if (flaws.length === 0) return [ok('connection', `the vendor sends all that is needed to ${shownAddress(url)}`)]
+  const isSentHere = !flaws.includes('off') && !flaws.includes('other-address')
+  const hookFindings = isSentHere ? checkBeforeHooks(commands, live.callbackForwardUrls) : []
+  if (flaws.length === 0) {
+    return [ok('connection', `the vendor sends all that is needed to ${shownAddress(url)}`), ...hookFindings]
+  }
   const remedy = `room-ledger connect --url ${publicUrl ?? 'https://YOUR-HOST'}`
   // Before the first start nothing is wrong with callbacks that are off.
-  return flaws.map((flaw) => (flaw === 'off' && !isMissed ? note : fix)('connection', `${says[flaw]}: ${remedy}`))
+  const flawFindings = flaws.map((flaw) => (flaw === 'off' && !isMissed ? note : fix)('connection', `${says[flaw]}: ${remedy}`))
+  return [...flawFindings, ...hookFindings]
 }

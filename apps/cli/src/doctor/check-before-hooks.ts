@@ -1,0 +1,50 @@
+import { nonBlockingSwitch } from '#live-engine'
+import { isBeforeHookCommand } from '#room'
+import { note, type Finding } from './finding.js'
+
+const topic = 'before-hooks'
+
+const listBeforeHooks = (commands: readonly string[]): readonly string[] =>
+  commands.filter((command) => isBeforeHookCommand(command) && command !== nonBlockingSwitch)
+
+/**
+ * Explains how the before-hooks that the vendor sends to this ledger affect gifts.
+ * @param commands the vendor's list of commands
+ */
+export const checkBeforeHooks = (commands: readonly string[], forwardUrls: readonly string[]): readonly Finding[] => {
+  const isForwarded = forwardUrls.length > 0
+  const isNonBlocking = commands.includes(nonBlockingSwitch)
+  if (isForwarded && isNonBlocking) {
+    const risk = `${nonBlockingSwitch} is on. If your backend charges for gifts, they go through unpaid while it or the ledger is down or slow.`
+    return [note(topic, `${risk} Turn the switch off in the vendor's console.`)]
+  }
+
+  const hooks = listBeforeHooks(commands)
+  if (hooks.length === 0 || isNonBlocking) {
+    return []
+  }
+  const waiting = `The vendor waits up to 2 s for the ledger's response to ${hooks.join(', ')}.`
+  // The vendor's chat hooks (`Group.`) are not about gifts, and the switch is documented only for Live.
+  if (!hooks.some((command) => command.startsWith('Live.'))) {
+    return [note(topic, `${waiting} While the ledger is down, the vendor applies its own rule for a failed hook.`)]
+  }
+  if (isForwarded) {
+    const blocking = 'While the ledger or your backend is down, the vendor blocks every gift, so no gift goes through unpaid.'
+    return [note(topic, `${waiting} ${blocking}`)]
+  }
+  const offer = `Nothing is forwarded, so no backend charges in this hook. To let gifts through during an outage, turn on ${nonBlockingSwitch} by running connect with --non-blocking.`
+  return [note(topic, `${waiting} While the ledger is down, the vendor blocks every gift. ${offer}`)]
+}
+
+/**
+ * Warns that the ledger is about to approve hooks that another backend decides today.
+ * @param commands the commands that the vendor sends to that backend
+ */
+export const checkHookTakeover = (commands: readonly string[], forwardUrls: readonly string[]): readonly Finding[] => {
+  const hooks = listBeforeHooks(commands)
+  if (hooks.length === 0 || forwardUrls.length > 0) {
+    return []
+  }
+  const change = `Another backend responds to ${hooks.join(', ')} today. After this change, the ledger will approve every request.`
+  return [note(topic, `${change} If that backend charges for gifts, they will go through unpaid: set LIVE_CALLBACK_FORWARD_URL first.`)]
+}
