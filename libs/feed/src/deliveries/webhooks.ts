@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
-import { KeyedMutex } from '#async'
+import { KeyedMutex, PeriodicTask } from '#async'
 import type { Consumers, Feed, Registration } from '#feed'
 import { attemptOf, deliver, type Attempt } from './deliver.js'
 import { feedSource, type FeedEvent } from './feed-source.js'
@@ -145,28 +145,23 @@ export const createWebhooks = (options: WebhooksOptions) => {
   }
 
   const syncMutex = new KeyedMutex()
-  const sync = (): Promise<void> =>
-    syncMutex.runExclusive('sync', syncLoops).catch((error: Error) => {
-      if (state !== 'stopped') {
-        log(`webhooks: ${error.message}`)
-      }
-    })
+  const reportSyncError = (error: Error): void => {
+    if (state !== 'stopped') {
+      log(`webhooks: ${error.message}`)
+    }
+  }
+  const sync = (): Promise<void> => syncMutex.runExclusive('sync', syncLoops).catch(reportSyncError)
+  const periodicSync = new PeriodicTask({ intervalMs: syncEveryMs, run: sync, onError: reportSyncError })
   const activate = (): void => {
     if (state === 'idle') {
       state = 'started'
     }
   }
   const pause = new SharedPause({ suspend: stopLoops, resume: sync })
-  let timer: NodeJS.Timeout | undefined
   return {
     start: (): void => {
       activate()
-      timer ??= setInterval(() => {
-        // During a store outage one sync takes many seconds. Queueing more would build a backlog.
-        if (syncMutex.lockedKeys === 0) {
-          void sync()
-        }
-      }, syncEveryMs)
+      periodicSync.start()
     },
     /** Applies a change that this instance has made at once. */
     changed: (): Promise<void> => {
@@ -196,7 +191,8 @@ export const createWebhooks = (options: WebhooksOptions) => {
     },
     stop: async (): Promise<void> => {
       state = 'stopped'
-      clearInterval(timer)
+      // Not awaited: during a store outage a sync takes many seconds, and `stopLoops` discards its result.
+      void periodicSync.stop()
       await stopLoops()
     },
   }

@@ -134,7 +134,7 @@ describe('the delivery loops of webhooks', () => {
 
   it('queue no checks behind one that hangs, and stop without waiting for it', { timeout: 10_000 }, async () => {
     const { webhooks, consumers } = await setUp()
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())
     const outage = Promise.withResolvers<never[]>()
     const list = vi.spyOn(consumers, 'list').mockReturnValue(outage.promise)
