@@ -3,8 +3,10 @@
 
 -- Each fact about a room, in the order in which facts count, and in its life: a room id that is used again begins another one.
 CREATE OR REPLACE VIEW room_facts AS
-WITH facts AS (
+WITH RECURSIVE facts AS (
   SELECT room, id, occurred, substr(type, 13) AS fact, (event->>'origin') = 'reconciliation' AS found,
+    CASE WHEN (event->>'origin') = 'reconciliation' AND notbefore <= occurred THEN notbefore END AS notbefore,
+    (event->>'origin') = 'callback' AND (event->>'timesource') = 'eventTime' AS has_event_time,
     event->'data'->>'from' AS predecessor,
     coalesce(event->'data'->>'to', event->'data'->>'owner', event->'data'->'lastInfo'->>'owner') AS owner,
     event->'data'->>'cause' AS cause,
@@ -50,25 +52,54 @@ counted AS (
   FROM placed
 ), begun AS (
   SELECT *, is_first OR fact = 'RoomCreated' OR (fact = 'RoomObserved' AND NOT absent AND NOT is_open) AS begins FROM standing
+),
+-- A destroy callback more than 60 s after the end of the previous life, with no create in between, proves a life whose create was lost.
+-- That life's end is the reference for the next destroy, so the ends are found one after another.
+runs AS (
+  SELECT *, count(CASE WHEN begins THEN 1 END) OVER (PARTITION BY room ORDER BY place) AS run, NOT (is_open OR begins) AS is_closed FROM begun
+), destroys AS (
+  SELECT destroy.room, destroy.run, destroy.place, destroy.happened, destroy.is_closed, min(later.place) AS next_proof
+  FROM runs destroy LEFT JOIN runs later ON later.room = destroy.room AND later.run = destroy.run AND later.fact = 'RoomDestroyed'
+    AND later.has_event_time AND later.happened > destroy.happened + INTERVAL '60 seconds'
+  WHERE destroy.fact = 'RoomDestroyed' GROUP BY destroy.room, destroy.run, destroy.place, destroy.happened, destroy.is_closed
+), life_ends AS (
+  SELECT * FROM destroys WHERE NOT is_closed
+  UNION ALL
+  SELECT destroys.* FROM life_ends JOIN destroys ON destroys.room = life_ends.room AND destroys.place = life_ends.next_proof
+),
+-- The life contains the facts since the last evidence that the room was gone: a destroy, or a check more than 60 s before its end.
+proofs AS (
+  SELECT life_ends.room, life_ends.run, life_ends.place AS last_place, max(gone.place) AS gone_place
+  FROM life_ends JOIN runs gone ON gone.room = life_ends.room AND gone.run = life_ends.run AND gone.place < life_ends.place
+    AND (gone.fact = 'RoomDestroyed' OR (gone.absent AND gone.happened < life_ends.happened - INTERVAL '60 seconds'))
+  WHERE life_ends.is_closed GROUP BY life_ends.room, life_ends.run, life_ends.place
+), recovered AS (
+  SELECT runs.*, last_place IS NOT NULL AS is_recovered,
+    last_place IS NOT NULL AND runs.place = min(runs.place) OVER (PARTITION BY runs.room, last_place) AS begins_lost_life
+  FROM runs LEFT JOIN proofs ON proofs.room = runs.room AND proofs.run = runs.run AND runs.place > gone_place AND runs.place <= last_place
+    AND NOT absent
 )
-SELECT room, count(CASE WHEN begins THEN 1 END) OVER (PARTITION BY room ORDER BY place) AS life, place, happened, fact, owner, predecessor, cause,
-  found, absent, NOT (is_open OR begins OR absent) AS after_end, id
-FROM begun;
+SELECT room, count(CASE WHEN begins OR begins_lost_life THEN 1 END) OVER (PARTITION BY room ORDER BY place) AS life, place, happened, fact,
+  owner, predecessor, cause, found, absent, is_closed AND NOT (absent OR is_recovered) AS after_end, id, notbefore
+FROM recovered;
 
 -- The lives of each room. Where the earliest and the latest moment differ, it began or ended at some time between them; an earliest
--- beginning of NULL: nobody knows; an end of NULL: it lasts.
+-- beginning of NULL: nobody knows; an end of NULL: it lasts. `open_until` is the last time at which an ended life is known to have been
+-- open, and `ended` is its end if that is known exactly.
 CREATE OR REPLACE VIEW room_lives AS
 WITH lives AS (
   SELECT room, life, min(CASE WHEN fact = 'RoomCreated' AND NOT after_end THEN happened END) AS created,
     min(CASE WHEN NOT absent THEN happened END) AS first_seen,
-    max(CASE WHEN NOT (absent OR after_end OR fact = 'RoomDestroyed') THEN happened END) AS last_seen,
+    max(CASE WHEN NOT (absent OR after_end OR fact = 'RoomDestroyed') THEN happened END) AS last_fact,
+    max(CASE WHEN fact = 'RoomDestroyed' AND NOT after_end THEN notbefore END) AS last_check,
     min(CASE WHEN fact = 'RoomDestroyed' THEN happened END) AS destroyed,
     max(CASE WHEN fact = 'RoomDestroyed' AND NOT after_end AND NOT found THEN 1 ELSE 0 END) = 1 AS reported,
     max(CASE WHEN fact = 'RoomDestroyed' OR absent THEN happened END) AS gone,
     (array_agg(cause ORDER BY place) FILTER (WHERE cause IS NOT NULL))[1] AS cause
   FROM room_facts WHERE life > 0 GROUP BY room, life
 ), bounded AS (
-  SELECT *, lag(gone) OVER lives_of_room + INTERVAL '1 millisecond' AS gone_before,
+  SELECT *, CASE WHEN last_check > last_fact THEN last_check ELSE last_fact END AS last_seen,
+    lag(gone) OVER lives_of_room + INTERVAL '1 millisecond' AS gone_before,
     coalesce(destroyed, lead(first_seen) OVER lives_of_room) AS ended
   FROM lives WINDOW lives_of_room AS (PARTITION BY room ORDER BY life)
 )
@@ -77,10 +108,14 @@ SELECT room, life, CASE WHEN created IS NULL THEN 'observed' ELSE 'created' END 
   first_seen AS since_latest,
   CASE WHEN reported OR last_seen >= ended THEN ended WHEN ended IS NOT NULL THEN last_seen + INTERVAL '1 millisecond' END AS until_earliest,
   ended AS until_latest,
-  CASE WHEN destroyed IS NULL AND ended IS NOT NULL THEN 'Superseded' ELSE cause END AS cause
+  CASE WHEN destroyed IS NULL AND ended IS NOT NULL THEN 'Superseded' ELSE cause END AS cause,
+  CASE WHEN reported THEN ended WHEN ended IS NOT NULL THEN coalesce(last_seen, first_seen) END AS open_until,
+  CASE WHEN reported OR (destroyed IS NULL AND last_seen >= ended) THEN ended END AS ended
 FROM bounded;
 
 -- Who owned each room, and when; the moments are to be read as those of the lives. `event` is the one that names the owner.
+-- `place` orders the owners of a life, and `owned_until` is the last time at which a former owner is known to have owned the room.
+-- `known_from` is 'change' (a callback reported it), 'predecessor' (the next change named the owner), or 'observation'.
 CREATE OR REPLACE VIEW ownerships AS
 WITH RECURSIVE named AS (
   SELECT *, dense_rank() OVER (PARTITION BY room, life ORDER BY first_place) AS step,
@@ -120,14 +155,16 @@ orders AS (
 ), chain AS (
   SELECT named.room, named.life, id, fact, happened, owner, fact IN ('RoomCreated', 'OwnerChanged') AND NOT found AS reported,
     CASE WHEN fact = 'OwnerChanged' AND NOT found THEN predecessor END AS predecessor,
+    CASE WHEN fact = 'OwnerChanged' AND found THEN predecessor END AS checked_owner, notbefore,
     row_number() OVER (PARTITION BY named.room, named.life ORDER BY named.step, position(letter IN path)) AS n
   FROM named LEFT JOIN chosen ON chosen.room = named.room AND chosen.life = named.life AND chosen.step = named.step
 ),
 -- `free`: from then on, another one may have been the owner.
 bounded AS (
-  SELECT chain.*, until_earliest, until_latest, lag(owner) OVER owners AS owner_before,
-    lag(happened + INTERVAL '1 millisecond', 1, CASE origin WHEN 'created' THEN since_latest + INTERVAL '1 millisecond' ELSE since_earliest END)
-      OVER owners AS free
+  SELECT chain.*, until_earliest, until_latest, open_until, lag(owner) OVER owners AS owner_before,
+    CASE WHEN checked_owner = lag(owner) OVER owners AND notbefore > lag(happened) OVER owners THEN notbefore + INTERVAL '1 millisecond'
+      ELSE lag(happened + INTERVAL '1 millisecond', 1, CASE origin WHEN 'created' THEN since_latest + INTERVAL '1 millisecond' ELSE since_earliest END)
+        OVER owners END AS free
   FROM chain JOIN room_lives ON room_lives.room = chain.room AND room_lives.life = chain.life
   WINDOW owners AS (PARTITION BY chain.room, chain.life ORDER BY n)
 ),
@@ -139,7 +176,7 @@ changed AS (
   FROM bounded WHERE reported OR owner_before IS DISTINCT FROM owner
   WINDOW changes AS (PARTITION BY room, life ORDER BY n)
 ), settled AS (
-  SELECT room, life, n, id, happened, owner, predecessor, reported, explained, until_earliest, until_latest,
+  SELECT room, life, n, id, happened, owner, predecessor, reported, explained, until_earliest, until_latest, open_until,
     CASE WHEN lag(explained) OVER looks THEN lag(owner_before) OVER looks ELSE owner_before END AS owner_before,
     CASE WHEN lag(explained) OVER looks THEN lag(free) OVER looks ELSE free END AS free
   FROM changed WINDOW looks AS (PARTITION BY room, life ORDER BY n)
@@ -149,14 +186,16 @@ changed AS (
   FROM settled WHERE explained IS NOT TRUE
 ), spans AS (
   SELECT *, lead(CASE WHEN reported AND NOT is_gap THEN happened ELSE earliest END) OVER spans_of_life AS next_earliest,
-    lead(happened) OVER spans_of_life AS next_latest
+    lead(happened) OVER spans_of_life AS next_latest,
+    lead(CASE WHEN reported AND NOT is_gap THEN happened ELSE free - INTERVAL '1 millisecond' END) OVER spans_of_life AS replaced_after
   FROM dated WINDOW spans_of_life AS (PARTITION BY room, life ORDER BY n)
 )
 SELECT room, life, owner AS account, CASE WHEN reported THEN happened ELSE earliest END AS since_earliest, happened AS since_latest,
-  CASE WHEN next_latest IS NULL THEN until_earliest ELSE next_earliest END AS until_earliest, coalesce(next_latest, until_latest) AS until_latest, id AS event
+  CASE WHEN next_latest IS NULL THEN until_earliest ELSE next_earliest END AS until_earliest, coalesce(next_latest, until_latest) AS until_latest, id AS event,
+  2 * n AS place, coalesce(replaced_after, open_until) AS owned_until, CASE WHEN reported THEN 'change' ELSE 'observation' END AS known_from
 FROM spans
 UNION ALL
-SELECT room, life, predecessor, earliest, happened, happened, happened, id FROM spans WHERE is_gap;
+SELECT room, life, predecessor, earliest, happened, happened, happened, id, 2 * n - 1, happened, 'predecessor' FROM spans WHERE is_gap;
 
 -- Rooms that were active on a day, by UTC: those that surely were, and with those that may have been.
 CREATE OR REPLACE VIEW rooms_by_day AS
@@ -181,34 +220,36 @@ SELECT account, count(DISTINCT room) AS rooms,
   sum(extract(epoch FROM coalesce(until_latest, now()) - coalesce(since_earliest, since_latest))) AS seconds_at_most
 FROM ownerships GROUP BY account;
 
--- Who owned a room in each of its broadcasts, and for how long. An account of NULL: time of which nobody knows the owner. A `since` of NULL: it
--- had begun before the room was first heard of; an `until` of NULL: it lasts.
+-- Who owned a room in each of its broadcasts, and for how long. `account` is NULL for a period with no known owner. `since` is NULL if the
+-- period began before the broadcast's first fact, and `until` is NULL if its end is not known. `seconds_at_least` is the part of the period
+-- during which the room is known to have been open.
 CREATE OR REPLACE VIEW broadcast_owners AS
-WITH owned AS (
-  SELECT ownerships.room, ownerships.life, account, CASE origin WHEN 'created' THEN room_lives.since_latest END AS started,
-    row_number() OVER owners AS n, ownerships.until_earliest < ownerships.until_latest AS is_end_unsure, ownerships.since_earliest IS DISTINCT FROM ownerships.since_latest AS is_unsure, ownerships.since_latest AS since,
-    CASE WHEN ownerships.until_earliest < ownerships.until_latest THEN greatest(ownerships.until_earliest - INTERVAL '1 millisecond', ownerships.since_latest)
-      ELSE ownerships.until_latest END AS until
-  FROM ownerships JOIN room_lives ON room_lives.room = ownerships.room AND room_lives.life = ownerships.life
-  WINDOW owners AS (PARTITION BY ownerships.room, ownerships.life ORDER BY ownerships.since_latest,
-    coalesce(ownerships.until_latest, TIMESTAMPTZ '9999-12-31'), CASE WHEN ownerships.since_earliest IS DISTINCT FROM ownerships.since_latest THEN 0 ELSE 1 END)
-), following AS (
-  SELECT room, life, account, CASE WHEN n > 1 OR started IS NOT NULL OR NOT is_unsure THEN since END AS since, until, since AS taken_over,
-    is_end_unsure AND lead(n) OVER (PARTITION BY room, life ORDER BY n) IS NULL AS is_end_lost,
-    lag(until, 1, started) OVER (PARTITION BY room, life ORDER BY n) AS free
-  FROM owned
-), stretches AS (
-  SELECT room, life, account, since, until FROM following WHERE since IS NULL OR until IS NULL OR since < until OR is_end_lost
+WITH lives AS (
+  SELECT room, life, since_latest AS first_seen, CASE origin WHEN 'created' THEN since_latest END AS started, open_until, ended FROM room_lives
+), owned AS (
+  SELECT lives.*, account, since_latest, owned_until, known_from, lag(owned_until, 1, started) OVER owners AS previous_until,
+    lead(place) OVER owners IS NULL AND open_until IS NOT NULL AND ended IS NULL AS is_end_lost
+  FROM ownerships JOIN lives ON lives.room = ownerships.room AND lives.life = ownerships.life
+  WINDOW owners AS (PARTITION BY ownerships.room, ownerships.life ORDER BY place)
+), marked AS (
+  SELECT *, previous_until IS NULL AND since_latest = first_seen AND known_from <> 'predecessor' AS is_known_from_first_fact FROM owned
+), periods AS (
+  SELECT room, life, account, CASE WHEN known_from = 'change' OR NOT is_known_from_first_fact THEN since_latest END AS since,
+    owned_until AS until, is_end_lost, first_seen, open_until
+  FROM marked
   UNION ALL
-  SELECT room, life, NULL, free, taken_over FROM following WHERE free < taken_over
+  SELECT room, life, NULL, previous_until, since_latest, false, first_seen, open_until FROM marked WHERE NOT is_known_from_first_fact
   UNION ALL
-  SELECT room, life, NULL, CASE origin WHEN 'created' THEN since_latest END, CASE WHEN until_earliest < until_latest THEN NULL ELSE until_latest END
-  FROM room_lives WHERE (room, life) NOT IN (SELECT room, life FROM ownerships)
+  SELECT room, life, NULL, started, ended, false, first_seen, open_until FROM lives
+  WHERE NOT EXISTS (SELECT 1 FROM owned WHERE owned.room = lives.room AND owned.life = lives.life)
 )
-SELECT room, life, account, since, until, extract(epoch FROM until - since) AS seconds FROM stretches;
+SELECT room, life, account, since, until, extract(epoch FROM until - since) AS seconds,
+  greatest(0, extract(epoch FROM coalesce(until, open_until, now()) - coalesce(since, first_seen))) AS seconds_at_least
+FROM periods WHERE since IS NULL OR until IS NULL OR since < until OR is_end_lost;
 
 -- What each life of a room came to, with the totals that the vendor reports when it ends. `seconds` is NULL while it lasts, and where its start
--- or its end is only known within bounds. `owner` is the account that owned it longest.
+-- or its end is only known within bounds. `seconds_at_least` is the time during which the room is known to have been open. `owner` is the
+-- account that owned it longest, or NULL if the owner is unknown for longer than that.
 CREATE OR REPLACE VIEW broadcasts AS
 WITH told AS (
   SELECT room_facts.room, life, room_facts.place, fact, after_end, cause, event->>'operationid' AS operation, event->'data'->'statistics' AS statistics,
@@ -228,15 +269,17 @@ WITH told AS (
 ), names AS (
   SELECT room, life, (array_agg(name ORDER BY place DESC))[1] AS name FROM told WHERE name IS NOT NULL AND NOT after_end GROUP BY room, life
 ), owned AS (
-  SELECT room, life, account, row_number() OVER (PARTITION BY room, life ORDER BY sum(extract(epoch FROM coalesce(until, now()) - since)) DESC, min(since)) AS place
-  FROM broadcast_owners WHERE since IS NOT NULL GROUP BY room, life, account
+  SELECT room, life, account, row_number() OVER (PARTITION BY room, life
+    ORDER BY round(sum(seconds_at_least) * 1000) DESC, min(coalesce(since, TIMESTAMPTZ '1970-01-01'))) AS place
+  FROM broadcast_owners WHERE account IS NOT NULL OR seconds_at_least > 0 GROUP BY room, life, account
 )
 SELECT room_lives.room, room_lives.life, name, CASE WHEN until_latest IS NULL THEN 'live' ELSE 'ended' END AS status,
-  CASE WHEN origin = 'created' THEN since_latest END AS started, CASE WHEN until_earliest = until_latest THEN until_latest END AS ended,
-  CASE WHEN origin = 'created' AND until_earliest = until_latest THEN extract(epoch FROM until_latest - since_latest) END AS seconds, cause, account AS owner,
+  CASE WHEN origin = 'created' THEN since_latest END AS started, room_lives.ended,
+  CASE WHEN origin = 'created' THEN extract(epoch FROM room_lives.ended - since_latest) END AS seconds, cause, account AS owner,
   CAST(statistics->>'totalViewers' AS bigint) AS viewers, CAST(statistics->>'totalGiftsSent' AS bigint) AS gifts_sent,
   CAST(statistics->>'totalGiftCoins' AS bigint) AS gift_coins, CAST(statistics->>'totalUniqueGiftSenders' AS bigint) AS gift_senders,
-  CAST(statistics->>'totalLikesReceived' AS bigint) AS likes
+  CAST(statistics->>'totalLikesReceived' AS bigint) AS likes,
+  greatest(0, extract(epoch FROM coalesce(open_until, now()) - since_latest)) AS seconds_at_least
 FROM room_lives
 LEFT JOIN ended ON ended.room = room_lives.room AND ended.life = room_lives.life
 LEFT JOIN names ON names.room = room_lives.room AND names.life = room_lives.life

@@ -27,6 +27,13 @@ const toCall = ({ type, parameters }: { type: string; parameters: object | undef
     ? { type, data: { operationId, roomId, parameters, requestedBy: { kind: 'apiKey', id: 'dashboard' } } }
     : { type, data: { operationId, cause: 'x', vendor: { errorCode: 0 }, statistics: { totalViewers: 3 } } }) as Request | Outcome
 
+/**
+ * Facts of the first seconds are recorded within those seconds. Facts of the next minutes are recorded after they occurred, so that their
+ * times are plausible and a second destroy can prove a lost create.
+ */
+const recordingOffsetOf = ({ metadata: { occurredAt } }: RecordedFact): number =>
+  occurredAt > at(10_000) && occurredAt <= at(200_000) ? Date.parse(occurredAt) - Date.parse(at(0)) : 0
+
 /** Any facts and calls, recorded at any time by clocks that differ; those who look back stand at the times of events, or beside them. */
 const ledgerOf = (n: number): fc.Arbitrary<Ledger> => {
   const roomId = `room ${String(n).padStart(4, '0')}`
@@ -35,7 +42,8 @@ const ledgerOf = (n: number): fc.Arbitrary<Ledger> => {
   return fc.tuple(ledgers, calls, fc.infiniteStream(fc.tuple(moment, operation))).chain(([all, called, drawn]) => {
     const known = all.map((one): RecordedFact => {
       const [recorded, operationId] = drawn.next().value
-      return { ...one, metadata: { ...one.metadata, recordedAt: at(recorded), ...(operationId !== undefined && { operationId }) } }
+      const recordedAt = at(recordingOffsetOf(one) + recorded)
+      return { ...one, metadata: { ...one.metadata, recordedAt, ...(operationId !== undefined && { operationId }) } }
     })
     const answers = called.map(([one, operationId, ms]) => ({ ...toCall(one, roomId, operationId), ms }))
     const others = answers.map(({ ms, ...event }) => ({

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { broadcastsOf, certainEndOf, certainTimesOf, longestOwnerOf, tellsOfBroadcasts, type Broadcast, type RoomState } from '#room'
+import { broadcastsOf, certainEndOf, certainTimesOf, longestOwnerOf, tellsOfBroadcasts, type RoomState, type StoredBroadcast } from '#room'
 import type { RoomChange } from './room-change.js'
 
 /**
@@ -19,7 +19,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   )
   const drop = db.prepare('DELETE FROM broadcasts WHERE room_id = ? AND life > ?')
 
-  const write = (broadcast: Broadcast): void => {
+  const write = (broadcast: StoredBroadcast): void => {
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
     if (putView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) return
     const from = Date.parse(startedAt ?? startedWithin!.by)

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { Broadcast } from '#room'
+import { withSecondsAtLeast, type Broadcast, type StoredBroadcast } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
 import type { SumBy } from './add-broadcasts.js'
 import { createSums, type GrowingSums, type Stretch, type SumFilter } from './broadcast-sums.js'
@@ -19,6 +19,7 @@ export interface BroadcastFilter {
   readonly roomId?: string | undefined
   readonly status?: 'live' | 'ended' | undefined
   readonly cause?: string | undefined
+  /** The smallest `secondsAtLeast` to include. */
   readonly minSeconds?: number | undefined
   /** Something was recorded since that a row may depend on. */
   readonly recordedSince?: string | undefined
@@ -38,7 +39,9 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     while (figures.loadSome());
   }
 
-  const listBroadcasts = ({ limit, cursor, sort = '-startedAt', ...filter }: BroadcastFilter & PageRequest): Listed<Broadcast> => {
+  /** @param now Unix milliseconds; a live broadcast counts up to this time */
+  const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): Listed<Broadcast> => {
+    const { limit, cursor, sort = '-startedAt', ...filter } = request
     const list = `broadcasts:${sort}`
     const after = cursor === undefined ? undefined : keyIn(cursor, list, 3)
     if (cursor !== undefined && !after) return { refused: 'bad-cursor' }
@@ -54,7 +57,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const isBeyond = ([value, roomId, number]: readonly string[], broadcast: number): boolean =>
       inOrder(valueOf(broadcast) - Number(value) || compareTexts(roomIdOf(broadcast), roomId!) || life[broadcast]! - Number(number)) > 0
 
-    const matches = matcherOf(figures, filter)
+    const matches = matcherOf(figures, filter, now)
     const size = figures.size()
     // One more than asked for shows whether there is another page.
     const first = createFirstOfMany(limit + 1, compare)
@@ -74,7 +77,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const page = found.slice(0, limit)
     const end = page.at(-1)
     return {
-      items: page.map((broadcast) => fromView<Broadcast>(view.get(broadcast)!)),
+      items: page.map((broadcast) => withSecondsAtLeast(fromView<StoredBroadcast>(view.get(broadcast)!), now)),
       nextCursor: end !== undefined && found.length > limit ? cursorAfter(list, [valueOf(end), roomIdOf(end), life[end]]) : null,
     }
   }
@@ -109,8 +112,16 @@ export const createBroadcastReader = (db: DatabaseSync) => {
 const compareTexts = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 /** Whether a broadcast fits a filter. */
-const matcherOf = ({ columns, numberOf, ownersOf }: BroadcastColumns, filter: BroadcastFilter): ((broadcast: number) => boolean) => {
-  const { life, room, earliest, latest, leader, isShared, cause, seconds, recorded } = columns
+const matcherOf = (
+  { columns, numberOf, ownersOf }: BroadcastColumns,
+  filter: BroadcastFilter,
+  now: number,
+): ((broadcast: number) => boolean) => {
+  const { life, room, earliest, latest, leader, isShared, cause, recorded } = columns
+  const secondsAtLeast = (broadcast: number): number => {
+    const end = Number.isNaN(columns.to[broadcast]) ? now : columns.to[broadcast]!
+    return Math.max(0, end - columns.from[broadcast]!) / 1000
+  }
   const { status, minSeconds } = filter
   // Nothing is lower or higher than NaN.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
@@ -123,7 +134,7 @@ const matcherOf = ({ columns, numberOf, ownersOf }: BroadcastColumns, filter: Br
     !(latest[broadcast]! <= from! && !(earliest[broadcast]! >= from!)) &&
     !(earliest[broadcast]! >= to!) &&
     !(recorded[broadcast]! < since!) &&
-    (minSeconds === undefined || seconds[broadcast]! >= minSeconds) &&
+    (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&
     (status === undefined || Number.isNaN(latest[broadcast]) === (status === 'live')) &&
     (roomId === undefined || room[broadcast] === roomId) &&
     (reason === undefined || cause[broadcast] === reason) &&

@@ -102,7 +102,7 @@ export const tablesOfRooms = [
 ]
 
 /** The version grows with every change of the tables above, or of what belongs into them. */
-export const directoryTables: DerivedTables = { formatVersion: 18, tables }
+export const directoryTables: DerivedTables = { formatVersion: 19, tables }
 
 /** Whatever is recorded later counts as recorded then or later. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

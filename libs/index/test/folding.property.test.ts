@@ -21,6 +21,7 @@ import {
   type Anomaly,
   type Operation,
   type RoomState,
+  withSecondsAtLeast,
 } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openDirectory, type Directory } from '../src/index.js'
@@ -148,8 +149,9 @@ const expectAsFolded = async (directory: Directory, store: EventStore): Promise<
     [...states].flatMap(([id, state]) => (isUnexplained(state) ? [id] : [])).toSorted(),
   )
   const broadcasts = [...states].flatMap(([id, state]) => broadcastsOf(id, state))
-  const listed = everyPage((cursor) => directory.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }))
-  expect(listed.toSorted(byText)).toEqual(broadcasts.toSorted(byText))
+  const now = Date.parse(tell.at(10_000))
+  const listed = everyPage((cursor) => directory.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now))
+  expect(listed.toSorted(byText)).toEqual(broadcasts.map((row) => withSecondsAtLeast(row, now)).toSorted(byText))
   const whole = { key: 'all', from: 0, to: Date.parse(tell.at(10_000)) }
   const [sum] = await directory.sumBroadcasts('day', [whole], whole.to)
   expect(sum?.broadcasts ?? 0).toBe(broadcasts.length)

@@ -16,6 +16,7 @@ import {
   type Operation,
   type RoomState,
 } from '#room'
+import { UnchangedChecks } from './drift/unchanged-checks.js'
 import { positionIn, toAppend, type Stamp } from './envelope.js'
 import type { Refusal } from './refusal.js'
 
@@ -78,6 +79,8 @@ export const createRoomLedger = (
 
     /** Returns the current room, which may be compacted. Domain functions throw if they need the omitted history. */
     loadNewest,
+
+    unchangedChecks: new UnchangedChecks(),
 
     /** Reads the events from revision `from` up to, but not including, `to`, and folds them as if the stream had no other events. */
     loadPart: async (roomId: string, from = 0, to = Number.MAX_SAFE_INTEGER) => {

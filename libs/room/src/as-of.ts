@@ -5,7 +5,7 @@
 import type { RecordedFact, RoomInfo } from './events.js'
 import { sameValue } from './evidence.js'
 import { foldLife, foldOperations, lastHeard } from './room.js'
-import { infoIn, isFoundGone, latestAheadMs, momentOf, placeFacts, type Moment, type Placed } from './timeline.js'
+import { infoIn, isFoundGone, lastKnownBefore, latestAheadMs, momentOf, placeFacts, type Moment, type Placed } from './timeline.js'
 import { type Life, PastNeeded, type RoomState, type Within } from './room-state.js'
 
 /** From where one looks back. Times are RFC 3339 UTC with milliseconds, both inclusive; absent: now. */
@@ -104,7 +104,11 @@ const endBetween = (after: string, by: string): End => (after < by ? { untilWith
 const endOf = <T>(effective: readonly Placed<T>[]): End => {
   const { moment, at } = effective.at(-1)!
   if (moment.type !== 'RoomDestroyed') return undefined
-  return isFoundGone(moment) ? { untilWithin: { after: effective.at(-2)?.at ?? null, by: at } } : { until: at }
+  if (!isFoundGone(moment)) {
+    return { until: at }
+  }
+  const previous = effective.at(-2)
+  return { untilWithin: { after: previous ? lastKnownBefore(moment, previous.at) : null, by: at } }
 }
 
 /** A stretch of time, `[since, until)`. Where one of them is `null`, its bounds stand beside it, if it has any. */
@@ -154,6 +158,9 @@ const spansOf = <V, T>({ placed, floor, end }: LifeSpan<T>, valueIn: (placed: Pl
       lastKnown = shown.sinceWithin?.after ?? null
     }
     const last = spans.at(-1)
+    if (last && lastKnown !== null && isFoundChangeOf(moment, last.value)) {
+      lastKnown = lastKnownBefore(moment, lastKnown)
+    }
     const within: Within = { after: lastKnown, by: at }
     const isGap = named !== undefined && !(last && sameValue(named, last.value))
     if (last) endSpan(last, isGap || !isChange ? { untilWithin: within } : { until: at })
@@ -184,6 +191,10 @@ export const followsGap = ({ link, from }: Pick<Span<unknown, unknown>, 'link' |
 /** True if a fact reports a change at its moment. Looks and destroys only show what holds by then. */
 const reportsChange = ({ type, source }: Moment): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
+
+/** True if reconciliation recorded a fact as a change of this value. A late fact may have put another owner before the change. */
+const isFoundChangeOf = ({ type, source, from }: Moment, value: unknown): boolean =>
+  source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))
 
 /** True if a change is the very one whose result a look had shown shortly before: the vendor's clock is ahead of ours. */
 const isFoundBefore = <V, T>({ at }: Placed<T>, named: V, { by: look }: Span<V, T>, before: Span<V, T> | undefined): boolean =>
@@ -245,16 +256,22 @@ const uncertainStatus = (span: LifeSpan<RecordedFact>): readonly Uncertain[] => 
   return end && 'untilWithin' in end ? [...begun, { field: 'status', candidates: ['active', 'destroyed'], ...end.untilWithin }] : begun
 }
 
-/** Only a look at the vendor showed that this life had begun. */
-const isFoundAgain = ({ life, placed }: LifeSpan<unknown>): boolean => life > 1 && placed[0]!.moment.type === 'RoomObserved'
+/** True if the room ID was reused without a create: only a reconciliation check or a second destroy revealed this life. */
+const isFoundAgain = ({ life, placed }: LifeSpan<unknown>): boolean => life > 1 && placed[0]!.moment.type !== 'RoomCreated'
 
-/** Between the end of a life and a look that found the room there again, the owner may be the last one, or that of the next life. */
+/** Between the end of a life and the first fact of a life without a create, the owner may be that of either life. */
 const uncertainRebirth = (lives: Lives, { life, owner }: Life): readonly Uncertain[] => {
   const next = lives.find((one) => one.life === life + 1)
-  const found = next && isFoundAgain(next) ? ownersOf(next)[0] : undefined
-  return found?.sinceWithin && found.value !== owner
-    ? [{ field: 'owner', candidates: owner === null ? [found.value] : [owner, found.value], ...found.sinceWithin }]
-    : []
+  if (!next || !isFoundAgain(next)) {
+    return []
+  }
+  const lastOwner = owner === null ? [] : [owner]
+  const [found] = ownersOf(next)
+  if (found?.sinceWithin) {
+    return found.value === owner ? [] : [{ field: 'owner', candidates: [...lastOwner, found.value], ...found.sinceWithin }]
+  }
+  // No fact names the first owner of the next life.
+  return owner === null ? [] : [{ field: 'owner', candidates: lastOwner, after: next.floor, by: next.placed[0]!.at }]
 }
 
 /** Fields that something else than a callback of a change reported: only they can have changed unseen. */

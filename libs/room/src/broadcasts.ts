@@ -17,6 +17,8 @@ export interface Broadcast {
   readonly endedWithin?: Within
   /** `null` while it is live, and where the start or the end is only known within bounds. @fraction */
   readonly seconds: number | null
+  /** The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. @fraction */
+  readonly secondsAtLeast: number
   /** As the vendor sent it; `Superseded`: the destroy was lost, and the room id was used again; `null`: nobody said. */
   readonly cause: string | null
   readonly owners: readonly OwnerTime[]
@@ -28,11 +30,14 @@ export interface Broadcast {
   readonly recordedAt: string
 }
 
+/** A broadcast without `secondsAtLeast`, which depends on the current time while the broadcast is live. */
+export type StoredBroadcast = Omit<Broadcast, 'secondsAtLeast'>
+
 /** One for each life of the room. Takes time in proportion to its facts. */
 export const broadcastsOf = (
   roomId: string,
   { sorted, operations, past }: Pick<RoomState, 'sorted' | 'operations' | 'past'>,
-): readonly Broadcast[] => {
+): readonly StoredBroadcast[] => {
   const placed = placeFacts(sorted, momentOf, past?.from)
   const byLife = Map.groupBy(placed, ({ life }) => life)
   const mayMatter = changesAmong(placed)
@@ -77,8 +82,8 @@ export const tellsOfBroadcasts = ({ type }: RecordedFact): boolean => telling.ha
 const changesAmong = (placed: readonly Placed<RecordedFact>[]): ReadonlySet<RecordedFact> => {
   const changes = new Set<RecordedFact>()
   let firstRecorded = Infinity
-  for (const { fact } of placed.toReversed()) {
-    if (tellsOfBroadcasts(fact) || firstRecorded < fact.revision) changes.add(fact)
+  for (const { fact, begins } of placed.toReversed()) {
+    if (begins || tellsOfBroadcasts(fact) || firstRecorded < fact.revision) changes.add(fact)
     firstRecorded = Math.min(firstRecorded, fact.revision)
   }
   return changes
@@ -133,9 +138,13 @@ const ownerTimes = (span: LifeSpan<RecordedFact>, past: Past | undefined, withLa
   let reached = first > 0 ? endKnownOf(spans[first - 1]!) : start
   for (const owner of spans.slice(first, withLast ? undefined : -1)) {
     const { value, since, sinceWithin, untilWithin } = owner
-    // Of a room that was there when it was first heard of, nobody knows how long its first owner had owned it.
-    const from = since ?? (reached === null ? null : sinceWithin!.by)
-    if (reached !== null && from !== null) add(null, reached, from)
+    const knownSince = since ?? sinceWithin!.by
+    const isPredecessor = owner.link === 'inferred' && owner.by.moment.type === 'OwnerChanged'
+    const isKnownFromFirstFact = reached === null && knownSince === span.placed[0]!.at && !isPredecessor
+    if (!isKnownFromFirstFact) {
+      add(null, reached, knownSince)
+    }
+    const from = isKnownFromFirstFact ? since : knownSince
     reached = endKnownOf(owner)
     // Of a room of which nothing more was heard, the owner is known, and no time is certain.
     add(value, from, reached, untilWithin !== undefined && owner === spans.at(-1))

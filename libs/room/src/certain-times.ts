@@ -1,4 +1,4 @@
-import type { Broadcast } from './broadcasts.js'
+import type { Broadcast, StoredBroadcast } from './broadcasts.js'
 
 /** The certain part of one owner's time, in Unix milliseconds. */
 export interface CertainTime {
@@ -9,22 +9,35 @@ export interface CertainTime {
   readonly to: number | null
 }
 
-const certainStartOf = ({ startedAt, startedWithin }: Broadcast): number => Date.parse(startedAt ?? startedWithin!.by)
+const certainStartOf = ({ startedAt, startedWithin }: StoredBroadcast): number => Date.parse(startedAt ?? startedWithin!.by)
 
 /** Until when a broadcast certainly lasted, in Unix milliseconds; null while it does. */
-export const certainEndOf = (broadcast: Broadcast): number | null => {
+export const certainEndOf = (broadcast: StoredBroadcast): number | null => {
   const start = certainStartOf(broadcast)
   const end = broadcast.endedAt ?? broadcast.endedWithin?.after
   return broadcast.status === 'live' ? null : end ? Math.max(Date.parse(end), start) : start
 }
 
-/** The certain times of a broadcast's owners; together, that of the whole. */
-export const certainTimesOf = (broadcast: Broadcast): readonly CertainTime[] =>
-  broadcast.owners.flatMap(({ account, since, until }) => {
-    const from = since === null ? certainStartOf(broadcast) : Date.parse(since)
-    const to = until === null ? certainEndOf(broadcast) : Date.parse(until)
+/**
+ * Adds the time during which the room is known to have been open.
+ * @param now Unix milliseconds; a live broadcast counts up to this time
+ */
+export const withSecondsAtLeast = (broadcast: StoredBroadcast, now: number): Broadcast => {
+  const openMs = (certainEndOf(broadcast) ?? now) - certainStartOf(broadcast)
+  return { ...broadcast, secondsAtLeast: Math.max(0, openMs) / 1000 }
+}
+
+/** The certain times of a broadcast's owners, which add up to `secondsAtLeast`. Never empty, so that summaries count every broadcast. */
+export const certainTimesOf = (broadcast: StoredBroadcast): readonly CertainTime[] => {
+  const start = certainStartOf(broadcast)
+  const end = certainEndOf(broadcast)
+  const times = broadcast.owners.flatMap(({ account, since, until }) => {
+    const from = since === null ? start : Date.parse(since)
+    const to = until === null ? end : Date.parse(until)
     return to !== null && (to < from || (to === from && account === null)) ? [] : [{ account, from, to }]
   })
+  return times.length > 0 ? times : [{ account: null, from: start, to: end }]
+}
 
 /**
  * The account that owned it longest. The totals of a broadcast count for this account: the vendor gives one figure for all of its owners.

@@ -3,8 +3,15 @@ import type { Fact, Outcome, RecordedFact, RoomEvent, RoomInfo } from './events.
 import { fieldsAsked, fieldsCarried, fieldsDenied, fieldsShown, sameValue, type Look } from './evidence.js'
 import type { Operation } from './operations.js'
 import { lastHeard } from './room.js'
-import { infoIn, latestAheadMs, momentOf, ownersIn, placeFacts } from './timeline.js'
+import { infoIn, latestAheadMs, latestOf, momentOf, ownersIn, placeFacts } from './timeline.js'
 import { type Life, PastNeeded, type RoomState } from './room-state.js'
+
+/** A reconciliation check that found an open room exactly as the ledger had it, and so recorded nothing. */
+export interface UnchangedCheck {
+  readonly observedAt: string
+  /** The names of the fields in the vendor's response, including `owner`. */
+  readonly fields: readonly string[]
+}
 
 /** The vendor's answer about a room. */
 export interface Observation extends Look {
@@ -14,6 +21,8 @@ export interface Observation extends Look {
   readonly observedAt: string
   /** The operation it was asked for, which it thereby settles. */
   readonly operationId?: string
+  /** The latest earlier check that found no change. A change that this check finds happened after it. */
+  readonly previousCheck?: UnchangedCheck | undefined
   /** Derives an event id from a name that is unique within this observation. */
   readonly eventId: (name: string) => string
 }
@@ -40,7 +49,7 @@ const factsToRecord = (state: RoomState, observation: Observation): readonly New
   const meanwhile = state.sorted.filter(({ metadata }) => metadata.recordedAt >= observedAt)
   if (meanwhile.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) return []
   return factsFoundBy(state, observation, meanwhile).flatMap((fact) => {
-    const occurredAfter = lastKnown(state, fact, occurredAt)
+    const occurredAfter = lastKnown(state, fact, occurredAt, observation.previousCheck)
     const settles = operation && (fact.type === 'RoomObserved' || fieldsShown(operation, fact).length > 0)
     return decideFact(state, {
       id: observation.eventId(fact.type),
@@ -105,15 +114,29 @@ const missedChanges = (
 }
 
 /** The last moment before `time` at which what a fact replaces was known to hold: of several fields, all of them. */
-const lastKnown = ({ sorted, life }: RoomState, fact: Fact, time: string): string | undefined => {
+const lastKnown = ({ sorted, life }: RoomState, fact: Fact, time: string, check: UnchangedCheck | undefined): string | undefined => {
   const before = sorted.filter(({ metadata }) => metadata.occurredAt <= time)
-  if (fact.type !== 'OwnerChanged' && fact.type !== 'RoomUpdated') return before.at(-1)?.metadata.occurredAt
+  const earlierCheck = check && check.observedAt < time && life?.status === 'active' ? check : undefined
+  if (fact.type === 'RoomObserved') {
+    return before.at(-1)?.metadata.occurredAt
+  }
   const own = placeFacts(before, momentOf).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
-  const reports =
-    fact.type === 'OwnerChanged'
-      ? [own.findLast(({ moment }) => moment.to !== undefined)]
-      : fieldsCarried(fact.data.info, fact.data.info).map((field) => own.findLast((placed) => infoIn(placed.fact)[field] !== undefined))
-  return reports.flatMap((placed) => placed?.at ?? []).toSorted()[0]
+  if (fact.type !== 'OwnerChanged' && fact.type !== 'RoomUpdated') {
+    const lastSeen = own.findLast(({ moment }) => moment.exists !== false)
+    return lastSeen && latestOf(lastSeen.at, earlierCheck?.observedAt ?? '')
+  }
+  const fields = fact.type === 'OwnerChanged' ? (['owner'] as const) : fieldsCarried(fact.data.info, fact.data.info)
+  const times = fields.flatMap((field) => {
+    const report = own.findLast((placed) => (field === 'owner' ? placed.moment.to : infoIn(placed.fact)[field]) !== undefined)
+    if (!report) {
+      return []
+    }
+    // The check confirmed only the values that the ledger had at that time.
+    const isConfirmed =
+      earlierCheck !== undefined && earlierCheck.fields.includes(field) && report.fact.metadata.recordedAt < earlierCheck.observedAt
+    return [isConfirmed ? latestOf(report.at, earlierCheck.observedAt) : report.at]
+  })
+  return times.toSorted()[0]
 }
 
 /**

@@ -38,6 +38,9 @@ export const reduceRoom = (state: RoomState, { min, max } = usual): RoomState =>
   const before = { ...state, sorted: sorted.slice(0, end), calls: calls.filter(({ metadata }) => metadata.occurredAt <= until) }
   if (before.sorted.some((fact) => mayStillBeExplained(fact, until))) return state
   const old = placeFacts(before.sorted, momentOf, past?.from)
+  if (mayJoinLostLife(old)) {
+    return state
+  }
   const needed = neededBy(old)
   const { foundOwners, ...flags } = flagsOfFacts(before)
   const from = needed[0] ? standingBefore(needed[0]) : unheard
@@ -115,6 +118,12 @@ const neededBy = (old: readonly Placed<RecordedFact>[]): readonly Placed<Recorde
 const endsOf = (life: readonly Placed<RecordedFact>[]) => {
   const end = life.find(({ moment, afterDestroy }) => moment.type === 'RoomDestroyed' && !afterDestroy)
   return end ? [end, life.findLast(({ moment }) => moment.type === 'RoomDestroyed' || moment.exists === false)] : []
+}
+
+/** True if the facts end with changes to a destroyed room. A later destroy can prove a life that these changes belong to. */
+const mayJoinLostLife = (old: readonly Placed<RecordedFact>[]): boolean => {
+  const last = old.findLast(({ moment }) => moment.exists !== false)
+  return last !== undefined && last.afterDestroy && last.moment.type !== 'RoomDestroyed'
 }
 
 /** The order of owner changes of one millisecond depends on who is named next. */

@@ -1,4 +1,5 @@
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
+import { provesAnotherLife } from './lost-lives.js'
 import { evolveOperations, isCall, isOpen, isRequest, operationIdOf, operationsOf, type Operation } from './operations.js'
 import { reviewIn } from './reviews.js'
 import {
@@ -7,6 +8,7 @@ import {
   infoIn,
   isFoundGone,
   isToTheSecond,
+  lastKnownBefore,
   momentOf,
   orderOf,
   placeFacts,
@@ -139,6 +141,10 @@ export const placeNewest = ({ sorted, life }: Facts, fact: RecordedFact): Placed
   const { type, occurredAt } = moment
   const newest = sorted.at(-1)
   if (newest && (newest.metadata.occurredAt >= occurredAt || isToTheSecond(moment))) return undefined
+  if (life?.destroyedAt && provesAnotherLife(moment, life.destroyedAt)) {
+    // The new life takes over the facts since the previous destroy.
+    return undefined
+  }
   if (type === 'RoomDestroyed') {
     // A create of this very second may have to wait for it. The facts of that second are the last ones.
     const second = occurredAt.slice(0, 19)
@@ -197,7 +203,7 @@ const withFact = (before: Life, { fact, moment, at }: Placed<RecordedFact>): Lif
         ...life,
         status: 'destroyed',
         destroyedAt: at,
-        ...(isFoundGone(moment) && { destroyedWithin: { after: before.updatedAt, by: at } }),
+        ...(isFoundGone(moment) && { destroyedWithin: { after: lastKnownBefore(moment, before.updatedAt), by: at } }),
         destroyCause: fact.data.cause,
         destroyedBy: [fact.id],
         statistics: fact.data.statistics ?? null,

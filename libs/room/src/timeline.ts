@@ -3,9 +3,10 @@
  * order of arrival leaves no trace.
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
+import { findLostLifeStart } from './lost-lives.js'
 
 /** The data that decides the place of a fact. Entries of the projections have it; `momentOf` reads it off a recorded fact. */
-export interface Moment extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'source'> {
+export interface Moment extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
   readonly eventId: string
   readonly type: string
   /** Of `RoomObserved`: whether the vendor has the room. */
@@ -18,7 +19,7 @@ export interface Moment extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSour
 
 /** The part that both projections emit of every fact: its context, and the data that decides its place. */
 export interface EmittedEntry
-  extends Moment, Pick<RoomEventMetadata, 'occurredAfter' | 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
+  extends Moment, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
   readonly revision: number
 }
 
@@ -77,9 +78,9 @@ export const infoIn = ({ data }: Fact): RoomInfo => {
 }
 
 export const momentOf = (fact: RecordedFact): Moment => {
-  const { occurredAt, timeSource, source } = fact.metadata
+  const { occurredAt, occurredAfter, timeSource, source } = fact.metadata
   const { from, to, exists } = ownersIn(fact)
-  return { eventId: fact.id, type: fact.type, occurredAt, timeSource, source, from, to, exists }
+  return { eventId: fact.id, type: fact.type, occurredAt, occurredAfter, timeSource, source, from, to, exists }
 }
 
 /** Within one millisecond: a create before what it made possible, a destroy after all it ended. */
@@ -117,7 +118,7 @@ export interface Standing {
 /** State of a room before its first fact. */
 export const unheard: Standing = { life: 0, isOpen: false }
 
-/** The one rule that says which life a fact belongs to, given all that happened before it. */
+/** Places a fact in a life, given the facts before it. A life whose create was lost also depends on later facts: see `placeFacts`. */
 export const placeNext = <T>({ life, isOpen }: Standing, fact: T, moment: Moment, at = moment.occurredAt): Placed<T> => {
   const { type, exists } = moment
   const isMissing = type === 'RoomObserved' && exists === false
@@ -132,7 +133,7 @@ type Entry<T> = Pick<Placed<T>, 'fact' | 'moment'>
  *
  * Owner changes of one millisecond stand in the order in which they follow from each other. A create that is known to the second
  * only, in a life that is destroyed within that same second, waits for the destroy and counts from then: the room id was used
- * again at once.
+ * again at once. A destroy long after the previous one proves a life whose create was lost, and the facts between them belong to it.
  * @param from where the room stood before them
  */
 export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => Moment, from = unheard): Placed<T>[] => {
@@ -141,8 +142,11 @@ export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => Moment
   const waiting: Entry<T>[] = []
   let standing = from
   let owner: string | undefined
-  const put = ({ fact, moment }: Entry<T>, at: string): void => {
-    const next = placeNext(standing, fact, moment, at)
+  let lostLifeStart = from.life > 0 && !from.isOpen ? findLostLifeStart(sorted, 0, undefined) : undefined
+  const put = ({ fact, moment }: Entry<T>, at: string, beginsLostLife = false): void => {
+    const next = beginsLostLife
+      ? { fact, moment, at, life: standing.life + 1, begins: true, afterDestroy: false }
+      : placeNext(standing, fact, moment, at)
     placed.push(next)
     const isOpen = (next.begins || standing.isOpen) && moment.type !== 'RoomDestroyed'
     owner = isOpen ? (moment.to ?? (next.begins ? undefined : owner)) : undefined
@@ -158,9 +162,13 @@ export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => Moment
       waiting.push(next)
       continue
     }
-    put(next, occurredAt)
+    put(next, occurredAt, index === lostLifeStart)
     if (type !== 'RoomDestroyed') continue
     while (waiting[0] && !waitsAt(index, waiting[0])) put(waiting.shift()!, occurredAt)
+    const hasEndedLife = !standing.isOpen && !placed.at(-1)!.afterDestroy
+    if (hasEndedLife) {
+      lostLifeStart = findLostLifeStart(sorted, index + 1, occurredAt)
+    }
   }
   return placed
 }
@@ -171,6 +179,18 @@ export const isToTheSecond = ({ type, timeSource, occurredAt }: Moment): boolean
 
 /** A destroy that a look at the vendor found, and no callback reported. */
 export const isFoundGone = ({ type, source }: Moment): boolean => type === 'RoomDestroyed' && source === 'reconciliation'
+
+/**
+ * The last time at which a value was known to hold, before a fact replaced it. A change that reconciliation found may carry the
+ * time of an earlier check that still saw the old value.
+ * @param reportedAt the time of the last fact that reported the old value
+ */
+export const lastKnownBefore = ({ source, occurredAt, occurredAfter }: Moment, reportedAt: string): string => {
+  if (source !== 'reconciliation' || occurredAfter === undefined || occurredAfter > occurredAt) {
+    return reportedAt
+  }
+  return latestOf(reportedAt, occurredAfter)
+}
 
 const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, create: Moment): boolean => {
   const end = new Date(Date.parse(create.occurredAt) + 1000).toISOString()

@@ -105,8 +105,20 @@ const isCreatedByUs = (operations: readonly Operation[], { metadata: { operation
  * True if a callback reports the change that a look found: it happened between the last moment at which the old value was known and the
  * look.
  */
-const reports = ({ fact: callback, at }: Placed<RecordedFact>, { fact: found, at: foundAt }: Placed<RecordedFact>): boolean =>
-  callback.type === found.type &&
-  at >= (found.metadata.occurredAfter ?? '') &&
-  Date.parse(at) - Date.parse(foundAt) <= latestAheadMs &&
-  (callback.type !== 'RoomUpdated' || found.type !== 'RoomUpdated' || equalFields(found.data.info, callback.data.info).length > 0)
+const reports = (report: Placed<RecordedFact>, finding: Placed<RecordedFact>): boolean => {
+  const { fact: callback, at } = report
+  const { fact: found, at: foundAt } = finding
+  if (callback.type !== found.type || Date.parse(at) - Date.parse(foundAt) > latestAheadMs) {
+    return false
+  }
+  if (callback.type === 'RoomUpdated' && found.type === 'RoomUpdated' && equalFields(found.data.info, callback.data.info).length === 0) {
+    return false
+  }
+  const { occurredAfter } = found.metadata
+  if (occurredAfter === undefined || at >= occurredAfter) {
+    return true
+  }
+  // The lower bound may be the time of a check. Our clock dated that check, and the vendor's clock may be behind.
+  const arrivedLater = report.life === finding.life && callback.revision > found.revision
+  return arrivedLater && Date.parse(occurredAfter) - Date.parse(at) <= clockToleranceMs
+}

@@ -87,7 +87,8 @@ const returnsAround = (at: string, placed: readonly PlacedFact[], ended: number)
   const later = own.slice(own.findIndex(({ moment }) => moment.type === 'RoomDestroyed') + 1)
   const showsRoom = ({ moment }: PlacedFact): boolean => !isFoundGone(moment) && moment.exists !== false
   const before = later.findLast((one) => one.at <= at)
-  const after = later.find((one) => one.at > at)
+  const nextWithoutCreate = placed.find(({ life, begins, moment }) => life === ended + 1 && begins && moment.type !== 'RoomCreated')
+  const after = later.find((one) => one.at > at) ?? nextWithoutCreate
   return [
     ...(before && before.moment.type !== 'RoomDestroyed' && showsRoom(before) ? [before] : []),
     ...(after && showsRoom(after) ? [after] : []),

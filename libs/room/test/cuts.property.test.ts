@@ -43,7 +43,7 @@ it('given any room that is cut between its lives, then the parts have the histor
       expect(parts.flatMap(({ owners }) => owners.items)).toEqual(whole.owners.items)
       expect(parts.flatMap(({ owners }) => owners.gaps)).toEqual(whole.owners.gaps)
     }),
-    { numRuns: casesOf(1200) },
+    { numRuns: casesOf(2400) },
   )
   expect(found).toBeGreaterThan(20)
 })

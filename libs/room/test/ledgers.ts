@@ -76,12 +76,23 @@ const wrong = fc.constantFrom(
   at(recordedFrom + 60_100),
 )
 
-/** A ledger of up to eight lives, its facts recorded in the order in which they stand: lost, late, tied, from the future, and looks. */
+/** Times around the 60 s after which a second destroy proves a life whose create was lost. */
+const spreadMoment = fc.oneof(
+  fc.constantFrom(0, 1000, 60_000, 60_001, 61_000, 61_001, 120_001, 121_002, 182_000),
+  fc.integer({ min: 0, max: 190_000 }),
+)
+const anyFact = fc.oneof({ weight: 4, arbitrary: told }, { weight: 1, arbitrary: found })
+const mostlyWithoutCreates = fc.oneof(
+  { weight: 6, arbitrary: anyFact.filter(([{ type }]) => type !== 'RoomCreated') },
+  { weight: 2, arbitrary: told.filter(([{ type }]) => type === 'RoomDestroyed') },
+  { weight: 1, arbitrary: anyFact },
+)
+const drawFacts = (facts: fc.Arbitrary<Drawn>, times: fc.Arbitrary<number>) =>
+  fc.array(fc.tuple(facts, times, fc.nat(19), fc.nat(9), wrong), { minLength: 1, maxLength: 20 })
+
+/** A ledger of up to eight lives, its facts recorded in the order in which they stand: lost (creates too), late, tied, from the future, and looks. */
 export const ledgers: fc.Arbitrary<RecordedFact[]> = fc
-  .array(fc.tuple(fc.oneof({ weight: 4, arbitrary: told }, { weight: 1, arbitrary: found }), moment, fc.nat(19), fc.nat(9), wrong), {
-    minLength: 1,
-    maxLength: 20,
-  })
+  .oneof({ weight: 2, arbitrary: drawFacts(anyFact, moment) }, { weight: 1, arbitrary: drawFacts(mostlyWithoutCreates, spreadMoment) })
   .map((drawn) =>
     drawn.map(([[event, metadata], ms, kind, tie, impossible], revision) => {
       const byCreateTime = kind < 10 && event.type === 'RoomCreated'
@@ -92,6 +103,8 @@ export const ledgers: fc.Arbitrary<RecordedFact[]> = fc
         ...(byCreateTime ? { timeSource: 'createTime' } : kind === 10 ? { timeSource: 'received' } : {}),
         ...((kind === 19 || (byCreateTime && tie === 9)) && { occurredAt: impossible }),
         ...metadata,
+        // An earlier check found no change.
+        ...(metadata.source === 'reconciliation' && tie % 2 === 0 && { occurredAfter: at(ms - 100 * tie) }),
       }
       return fact(event, toTheSecond ? Math.floor(ms / 1000) * 1000 : ms, timed, {
         revision,

@@ -169,7 +169,7 @@ describe('owners that were seen by asking the vendor', () => {
 
   it('given a change that only the look showed, then it tells between which moments it happened', () => {
     const { items, gaps, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20, { occurredAfter: at(5) }))
-    const within = { after: at(0), by: at(20) }
+    const within = { after: at(5), by: at(20) }
     expect(items[0]).toMatchObject({ to: 'anna', until: null, untilWithin: within })
     expect(items[1]).toMatchObject({
       from: null,

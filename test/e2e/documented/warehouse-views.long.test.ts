@@ -10,9 +10,11 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { RecordedEvent } from '#store'
 import {
-  broadcastsOf,
+  certainTimesOf,
   foldRoom,
+  isFact,
   livesIn,
+  longestOwnerOf,
   momentOf,
   ownedAt,
   placeFacts,
@@ -22,8 +24,10 @@ import {
   type RoomEvent,
   type Within,
 } from '#room'
+import { indexBroadcasts } from '../../../apps/service/test/indexed-broadcasts.js'
 import { randomLedgers } from '../../../apps/service/test/random-ledgers.js'
 import { toCloudEvent } from '../../../libs/feed/src/cloud-event.js'
+import { withTotals } from '../../../libs/room/test/ledgers.js'
 import { leftATrace, momentsOf, ownerThen, vendorHistories } from '../../../libs/room/test/vendor-history.js'
 import { eventually } from '../../support/eventually.js'
 import { codeOf, startForeign } from '../../support/how-to.js'
@@ -66,6 +70,7 @@ const ledgers = [
     roomId,
     events: events
       .filter(isPossible)
+      .map((event) => (isFact(event) ? withTotals(event) : event))
       .map((event, index) => (n % 3 === 0 ? event : n % 3 === 1 ? tied(event, index * 7 + n) : overDays(event))),
   })),
   ...atVendor,
@@ -106,10 +111,15 @@ const lives = ledgers.flatMap((ledger) =>
   }),
 )
 
-const broadcasts = ledgers.flatMap((ledger) => broadcastsOf(ledger.roomId, foldRoom(ledger.events)))
+const { broadcasts, csvRows, totalsByOwner } = await indexBroadcasts(ledgers, now)
+const toMs = (seconds: number | string | null | undefined): number | null =>
+  seconds === null || seconds === undefined || seconds === '' ? null : Math.round(Number(seconds) * 1000)
+const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
 /** SQL of a time in Unix milliseconds. */
 const ms = (time: string): string => `CAST(round(extract(epoch FROM ${time}) * 1000) AS bigint)`
+/** SQL of a duration in milliseconds. */
+const durationMs = (seconds: string): string => `CAST(round(${seconds} * 1000) AS bigint)`
 const span = ['since_earliest', 'since_latest', 'until_earliest', 'until_latest'].map(ms).join()
 
 /** @param query its answer has a line for each row, with `|` between the values */
@@ -198,46 +208,50 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('given random ledgers, then each broadcast came to what the API says', () => {
-    const rows = query(`SELECT room, life, name, status, ${ms('started')}, ${ms('ended')}, cause, viewers, gift_coins FROM broadcasts
-      WHERE room NOT IN (SELECT room FROM events WHERE type = 'room-ledger.RequestAccepted')`)
-    // The random facts of a ledger do not answer its random requests.
-    const asked = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
-    const expected = broadcasts
-      .filter(({ roomId }) => !asked.has(roomId))
-      .map(({ roomId, life, roomName, status, startedAt, endedAt, endedWithin, cause, statistics: totals }) => {
-        // A bound that leaves one millisecond is a moment.
-        const isMoment = endedWithin && Date.parse(endedWithin.by) - Date.parse(endedWithin.after ?? '0000') <= 1
-        const ended = endedAt ?? (isMoment ? endedWithin.by : null)
-        const times = [startedAt, ended].map((time) => time && Date.parse(time))
-        return line(roomId, life, roomName, status, ...times, cause, totals?.totalViewers, totals?.totalGiftCoins)
-      })
+  it('returns the same broadcasts as the API and the CSV', () => {
+    const durations = ['seconds', 'seconds_at_least'].map(durationMs).join()
+    const rows = query(`SELECT room, life, name, status, ${ms('started')}, ${ms('ended')}, ${durations}, cause, gift_coins FROM broadcasts`)
+    const fromApi = broadcasts.map(({ roomId, life, roomName, status, startedAt, endedAt, seconds, secondsAtLeast, cause, statistics }) => {
+      const times = [parseTime(startedAt), parseTime(endedAt), toMs(seconds), toMs(secondsAtLeast)]
+      return line(roomId, life, roomName, status, ...times, cause, statistics?.totalGiftCoins)
+    })
+    const fromCsv = csvRows.map(({ roomId, life, roomName, status, startedAt, endedAt, seconds, secondsAtLeast, cause, giftCoins }) => {
+      const times = [parseTime(startedAt), parseTime(endedAt), toMs(seconds), toMs(secondsAtLeast)]
+      return line(roomId, life, roomName, status, ...times, cause, giftCoins)
+    })
+    expect(inOrder(rows)).toEqual(inOrder(fromApi))
+    expect(inOrder(rows)).toEqual(inOrder(fromCsv))
+  })
+
+  it('returns the same owner periods as the API', () => {
+    const rows = query(`SELECT room, life, account, ${ms('since')}, ${ms('until')}, ${durationMs('seconds')} FROM broadcast_owners`)
+    const expected = broadcasts.flatMap(({ roomId, life, owners }) =>
+      owners.map(({ account, since, until, seconds }) => line(roomId, life, account, parseTime(since), parseTime(until), toMs(seconds))),
+    )
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('given random ledgers, then the time of each owner in a broadcast is that of the API, but for the millisecond of a bound', () => {
-    const rows = query(
-      'SELECT room, life, account, round(sum(coalesce(seconds, 0)) * 100) FROM broadcast_owners GROUP BY room, life, account',
+  it('gives the totals of an ended broadcast to the same owner as the API', () => {
+    // The random facts of a ledger do not answer its random requests, whose responses report viewers.
+    const requested = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
+    const rows = query(`SELECT room, life, owner,
+      CASE WHEN room NOT IN (SELECT room FROM events WHERE type = 'room-ledger.RequestAccepted') THEN viewers END
+      FROM broadcasts WHERE status = 'ended'`)
+    const expected = broadcasts
+      .filter(({ status }) => status === 'ended')
+      .map((row) =>
+        line(row.roomId, row.life, longestOwnerOf(certainTimesOf(row)), requested.has(row.roomId) ? null : row.statistics?.totalViewers),
+      )
+    expect(inOrder(rows)).toEqual(inOrder(expected))
+  })
+
+  it('adds up to the same time and coins per owner as the summary', () => {
+    const times = query(
+      `SELECT account, ${durationMs('sum(seconds_at_least)')} FROM broadcast_owners GROUP BY account HAVING sum(seconds_at_least) > 0`,
     )
-    const shown = new Map(rows.map((row) => [row.slice(0, row.lastIndexOf('|')), Number(row.slice(row.lastIndexOf('|') + 1))]))
-    // In the views, what lies within one millisecond is exact.
-    const momentIn = (within?: Within): number =>
-      Date.parse(within?.by ?? '') - Date.parse(within?.after ?? '') <= 1 ? Date.parse(within!.by) : NaN
-    // The first owner of a life may be named later than the life is first heard of.
-    const firstOwnerWithin = (roomId: string, life: number) =>
-      trails.find((trail) => trail.roomId === roomId)!.items.find((item) => item.life === life)?.sinceWithin
-    const wrong = broadcasts.flatMap(({ roomId, life, owners, endedWithin }) =>
-      [...Map.groupBy(owners, ({ account }) => account)].flatMap(([account, times]) => {
-        const secondsOf = ({ since, until }: (typeof times)[number]) =>
-          ((until === null ? momentIn(endedWithin) : Date.parse(until)) -
-            (since === null ? momentIn(firstOwnerWithin(roomId, life)) : Date.parse(since))) /
-            1000 || 0
-        const seconds = times.reduce((sum, one) => sum + (one.seconds ?? secondsOf(one)), 0)
-        const found = shown.get(line(roomId, life, account)) ?? 0
-        return Math.abs(found / 100 - seconds) > 0.02 ? [{ roomId, life, account, found: found / 100, seconds, owners }] : []
-      }),
-    )
-    expect({ seed, wrong }).toEqual({ seed, wrong: [] })
+    const coins = query('SELECT owner, sum(gift_coins) FROM broadcasts GROUP BY owner HAVING sum(gift_coins) > 0')
+    expect(inOrder(times)).toEqual(inOrder(totalsByOwner.flatMap(({ key, seconds }) => (seconds > 0 ? [line(key, toMs(seconds))] : []))))
+    expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
   })
 
   it('given the other queries of the page, then each has an answer', async () => {
@@ -247,6 +261,15 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
 }
 
 describe('the views of the warehouse', () => {
+  it('are compared on ledgers that include lost creates', () => {
+    const lostCreates = ledgers.flatMap((ledger) =>
+      placeFacts(factsOf(ledger), momentOf).filter(
+        ({ begins, life, moment }) => begins && life > 1 && !['RoomCreated', 'RoomObserved'].includes(moment.type),
+      ),
+    )
+    expect(lostCreates.length).toBeGreaterThan(20)
+  })
+
   let folder: string
   let env: Record<string, string>
   beforeAll(async () => {

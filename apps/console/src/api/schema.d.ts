@@ -2744,6 +2744,8 @@ export interface components {
       endedWithin?: components['schemas']['Within']
       /** @description `null` while it is live, and where the start or the end is only known within bounds. */
       seconds: number | null
+      /** @description The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. */
+      secondsAtLeast: number
       /** @description As the vendor sent it; `Superseded`: the destroy was lost, and the room id was used again; `null`: nobody said. */
       cause: string | null
       owners: components['schemas']['OwnerTime'][]
@@ -2982,17 +2984,17 @@ export interface components {
           eventId: string
           type: string
           /**
+           * Format: date-time
+           * @description For `observed`: the last moment at which the old value was known.
+           */
+          occurredAfter?: string
+          /**
            * @description Where `occurredAt` is from.
            * @enum {string}
            */
           timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
           /** @enum {string} */
           source: 'callback' | 'command' | 'reconciliation'
-          /**
-           * Format: date-time
-           * @description For `observed`: the last moment at which the old value was known.
-           */
-          occurredAfter?: string
           /**
            * Format: date-time
            * @description The vendor's time for it where that was not believed; one past the year 9999 is shown as its last millisecond.
@@ -3076,17 +3078,17 @@ export interface components {
       from: string | null
       to: string
       /**
+       * Format: date-time
+       * @description For `observed`: the last moment at which the old value was known.
+       */
+      occurredAfter?: string
+      /**
        * @description Where `occurredAt` is from.
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /** @enum {string} */
       source: 'callback' | 'command' | 'reconciliation'
-      /**
-       * Format: date-time
-       * @description For `observed`: the last moment at which the old value was known.
-       */
-      occurredAfter?: string
       /**
        * Format: date-time
        * @description The vendor's time for it where that was not believed; one past the year 9999 is shown as its last millisecond.
@@ -4946,7 +4948,7 @@ export interface operations {
         status?: 'live' | 'ended'
         /** @description Why it ended, as the vendor sent it, or Superseded. */
         cause?: string
-        /** @description Broadcasts that are known to have lasted so many seconds. */
+        /** @description The smallest secondsAtLeast to include. */
         minSeconds?: number
         /** @description Broadcasts of which something was recorded at or after this time. */
         recordedSince?: string
@@ -4986,6 +4988,7 @@ export interface operations {
            *           "startedAt": "2026-03-26T17:29:16.000Z",
            *           "endedAt": "2026-03-26T17:29:16.000Z",
            *           "seconds": 1,
+           *           "secondsAtLeast": 1,
            *           "cause": null,
            *           "owners": [
            *             {

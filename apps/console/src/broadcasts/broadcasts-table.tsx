@@ -66,12 +66,15 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
       className: 'number time',
       sort: '-seconds',
       cell: (broadcast) => {
-        const { status, seconds, uncertain } = broadcast
+        const { status, seconds, secondsAtLeast } = broadcast
         const counted = countedOf(broadcast, selection)
+        const isLowerBound = status === 'ended' && seconds === null
+        const isPartlyCounted = status === 'ended' && Math.round(secondsAtLeast) !== Math.round(counted)
+        const length = clockOf(Math.round(secondsAtLeast))
         return (
           <>
-            <Figure value={Math.round(counted)} isLeast={status === 'ended' && uncertain && seconds === null} isTime />
-            {seconds !== null && seconds !== counted && <span className="line quiet">{texts.of(clockOf(Math.round(seconds)))}</span>}
+            <Figure value={Math.round(counted)} isLeast={isLowerBound} isTime />
+            {isPartlyCounted && <span className="line quiet">{texts.of(isLowerBound ? texts.atLeast(length) : length)}</span>}
           </>
         )
       },
@@ -83,7 +86,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
           <Owner account={null} />
         ) : (
           owners.map(({ account, since, seconds }) => (
-            <span key={since} className="line">
+            <span key={`${since} ${account}`} className="line">
               <Owner account={account} />
               {owners.length > 1 && seconds !== null && <span className="quiet"> {clockOf(Math.round(seconds))}</span>}
             </span>

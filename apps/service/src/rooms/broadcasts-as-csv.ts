@@ -23,6 +23,7 @@ const columns: { readonly [name: string]: (broadcast: Broadcast) => unknown } = 
   statisticsSource: ({ statisticsSource }) => statisticsSource,
   uncertain: ({ uncertain }) => uncertain,
   recordedAt: ({ recordedAt }) => recordedAt,
+  secondsAtLeast: ({ secondsAtLeast }) => secondsAtLeast,
 }
 
 /** A line for each broadcast, with a header. What is not known is an empty cell. */

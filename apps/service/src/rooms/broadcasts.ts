@@ -30,7 +30,7 @@ class Selection {
 class BroadcastFilters extends Selection {
   @OptionalChoice(['live', 'ended'], 'Default: both.') status?: 'live' | 'ended'
   @OptionalText(200, 'Why it ended, as the vendor sent it, or Superseded.') cause?: string
-  @OptionalNumber(0, Number.MAX_SAFE_INTEGER, 'Broadcasts that are known to have lasted so many seconds.') minSeconds?: number
+  @OptionalNumber(0, Number.MAX_SAFE_INTEGER, 'The smallest secondsAtLeast to include.') minSeconds?: number
   @OptionalTime('Broadcasts of which something was recorded at or after this time.') recordedSince?: string
   @OptionalChoice(
     ['startedAt', 'seconds', 'viewers', 'coins', '-startedAt', '-seconds', '-viewers', '-coins'],

@@ -16,11 +16,16 @@ export interface ReconcileParts {
 type Unanswered = { readonly outcome: 'unanswered'; readonly failure: VendorFailure }
 
 /** Asks the vendor how a room is. */
-export const observe = async ({ live, now }: ReconcileParts, roomId: string, operationId?: string): Promise<Observation | Unanswered> => {
+export const observe = async (
+  { live, ledger, now }: ReconcileParts,
+  roomId: string,
+  operationId?: string,
+): Promise<Observation | Unanswered> => {
   const observedAt = now()
   const answer = await live.getRoomInfo({ roomId })
   const eventId = (name: string): string => deriveId('observation', roomId, observedAt, operationId ?? '', name)
-  const base = { roomId, observedAt, eventId, ...(operationId !== undefined && { operationId }) }
+  const previousCheck = ledger.unchangedChecks.get(roomId)
+  const base = { roomId, observedAt, eventId, previousCheck, ...(operationId !== undefined && { operationId }) }
   if (answer.outcome === 'ok') {
     const { owner, info } = answer.room
     return { ...base, exists: true, ...(owner !== undefined && { owner }), info }
@@ -66,6 +71,11 @@ const record = async ({ ledger }: ReconcileParts, observation: Observation, deci
     events: decide(current, observation),
     result: { wasKnown: current.life !== undefined },
   }))
+  // A check also records nothing if a callback overtook it, and then it confirms nothing.
+  const wasOvertaken = state.heardAt >= observation.observedAt
+  if (appended.length === 0 && observation.exists && state.life?.status === 'active' && !wasOvertaken) {
+    ledger.unchangedChecks.remember(observation)
+  }
   const found = state.sorted.filter(({ id }) => appended.includes(id)).toSorted((a, b) => a.revision - b.revision)
   return { outcome: 'looked', exists: observation.exists, adopted: !result.wasKnown && state.life !== undefined, found, state } as const
 }

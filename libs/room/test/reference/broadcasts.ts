@@ -1,5 +1,5 @@
 import type { RecordedFact, Statistics } from '../../src/index.js'
-import { stepsOf } from './lives.js'
+import { lowerBoundOf, stepsOf } from './lives.js'
 import { itemsOf, type Bounds } from './owners.js'
 
 export interface Row {
@@ -38,7 +38,7 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): Row[] => {
     const isFound = destroy?.fact.metadata.source === 'reconciliation'
     const isLost = !destroy && next !== undefined && lastHeard!.time < next.time
     const endedWithin = isFound
-      ? { after: lastHeard?.time ?? null, by: destroy.time }
+      ? { after: lastHeard ? lowerBoundOf(destroy, lastHeard.time) : null, by: destroy.time }
       : isLost
         ? { after: lastHeard!.time, by: next.time }
         : undefined
@@ -51,9 +51,12 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): Row[] => {
     const mine = items.filter((item) => item.life === life)
     mine.forEach((item, i) => {
       const before = mine[i - 1]
-      const since = item.since ?? (before || startedAt ? item.sinceWithin!.by : null)
+      const knownSince = item.since ?? item.sinceWithin!.by
+      const isPredecessor = mine[i + 1]?.eventId === item.eventId
+      const opensRecord = !before && !startedAt && knownSince === first.time && !isPredecessor
+      const since = opensRecord ? item.since : knownSince
       const free = before ? (before.until ?? before.untilWithin?.after ?? null) : startedAt
-      if (free && since) put(null, free, since)
+      if (!opensRecord) put(null, free, since)
       put(item.to, since, item.until ?? item.untilWithin?.after ?? null, item === mine.at(-1) && item.untilWithin !== undefined)
     })
     if (mine.length === 0) put(null, startedAt, endedAt)
@@ -121,7 +124,7 @@ export const referenceSums = (
       // Of no time of nobody, nothing is said.
       .filter(({ account, since, until }) => since < until || (since === until && account !== null))
     const whole = [{ account: null, since: begun, until: ended }]
-    for (const { account, since, until } of by === 'owner' || owner !== undefined ? stretches : whole) {
+    for (const { account, since, until } of (by === 'owner' || owner !== undefined) && stretches.length > 0 ? stretches : whole) {
       if (owner !== undefined && account !== owner) continue
       // A moment counts where it lies; time up to the next quarter of an hour is all of one day.
       for (let time = Math.max(since, from); time < to && (time < until || time === since);) {

@@ -92,6 +92,31 @@ const chained = (
   return rated.toSorted((a, b) => a.gaps - b.gaps || (a.text < b.text ? -1 : 1))[0]!.facts
 }
 
+/**
+ * True if the first of these facts about a destroyed room belongs to a life whose create was lost: the next destroy is a callback
+ * whose EventTime is more than 60 s after the previous end, and nothing before it begins a life or shows that the room was still gone.
+ */
+const isInLostLife = (facts: readonly RecordedFact[], endedAt: string): boolean => {
+  const destroy = facts.find(({ type }) => type === 'RoomDestroyed')
+  if (
+    destroy?.metadata.source !== 'callback' ||
+    destroy.metadata.timeSource !== 'eventTime' ||
+    timeOf(destroy) !== destroy.metadata.occurredAt
+  ) {
+    return false
+  }
+  const isLongBefore = (time: string): boolean => Date.parse(timeOf(destroy)) - Date.parse(time) > minute
+  const interrupts = (fact: RecordedFact): boolean =>
+    fact.type === 'RoomCreated' || (fact.type === 'RoomObserved' && (fact.data.exists || isLongBefore(timeOf(fact))))
+  return isLongBefore(endedAt) && !facts.slice(0, facts.indexOf(destroy)).some(interrupts)
+}
+
+/** The lower bound of a change that reconciliation found: the last fact with the old value, or a later check that still saw it. */
+export const lowerBoundOf = ({ fact: { metadata }, time }: Step, lastReportedAt: string): string => {
+  const checkedAt = metadata.source === 'reconciliation' ? (metadata.occurredAfter ?? '') : ''
+  return checkedAt > lastReportedAt && checkedAt <= time ? checkedAt : lastReportedAt
+}
+
 /** The facts in the order in which they count, and the life of each. */
 export const stepsOf = (facts: readonly RecordedFact[]): Step[] => {
   const todo = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
@@ -101,14 +126,18 @@ export const stepsOf = (facts: readonly RecordedFact[]): Step[] => {
   let life = 0
   let open = false
   let owner: string | undefined
-  const take = (fact: RecordedFact, time: string): void => {
+  let endedAt = ''
+  /** @param following the facts that come after this one */
+  const take = (fact: RecordedFact, time: string, following: readonly RecordedFact[] = []): void => {
     const { type } = fact
     const nothingThere = type === 'RoomObserved' && !fact.data.exists
-    const begins = type === 'RoomCreated' || (!nothingThere && (life === 0 || (type === 'RoomObserved' && !open)))
+    const begins =
+      type === 'RoomCreated' ||
+      (!nothingThere && (life === 0 || (!open && (type === 'RoomObserved' || isInLostLife([fact, ...following], endedAt)))))
     if (begins) [life, open, owner] = [life + 1, true, undefined]
     steps.push({ fact, time, life, begins, after: life > 0 && !open && !nothingThere })
     if (open) owner = ownerToldBy(fact) ?? owner
-    if (type === 'RoomDestroyed') open = false
+    if (type === 'RoomDestroyed' && open) [open, endedAt] = [false, time]
   }
   let parked: RecordedFact[] = []
   while (todo.length > 0) {
@@ -117,7 +146,8 @@ export const stepsOf = (facts: readonly RecordedFact[]): Step[] => {
         fact.type === 'OwnerChanged' && timeOf(fact) === timeOf(todo[0]!) && todo.slice(0, i).every(({ type }) => type === 'OwnerChanged'),
     )
     if (tied.length > 1) {
-      for (const fact of chained(todo.splice(0, tied.length), open ? owner : undefined, todo, open || life === 0)) take(fact, timeOf(fact))
+      for (const fact of chained(todo.splice(0, tied.length), open ? owner : undefined, todo, open || life === 0))
+        take(fact, timeOf(fact), todo)
       continue
     }
     const fact = todo.shift()!
@@ -125,7 +155,7 @@ export const stepsOf = (facts: readonly RecordedFact[]): Step[] => {
       parked.push(fact)
       continue
     }
-    take(fact, timeOf(fact))
+    take(fact, timeOf(fact), todo)
     if (fact.type !== 'RoomDestroyed') continue
     const [first, ...others] = parked
     parked = []

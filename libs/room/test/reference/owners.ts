@@ -1,4 +1,4 @@
-import { ownerToldBy, stepsOf, type Step } from './lives.js'
+import { lowerBoundOf, ownerToldBy, stepsOf, type Step } from './lives.js'
 import type { RecordedFact } from '../../src/index.js'
 
 export interface Bounds {
@@ -68,7 +68,8 @@ const itemsIn = (steps: readonly Step[], life: number, at: string | undefined): 
     const { fact, time } = step
     const to = ownerToldBy(fact)!
     const last = items.at(-1)
-    const bounds = { after: known, by: time }
+    const replacesLast = last !== undefined && fact.type === 'OwnerChanged' && fact.data.from === last.to
+    const bounds = { after: replacesLast ? lowerBoundOf(step, known!) : known, by: time }
     const base = { life, to, until: null, eventId: fact.id, late: false }
     if (seen(fact) && last?.to === to) {
       known = time
@@ -103,8 +104,9 @@ const end = (last: Item | undefined, steps: readonly Step[], own: readonly Step[
   const destroy = own.find(({ fact }) => fact.type === 'RoomDestroyed')
   const next = steps.find((step) => step.begins && step.life === life + 1)
   if (!last) return
+  const lastSeen = destroy && own[own.indexOf(destroy) - 1]
   if (destroy?.fact.metadata.source === 'reconciliation')
-    last.untilWithin = { after: own[own.indexOf(destroy) - 1]?.time ?? null, by: destroy.time }
+    last.untilWithin = { after: lastSeen ? lowerBoundOf(destroy, lastSeen.time) : null, by: destroy.time }
   else if (destroy || !next || own.at(-1)!.time === next.time) last.until = destroy?.time ?? next?.time ?? null
   // Its destroy was lost.
   else last.untilWithin = { after: own.at(-1)!.time, by: next.time }

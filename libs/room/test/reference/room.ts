@@ -1,5 +1,5 @@
 import type { RecordedFact } from '../../src/index.js'
-import { ownerToldBy, stepsOf, type Step } from './lives.js'
+import { lowerBoundOf, ownerToldBy, stepsOf, type Step } from './lives.js'
 import { itemsOf, type Item } from './owners.js'
 
 export interface ReferenceRoom {
@@ -43,9 +43,12 @@ export const referenceRoom = (facts: readonly RecordedFact[], at?: string): { ro
   if (!room) return undefined
   if (at === undefined) return { room, lacks: [] }
   const items = itemsOf(steps)
-  const lacks = [...lacksOfStatus(steps), ...lacksOfOwner(items, steps, room), ...lacksOfInfo(steps, room.life)].filter((lack) =>
-    inside(at, lack),
-  )
+  const lacks = [
+    ...lacksOfStatus(steps),
+    ...lacksOfOwner(items, steps, room),
+    ...lacksOfUnnamedOwner(items, steps, room),
+    ...lacksOfInfo(steps, room.life),
+  ].filter((lack) => inside(at, lack))
   for (const { field } of lacks)
     if (field === 'status') room.status = null
     else if (field === 'owner') room.owner = null
@@ -111,11 +114,11 @@ const lacksOfStatus = (steps: readonly Step[]): Lack[] =>
       0,
       steps.findIndex((step) => step.fact === fact),
     )
-    if (begins && fact.type === 'RoomObserved' && life > 1)
+    if (begins && fact.type !== 'RoomCreated' && life > 1)
       return [{ field: 'status', candidates: ['destroyed', 'active'], after: lastGone(before), by: time }]
     if (fact.type !== 'RoomDestroyed' || fact.metadata.source !== 'reconciliation') return []
     const alive = effective(before).findLast((step) => step.life === life)
-    return [{ field: 'status', candidates: ['active', 'destroyed'], after: alive?.time ?? null, by: time }]
+    return [{ field: 'status', candidates: ['active', 'destroyed'], after: alive ? lowerBoundOf(step, alive.time) : null, by: time }]
   })
 
 export const lastGone = (steps: readonly Step[]): string | null =>
@@ -128,11 +131,21 @@ const lacksOfOwner = (items: readonly Item[], steps: readonly Step[], room: Refe
     if (item.life === room.life)
       return [{ field: 'owner', candidates: [...(before?.life === item.life ? [before.to] : []), item.to], ...item.sinceWithin }]
     const begin = steps.find(({ begins, life }) => begins && life === item.life)!
-    const again = item.life === room.life + 1 && begin.fact.type === 'RoomObserved' && before?.life !== item.life
+    const again = item.life === room.life + 1 && begin.fact.type !== 'RoomCreated' && before?.life !== item.life
     return again && item.to !== room.owner
       ? [{ field: 'owner', candidates: [...(room.owner === null ? [] : [room.owner]), item.to], ...item.sinceWithin }]
       : []
   })
+
+/** The next life has no create, and no fact names its first owner. */
+const lacksOfUnnamedOwner = (items: readonly Item[], steps: readonly Step[], room: ReferenceRoom): Lack[] => {
+  const begin = steps.find(({ begins, life }) => begins && life === room.life + 1)
+  const firstOwner = items.find(({ life }) => life === room.life + 1)
+  if (!begin || begin.fact.type === 'RoomCreated' || firstOwner?.sinceWithin || room.owner === null) {
+    return []
+  }
+  return [{ field: 'owner', candidates: [room.owner], after: lastGone(steps.slice(0, steps.indexOf(begin))), by: begin.time }]
+}
 
 const lacksOfInfo = (steps: readonly Step[], life: number): Lack[] => {
   const own = effective(steps).filter((step) => step.life === life)
@@ -142,7 +155,11 @@ const lacksOfInfo = (steps: readonly Step[], life: number): Lack[] => {
     return told.flatMap((step, i): Lack[] => {
       const before = told[i - 1]
       const [was, is] = [before && infoToldBy(before.fact)[field], infoToldBy(step.fact)[field]]
-      return before && isOnlySeen(step.fact) && !same(was, is) ? [{ field, candidates: [was, is], after: before.time, by: step.time }] : []
+      if (!before || !isOnlySeen(step.fact) || same(was, is)) {
+        return []
+      }
+      const after = step.fact.type === 'RoomUpdated' ? lowerBoundOf(step, before.time) : before.time
+      return [{ field, candidates: [was, is], after, by: step.time }]
     })
   })
 }

@@ -1,0 +1,54 @@
+/** Detects a life whose create was lost, from the destroy callback that ended it. */
+import type { Moment } from './timeline.js'
+
+/** Reports of a room's end that are at most this far apart describe the same end, because their clocks differ. */
+const sameEndToleranceMs = 60_000
+
+const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs
+
+/**
+ * True if a fact about a destroyed room is the destroy of another life. Only the vendor's `EventTime` is proof, because a time of
+ * receipt may belong to a delayed callback about the earlier end.
+ * @param endedAt when the previous life ended; undefined if that destroy is not among the facts of a compacted room
+ */
+export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: Moment, endedAt: string | undefined): boolean => {
+  const isTimedDestroy = type === 'RoomDestroyed' && source === 'callback' && timeSource === 'eventTime'
+  return isTimedDestroy && (endedAt === undefined || isMuchLater(occurredAt, endedAt))
+}
+
+type SortedFacts = readonly { readonly moment: Moment }[]
+
+/**
+ * Finds the first fact of the next life, if only that life's destroy proves that it existed.
+ * @param start index of the first fact after the previous life ended
+ * @returns the fact's index, or undefined if no destroy proves a life before a create or a reconciliation check begins one
+ */
+export const findLostLifeStart = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
+  for (let index = start; index < sorted.length; index += 1) {
+    const { moment } = sorted[index]!
+    if (moment.type === 'RoomCreated' || (moment.type === 'RoomObserved' && moment.exists !== false)) {
+      return undefined
+    }
+    if (provesAnotherLife(moment, endedAt)) {
+      return findFirstFact(sorted, start, index)
+    }
+  }
+  return undefined
+}
+
+/** Walks back from a destroy to the last evidence that the room was gone. Facts before that evidence are not part of this life. */
+const findFirstFact = (sorted: SortedFacts, start: number, destroyIndex: number): number => {
+  const destroyedAt = sorted[destroyIndex]!.moment.occurredAt
+  let first = destroyIndex
+  for (let index = destroyIndex - 1; index >= start; index -= 1) {
+    const { type, exists, occurredAt } = sorted[index]!.moment
+    // A check that finds no room just before the destroy has seen this very end, by another clock.
+    if (type === 'RoomDestroyed' || (exists === false && isMuchLater(destroyedAt, occurredAt))) {
+      break
+    }
+    if (exists !== false) {
+      first = index
+    }
+  }
+  return first
+}

@@ -1,0 +1,108 @@
+import { describe, expect, it } from 'vitest'
+import {
+  anomaliesOf,
+  asOf,
+  broadcastsOf,
+  evolveRoom,
+  foldRoom,
+  initialRoom,
+  readHistory,
+  reduceRoom,
+  whoOwned,
+  type RecordedFact,
+} from '../src/index.js'
+import { at, created, destroyed, fact, historyFact, metadataSet, observed, ownerChanged, updated } from './given.js'
+
+const minute = 60_000
+const hour = 60 * minute
+const byCheck = { source: 'reconciliation', timeSource: 'observed' } as const
+
+const destroyedWithCoins = (ms: number, totalGiftCoins: number): RecordedFact =>
+  fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', statistics: { totalGiftCoins } } }, ms)
+const firstLife = (): RecordedFact[] => [created('ann').at(0), destroyedWithCoins(hour, 100)]
+const listLives = (facts: readonly RecordedFact[]): number[] => readHistory(facts.map(historyFact)).map(({ life }) => life)
+const permute = <T>(items: readonly T[]): T[][] =>
+  items.length < 2 ? [[...items]] : items.flatMap((item, index) => permute(items.toSpliced(index, 1)).map((rest) => [item, ...rest]))
+
+describe('a destroy that follows a destroy', () => {
+  it('proves a second life with its own totals', () => {
+    const room = foldRoom([...firstLife(), destroyedWithCoins(3 * hour, 50_000)])
+    expect(room.life).toMatchObject({ life: 2, origin: 'observed', status: 'destroyed', createdAt: null, owner: null })
+    expect(broadcastsOf('r', room)).toMatchObject([
+      { life: 1, seconds: 3600, statistics: { totalGiftCoins: 100 }, uncertain: false },
+      { life: 2, startedWithin: { after: at(hour), by: at(3 * hour) }, statistics: { totalGiftCoins: 50_000 }, uncertain: true },
+    ])
+  })
+
+  it.each([
+    ['exactly 60 s after the end', hour + minute, {}, 1],
+    ['just over 60 s after the end', hour + minute + 1, {}, 2],
+    ['without an EventTime', 3 * hour, { timeSource: 'received' }, 1],
+    ['with an implausible EventTime', 9 * hour, { recordedAt: at(3 * hour) }, 1],
+    ['found by a reconciliation check', 3 * hour, byCheck, 1],
+  ] as const)('counts the lives when it is %s', (_, ms, metadata, lives) => {
+    expect(foldRoom([...firstLife(), destroyed().at(ms, metadata)]).life?.life).toBe(lives)
+  })
+
+  it('measures the 60 s from the end of the life, not from a repeated destroy', () => {
+    const first = firstLife()
+    const destroys = [50, 100, 150, 170].map((seconds) => destroyed().at(hour + seconds * 1000))
+    expect(listLives([...first, ...destroys])).toEqual([1, 1, 1, 2, 2, 3])
+  })
+
+  it('takes the facts between the two destroys into the new life, in any arrival order', () => {
+    const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour), destroyed().at(3 * hour), created('cid').at(4 * hour)]
+    for (const order of permute(facts)) {
+      const room = order.reduce((state, next) => evolveRoom(state, [next]), initialRoom)
+      expect(room.life?.life).toBe(3)
+      expect(broadcastsOf('r', room)[1]).toMatchObject({ roomName: 'Encore', startedWithin: { after: at(hour), by: at(2 * hour) } })
+    }
+  })
+
+  it('withdraws the changed-after-destroy anomaly of those facts', () => {
+    const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour)]
+    const listKinds = (all: readonly RecordedFact[]): string[] =>
+      anomaliesOf('r', foldRoom(all), { lateMs: minute })
+        .map(({ kind }) => kind)
+        .filter((kind) => kind !== 'events-missing')
+    expect(listKinds(facts)).toEqual(['changed-after-destroy'])
+    expect(listKinds([...facts, destroyed().at(3 * hour)])).toEqual([])
+  })
+
+  it('leaves a fact out of the new life if a later check found no room', () => {
+    const facts = [
+      ...firstLife(),
+      updated({ roomName: 'Stray' }).at(hour + 5),
+      observed(false).at(hour + 1000, byCheck),
+      destroyed().at(9 * hour),
+    ]
+    expect(listLives(facts)).toEqual([1, 1, 1, 1, 2])
+  })
+
+  it('reports the status and the owner as unknown between the two destroys', () => {
+    const room = foldRoom([...firstLife(), destroyed().at(3 * hour)])
+    const bounds = { after: at(hour), by: at(3 * hour) }
+    const { state, uncertain } = asOf(room, { at: at(2 * hour) })
+    expect(state.life?.owner).toBeNull()
+    expect(uncertain).toEqual([
+      { field: 'status', candidates: ['destroyed', 'active'], ...bounds },
+      { field: 'owner', candidates: ['ann'], ...bounds },
+    ])
+    expect(whoOwned(room.sorted, { at: at(2 * hour) }).is).toBe('perhaps-back')
+  })
+
+  it('gives the same life when the room was compacted before the second destroy', () => {
+    const strays = [updated({ roomName: 'Encore' }).at(2 * hour), metadataSet({ topic: 'jazz' }).at(2 * hour + minute)]
+    const checks = [0, 1000].map((ms) => observed(false).at(2 * hour + 2 * minute + ms, byCheck))
+    const before = foldRoom([...firstLife(), ...strays, ...checks])
+    const second = [destroyed().at(2 * hour + 2 * minute + 2000)]
+    const compacted = reduceRoom(before, { min: 3, max: 4 })
+    expect(evolveRoom(compacted, second).life).toEqual(evolveRoom(before, second).life)
+    expect(evolveRoom(compacted, second).life?.info).toEqual({ roomName: 'Encore' })
+  })
+
+  it('sets the start of the life when the lost create arrives late', () => {
+    const facts = [...firstLife(), ownerChanged('ben', 'cid').at(2.5 * hour), destroyed().at(3 * hour), created('ben').at(2 * hour)]
+    expect(foldRoom(facts).life).toMatchObject({ life: 2, origin: 'created', createdAt: at(2 * hour), owner: 'cid' })
+  })
+})
