@@ -55,8 +55,7 @@ export const createTail = (
     const last = await cursors.locate('now')
     return createRing(last.ok ? last.place : beginning, maxEntries)
   }
-  const follow = async (growing: Ring): Promise<void> => {
-    const signal = AbortSignal.any([stopping, following.signal])
+  const follow = async (growing: Ring, signal: AbortSignal): Promise<void> => {
     for await (const { events } of store.follow({ after: growing.last().position, prefixes: [roomPrefix], signal })) {
       if (events.length === 0) continue
       const cursorOf = await cursors.writer()
@@ -75,13 +74,17 @@ export const createTail = (
     join: (): Promise<Ring> => {
       if (ring) return ring
       ring = begin()
-      ring.then(follow).catch((error: unknown) => {
-        if (stopping.aborted) return
-        // The next follower starts over; those that are woken read the store themselves, and get its error.
-        ring = undefined
-        log(`following the log failed: ${(error as Error).message}`)
-        hasGrown()
-      })
+      // Taken now, so that `forget` also ends a subscription whose ring is still being created.
+      const signal = AbortSignal.any([stopping, following.signal])
+      ring
+        .then((created) => follow(created, signal))
+        .catch((error: unknown) => {
+          if (signal.aborted) return
+          // The next follower starts over; those that are woken read the store themselves, and get its error.
+          ring = undefined
+          log(`following the log failed: ${(error as Error).message}`)
+          hasGrown()
+        })
       return ring
     },
     /** Resolves after the log has grown, when the signal is given, or after so many milliseconds, whatever comes first. */

@@ -1,7 +1,10 @@
 import { LRUCache } from 'lru-cache'
 import type { Compaction, VersionedState } from './aggregate.js'
+import type { EventStore } from './event-store.js'
 
 export interface AggregateCacheOptions<State> {
+  /** The cache is cleared whenever the store rewrites events, as an erasure does. */
+  readonly store: EventStore
   /** Returns the weight of a state, in any unit. Default: 1 for each state. */
   readonly weigh?: (state: State) => number
   /** The total weight above which the least recently used states are evicted. Default: 10,000. */
@@ -35,7 +38,10 @@ export class AggregateCache<State> {
   readonly #entries: LRUCache<string, CacheEntry<State>>
   readonly #compaction: Compaction<State>
   readonly #currentEpoch: () => unknown
+  readonly #eventStore: EventStore
   #epoch: unknown
+  #rewriteVersion: number | undefined
+  #generation = 0
 
   constructor(compaction: Compaction<State>, options: AggregateCacheOptions<State>) {
     const { weigh = () => 1, maxWeight = 10_000, cacheEpoch = () => undefined } = options
@@ -46,6 +52,8 @@ export class AggregateCache<State> {
     this.#compaction = compaction
     this.#currentEpoch = cacheEpoch
     this.#epoch = cacheEpoch()
+    this.#eventStore = options.store
+    this.#rewriteVersion = options.store.rewriteVersion?.()
   }
 
   get(stream: string): CacheEntry<State> | undefined {
@@ -53,28 +61,39 @@ export class AggregateCache<State> {
   }
 
   /** Stores a state, compacted unless its full history was needed recently. */
-  set(stream: string, latest: VersionedState<State>, confirmed = latest): void {
-    this.#store(stream, latest, confirmed, this.#entries.get(stream)?.keepFullUntil ?? -1)
+  set(stream: string, generation: number, latest: VersionedState<State>, confirmed = latest): void {
+    this.#store(stream, generation, latest, confirmed, this.#entries.get(stream)?.keepFullUntil ?? -1)
   }
 
   /** Stores a state whose full history was just needed, and postpones its compaction. */
-  setFull(stream: string, full: VersionedState<State>): void {
-    this.#store(stream, full, full, full.revision * keepFullGrowthFactor)
+  setFull(stream: string, generation: number, full: VersionedState<State>): void {
+    this.#store(stream, generation, full, full, full.revision * keepFullGrowthFactor)
   }
 
   delete(stream: string): void {
     this.#entries.delete(stream)
   }
 
-  clearIfEpochChanged(): void {
+  /**
+   * @returns the generation of the cache, which changes each time it is cleared. Get it before computing a state, and pass it to `set` or
+   * `setFull`. They ignore a state from an earlier generation, because it may contain erased data.
+   */
+  clearIfEpochChanged(): number {
     const epoch = this.#currentEpoch()
-    if (epoch !== this.#epoch) {
+    const rewriteVersion = this.#eventStore.rewriteVersion?.()
+    if (epoch !== this.#epoch || rewriteVersion !== this.#rewriteVersion) {
       this.#entries.clear()
+      this.#epoch = epoch
+      this.#rewriteVersion = rewriteVersion
+      this.#generation += 1
     }
-    this.#epoch = epoch
+    return this.#generation
   }
 
-  #store(stream: string, latest: VersionedState<State>, confirmed: VersionedState<State>, keepFullUntil: number): void {
+  #store(stream: string, generation: number, latest: VersionedState<State>, confirmed: VersionedState<State>, keepFullUntil: number): void {
+    if (generation !== this.clearIfEpochChanged()) {
+      return
+    }
     const stored = latest.revision < keepFullUntil ? latest : { ...latest, state: this.#compaction.compact(latest.state) }
     this.#entries.set(stream, { latest: stored, confirmed: confirmed === latest ? stored : confirmed, keepFullUntil })
   }

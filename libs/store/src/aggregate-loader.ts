@@ -41,10 +41,7 @@ export class AggregateLoader<State> {
     if (cached && this.#options.store.revisionOf?.(stream) === cached.revision) {
       return cached
     }
-    return this.#readMutex.runExclusive(stream, () => {
-      this.#cache.clearIfEpochChanged()
-      return this.#catchUp(stream)
-    })
+    return this.#readMutex.runExclusive(stream, () => this.#catchUp(stream))
   }
 
   /** Returns the full current state and caches it, because the next commands are likely to need it too. */
@@ -86,11 +83,12 @@ export class AggregateLoader<State> {
 
   /** Reads the events after the cached state, or else after the snapshot, and caches the result. */
   async #catchUp(stream: string): Promise<VersionedState<State>> {
+    const generation = this.#cache.clearIfEpochChanged()
     try {
       const cached = this.#cache.get(stream)?.confirmed
       const current = await this.#readAfter(stream, cached ?? this.#compaction.loadSnapshot?.(stream) ?? this.empty)
       if (current.revision >= 0 && current !== cached) {
-        this.#cache.set(stream, current)
+        this.#cache.set(stream, generation, current)
       }
       return current
     } catch (error) {
@@ -103,9 +101,10 @@ export class AggregateLoader<State> {
 
   /** Reads the stream from its first event and caches the full state. */
   async #rebuild(stream: string): Promise<VersionedState<State>> {
+    const generation = this.#cache.clearIfEpochChanged()
     const full = await this.#readAfter(stream, this.empty)
     if (full.revision >= 0) {
-      this.#cache.setFull(stream, full)
+      this.#cache.setFull(stream, generation, full)
     }
     return full
   }

@@ -113,6 +113,8 @@ export class AggregateStore<State> {
     decide: Decide<State, Result>,
     { verifyAuthor = true, isNew = false, beforeFullLoad }: CommandOptions,
   ): Promise<CommandOutcome<State, Result>> {
+    const cacheGeneration = this.#cache.clearIfEpochChanged()
+
     // 1. Decide on the cached state if possible. Most commands then need no read at all.
     let proposal = this.#decideOnCachedState(stream, decide, isNew)
 
@@ -135,7 +137,7 @@ export class AggregateStore<State> {
 
       // 5. On success, return the new state.
       if (append.ok) {
-        return await this.#completeAppend(stream, proposal, append, verifyAuthor)
+        return await this.#completeAppend(stream, proposal, append, verifyAuthor, cacheGeneration)
       }
 
       // 6. On a conflict, load the other writer's events, decide again, and go back to step 3.
@@ -191,6 +193,7 @@ export class AggregateStore<State> {
     { basis, decision: { events, result } }: Proposal<State, Result>,
     { revision, position, idempotent }: AppendSuccess,
     verifyAuthor: boolean,
+    cacheGeneration: number,
   ): Promise<CommandOutcome<State, Result>> {
     const firstRevision = revision - events.length + 1
 
@@ -209,7 +212,7 @@ export class AggregateStore<State> {
     }
     // EventStoreDB does not say whether it deduplicated the append, so the next read starts at the last confirmed revision.
     const confirmed = idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? basis)
-    this.#cache.set(stream, latest, confirmed)
+    this.#cache.set(stream, cacheGeneration, latest, confirmed)
     return { ...latest, result, appended }
   }
 

@@ -121,7 +121,7 @@ export interface EventStore extends EventLog {
    * A retry with the same ids and the same expectation answers `ok` with the revision and position of the first time, and
    * writes nothing (the rule in full: `checkAppend`). Without events it only checks the expectation; revision and position are
    * then those of the stream's last event, -1 and -1n when it has none.
-   * @throws StoreUnavailable when the store cannot be reached or cannot write (disk full); nothing is then known to be written.
+   * @throws StoreUnavailable when the store cannot be reached or cannot write (disk full); the events may still have been written.
    * @throws StreamDeleted
    * @throws TypeError when a name is empty or no well-formed Unicode, or one id stands twice in `events`.
    */
@@ -131,9 +131,12 @@ export interface EventStore extends EventLog {
    * Puts other content in the place of recorded events: id, type, data and metadata, and the stream for all events of one. Each stream
    * changes as a whole. The last event of the log cannot be rewritten. Left out: this store keeps what was written for good.
    * @returns false: another process has rewritten one of them since it was read, and nothing has changed
-   * @throws StoreUnavailable
+   * @throws StoreUnavailable any number of the streams may have been rewritten
    */
   readonly rewrite?: (events: readonly Rewritten[]) => Promise<boolean>
+
+  /** Changes whenever this store begins to return rewritten events. A cache of events is valid only while the value stays the same. */
+  readonly rewriteVersion?: () => number
 
   /**
    * Present if other processes may rewrite events too: looks for their rewritings, and shows them from then on.

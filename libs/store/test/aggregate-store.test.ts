@@ -399,3 +399,54 @@ describe('a compacted state', () => {
     expect((await handler.loadFull('s')).state).toEqual({ total: 2, ids: ids.slice(0, 2), dropped: 0 })
   })
 })
+
+describe('the aggregate cache when events are rewritten', () => {
+  /** A stream with one event whose number `rewrite` changes from 1 to 10. `during.hook` runs at the end of each read and append. */
+  const setUp = async () => {
+    const memory = createMemoryStore()
+    await appendOk(memory, 'sum-a', [event(1)], 'noStream')
+    let rewriteVersion = 0
+    const during = { hook: (): void => undefined }
+    const store: EventStore = {
+      ...memory,
+      rewriteVersion: () => rewriteVersion,
+      readStream: async function* (stream, options) {
+        for await (const recorded of memory.readStream(stream, options)) {
+          yield rewriteVersion > 0 && recorded.revision === 0 ? { ...recorded, data: { n: 10 } } : recorded
+        }
+        during.hook()
+      },
+      append: (...args) => memory.append(...args).finally(during.hook),
+    }
+    const handler = handlerOn(store)
+    const rewrite = (): void => {
+      during.hook = () => undefined
+      rewriteVersion += 1
+      // Another request notices the rewrite first.
+      void handler.load('sum-b')
+    }
+    return { handler, rewrite, during, total: async () => (await handler.load('sum-a')).state.total }
+  }
+
+  it('drops the states that were cached', async () => {
+    const { rewrite, total } = await setUp()
+    expect(await total()).toBe(1)
+    rewrite()
+    expect(await total()).toBe(10)
+  })
+
+  it('does not cache a read that was in flight', async () => {
+    const { rewrite, during, total } = await setUp()
+    during.hook = rewrite
+    await total()
+    expect(await total()).toBe(10)
+  })
+
+  it('does not cache an append that was in flight', async () => {
+    const { handler, rewrite, during, total } = await setUp()
+    await total()
+    during.hook = rewrite
+    await handler.handle('sum-a', () => ({ events: [event(2)], result: undefined }))
+    expect(await total()).toBe(12)
+  })
+})

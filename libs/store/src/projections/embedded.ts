@@ -31,6 +31,8 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
   const outputs = new LRUCache<string, Output>({ maxSize: maxCharacters, sizeCalculation: ({ characters }) => characters + 1 })
   const compiled = new Map<string, CompiledProjection>()
   const processed = new Map<string, number>()
+  /** Counts the rebuilds. Output that was read before a rebuild may contain erased data, and is not cached. */
+  let generation = 0
   const assertKnown = (name: string): void => {
     if (!definitions.some((one) => one.name === name)) throw new Error(`no projection is called ${name}`)
   }
@@ -56,6 +58,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
     const projection = projectionOf(stream)
     if (!projection) return []
     const { source, handle } = projection
+    const generationAtStart = generation
     const held = outputs.get(stream) ?? { revision: -1, entries: [], characters: 0 }
     const emitted: Emission[] = []
     let { revision } = held
@@ -69,7 +72,9 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
     emitted.push(...handle(gathered))
     const entries = [...held.entries, ...emitted.map((emission, index) => toEntry(emission, held.entries.length + index))]
     const characters = emitted.reduce((sum, { data }) => sum + data.length, held.characters)
-    outputs.set(stream, { revision, entries, characters })
+    if (generation === generationAtStart) {
+      outputs.set(stream, { revision, entries, characters })
+    }
     return entries
   }
 
@@ -101,6 +106,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
     enable: async (name) => assertKnown(name),
     rebuild: async (name) => {
       assertKnown(name)
+      generation += 1
       outputs.clear()
     },
   }

@@ -76,6 +76,7 @@ export const keepStore = (
   let opened = open()
   const mutex = new KeyedMutex()
   let writtenAt = -Infinity
+  let rewriteVersion = 0
   /** Of the last event of each stream that was asked about. */
   const revisions = new LRUCache<string, number>({ max: maxRevisions, memoMethod: (stream) => reader.revisionOf(stream) })
   const group = createGroupCommit((appends) => {
@@ -133,6 +134,8 @@ export const keepStore = (
           try {
             opened.writer.rewrite(some)
             revisions.clear()
+            rewriteVersion += 1
+            commits.postMessage(rewritten)
           } catch (error) {
             throw asPortError(error)
           }
@@ -144,9 +147,9 @@ export const keepStore = (
           if (some.length >= rewrittenAtOnce) await write()
         }
         if (some.length > 0) await write()
-        commits.postMessage(rewritten)
         return true
       }),
+    rewriteVersion: () => rewriteVersion,
     compact: () =>
       mutex.runExclusive('rewrite', async () => {
         assertOpen()

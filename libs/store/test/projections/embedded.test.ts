@@ -99,3 +99,13 @@ describe('projections that run when they are asked', () => {
     expect(await revisions(projections)).toEqual([0])
   })
 })
+
+it('does not cache output that was being read during a rebuild', async () => {
+  await store.append('room-a', [{ id: crypto.randomUUID(), type: 'Happened', data: {}, metadata: {} }], 'any')
+  const projections = createEmbeddedProjections(store, [counting()])
+  const inFlight = Array.fromAsync(projections.readEmitted('roomCount-a'))
+  await projections.rebuild('room-count')
+  await inFlight
+  await Array.fromAsync(projections.readEmitted('roomCount-a'))
+  expect(read).toBe(2)
+})

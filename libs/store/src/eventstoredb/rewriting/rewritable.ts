@@ -145,6 +145,7 @@ export const createRewritable = async (store: EventStore) => {
       return last && overlay.show(last)
     },
     rewrite,
+    rewriteVersion: () => revision,
     findRewritten,
   }
   return { store: rewritable, rewritten: { upTo: () => position, isIn: overlay.isTouched } }
