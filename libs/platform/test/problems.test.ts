@@ -99,6 +99,14 @@ describe('problem details', () => {
     expect((await running.http.get('/fail/store')).headers['retry-after']).toBe('1')
   })
 
+  it('says that the outcome is unknown and how to retry when the store is unavailable', async () => {
+    const { body } = await running.http.get('/fail/store')
+    for (const text of [body.detail, problemTypes['store-unavailable'].meaning]) {
+      expect(text).not.toMatch(/nothing was/i)
+      expect(text).toMatch(/may or may not have taken effect.*Idempotency-Key/)
+    }
+  })
+
   it('given a defect, then the log has it under the id that the answer carries, and without secrets', async () => {
     const answer = await running.http.get('/fail/words')
     const id = answer.headers['x-request-id']

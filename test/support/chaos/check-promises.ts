@@ -162,7 +162,7 @@ const doubledCalls = ({ vendorCalls, asked }: Evidence): string[] => {
 
 const roomOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
-/** 503 says that nothing was done: a client without a key would ask for the same once more. */
+/** A 503 must mean that the vendor was not called, because a client without a key will repeat the command. */
 const lies = ({ asked, vendorCalls }: Evidence): string[] =>
   asked.flatMap(({ kind, roomId, body, statuses, firstAnsweredAt = 0 }) => {
     if (statuses[0] !== 503) return []

@@ -9,7 +9,7 @@ import type { Log } from '../startup/adapters.js'
 
 /**
  * recorded, duplicate, ignored, kept, quarantined, test (sent by `room-ledger doctor`), refused (not authenticated, too large, or not
- * JSON), or failed (nothing was written: too many at once, or store unavailable).
+ * JSON), or failed (too many at once, or the store was unavailable and the callback may not be recorded).
  */
 const callbacksReceived = counter('live_callbacks_total', 'Callbacks by what became of them', ['result'])
 const callbackLag = histogram(

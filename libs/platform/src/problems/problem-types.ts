@@ -132,7 +132,11 @@ export const problemTypes = {
     'The vendor could not be reached recently, so it was not called. Nothing was written. Try again after `Retry-After` seconds.',
   ),
   overloaded: kind(503, 'Overloaded', 'Too many requests at once. Nothing was written. Try again after `Retry-After` seconds.'),
-  'store-unavailable': kind(503, 'Store unavailable', 'Nothing was written; try again after `Retry-After` seconds.'),
+  'store-unavailable': kind(
+    503,
+    'Store unavailable',
+    'The store is unavailable, so a write may or may not have taken effect. Retry after `Retry-After` seconds. Retrying is safe: for a command, use the same `Idempotency-Key`.',
+  ),
 }
 
 export type ProblemType = keyof typeof problemTypes

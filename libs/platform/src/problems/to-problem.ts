@@ -14,7 +14,7 @@ const byStatus: Readonly<Record<number, ProblemParts['type']>> = {
   503: 'not-ready',
 }
 
-/** Names of errors that mean: the store could not be written or read, and nothing was changed. */
+/** Names of the errors of an unavailable store. A write that fails with one of them may still have taken effect. */
 const storeErrors: readonly unknown[] = ['StoreUnavailable', 'ConcurrencyExhausted']
 
 /**
@@ -24,8 +24,7 @@ const storeErrors: readonly unknown[] = ['StoreUnavailable', 'ConcurrencyExhaust
 export const toProblem = (error: unknown): Problem => {
   if (error instanceof Problem) return error
   const { name, code, statusCode, message } = (error ?? {}) as Readonly<Record<string, unknown>>
-  if (storeErrors.includes(name))
-    return new Problem({ type: 'store-unavailable', detail: 'The store cannot be written or read at the moment; nothing was changed.' })
+  if (storeErrors.includes(name)) return new Problem({ type: 'store-unavailable', detail: problemTypes['store-unavailable'].meaning })
   if (name === 'StreamDeleted') return new Problem({ type: 'room-record-deleted', detail: problemTypes['room-record-deleted'].meaning })
   if (code === 'FST_ERR_BAD_URL') return new Problem({ type: 'invalid-request', detail: 'The address is not percent-encoded UTF-8.' })
   const status = error instanceof HttpException ? error.getStatus() : typeof statusCode === 'number' ? statusCode : 500
