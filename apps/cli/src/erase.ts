@@ -17,6 +17,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
   const missing = checkStoreSettings(settings.eventStore)
   if (missing) throw new Refused(missing)
   const { store, now } = await openLedgerHere(settings, 'can erase it: POST /v1/erasures.')
+  const exiting = new AbortController()
   try {
     const feed = createFeed({ store })
     // The service computes these files again when it starts.
@@ -27,6 +28,8 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       derived: [{ rewrite: forget, rebuild: forget, compact: async () => undefined }],
       cursors: feed.cursors,
       onRewritten: () => undefined,
+      // The command exits instead of retrying. Running it again, or starting the service, continues a failed erasure.
+      stopping: exiting.signal,
       log: complain,
     })
     const consumers = (streams?: typeof webhookStreams) => createConsumers({ store, locate: feed.locate, now, ...(streams && { streams }) })
@@ -38,12 +41,13 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       })
     const show = async (answer: object): Promise<void> => print(`${JSON.stringify({ ...answer, remaining: await remaining() }, null, 2)}\n`)
     if (dryRun) return await show(await erasures.count(account))
-    await erasures.resume()
     const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
-    if (isRefusal(erasure)) throw new Refused(explain(erasure))
+    // Even a rejected request first finishes interrupted erasures.
     await erasures.settled()
+    if (isRefusal(erasure)) throw new Refused(explain(erasure))
     await show((await erasures.list()).find(({ erasureId }) => erasureId === erasure.erasureId)!)
   } finally {
+    exiting.abort()
     await store.close()
   }
 }

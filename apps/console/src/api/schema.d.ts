@@ -1166,7 +1166,7 @@ export interface paths {
     put?: never
     /**
      * Erase an account from all that was recorded
-     * @description From the answer on, `erased:N` stands in its place everywhere. `done`: nothing of it is left on the disk. `remaining`: what a person still has to do.
+     * @description From the answer on, `erased:N` stands in its place everywhere. `done`: nothing of it is left on the disk. `remaining`: what a person still has to do. After a 503, the erasure may have begun: it then resumes by itself, and repeating the request continues it.
      */
     post: operations['eraseAccount']
     delete?: never

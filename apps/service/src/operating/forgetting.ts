@@ -42,8 +42,12 @@ export const createForgetting = ({ find, derived, isNew, forget, stopping, log }
   const compact = async (): Promise<void> => {
     await poll()
     await forgotten
-    learntAt = undefined
+    const compactedUpTo = known
     await Promise.all(derived.map((one) => one.compact()))
+    // Cleared only on success, so that the next poll retries a failed compaction.
+    if (known === compactedUpTo) {
+      learntAt = undefined
+    }
   }
   const forgetUpTo = async (position: bigint): Promise<void> => {
     await Promise.all(derived.map((one) => one.waitFor(position)))

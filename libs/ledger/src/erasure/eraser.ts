@@ -20,7 +20,7 @@ const escaped = /\\u00[2-7]/i
 const accountFields = /^(owner|newOwner|from|to|admins|account|onBehalfOf)$|Account$/
 /** Fields whose values are words of ours or the vendor's, or times: an account may have the same name. */
 const ownWords = new Set(
-  `schema occurredAt occurredAfter recordedAt claimedAt receivedAt source timeSource sdkAppId attribution operationId salt
+  `schema occurredAt occurredAfter recordedAt claimedAt receivedAt requestedAt source timeSource sdkAppId attribution operationId salt
    kind type types change cause status method route command optPlatform takeSeatMode seatTemplate roomType result erasure remains`.split(
     /\s+/,
   ),
@@ -39,12 +39,16 @@ const splitResponse = (allData: JsonObject): { readonly data: JsonObject; readon
 /**
  * Takes an account out of events. Where a field holds an account, it is compared whole. In any other text, and in the names of
  * streams, the account is found where no ASCII letter or digit stands beside it.
+ * @param ids collects the new ID of each event by its old ID, because the progress of deliveries refers to events of rooms
  */
-export const createEraser = ({ erasureId, account, alias }: Erasure) => {
-  const word = new RegExp(`(?<![A-Za-z0-9])${account.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}(?![A-Za-z0-9])`, 'g')
+export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new Map<string, string>()) => {
+  const literal = account.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+  // Aliases are matched too, and left alone. Otherwise a resumed erasure of the account `1` would find it again in `erased:1`.
+  const alternatives = account.startsWith('erased:') ? literal : `erased:\\d+|${literal}`
+  const word = new RegExp(`(?<![A-Za-z0-9])(?:${alternatives})(?![A-Za-z0-9])`, 'g')
   /** It is written in one way only, but for escapes in the vendor's JSON. */
   const isPlain = /^[\w.~-]+$/.test(account)
-  const inWords = (text: string): string => text.replace(word, alias)
+  const inWords = (text: string): string => text.replace(word, (match) => (match === account ? alias : match))
   const inText = (text: string): string => rewordOpaque(text, inWords) ?? inWords(text)
   const inPath = (path: string): string =>
     path
@@ -126,8 +130,6 @@ export const createEraser = ({ erasureId, account, alias }: Erasure) => {
     return { before, now }
   }
 
-  /** New ids in all streams so far: the streams of deliveries name events of rooms. */
-  const ids = new Map<string, string>()
   return {
     /** True if a text holds the account as a word. */
     isIn: (text: string): boolean => inWords(text) !== text,

@@ -1,25 +1,23 @@
 import { randomUUID } from 'node:crypto'
-import { setImmediate as nextRound } from 'node:timers/promises'
-import { KeyedMutex } from '#async'
-import { bareEvent, createAppendOnce, type EventStore, type RecordedEvent, type Rewriting, type Rewritten } from '#store'
-import { deniesRoom } from '#live-engine'
+import { LRUCache } from 'lru-cache'
+import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import type { FollowsLog } from '#index/derived'
-import { foldRoom, isOpen, readRoomEvents, roomIdOf, roomPrefix, type Requester } from '#room'
+import { roomPrefix, type Requester } from '#room'
+import { createAppendOnce, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
 import { deriveId, metadataOfAction, type Stamp } from '../envelope.js'
-import { claimStreamOf, forgottenClaim } from '../operations/claim-key.js'
-import { emittedPrefixes, erasuresStream } from '../streams.js'
-import { withoutEarlierCursors } from './earlier-cursors.js'
-import { createEraser, type Eraser } from './eraser.js'
+import { erasuresStream } from '../streams.js'
+import { createEraser } from './eraser.js'
+import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
+import { countAccount, findRoomsInUse, mentionsAccount, scanForAccount, type AccountScan, type ErasureCounts } from './find-account.js'
 import { createErasureRecord, erasureOf } from './record.js'
+import { rewriteAccount, type ErasureChanges } from './rewrite-account.js'
+import { withRewriteLock } from './rewrite-mutex.js'
 
-/** Names the account of an erasure that is under way, until nothing else does. */
-export const pendingStream = 'erasing'
-/** Milliseconds until a disk that was full, say, is tried again. */
-const retryAfterMs = 60_000
-/** Streams of consumers, webhooks and forwards: they name events by their ids. */
-const keptPlaces = /^(feedConsumer|webhook|forward)-/
-/** Events between two pauses, in which the process serves others. */
-const batchSize = 200
+export type { ErasureCounts, ErasureRequest }
+
+export const defaultRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
+/** Milliseconds for which a request that got no successful response is remembered. */
+const unconfirmedTtlMs = 3_600_000
 
 export interface ErasuresParts {
   readonly store: EventStore
@@ -28,30 +26,21 @@ export interface ErasuresParts {
   readonly derived: readonly Pick<FollowsLog, 'rewrite' | 'rebuild' | 'compact'>[]
   /** Gives the feed's cursor of an event. */
   readonly cursors: () => Promise<(event: RecordedEvent) => string>
-  /** Called after a rewriting: caches of the old events must be dropped. */
+  /** Must drop every cache of events. Called after events were rewritten, or may have been. */
   readonly onRewritten: () => void
-  /** Does the work while nothing writes down names of rooms that it has in memory. Default: nothing does. */
-  readonly undisturbed?: (work: () => Promise<void>) => Promise<void>
+  /** Runs the task with deliveries paused, because they write room IDs from memory into the log. Default: nothing is paused. */
+  readonly undisturbed?: (task: () => Promise<void>) => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string) => Promise<void>
   /** Ends the retries in the background. */
   readonly stopping?: AbortSignal
+  readonly retryPolicy?: BackoffPolicy
+  /** Milliseconds between checks for erasures that another instance has abandoned. Default: 30,000. */
+  readonly takeoverCheckMs?: number
   readonly log: (message: string) => void
 }
 
-export interface ErasureRequest {
-  readonly account: string
-  readonly reason: string
-  readonly by: Requester
-}
-
-/** Rooms and events that named the account. */
-export interface ErasureCounts {
-  readonly rooms: number
-  readonly events: number
-}
-
-/** An erasure, as it is known afterwards: it names nobody. */
+/** An erasure as clients see it. It names nobody. Its counts are 0 until all events are rewritten. */
 export interface RecordedErasure extends ErasureCounts {
   readonly erasureId: string
   readonly status: 'running' | 'done'
@@ -60,145 +49,74 @@ export interface RecordedErasure extends ErasureCounts {
   readonly requestedAt: string
 }
 
-/** Written first, so that an erasure goes on after a crash. */
-interface Pending extends ErasureRequest {
-  readonly erasureId: string
-  /** Of the event that says so: later events are not touched. */
-  readonly position: bigint
-  readonly alias: string
-}
+type ErasureResult =
+  | RecordedErasure
+  | { readonly refused: 'reason-names-account' }
+  | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
 
-/** Takes accounts out of all that was recorded; every proof stays (docs/adr/021-…). */
-export const createErasures = ({
-  store,
-  stamp,
-  derived,
-  cursors,
-  onRewritten,
-  onErased,
-  stopping,
-  undisturbed = (work) => work(),
-  log,
-}: ErasuresParts) => {
-  const mutex = new KeyedMutex()
+/**
+ * Removes accounts from everything that was recorded, and keeps every proof valid (docs/adr/021-…).
+ *
+ * An erasure is written to the journal, applied to the events and derived files, removed from the journal, and then compacted from the
+ * disk. Every step is safe to repeat, and the steps that remain after a failure are retried in the background.
+ */
+export const createErasures = (parts: ErasuresParts) => {
+  const { store, stamp, derived, cursors, onRewritten, onErased, stopping, log } = parts
+  const { undisturbed = (task) => task(), retryPolicy = defaultRetryPolicy, takeoverCheckMs = 30_000 } = parts
+  const journal = new ErasureJournal(store, stamp.now)
   const record = createErasureRecord(store, stamp, cursors)
   const append = createAppendOnce(store)
+  const compactionMutex = new KeyedMutex()
+  const backoff = new Backoff(retryPolicy)
+  /** By erasure ID, for the unfinished erasures that this process has begun. */
+  const changesInProgress = new Map<string, ErasureChanges>()
+  /**
+   * By account, the erasures whose requester has not seen a successful response. This lets a repeated request find its erasure after the
+   * journal has forgotten the account, and lets a retry begin an erasure that never reached the journal.
+   */
+  const unconfirmed = new LRUCache<string, ErasureRequest & { readonly erasureId: string }>({
+    max: 1_000,
+    ttl: unconfirmedTtlMs,
+    ttlAutopurge: true,
+  })
+  let isAnyRecorded = false
+  let endPause: (() => Promise<void>) | undefined
+  let retryTimer: NodeJS.Timeout | undefined
+
   const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
   const metadataOf = (by: string) => ({ ...metadataOfAction(by, stamp.now), sdkAppId: stamp.sdkAppId })
-  let isAnyRecorded = false
 
-  /** Computes changes and applies them; again if another instance has rewritten the events meanwhile. */
-  const rewrite = async (work: () => Promise<readonly Rewritten[]>): Promise<readonly Rewritten[]> => {
-    for (;;) {
-      const changes = await work()
-      if (await store.rewrite!(changes)) return changes
+  /** Deliveries stay paused across failed attempts, because their progress may refer to rooms that are already renamed. */
+  const pauseDeliveries = async (): Promise<void> => {
+    if (endPause) {
+      return
     }
-  }
-
-  /** Streams of events between two positions that name the account, or that this erasure has emptied already. */
-  const findStreams = async (eraser: Eraser, erasureId: string, after = -1n): Promise<{ streams: Set<string>; position: bigint }> => {
-    const streams = new Set<string>()
-    let [looked, position] = [0, after]
-    await store.findRewritten?.()
-    for await (const event of store.readAll({ after })) {
-      const { stream } = event
-      const isOurs = stream !== pendingStream && !emittedPrefixes.some((prefix) => stream.startsWith(prefix))
-      const isConcerned = () => keptPlaces.test(stream) || erasureOf(event) === erasureId || eraser.isNamed(event)
-      if (isOurs && !streams.has(stream) && isConcerned()) streams.add(stream)
-      position = event.position
-      looked += 1
-      if (looked % batchSize === 0) await nextRound()
-    }
-    return { streams, position }
-  }
-
-  /** Rooms that would bring the name back: with the next callback, or the next look at the vendor. */
-  const findInUse = async (eraser: Eraser, account: string, streams: Iterable<string>): Promise<readonly string[]> => {
-    const inUse: string[] = []
-    for (const stream of streams) {
-      if (!stream.startsWith(roomPrefix)) continue
-      const roomId = roomIdOf(stream)
-      const { life, operations } = foldRoom(readRoomEvents(await read(stream), deniesRoom))
-      const isActive = life?.status === 'active' && (life.owner === account || eraser.isIn(roomId))
-      const isAwaited = operations.some(
-        (operation) => isOpen(operation) && [operation.parameters.owner, operation.parameters.newOwner].includes(account),
-      )
-      if (isActive || isAwaited) inUse.push(roomId)
-    }
-    return inUse
-  }
-
-  /** The claims of Idempotency-Keys hold a hash of the request, which leads to the account by trial. */
-  const forgetClaims = async (erased: readonly Rewritten[]): Promise<void> => {
-    const requests = erased.map(({ now }) => now).filter(({ data }) => 'requestedBy' in data && 'operationId' in data)
-    await rewrite(async () => {
-      const claims: Rewritten[] = []
-      for (const { data } of requests)
-        for await (const before of store.readStream(claimStreamOf(String(data['operationId'])), { limit: 1 }))
-          claims.push({
-            before,
-            now: { ...before, id: randomUUID(), data: { ...before.data, sha256: forgottenClaim, roomId: data['roomId']! } },
-          })
-      return claims
+    const paused = Promise.withResolvers<void>()
+    const released = Promise.withResolvers<void>()
+    const resumed = undisturbed(() => {
+      paused.resolve()
+      return released.promise
     })
+    await Promise.race([paused.promise, resumed])
+    endPause = () => {
+      released.resolve()
+      return resumed
+    }
+  }
+  const resumeDeliveries = async (): Promise<void> => {
+    const resumed = endPause?.()
+    endPause = undefined
+    await resumed
   }
 
-  /** Empties the events that name the account: afterwards no answer does. Safe to repeat after a crash. */
-  const empty = async (pending: Pending, streams: ReadonlySet<string>, isRepeated: boolean): Promise<void> => {
-    const eraser = createEraser(pending)
-    const { erasureId, position, reason, by } = pending
-    const places = new Set<string>()
-    const ids: (readonly [string, string])[] = []
-    let [rooms, events] = [0, 0]
-    for (const stream of [...streams].toSorted((a, b) => Number(keptPlaces.test(a)) - Number(keptPlaces.test(b)))) {
-      const erased = await rewrite(async () => eraser.eraseIn((await read(stream)).filter((event) => event.position < position)))
-      await forgetClaims(erased)
-      for (const { before, now } of erased) if (before.id !== now.id) ids.push([before.id, now.id])
-      places.add(erased[0]?.now.stream ?? stream)
-    }
-    await rewrite(() => withoutEarlierCursors(store, position))
-    // A client that reads a record reads these events again at once.
-    onRewritten()
-    for (const place of places) {
-      const left = (await read(place)).filter((event) => erasureOf(event) === erasureId)
-      await record(place, left, erasureId, by.id)
-      rooms += Number(place.startsWith(roomPrefix) && left.length > 0)
-      events += left.length
-    }
-    const data = eraser.reword({ erasureId, reason, rooms, events, requestedBy: { ...by } })
-    await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
-    const change: Rewriting = { streams: [...new Set([...streams, ...places])], ids }
-    await Promise.all(derived.map((one) => (isRepeated ? one.rebuild() : one.rewrite(change))))
-    await onErased?.(pending.account)
-    await forgetPending(erasureId)
-    onRewritten()
+  /** The public fields of an erasure. The requester may be the erased person. */
+  const describe = (pending: PendingErasure, counts: ErasureCounts) => {
+    const { erasureId, reason, by, requestedAt } = pending
+    const requestedBy = createEraser(pending).reword({ ...by })
+    return { erasureId, reason, ...counts, requestedBy, requestedAt }
   }
 
-  const readPending = async (): Promise<readonly Pending[]> =>
-    (await read(pendingStream))
-      .filter(({ data }) => 'account' in data)
-      .map(({ data, revision, position }) => ({ ...(data as unknown as Pending), position, alias: `erased:${revision + 1}` }))
-  const forgetPending = (erasureId: string) =>
-    rewrite(async () => {
-      const events = (await read(pendingStream)).filter(({ data }) => data['erasureId'] === erasureId)
-      return events.map((before) => ({ before, now: { ...before, data: { erasureId } } }))
-    })
-
-  /** Removes the old events from the disk, in the background. */
-  const finish = (erasureId: string): void =>
-    void mutex
-      .runExclusive('finish', async () => {
-        await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
-        const id = deriveId('erasure done', erasureId)
-        await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
-      })
-      .catch((error: Error) => {
-        if (stopping?.aborted) return
-        log(`erasure ${erasureId}: what was erased is still on the disk (${error.message}); it is tried again in a minute`)
-        setTimeout(() => finish(erasureId), retryAfterMs).unref()
-      })
-
-  const list = async (): Promise<readonly RecordedErasure[]> => {
+  const listRecorded = async (): Promise<readonly RecordedErasure[]> => {
     const events = await read(erasuresStream)
     isAnyRecorded ||= events.length > 0
     const done = new Set(events.filter(({ type }) => type === 'ErasureCompleted').map(({ data }) => data['erasureId']))
@@ -207,58 +125,206 @@ export const createErasures = ({
       .map(({ data, metadata }) => {
         const { erasureId, reason, requestedBy, rooms, events } = data as unknown as RecordedErasure
         const status = done.has(erasureId) ? 'done' : 'running'
-        return { erasureId, status, rooms, events, reason, requestedBy, requestedAt: String(metadata['recordedAt']) }
+        const requestedAt = String(data['requestedAt'] ?? metadata['recordedAt'])
+        return { erasureId, status, rooms, events, reason, requestedBy, requestedAt }
       })
   }
+  const list = async (): Promise<readonly RecordedErasure[]> => {
+    // The journal is read first: an erasure is recorded before it leaves the journal, so none is missed.
+    const allPending = await journal.listPending()
+    const recorded = await listRecorded()
+    isAnyRecorded ||= allPending.length > 0
+    const unrecorded = allPending
+      .filter((pending) => !recorded.some(({ erasureId }) => erasureId === pending.erasureId))
+      .map((pending) => ({ ...describe(pending, { rooms: 0, events: 0 }), status: 'running' }) as unknown as RecordedErasure)
+    return [...recorded, ...unrecorded]
+  }
+  const find = async (erasureId: string): Promise<RecordedErasure | undefined> =>
+    (await list()).find((erasure) => erasure.erasureId === erasureId)
+
+  /** Writes the `SubjectErased` events of the given streams, and then the erasure's own record. */
+  const recordErasure = async (pending: PendingErasure, streams: Iterable<string>): Promise<void> => {
+    const { erasureId, by } = pending
+    let rooms = 0
+    let events = 0
+    for (const stream of streams) {
+      const erasedEvents = (await read(stream)).filter((event) => erasureOf(event) === erasureId)
+      await record.appendMissing(stream, erasedEvents, erasureId, by.id)
+      rooms += Number(stream.startsWith(roomPrefix) && erasedEvents.length > 0)
+      events += erasedEvents.length
+    }
+    const data = describe(pending, { rooms, events })
+    await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
+  }
+
+  /** Afterward, no response names the account. Deliveries must be paused. */
+  const apply = async (pending: PendingErasure, earlierScan: AccountScan, cutoff: bigint): Promise<void> => {
+    const { erasureId, account } = pending
+    const knownChanges = changesInProgress.get(erasureId)
+    const changes = knownChanges ?? { streams: new Set<string>(), ids: new Map<string, string>() }
+    const { streams } = await scanForAccount(store, pending, earlierScan)
+    isAnyRecorded = true
+    // Before the records are written, because a client that receives one reads the erased events again at once.
+    const currentNames = await rewriteAccount(store, pending, { streams, cutoff, changes }).finally(onRewritten)
+    await recordErasure(pending, currentNames)
+    // What another process changed before it was interrupted is unknown, so the derived files are rebuilt in that case.
+    const rewriting = { streams: [...changes.streams], ids: [...changes.ids] }
+    await Promise.all(derived.map((file) => (knownChanges ? file.rewrite(rewriting) : file.rebuild()))).finally(onRewritten)
+    await onErased?.(account)
+    await journal.end(erasureId)
+  }
+
+  const continueErasure = async (pending: PendingErasure): Promise<void> => {
+    unconfirmed.set(pending.account, pending)
+    await pauseDeliveries()
+    const scan = await scanForAccount(store, pending)
+    await apply(pending, scan, await journal.markResumed(pending.erasureId))
+  }
+  const continuePending = async (): Promise<void> => {
+    await store.findRewritten?.()
+    for (const pending of await journal.listPending()) {
+      await continueErasure(pending)
+    }
+    changesInProgress.clear()
+    await resumeDeliveries()
+  }
+
+  const beginErasure = async (request: ErasureRequest, erasureId: string): Promise<ErasureResult> => {
+    const { account } = request
+    const scan = await scanForAccount(store, { account, erasureId })
+    const roomIds = await findRoomsInUse(store, account, scan.streams)
+    if (roomIds.length > 0) {
+      return { refused: 'account-in-use', roomIds }
+    }
+    await pauseDeliveries()
+    unconfirmed.set(account, { ...request, erasureId })
+    changesInProgress.set(erasureId, { streams: new Set(), ids: new Map() })
+    const pending = await journal.begin(erasureId, request)
+    await (pending.erasureId === erasureId ? apply(pending, scan, pending.position) : continueErasure(pending))
+    changesInProgress.clear()
+    await resumeDeliveries()
+    return (await find(pending.erasureId))!
+  }
+
+  /** Finds the erasure that a request repeats. If the account has been recorded again since, the request needs a new erasure. */
+  const findRepeated = async (account: string): Promise<RecordedErasure | undefined> => {
+    const earlier = unconfirmed.get(account)
+    const erasure = earlier && (await find(earlier.erasureId))
+    return erasure && (await countAccount(store, account)).events === 0 ? erasure : undefined
+  }
+
+  /** Begins the erasures whose first write failed. */
+  const beginUnconfirmed = async (): Promise<void> => {
+    for (const request of Array.from(unconfirmed.values())) {
+      if (await find(request.erasureId)) {
+        continue
+      }
+      if ('refused' in (await beginErasure(request, request.erasureId))) {
+        unconfirmed.delete(request.account)
+        log(`Erasure ${request.erasureId} did not begin, because the account is in use again. Repeat the request when it is not.`)
+      }
+    }
+  }
+
+  /** Removes the old events from the disk, and marks as done each erasure that has left the journal. */
+  const compact = (): Promise<void> =>
+    compactionMutex.runExclusive('compact', async () => {
+      const running = (await listRecorded()).filter(({ status }) => status === 'running')
+      const pendingIds = new Set((await journal.listPending()).map(({ erasureId }) => erasureId))
+      const applied = running.filter(({ erasureId }) => !pendingIds.has(erasureId))
+      if (applied.length === 0) {
+        return
+      }
+      await Promise.all([store.compact?.(), ...derived.map((file) => file.compact())])
+      for (const { erasureId } of applied) {
+        const id = deriveId('erasure done', erasureId)
+        await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
+      }
+    })
+
+  const retry = async (): Promise<void> => {
+    await withRewriteLock(store, async () => {
+      await continuePending()
+      await beginUnconfirmed()
+    })
+    await compact()
+    backoff.reset()
+  }
+  const scheduleRetry = (failure: unknown): void => {
+    if (stopping?.aborted || retryTimer) {
+      return
+    }
+    const delayMs = backoff.next()
+    log(`An erasure could not be completed (${(failure as Error).message}). Retrying in ${delayMs / 1000} s.`)
+    retryTimer = setTimeout(() => {
+      retryTimer = undefined
+      if (!stopping?.aborted) {
+        retry().catch(scheduleRetry)
+      }
+    }, delayMs).unref()
+  }
+
+  let runningAtLastCheck: readonly string[] = []
+  /** Takes over an erasure that is running at two checks in a row, because the instance that began it may be gone. */
+  const takeoverCheck = new PeriodicTask({
+    intervalMs: takeoverCheckMs,
+    run: async () => {
+      const runningIds = (await list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId)
+      const isStalled = runningIds.some((erasureId) => runningAtLastCheck.includes(erasureId))
+      runningAtLastCheck = runningIds
+      if (isStalled) {
+        await retry().catch(scheduleRetry)
+      }
+    },
+    onError: (error) => {
+      // The health checks report an unavailable store, and the next check tries again.
+      if (!(error instanceof StoreUnavailable)) {
+        log(`The check for abandoned erasures failed: ${error.message}`)
+      }
+    },
+  })
 
   return {
     /** True if any account was erased: an unknown name may then be a forgotten one. */
     isAnyRecorded: (): boolean => isAnyRecorded,
     /** Oldest first. @throws StoreUnavailable */
     list,
-    /** Counts the events that name an account, without a change. @throws StoreUnavailable */
-    count: async (account: string): Promise<ErasureCounts> => {
-      const eraser = createEraser({ erasureId: '', account, alias: '' })
-      let [rooms, events] = [0, 0]
-      for (const stream of (await findStreams(eraser, '')).streams) {
-        if (keptPlaces.test(stream)) continue
-        rooms += Number(stream.startsWith(roomPrefix))
-        events += eraser.eraseIn(await read(stream)).length
-      }
-      return { rooms, events }
-    },
+    /** Counts the events that name an account, without changing anything. @throws StoreUnavailable */
+    count: (account: string): Promise<ErasureCounts> => countAccount(store, account),
     /**
-     * Resolves when no answer names the account any more; the disk is compacted later.
-     * @throws StoreUnavailable
+     * Resolves when no response names the account anymore. The disk is compacted later. Repeating a failed request continues its erasure.
+     * @throws StoreUnavailable the erasure may have begun, and then continues in the background
      */
-    erase: (request: ErasureRequest) =>
-      mutex.runExclusive('erase', async () => {
-        const { account, reason, by } = request
-        const erasureId = randomUUID()
-        const eraser = createEraser({ erasureId, account, alias: '' })
-        if (eraser.isIn(reason)) return { refused: 'reason-names-account' } as const
-        const { streams, position } = await findStreams(eraser, erasureId)
-        const roomIds = await findInUse(eraser, account, streams)
-        if (roomIds.length > 0) return { refused: 'account-in-use', roomIds } as const
-        await undisturbed(async () => {
-          await store.append(pendingStream, [bareEvent('ErasureBegun', { erasureId, account, reason, by: { ...by } }, stamp.now())], 'any')
-          const pending = (await readPending()).find((one) => one.erasureId === erasureId)!
-          const since = await findStreams(eraser, erasureId, position)
-          await empty(pending, new Set([...streams, ...since.streams]), false)
-        })
-        finish(erasureId)
-        return (await list()).find((one) => one.erasureId === erasureId)!
-      }),
-    /** Finishes erasures that a crash has interrupted. To be called before anything is answered. @throws StoreUnavailable */
-    resume: async (): Promise<void> => {
-      for (const pending of await readPending()) {
-        const { streams } = await findStreams(createEraser(pending), pending.erasureId)
-        await empty(pending, streams, true)
+    erase: async (request: ErasureRequest): Promise<ErasureResult> => {
+      if (mentionsAccount(request.reason, request.account)) {
+        return { refused: 'reason-names-account' }
       }
-      for (const { erasureId, status } of await list()) if (status === 'running') finish(erasureId)
+      try {
+        const result = await withRewriteLock(store, async () => {
+          await continuePending()
+          const erasure = (await findRepeated(request.account)) ?? (await beginErasure(request, randomUUID()))
+          unconfirmed.delete(request.account)
+          return erasure
+        })
+        compact().catch(scheduleRetry)
+        return result
+      } catch (error) {
+        scheduleRetry(error)
+        throw error
+      }
     },
-    /** Resolves when nothing is left to do on the disk. */
-    settled: (): Promise<void> => mutex.runExclusive('finish', async () => undefined),
+    /** Finishes the erasures that a crash has interrupted. Call this once, before serving requests. @throws StoreUnavailable */
+    resume: async (): Promise<void> => {
+      await withRewriteLock(store, continuePending)
+      await list()
+      compact().catch(scheduleRetry)
+      if (store.findRewritten) {
+        takeoverCheck.start()
+        stopping?.addEventListener('abort', () => void takeoverCheck.stop())
+      }
+    },
+    /** Resolves when the compaction in flight has ended. */
+    settled: (): Promise<void> => compactionMutex.runExclusive('compact', async () => undefined),
   }
 }
 export type Erasures = ReturnType<typeof createErasures>

@@ -18,6 +18,11 @@ export const markOf = (erasureId: string, before: RecordedEvent): JsonObject => 
   return { id: erasureId, commitment, nonce: lastingPartOf(before) + randomBytes(12).toString('base64') }
 }
 
+const hashRemainder = (event: RecordedEvent): string => hash('sha256', leafOf(event).content, 'base64')
+
+/** The hashes that a `SubjectErased` event records. Other events have none. */
+export const remainsOf = ({ metadata }: RecordedEvent): readonly string[] => (metadata['remains'] as readonly string[] | undefined) ?? []
+
 /** Records hashes of the emptied events, which prove that an erasure emptied them, and notifies the consumers of the feed. */
 export const createErasureRecord = (
   store: EventStore,
@@ -25,21 +30,39 @@ export const createErasureRecord = (
   cursors?: () => Promise<(event: RecordedEvent) => string>,
 ) => {
   const append = createAppendOnce(store)
-  return async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
-    if (events.length === 0) return
-    const isRoom = stream.startsWith(roomPrefix)
-    const cursorOf = isRoom ? await cursors?.() : undefined
+  const recordStreamOf = (stream: string): string => (stream.startsWith(roomPrefix) ? stream : erasuresStream)
+
+  /** @param stream contains the events. The records of a room go to its own stream, and all others to `erasures`. */
+  const appendAll = async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
+    if (events.length === 0) {
+      return
+    }
+    const cursorOf = stream.startsWith(roomPrefix) ? await cursors?.() : undefined
     const records: EventToAppend[] = []
     for (let from = 0; from < events.length; from += eventsEach) {
-      const some = events.slice(from, from + eventsEach)
-      const remains = some.map((event) => hash('sha256', leafOf(event).content, 'base64'))
+      const chunk = events.slice(from, from + eventsEach)
+      const remains = chunk.map(hashRemainder)
       records.push({
-        id: deriveId('erased', erasureId, stream, from),
+        // Derived from the content, so a record is dropped as a duplicate only if it covers the same events.
+        id: deriveId('erased', erasureId, hash('sha256', remains.join())),
         type: 'SubjectErased',
-        data: { erasureId, ...(cursorOf && { cursors: some.map(cursorOf) }) },
+        data: { erasureId, ...(cursorOf && { cursors: chunk.map(cursorOf) }) },
         metadata: { ...metadataOfAction(by, now), sdkAppId, remains },
       })
     }
-    await append(isRoom ? stream : erasuresStream, records)
+    await append(recordStreamOf(stream), records)
   }
+
+  /** Like `appendAll`, but skips the events that an earlier attempt has recorded. */
+  const appendMissing: typeof appendAll = async (stream, events, erasureId, by) => {
+    if (events.length === 0) {
+      return
+    }
+    const records = await Array.fromAsync(store.readStream(recordStreamOf(stream)))
+    const recordedHashes = new Set(records.filter(({ data }) => data['erasureId'] === erasureId).flatMap(remainsOf))
+    const missing = recordedHashes.size === 0 ? events : events.filter((event) => !recordedHashes.has(hashRemainder(event)))
+    await appendAll(stream, missing, erasureId, by)
+  }
+
+  return { appendAll, appendMissing }
 }

@@ -1,14 +1,18 @@
 import { randomUUID } from 'node:crypto'
+import { Backoff } from '#async'
 import type { Directory } from '#index'
 import { bareEvent, pauseFor, type RecordedEvent, type Rewritten } from '#store'
 import { deniesRoom } from '#live-engine'
 import { foldRoom, isOpen, readRoomEvents, roomStreamOf } from '#room'
 import { isRefusal } from '../refusal.js'
-import { emptiedPrefix } from '../streams.js'
-import { pendingStream, type ErasuresParts } from './erasures.js'
-import { createErasureRecord, erasureOf, markOf } from './record.js'
+import { emptiedPrefix, erasuresStream } from '../streams.js'
+import { pendingStream } from './erasure-journal.js'
+import { defaultRetryPolicy, type ErasuresParts } from './erasures.js'
+import { createErasureRecord, erasureOf, markOf, remainsOf } from './record.js'
+import { withRewriteLock } from './rewrite-mutex.js'
+import { rewriteWithRetry } from './rewrite-with-retry.js'
 
-interface RetentionParts extends Omit<ErasuresParts, 'cursors' | 'undisturbed'> {
+interface RetentionParts extends Omit<ErasuresParts, 'cursors' | 'undisturbed' | 'onErased' | 'stopping' | 'takeoverCheckMs'> {
   /** Rooms whose last life ended longer ago are emptied; 0: none is. */
   readonly days: number
   readonly directory: Pick<Directory, 'listRooms' | 'waitFor'>
@@ -39,10 +43,15 @@ const emptied = (erasureId: string, stream: string, event: RecordedEvent): Recor
 })
 
 /** Empties rooms that ended long ago, and keeps their leaves: each proof stays valid. */
-export const createRetention = ({ store, stamp, derived, onRewritten, log, days, directory }: RetentionParts) => {
+export const createRetention = (parts: RetentionParts) => {
+  const { store, stamp, derived, onRewritten, log, days, directory, retryPolicy = defaultRetryPolicy } = parts
   const record = createErasureRecord(store, stamp)
   const cutOff = (): string => new Date(Date.parse(stamp.now()) - days * dayMs).toISOString()
+  const stopping = new AbortController()
   let rooms = 0
+  /** The ID of the batch in flight. It stays set if the batch fails. */
+  let unfinishedBatchId: string | undefined
+  let needsCompaction = false
 
   /** @returns nothing where the room is in use again, or a command has not ended */
   const readOld = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
@@ -51,65 +60,161 @@ export const createRetention = ({ store, stamp, derived, onRewritten, log, days,
     return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOpen) ? events : []
   }
 
-  /** @returns whether there may be more */
-  const emptySome = async (before: string): Promise<boolean> => {
-    const page = directory.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: batchSize })
-    const old = isRefusal(page) ? [] : page.items.filter(({ updatedAt }) => updatedAt < before)
+  /** Returns the rooms that can be emptied now. The index may be behind, and does not consider open operations. */
+  const filterOld = async (roomIds: readonly string[], before: string): Promise<readonly string[]> => {
+    const oldIds: string[] = []
+    for (const roomId of roomIds) {
+      if ((await readOld(roomId, before)).length > 0) {
+        oldIds.push(roomId)
+      }
+    }
+    return oldIds
+  }
+
+  const emptyBatch = async (candidates: readonly string[], before: string): Promise<void> => {
+    const roomIds = await filterOld(candidates, before)
+    if (roomIds.length === 0) {
+      return
+    }
     const erasureId = randomUUID()
-    // The last event in the log cannot be rewritten; after a crash this one says what is left to record.
-    if (old.length > 0) await store.append(pendingStream, [bareEvent('RoomsEmptied', { erasureId }, stamp.now())], 'any')
-    const changes: Rewritten[] = []
-    const streams: string[] = []
-    for (const { roomId } of old) {
-      const stream = `${emptiedPrefix}${randomUUID()}`
-      const events = await readOld(roomId, before)
-      if (events.length > 0) streams.push(roomStreamOf(roomId))
-      for (const event of events) changes.push({ before: event, now: emptied(erasureId, stream, event) })
+    unfinishedBatchId = erasureId
+    // The last event of the log cannot be rewritten, so this marker goes first.
+    await store.append(pendingStream, [bareEvent('RoomsEmptied', { erasureId }, stamp.now())], 'any')
+    const changes = await rewriteWithRetry(store, async () => {
+      const batch: Rewritten[] = []
+      for (const roomId of roomIds) {
+        const stream = `${emptiedPrefix}${randomUUID()}`
+        for (const event of await readOld(roomId, before)) {
+          batch.push({ before: event, now: emptied(erasureId, stream, event) })
+        }
+      }
+      return batch
+    })
+    if (changes.length > 0) {
+      needsCompaction = true
+      const streams = [...new Set(changes.map((change) => change.before.stream))]
+      const ids = changes.map((change) => [change.before.id, change.now.id] as const)
+      await Promise.all(derived.map((file) => file.rewrite({ streams, ids })))
+      onRewritten()
+      // The record comes last, so a missing record tells `finishInterrupted` that the steps above may be missing too.
+      const emptiedEvents = changes.map(({ now }) => now).toSorted((a, b) => Number(a.position - b.position))
+      await record.appendAll(emptiedPrefix, emptiedEvents, erasureId, 'room-ledger')
+      rooms += streams.length
     }
-    // Another instance may have been faster.
-    if (changes.length === 0 || !(await store.rewrite!(changes))) return false
-    const left = changes.map(({ now }) => now)
-    const ids = changes.map(({ before: { id }, now }) => [id, now.id] as const)
-    await record(emptiedPrefix, left, erasureId, 'room-ledger')
-    await Promise.all(derived.map((one) => one.rewrite({ streams, ids })))
-    onRewritten()
-    rooms += streams.length
-    return streams.length === batchSize
+    unfinishedBatchId = undefined
   }
 
-  /** Writes the record that a crash has prevented. */
-  const resume = async (): Promise<void> => {
-    for await (const { data, type } of store.readStream(pendingStream, { direction: 'backwards', limit: 1 })) {
-      if (type !== 'RoomsEmptied') continue
-      const left = await Array.fromAsync(store.readAll({ prefixes: [emptiedPrefix] }))
-      const events = left.filter((event) => erasureOf(event) === data['erasureId'])
-      await record(emptiedPrefix, events, String(data['erasureId']), 'room-ledger')
+  /** Finds the batches that emptied more events than they recorded. */
+  const findUnrecordedBatches = async (): Promise<Set<string>> => {
+    const markers = await Array.fromAsync(store.readStream(pendingStream))
+    if (!markers.some(({ type }) => type === 'RoomsEmptied')) {
+      return new Set()
     }
+    const unrecordedCounts = new Map<string, number>()
+    const add = (erasureId: unknown, count: number): void => {
+      unrecordedCounts.set(String(erasureId), (unrecordedCounts.get(String(erasureId)) ?? 0) + count)
+    }
+    for await (const event of store.readAll({ prefixes: [emptiedPrefix] })) {
+      add(erasureOf(event), 1)
+    }
+    for await (const event of store.readStream(erasuresStream)) {
+      add(event.data['erasureId'], -remainsOf(event).length)
+    }
+    return new Set([...unrecordedCounts].filter(([, count]) => count > 0).map(([erasureId]) => erasureId))
   }
 
-  const stopping = new AbortController()
-  let emptying = Promise.resolve()
+  /** Finishes the batches that a failure or a crash has interrupted. */
+  const finishInterrupted = async (): Promise<void> => {
+    await store.findRewritten?.()
+    const batchIds = await findUnrecordedBatches()
+    if (unfinishedBatchId !== undefined) {
+      batchIds.add(unfinishedBatchId)
+    }
+    for (const erasureId of batchIds) {
+      const events: RecordedEvent[] = []
+      for await (const event of store.readAll({ prefixes: [emptiedPrefix] })) {
+        if (erasureOf(event) === erasureId) {
+          events.push(event)
+        }
+      }
+      if (events.length > 0) {
+        needsCompaction = true
+        await Promise.all(derived.map((file) => file.rebuild()))
+        onRewritten()
+        await record.appendMissing(emptiedPrefix, events, erasureId, 'room-ledger')
+        rooms += new Set(events.map(({ stream }) => stream)).size
+      }
+      if (erasureId === unfinishedBatchId) {
+        unfinishedBatchId = undefined
+      }
+    }
+  }
+  const resume = (): Promise<void> => withRewriteLock(store, finishInterrupted)
+
+  /** Lists destroyed rooms, oldest first. Waits for the index, which would otherwise miss rooms. @returns undefined on shutdown */
+  const listDestroyed = async (cursor: string | undefined) => {
+    const head = await store.head()
+    while (!stopping.signal.aborted) {
+      if (await directory.waitFor(head, pollEveryMs)) {
+        const page = directory.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: batchSize, cursor })
+        if (!isRefusal(page)) {
+          return page
+        }
+        await pauseFor(pollEveryMs, stopping.signal)
+      }
+    }
+    return undefined
+  }
+
   const emptyAll = async (): Promise<void> => {
+    if (unfinishedBatchId !== undefined) {
+      await resume()
+    }
     const before = cutOff()
-    // An index that is not whole yet would leave rooms for another day.
-    for (const head = await store.head(); !(await directory.waitFor(head, pollEveryMs));) if (stopping.signal.aborted) return
-    while (!stopping.signal.aborted && (await emptySome(before)));
+    // The cursor moves past rooms that cannot be emptied yet, so they do not block the rooms behind them.
+    let page = days > 0 ? await listDestroyed(undefined) : undefined
+    while (page) {
+      const candidates = page.items.filter(({ updatedAt }) => updatedAt < before).map(({ roomId }) => roomId)
+      await withRewriteLock(store, () => emptyBatch(candidates, before))
+      const nextCursor = candidates.length === page.items.length ? page.nextCursor : null
+      page = nextCursor === null ? undefined : await listDestroyed(nextCursor)
+    }
   }
+
+  let emptying = Promise.resolve()
   const runOnce = async (): Promise<void> => {
-    const roomsBefore = rooms
-    await (emptying = emptyAll())
-    if (rooms > roomsBefore && !stopping.signal.aborted) await Promise.all([store.compact?.(), ...derived.map((one) => one.compact())])
+    emptying = emptyAll()
+    await emptying
+    if (needsCompaction && !stopping.signal.aborted) {
+      await Promise.all([store.compact?.(), ...derived.map((file) => file.compact())])
+      needsCompaction = false
+    }
+  }
+  const runUntilSuccess = async (): Promise<void> => {
+    const backoff = new Backoff(retryPolicy)
+    while (!stopping.signal.aborted) {
+      try {
+        return await runOnce()
+      } catch (error) {
+        const delayMs = backoff.next()
+        log(`RETENTION_DAYS: not all old rooms were emptied (${(error as Error).message}). Retrying in ${delayMs / 1000} s.`)
+        await pauseFor(delayMs, stopping.signal)
+      }
+    }
   }
   const runDaily = async (): Promise<void> => {
-    const report = (error: Error) => log(`RETENTION_DAYS: old rooms were not emptied (${error.message}); this is tried again in a day`)
-    while (!stopping.signal.aborted) await Promise.all([runOnce().catch(report), pauseFor(dayMs, stopping.signal)])
+    while (!stopping.signal.aborted) {
+      await Promise.all([runUntilSuccess(), pauseFor(dayMs, stopping.signal)])
+    }
   }
   return {
-    /** Null: rooms are kept for ever. */
+    /** Null if rooms are kept forever. */
     status: (): RetentionStatus | null => (days === 0 ? null : { days, before: cutOff(), rooms }),
+    /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailable */
     resume,
     start: (): void => {
-      if (days > 0) void runDaily()
+      // Without retention, a batch that `resume` has finished may still need its compaction.
+      void (days > 0 ? runDaily() : runUntilSuccess())
     },
     stop: async (): Promise<void> => {
       stopping.abort()

@@ -1,0 +1,86 @@
+import { bareEvent, type EventStore, type RecordedEvent } from '#store'
+import type { Requester } from '#room'
+import { rewriteWithRetry } from './rewrite-with-retry.js'
+
+/** Has one event for each erasure and retention batch. The event of an erasure names the account until nothing else does. */
+export const pendingStream = 'erasing'
+/** Has one event for each time that an erasure was resumed. It is separate because the revisions of `erasing` number the aliases. */
+const resumedStream = 'resumedErasures'
+
+export interface ErasureRequest {
+  readonly account: string
+  readonly reason: string
+  readonly by: Requester
+}
+
+/** An erasure that has begun and has not yet removed the account from every event. */
+export interface PendingErasure extends ErasureRequest {
+  readonly erasureId: string
+  /** Replaces the account: `erased:7`. */
+  readonly alias: string
+  /** The log position at which the erasure began. */
+  readonly position: bigint
+  readonly requestedAt: string
+}
+
+const toPending = ({ data, metadata, revision, position }: RecordedEvent): PendingErasure => ({
+  ...(data as unknown as ErasureRequest & { readonly erasureId: string }),
+  alias: `erased:${revision + 1}`,
+  position,
+  requestedAt: String(metadata['recordedAt']),
+})
+
+/** The write-ahead journal that lets any instance resume an erasure after a failure or a crash. Every method can throw StoreUnavailable. */
+export class ErasureJournal {
+  readonly #store: EventStore
+  readonly #now: () => string
+
+  constructor(store: EventStore, now: () => string) {
+    this.#store = store
+    this.#now = now
+  }
+
+  /** Oldest first. */
+  async listPending(): Promise<readonly PendingErasure[]> {
+    const events = await this.#read()
+    return events.filter(({ data }) => 'account' in data).map(toPending)
+  }
+
+  /** Records a new erasure. If another instance is already erasing the account, returns that erasure instead. */
+  async begin(erasureId: string, { account, reason, by }: ErasureRequest): Promise<PendingErasure> {
+    for (;;) {
+      const events = await this.#read()
+      const begun = events.find(({ data }) => data['account'] === account)
+      if (begun) {
+        return toPending(begun)
+      }
+      const event = bareEvent('ErasureBegun', { erasureId, account, reason, by: { ...by } }, this.#now())
+      // With an expected revision, an append that timed out and arrives late cannot begin a second erasure.
+      await this.#store.append(pendingStream, [event], events.at(-1)?.revision ?? 'noStream')
+    }
+  }
+
+  /**
+   * Appends a marker, because the last event of the log cannot be rewritten and may name the account.
+   * @returns the position of the marker
+   */
+  async markResumed(erasureId: string): Promise<bigint> {
+    const result = await this.#store.append(resumedStream, [bareEvent('ErasureResumed', { erasureId }, this.#now())], 'any')
+    if (!result.ok) {
+      throw new Error(`The append to ${resumedStream} was rejected, although it expected no revision.`)
+    }
+    return result.position
+  }
+
+  /** Removes the account from the journal. The erasure cannot be resumed afterward. */
+  async end(erasureId: string): Promise<void> {
+    await rewriteWithRetry(this.#store, async () => {
+      const events = (await this.#read()).filter(({ data }) => data['erasureId'] === erasureId)
+      return events.map((before) => ({ before, now: { ...before, data: { erasureId } } }))
+    })
+  }
+
+  #read(): Promise<RecordedEvent[]> {
+    return Array.fromAsync(this.#store.readStream(pendingStream))
+  }
+}

@@ -1,0 +1,95 @@
+import { setImmediate as nextRound } from 'node:timers/promises'
+import { deniesRoom } from '#live-engine'
+import { foldRoom, isOpen, readRoomEvents, roomIdOf, roomPrefix } from '#room'
+import type { EventStore } from '#store'
+import { emittedPrefixes } from '../streams.js'
+import { createEraser } from './eraser.js'
+import { pendingStream } from './erasure-journal.js'
+import { erasureOf } from './record.js'
+
+/** The scan yields to the event loop after this many events. */
+const batchSize = 200
+
+/** Rooms and events that named the account. */
+export interface ErasureCounts {
+  readonly rooms: number
+  readonly events: number
+}
+
+export interface AccountScan {
+  readonly streams: ReadonlySet<string>
+  /** The position of the last event that was scanned. */
+  readonly position: bigint
+}
+
+/** True for the progress streams of consumers, webhooks, and forwards. They refer to other events by ID. */
+export const isProgressStream = (stream: string): boolean => /^(feedConsumer|webhook|forward)-/.test(stream)
+
+const createMatcher = (account: string) => createEraser({ erasureId: '', account, alias: '' })
+
+export const mentionsAccount = (text: string, account: string): boolean => createMatcher(account).isIn(text)
+
+/**
+ * Finds the streams that an erasure must visit: those that name the account, those that it has already rewritten, and all progress streams.
+ * @param earlierScan is extended with the events that were appended since
+ */
+export const scanForAccount = async (
+  store: EventStore,
+  { account, erasureId }: { readonly account: string; readonly erasureId: string },
+  earlierScan: AccountScan = { streams: new Set(), position: -1n },
+): Promise<AccountScan> => {
+  const matcher = createMatcher(account)
+  const streams = new Set(earlierScan.streams)
+  let { position } = earlierScan
+  let scanned = 0
+  await store.findRewritten?.()
+  for await (const event of store.readAll({ after: earlierScan.position })) {
+    const { stream } = event
+    const isSkipped = streams.has(stream) || stream === pendingStream || emittedPrefixes.some((prefix) => stream.startsWith(prefix))
+    if (!isSkipped && (isProgressStream(stream) || erasureOf(event) === erasureId || matcher.isNamed(event))) {
+      streams.add(stream)
+    }
+    position = event.position
+    scanned += 1
+    if (scanned % batchSize === 0) {
+      await nextRound()
+    }
+  }
+  return { streams, position }
+}
+
+/** Counts the rooms and events that an erasure of the account would change. */
+export const countAccount = async (store: EventStore, account: string): Promise<ErasureCounts> => {
+  const matcher = createMatcher(account)
+  const { streams } = await scanForAccount(store, { account, erasureId: '' })
+  let rooms = 0
+  let events = 0
+  for (const stream of streams) {
+    if (!isProgressStream(stream)) {
+      rooms += Number(stream.startsWith(roomPrefix))
+      events += matcher.eraseIn(await Array.fromAsync(store.readStream(stream))).length
+    }
+  }
+  return { rooms, events }
+}
+
+/** Finds the rooms whose next callback or reconciliation check would record the account again. */
+export const findRoomsInUse = async (store: EventStore, account: string, streams: Iterable<string>): Promise<readonly string[]> => {
+  const matcher = createMatcher(account)
+  const roomIds: string[] = []
+  for (const stream of streams) {
+    if (!stream.startsWith(roomPrefix)) {
+      continue
+    }
+    const roomId = roomIdOf(stream)
+    const { life, operations } = foldRoom(readRoomEvents(await Array.fromAsync(store.readStream(stream)), deniesRoom))
+    const isActive = life?.status === 'active' && (life.owner === account || matcher.isIn(roomId))
+    const isAwaited = operations.some(
+      (operation) => isOpen(operation) && [operation.parameters.owner, operation.parameters.newOwner].includes(account),
+    )
+    if (isActive || isAwaited) {
+      roomIds.push(roomId)
+    }
+  }
+  return roomIds
+}

@@ -1,0 +1,86 @@
+import { randomUUID } from 'node:crypto'
+import { roomIdOf, roomPrefix } from '#room'
+import type { EventStore, RecordedEvent, Rewritten } from '#store'
+import { claimStreamOf, forgottenClaim } from '../operations/claim-key.js'
+import { withoutEarlierCursors } from './earlier-cursors.js'
+import { createEraser } from './eraser.js'
+import type { PendingErasure } from './erasure-journal.js'
+import { findRoomsInUse, isProgressStream } from './find-account.js'
+import { erasureOf } from './record.js'
+import { rewriteWithRetry } from './rewrite-with-retry.js'
+
+/** What all attempts of one erasure have changed in this process. It includes writes that failed, because they may have taken effect. */
+export interface ErasureChanges {
+  /** Both the old and the new name of a renamed stream. */
+  readonly streams: Set<string>
+  /** New event IDs by old ID. */
+  readonly ids: Map<string, string>
+}
+
+interface RewriteOptions {
+  readonly streams: ReadonlySet<string>
+  /** The position at which this attempt began. Later events are left alone. */
+  readonly cutoff: bigint
+  /** Extended by this attempt. */
+  readonly changes: ErasureChanges
+}
+
+/** The claim of an Idempotency-Key holds a hash of the request, from which the account could be guessed. */
+const forgetClaims = async (store: EventStore, erasedEvents: readonly RecordedEvent[]): Promise<void> => {
+  const requests = erasedEvents.filter(({ data }) => 'requestedBy' in data && 'operationId' in data)
+  await rewriteWithRetry(store, async () => {
+    const claims: Rewritten[] = []
+    for (const { data } of requests) {
+      for await (const before of store.readStream(claimStreamOf(String(data['operationId'])), { limit: 1 })) {
+        const claim = { ...before.data, sha256: forgottenClaim, roomId: data['roomId']! }
+        claims.push({ before, now: { ...before, id: randomUUID(), data: claim } })
+      }
+    }
+    return claims
+  })
+}
+
+/**
+ * Replaces the account with its alias in the given streams. Safe to repeat after a failure at any point.
+ * @returns the current names of these streams
+ * @throws StoreUnavailable
+ */
+export const rewriteAccount = async (
+  store: EventStore,
+  pending: PendingErasure,
+  { streams, cutoff, changes }: RewriteOptions,
+): Promise<ReadonlySet<string>> => {
+  const eraser = createEraser(pending, changes.ids)
+  const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
+  const isResumed = cutoff > pending.position
+  const roomsInUse = isResumed ? await findRoomsInUse(store, pending.account, streams) : []
+
+  /**
+   * A resumed erasure also covers the events that were written while it was interrupted, such as access log entries. The exception is a
+   * room that is new or in use again: its later events are new data.
+   */
+  const readErasable = async (stream: string): Promise<readonly RecordedEvent[]> => {
+    const events = await read(stream)
+    const isNew = events.every(({ position }) => position > pending.position)
+    const hasNewData = stream.startsWith(roomPrefix) && (isNew || roomsInUse.includes(roomIdOf(stream)))
+    const end = hasNewData ? pending.position : cutoff
+    return events.filter(({ position }) => position < end)
+  }
+
+  const currentNames = new Set<string>()
+  // Progress streams come last, because they need the new IDs of the events that they refer to.
+  for (const stream of [...streams].toSorted((a, b) => Number(isProgressStream(a)) - Number(isProgressStream(b)))) {
+    changes.streams.add(stream)
+    const rewritten = await rewriteWithRetry(store, async () => eraser.eraseIn(await readErasable(stream)))
+    const currentName = rewritten[0]?.now.stream ?? stream
+    changes.streams.add(currentName)
+    currentNames.add(currentName)
+    if (currentName.startsWith(roomPrefix)) {
+      // Read from the store, because an earlier attempt may have rewritten the room and failed before it reached the claims.
+      const erasedEvents = (await read(currentName)).filter((event) => erasureOf(event) === pending.erasureId)
+      await forgetClaims(store, erasedEvents)
+    }
+  }
+  await rewriteWithRetry(store, () => withoutEarlierCursors(store, cutoff))
+  return currentNames
+}

@@ -1,0 +1,14 @@
+import { KeyedMutex } from '#async'
+import type { EventStore } from '#store'
+
+const mutexes = new WeakMap<EventStore, KeyedMutex>()
+
+/**
+ * Serializes the erasures and retention batches of one store. Both read events and write them back, so an overlap could restore data
+ * that the other one has just removed.
+ */
+export const withRewriteLock = <Result>(store: EventStore, task: () => Promise<Result>): Promise<Result> => {
+  const mutex = mutexes.get(store) ?? new KeyedMutex()
+  mutexes.set(store, mutex)
+  return mutex.runExclusive('rewrite', task)
+}

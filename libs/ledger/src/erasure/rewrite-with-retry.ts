@@ -1,0 +1,14 @@
+import type { EventStore, Rewritten } from '#store'
+
+/** Computes changes and applies them. Computes them again if another instance has rewritten the same events in the meantime. */
+export const rewriteWithRetry = async (
+  store: EventStore,
+  computeChanges: () => Promise<readonly Rewritten[]>,
+): Promise<readonly Rewritten[]> => {
+  for (;;) {
+    const changes = await computeChanges()
+    if (changes.length === 0 || (await store.rewrite!(changes))) {
+      return changes
+    }
+  }
+}

@@ -1,0 +1,35 @@
+import { StoreUnavailable, type EventStore } from '#store'
+
+export interface WriteFault {
+  /** The write that fails, counted from 1. */
+  readonly write: number
+  /** Whether the error comes before or after the write takes effect. */
+  readonly when: 'before' | 'after'
+  /** Whether all later writes fail too, until `repair` is called. */
+  readonly isLasting?: boolean
+}
+
+/** Wraps a store so that one of its appends, rewrites, and compactions fails. */
+export const withWriteFault = (store: EventStore, { write, when, isLasting = false }: WriteFault) => {
+  let writes = 0
+  let isBroken = isLasting
+  const wrap =
+    <Args extends unknown[], Result>(perform: (...args: Args) => Promise<Result>) =>
+    async (...args: Args): Promise<Result> => {
+      writes += 1
+      if (writes !== write && !(isBroken && writes > write)) {
+        return perform(...args)
+      }
+      if (when === 'after') {
+        await perform(...args)
+      }
+      throw new StoreUnavailable('injected fault')
+    }
+  const faultyStore: EventStore = {
+    ...store,
+    append: wrap(store.append),
+    rewrite: wrap(store.rewrite!),
+    ...(store.compact && { compact: wrap(store.compact) }),
+  }
+  return { faultyStore, hasFailed: (): boolean => writes >= write, repair: (): void => void (isBroken = false) }
+}
