@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { Backoff } from '#async'
+import { Backoff, PeriodicTask } from '#async'
 import type { Directory } from '#index'
 import { bareEvent, pauseFor, type RecordedEvent, type Rewritten } from '#store'
 import { deniesRoom } from '#live-engine'
@@ -190,34 +190,35 @@ export const createRetention = (parts: RetentionParts) => {
       needsCompaction = false
     }
   }
-  const runUntilSuccess = async (): Promise<void> => {
-    const backoff = new Backoff(retryPolicy)
-    while (!stopping.signal.aborted) {
-      try {
-        return await runOnce()
-      } catch (error) {
-        const delayMs = backoff.next()
-        log(`RETENTION_DAYS: not all old rooms were emptied (${(error as Error).message}). Retrying in ${delayMs / 1000} s.`)
-        await pauseFor(delayMs, stopping.signal)
+  const backoff = new Backoff(retryPolicy)
+  let nextRunInMs = dayMs
+  const task: PeriodicTask = new PeriodicTask({
+    runOnStart: true,
+    intervalMs: () => nextRunInMs,
+    run: async () => {
+      await runOnce()
+      backoff.reset()
+      nextRunInMs = dayMs
+      // Without retention, the only job is to compact after a batch that `resume` has finished.
+      if (days === 0) {
+        void task.stop()
       }
-    }
-  }
-  const runDaily = async (): Promise<void> => {
-    while (!stopping.signal.aborted) {
-      await Promise.all([runUntilSuccess(), pauseFor(dayMs, stopping.signal)])
-    }
-  }
+    },
+    onError: (error) => {
+      nextRunInMs = backoff.next()
+      log(`RETENTION_DAYS: not all old rooms were emptied (${error.message}). Retrying in ${nextRunInMs / 1000} s.`)
+    },
+  })
   return {
     /** Null if rooms are kept forever. */
     status: (): RetentionStatus | null => (days === 0 ? null : { days, before: cutOff(), rooms }),
     /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailable */
     resume,
-    start: (): void => {
-      // Without retention, a batch that `resume` has finished may still need its compaction.
-      void (days > 0 ? runDaily() : runUntilSuccess())
-    },
+    start: (): void => task.start(),
     stop: async (): Promise<void> => {
       stopping.abort()
+      // Shutdown waits for the current batch, but not for a compaction, which can take much longer.
+      void task.stop()
       await emptying.catch(() => undefined)
     },
   }
