@@ -1,6 +1,6 @@
 import { accessSync, constants, globSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
 
 /** `.ci/run` cannot bring them to every machine. */
 const notInDebian = ['duckdb']
@@ -34,6 +34,6 @@ export const needing = (programs: readonly string[], what: string, define: () =>
   if (!process.env['CI'] || absent.every((program) => notInDebian.includes(program)))
     return console.log(`NOT RUN: ${what}: there is no ${missing} on this machine.`)
   it(`${what}: needs what is missing here`, () => {
-    throw new Error(`There is no ${missing} on this machine. .ci/run installs it with apt where it may; else install it by hand.`)
+    expect.fail(`There is no ${missing} on this machine. .ci/run installs it with apt where it may; else install it by hand.`)
   })
 }

@@ -11,6 +11,7 @@ const port = numberOf('TEST_EVENTSTORE_CLUSTER_PORT', 2143)
 const times = numberOf('LEADER_KILLS', 10)
 
 if (command === undefined)
+  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
   it('did not run: TEST_EVENTSTORE_CLUSTER_COMMAND names no cluster whose leader could be killed', () => {
     console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see CONTRIBUTING.md')
   })

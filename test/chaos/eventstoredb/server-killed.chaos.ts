@@ -9,6 +9,7 @@ import { seed } from '../../support/chaos/size.js'
 const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killCommand, TEST_EVENTSTORE_PORT } = process.env
 
 if (command === undefined)
+  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
   it('did not run: TEST_EVENTSTORE_COMMAND names no EventStoreDB that could be killed', () => {
     console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see CONTRIBUTING.md')
   })

@@ -55,7 +55,7 @@ export const ownCluster = ({ command, killCommand, port, data }: OwnClusterOptio
   const complete = async (): Promise<number> => {
     for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
       // One that wrote more than the new leader has ends when it comes back, and drops that at its next start.
-      await Promise.all(nodes.map((node) => node.runs() || node.start().catch(() => undefined)))
+      await Promise.all(nodes.filter((node) => !node.runs()).map((node) => node.start().catch(() => undefined)))
       const views = await Promise.all(ports.map(membersAt))
       const leaders = new Set(views.map((members) => members.find(({ state, isAlive }) => isAlive && state === 'Leader')?.httpEndPointPort))
       const [leader] = leaders

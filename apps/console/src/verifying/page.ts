@@ -22,6 +22,7 @@ const show = (lines: readonly string[], isGood = false): void => {
 }
 
 let newest = {}
+// oxlint-disable-next-line typescript/no-misused-promises -- the listener catches and displays its own errors
 form.addEventListener('input', async () => {
   const run = (newest = {})
   const given = new FormData(form)

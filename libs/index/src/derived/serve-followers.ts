@@ -44,7 +44,7 @@ export const serveFollowers = (port: MessagePort, open: OpenFollowers): void => 
   const begin = async (): Promise<void> => {
     served = await open((...log) => send({ log }), changed)
     Object.keys(served.followers).forEach(changed)
-    port.on('message', ({ id, ...call }: Call & { readonly id: number }) => answer(id, carryOut(call)))
+    port.on('message', ({ id, ...call }: Call & { readonly id: number }) => void answer(id, carryOut(call)))
   }
   void answer(0, begin())
 }
