@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { cpSync, existsSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 
-// Builds `dist`: the programs with TypeScript, as `nest-cli.json` says, the console with Vite. Nothing runs where `dist` is whole and no source has
-// changed; otherwise TypeScript compiles what has changed.
+// Builds `dist`: the programs with TypeScript, the console with Vite, and the assets that `nest-cli.json` lists.
+// Unlike `nest build`, it does nothing if `dist` is intact and no source has changed, which keeps `npm start` fast.
 
 /** What the last build left: a checksum of `dist`, one of the sources, and their names. */
 const record = join('dist', '.built')
@@ -24,7 +24,7 @@ const checksumOfOutput = (): string => checksumOf(filesIn('dist').filter((file) 
 
 const { sourceRoot, compilerOptions: nest } = JSON.parse(readFileSync('nest-cli.json', 'utf8')) as {
   readonly sourceRoot: string
-  readonly compilerOptions: { readonly tsConfigPath: string; readonly assets: readonly string[] }
+  readonly compilerOptions: { readonly assets: readonly string[] }
 }
 
 const sources = [
@@ -53,7 +53,7 @@ if (!isWhole || lastSources !== checksumOfSources) {
   const compile = (project: string) => run(join('node_modules', 'typescript-7', 'bin', 'tsc'), '--project', project)
   process.stderr.write('Building Room Ledger. This takes some seconds, but only after a change.\n')
   const built = await Promise.all([
-    compile(nest.tsConfigPath),
+    compile('tsconfig.build.json'),
     compile('tsconfig.sdk.json'),
     run(join('node_modules', 'vite', 'bin', 'vite.js'), 'build', '--config', join('apps', 'console', 'vite.config.ts')),
   ])

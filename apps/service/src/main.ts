@@ -1,9 +1,10 @@
-import { withEnvFile } from '#platform/settings'
-import { run } from './startup/run.js'
+// The entry point of `nest start`. It runs `room-ledger serve`, so that the service starts the same way everywhere,
+// with a sandbox if no vendor is set. The service itself starts in `startup/run.ts`.
 
-// Files are for their owner alone, those that SQLite makes too, whatever the machine's default is.
-process.umask(0o077)
+import { fileURLToPath } from 'node:url'
 
-/** The service by itself; `room-ledger serve` adds a sandbox where no vendor is set. */
-// oxlint-disable-next-line node/no-process-env -- where a program begins
-await run(withEnvFile(process.env, '.env'))
+// Apps do not import each other, so the command line is loaded by path.
+const commandLineEntry = new URL('../../cli/src/main.js', import.meta.url)
+
+process.argv.splice(1, 1, fileURLToPath(commandLineEntry), 'serve')
+await import(commandLineEntry.href)

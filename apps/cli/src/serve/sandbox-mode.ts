@@ -31,6 +31,8 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
   const callbackUrlAt = (bound: number): string => `${addressHere(host, bound)}/callbacks/live`
   const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
   const child = fork(sandboxEntry, {
+    // The debugger's port belongs to the service.
+    execArgv: process.execArgv.filter((option) => !option.startsWith('--inspect')),
     // Standard output is the service's: its lines are JSON.
     // Standard error is piped, because inheriting a descriptor would make it blocking for this process too.
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
