@@ -29,7 +29,5 @@ EXPOSE 3000
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
   CMD ["node", "-e", "fetch(`http://127.0.0.1:${process.env.PORT}/health/live`).then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
 # No shell in between: signals reach the service itself, which ends by SIGTERM within 10 s and reads its API keys again by SIGHUP.
-# With bounds of its own Node clears up in time; with what the machine has it lets garbage grow to several times what it needs.
-# After one large batch, pretenuring would put short-lived objects among the old ones, which are cleared late.
-ENTRYPOINT ["node", "--max-old-space-size=1536", "--max-semi-space-size=8", "--heap-growing-percent=40", "--no-allocation-site-pretenuring", "--disable-warning=ExperimentalWarning", "dist/apps/cli/src/main.js"]
+ENTRYPOINT ["node", "dist/apps/cli/src/main.js"]
 CMD ["serve"]

@@ -51,7 +51,12 @@ if (!existsSync(main)) refuse('Room Ledger is not built: its "prepare" script di
 
 if (isFit(process.versions.node)) await import(main.href)
 else {
-  const child = spawn(findNode(), [fileURLToPath(main), ...process.argv.slice(2)], { stdio: ['inherit', 'inherit', 'inherit', 'ipc'] })
+  // A process with an IPC channel cannot restart itself with the service's flags, so they are passed here.
+  const { findMissingFlags } = await import(new URL('node-flags.js', main).href)
+  const flags = process.argv[2] === 'serve' ? findMissingFlags() : []
+  const child = spawn(findNode(), [...flags, fileURLToPath(main), ...process.argv.slice(2)], {
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+  })
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => child.kill(signal))
   child.on('exit', (code, signal) => {
     if (signal) process.removeAllListeners(signal).kill(process.pid, signal)

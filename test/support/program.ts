@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { serviceNodeFlags } from '../../apps/cli/src/node-flags.js'
 import { buildProgram } from './build-program.js'
 
 /** A folder in which `dist` is. The program is bundled when the first test is loaded that runs it. */
@@ -24,14 +25,6 @@ export interface Program {
 /** Runs `room-ledger serve`, with nothing in its environment but `env`. */
 export const serve = (cwd: string, env: Readonly<Record<string, string>>): Program => runProgram(['serve'], env, cwd)
 
-/** As `npm start` and the image have it. */
-const asStarted = [
-  '--max-old-space-size=1536',
-  '--max-semi-space-size=8',
-  '--heap-growing-percent=40',
-  '--no-allocation-site-pretenuring',
-  '--disable-warning=ExperimentalWarning',
-]
 const loadedBefore = [
   fileURLToPath(new URL('end-with-parent.mjs', import.meta.url)),
   // Bundled, since Node takes as long to strip its types as to start.
@@ -44,7 +37,7 @@ const loadedBefore = [
  */
 export const runProgram = (args: readonly string[], env: Readonly<Record<string, string>>, cwd?: string, from = built): Program => {
   const started = performance.now()
-  const child = spawn(process.execPath, [...asStarted, ...loadedBefore, join(from, 'dist/apps/cli/src/main.js'), ...args], {
+  const child = spawn(process.execPath, [...serviceNodeFlags, ...loadedBefore, join(from, 'dist/apps/cli/src/main.js'), ...args], {
     cwd,
     env: { PATH: process.env['PATH'], ...env, ENDS_WITH_PARENT: 'true' },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
