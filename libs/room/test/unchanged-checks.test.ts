@@ -1,0 +1,41 @@
+import { describe, expect, it } from 'vitest'
+import { decideObservation, evolveRoom, foldRoom, readOwnerTrail, trailEntryOf, unreportedChanges, type RoomState } from '../src/index.js'
+import { append, at, created, destroyed, look, ownerChanged } from './given.js'
+
+const previousCheck = { observedAt: at(50_000), fields: ['owner', 'roomName'] }
+const createRoom = (): RoomState => foldRoom([created('ann', { roomName: 'First', notice: 'Hello' }).at(0)])
+const check = (room: RoomState, response: Parameters<typeof look>[0]): RoomState =>
+  append(room, decideObservation(room, look({ ...response, previousCheck }, 60_000)), 60_000)
+const lowerBoundOf = ({ sorted }: RoomState, type: string): string | undefined =>
+  sorted.findLast((fact) => fact.type === type)?.metadata.occurredAfter
+
+describe('a change found after a check that saw no change', () => {
+  it.each([
+    ['RoomDestroyed', { exists: false }],
+    ['OwnerChanged', { owner: 'ben' }],
+    ['RoomUpdated', { info: { roomName: 'Second' } }],
+  ])('records %s as having happened after that check', (type, response) => {
+    expect(lowerBoundOf(check(createRoom(), response), type)).toBe(at(50_000))
+  })
+
+  it('ignores the check for a field that its response did not have', () => {
+    expect(lowerBoundOf(check(createRoom(), { info: { notice: 'Bye' } }), 'RoomUpdated')).toBe(at(0))
+  })
+
+  it('ignores the check for a value that was recorded after it', () => {
+    const room = evolveRoom(createRoom(), [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(55_000) })])
+    expect(lowerBoundOf(check(room, { owner: 'ben' }), 'OwnerChanged')).toBe(at(40_000))
+  })
+
+  it('does not extend the time of an owner whom a late callback puts before the change', () => {
+    const found = check(createRoom(), { owner: 'ben' })
+    const { sorted } = evolveRoom(found, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
+    expect(readOwnerTrail(sorted.map(trailEntryOf)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
+  })
+
+  it('counts as reported when the callback is dated just before that check by the clock of the vendor', () => {
+    const found = check(createRoom(), { exists: false })
+    expect(unreportedChanges(found)).toHaveLength(1)
+    expect(unreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])
+  })
+})
