@@ -9,6 +9,7 @@ import { migrateLog } from '../../../apps/cli/src/migrate/migrate-log.js'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { eventually } from '../../support/eventually.js'
 import { filesWith } from '../../support/files-with.js'
+import { startReceiver } from '../../support/receiver.js'
 import { callWith, settingsFor } from '../../support/settings-for.js'
 import { createWorld, type World } from '../../support/world.js'
 
@@ -19,12 +20,14 @@ describe('an account that is erased from a store that several instances share', 
   let world: World
   let folder: string
   let other: RunningService
+  let receiver: Awaited<ReturnType<typeof startReceiver>>
   let at = Date.now() - 3_600_000
   const start = (store = world.store.env) =>
     startService({
       ...settingsFor(folder, world.sandbox.url),
       API_KEYS_FILE: join(world.folder, 'keys.json'),
       LOG_LEVEL: 'fatal',
+      DELIVERY_ALLOW: '127.0.0.1',
       ...store,
     })
   const callback = (command: string, body: object) =>
@@ -45,7 +48,8 @@ describe('an account that is erased from a store that several instances share', 
     )
 
   beforeAll(async () => {
-    world = await createWorld({}, {}, 'eventstoredb')
+    receiver = await startReceiver()
+    world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' }, {}, 'eventstoredb')
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-other-'))
     for (const account of [ann, bea]) {
       await own(`live_${account}`, account)
@@ -56,6 +60,7 @@ describe('an account that is erased from a store that several instances share', 
   afterAll(async () => {
     await other.stop()
     await world.close()
+    await receiver.close()
     await rm(folder, { recursive: true, force: true })
   })
 
@@ -87,6 +92,23 @@ describe('an account that is erased from a store that several instances share', 
     expect((await ask('/v1/rooms/live_erased:1/history')).items).toHaveLength(2)
     await erase(ann)
     expect(await ask('/v1/rooms/live_erased:3/owners')).toMatchObject({ items: [{ to: 'erased:3' }] })
+  })
+
+  it('drops the cached pages and webhook settings of another instance', async () => {
+    const account = 'frobozz'
+    const roomId = `live_${account}`
+    await own(roomId, account)
+    expect(await ask(`/v1/rooms/${roomId}/owners`)).toMatchObject({ items: [{ to: account }] })
+    const webhook = { url: receiver.url, from: 'now', roomId }
+    await world.api('put', '/v1/webhooks/one-room').send(webhook).expect(201)
+    expect(await ask('/v1/webhooks/one-room')).toMatchObject({ roomId })
+
+    await erase(account)
+    expect(JSON.stringify(await ask('/v1/webhooks'))).not.toContain(account)
+    await own(roomId, 'carla')
+    expect(await ask(`/v1/rooms/${roomId}/owners`)).toMatchObject({ items: [{ to: 'carla' }] })
+    await world.api('delete', '/v1/webhooks/one-room').expect(204)
+    await eventually(async () => JSON.stringify(await ask('/v1/rooms')).includes('carla'))
   })
 
   it('given a migration, then the new store holds no byte of it, answers the same, and an export verifies', async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { leafOf } from '#audit'
-import { createErasures, createRetention, createRoomLedger } from '#ledger'
+import { createErasures, createRetention, createRoomLedger, emittedPrefixes } from '#ledger'
 import { bareEvent, StoreUnavailable, type EventStore, type JsonObject, type RecordedEvent, type Rewriting } from '#store'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
@@ -20,7 +20,7 @@ const quickRetries = { initialMs: 5, maxMs: 20 }
 const noRetries = { initialMs: 3_600_000 }
 const soon = { interval: 10, timeout: 30_000 }
 
-/** Opens a store. A real server is shared with other tests, so `events` returns only what was written since. */
+/** Opens a store. `events` returns only what is written from now on, because the runs on a real server share it. */
 const openFixture = async () => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-faults-'))
   const testStore = await openTestStore(folder)
@@ -59,7 +59,9 @@ const openFixture = async () => {
   const append = (stream: string, type: string, data: JsonObject) => store.append(stream, [bareEvent(type, data, now())], 'any')
   const events = async (): Promise<RecordedEvent[]> => {
     await store.findRewritten?.()
-    return Array.fromAsync(store.readAll({ after }))
+    const all = await Array.fromAsync(store.readAll({ after }))
+    // A server keeps the output of its projections until it is migrated. The service does not read it for rewritten rooms.
+    return all.filter(({ stream }) => !emittedPrefixes.some((prefix) => stream.startsWith(prefix)))
   }
 
   /** Stands for the derived files and the caches: it remembers what it was told to forget. */
