@@ -90,6 +90,24 @@ module.exports = {
       from: { path: '^apps/service/src/' },
       to: { path: '^libs/store/src/(sqlite|eventstoredb)/' },
     },
+    {
+      name: 'common-imports-no-other-service-directory',
+      severity: 'error',
+      from: { path: '^apps/service/src/common/' },
+      to: { path: '^apps/service/src/', pathNot: '^apps/service/src/common/' },
+    },
+    {
+      name: 'infrastructure-imports-no-feature',
+      severity: 'error',
+      from: { path: '^apps/service/src/infrastructure/' },
+      to: { path: '^apps/service/src/', pathNot: '^apps/service/src/(common|infrastructure)/' },
+    },
+    {
+      name: 'features-import-no-startup-code',
+      severity: 'error',
+      from: { path: '^apps/service/src/(?!startup/)[^/]+/' },
+      to: { path: '^apps/service/src/(startup/|[^/]+$)' },
+    },
     { name: 'nothing-unresolved', severity: 'error', from: {}, to: { couldNotResolve: true } },
   ],
   options: {

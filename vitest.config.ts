@@ -33,8 +33,6 @@ const realServerTests = real ? ['test/e2e/eventstoredb/*.test.ts'] : []
 /** An isolated test counts everything in its store or injects faults, so it cannot use the shared real server. */
 const notOnRealServer = real ? withSuffix('isolated') : []
 
-/** nestjs-pino keeps the first logger of a process: tests that read the log must not share one with a service. */
-const readingTheLog = 'libs/platform/test/{key-in-query,observability,problems}.test.ts'
 const buildConsole = { globalSetup: 'test/browser/build-console.ts' }
 
 /**
@@ -45,12 +43,11 @@ const projects = [
   {
     name: 'main',
     include: ['{apps,libs}/*/test/**/*.test.ts', 'test/**/*.test.ts'],
-    exclude: [...slowTests, ...longTests, ...loadTests, ...packageTests, ...eventStoreDbChaosTests, ...realServerTests, readingTheLog],
+    exclude: [...slowTests, ...longTests, ...loadTests, ...packageTests, ...eventStoreDbChaosTests, ...realServerTests],
     ...buildConsole,
     ...sqlite,
   },
   { name: 'service on EventStoreDB', include: [...smokeTests, ...realServerTests], exclude: notOnRealServer, ...eventStoreDb },
-  { name: 'the log', include: [readingTheLog] },
   {
     name: 'more: at each push',
     include: slowTests,

@@ -7,7 +7,7 @@ import { conditions } from '../../vitest.config.js'
 const entries = [
   'apps/cli/src/main',
   'apps/service/src/startup/run',
-  'apps/service/src/read-side/thread',
+  'apps/service/src/infrastructure/read-side/thread',
   'apps/sandbox/src/main',
   'libs/store/src/sqlite/copy-file',
   'libs/store/src/sqlite/soundness',

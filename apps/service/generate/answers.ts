@@ -95,8 +95,11 @@ export const readAnswers = (roots: readonly string[], written: Readonly<Record<s
   return { byMethod, named }
 }
 
-/** `PresentedRoom` is a room for those outside. */
-const publicName = ({ name }: ts.Symbol): string => name.replace(/^Presented/, '')
+/** A schema is named after its type, without the prefix `Presented`. The JSDoc tag `@schemaName` keeps a released name after a rename. */
+const publicName = (symbol: ts.Symbol): string => {
+  const tag = symbol.getJsDocTags().find(({ name }) => name === 'schemaName')
+  return tag ? ts.displayPartsToString(tag.text) : symbol.name.replace(/^Presented/, '')
+}
 
 /** Shapes that have no name in the code get that of their operation, so that those of generated clients have one. */
 const withName = (method: string, schema: JsonSchema | undefined, named: Record<string, JsonSchema>): JsonSchema | undefined => {

@@ -4,8 +4,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify'
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
 import { AppModule } from '../src/app.module.js'
-import type { Service } from '../src/compose.js'
-import type { SigningIn } from '../src/parts.js'
+import type { InfrastructureOptions } from '../src/infrastructure/infrastructure.module.js'
 import { readAnswers, type JsonSchema } from './answers.js'
 import { complete, describeProblems, type Operation } from './complete-operation.js'
 import { headers, tags } from './operations.js'
@@ -16,7 +15,7 @@ const controllers = [
   ...globSync('libs/platform/src/observability/*.ts'),
 ]
 /** Pages of events go out as text that is JSON already. */
-const eventsPage = ['apps/service/src/feed/events.controller.ts', 'EventsPage'] as const
+const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as const
 
 /** The description of the API (OpenAPI 3.1), put together from the code: its requests by Nest, its answers from their types. */
 export const describeApi = async (): Promise<object> => {
@@ -24,10 +23,11 @@ export const describeApi = async (): Promise<object> => {
     listEvents: eventsPage,
     readConsumerEvents: eventsPage,
     listAccesses: ['libs/ledger/src/access-log.ts', 'AccessPage'],
-    listBroadcasts: ['apps/service/src/rooms/broadcasts.ts', 'BroadcastsPage'],
+    listBroadcasts: ['apps/service/src/broadcasts/queries/list-broadcasts.handler.ts', 'BroadcastsPage'],
   })
-  const module = AppModule.with({ settings: { logLevel: 'silent' }, service: {} as Service, signingIn: {} as SigningIn })
-  const app = await NestFactory.create(module, new FastifyAdapter(), { logger: false })
+  // Preview mode creates no providers, so the application needs neither settings nor a store.
+  const module = AppModule.forRoot({} as InfrastructureOptions)
+  const app = await NestFactory.create(module, new FastifyAdapter(), { logger: false, preview: true, abortOnError: false })
   const config = new DocumentBuilder()
     .setOpenAPIVersion('3.1.0')
     .setTitle('Room Ledger')

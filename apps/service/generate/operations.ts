@@ -128,7 +128,7 @@ export const operations: { readonly [operationId: string]: Details } = {
   seekConsumer: { problems: place },
   setWebhook: {
     answers: { 200: [], 201: ['Location'] },
-    problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', ...place],
+    problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', 'not-caught-up', ...place],
   },
   seekWebhook: { problems: place },
   skipEvent: { problems: place },
@@ -158,7 +158,7 @@ export const operations: { readonly [operationId: string]: Details } = {
   getVerifyPage: { texts: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
   getReport: { problems: ['not-found', 'room-not-known-at', ...tree], texts: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
   replayCallback: { problems: ['not-found', 'still-not-recognised'] },
-  eraseAccount: { answers: { 200: [], 202: [] }, problems: ['account-in-use'] },
+  eraseAccount: { answers: { 200: [], 202: [] }, problems: ['account-in-use', 'not-caught-up'] },
   getErasure: notFound,
   decideDrift: { problems: ['drift-not-held'] },
   listVendorRooms: { problems: look },

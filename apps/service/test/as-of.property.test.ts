@@ -12,16 +12,16 @@ import { createEmbeddedProjections, projectionDefinitions, type Projections } fr
 import { isFact, type RecordedFact, type Standpoint } from '#room'
 import { JsonText } from '#formats'
 import { createPageMemory, createRoomLedger, isRefusal, type Refusal, type RoomLedger } from '#ledger'
-import type { Rooms } from '../src/parts.js'
-import { ReadHistory, ReadHistoryHandler } from '../src/rooms/history.js'
-import { ListOwnerships, ListOwnershipsHandler, ReadOwners, ReadOwnersHandler } from '../src/rooms/owners.js'
-import { FindRoom, FindRoomHandler } from '../src/rooms/rooms.js'
+import { GetOwnerTrailHandler, GetOwnerTrailQuery } from '../src/rooms/queries/get-owner-trail.handler.js'
+import { GetRoomHistoryHandler, GetRoomHistoryQuery } from '../src/rooms/queries/get-room-history.handler.js'
+import { GetRoomHandler, GetRoomQuery } from '../src/rooms/queries/get-room.handler.js'
+import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries/list-ownerships.handler.js'
+import { alwaysConsistent } from './always-consistent.js'
 import { randomLedgers, type Ledger } from './random-ledgers.js'
 
 describe('what is seen from another time', () => {
   const seed = Date.now() % 2 ** 31
   const all = randomLedgers(1000, seed)
-  const fresh = async () => undefined
   let folder: string
   let store: EventStore
   let directory: Directory
@@ -62,7 +62,6 @@ describe('what is seen from another time', () => {
     return isRefusal(given) ? given.refused : (given as Exclude<T, Refusal>)
   }
   const parsed = <T>(answer: JsonText<T> | Refusal): T | Refusal => (answer instanceof JsonText ? answer.parse() : answer)
-  const parts = (): Rooms => ({ ledger, directory, projections, fresh, pages: createPageMemory(), indexLag: async () => ({}) })
   /** The facts known from there. */
   const known = ({ events, standpoint: { knownAt } }: Ledger): RecordedFact[] =>
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
@@ -81,9 +80,9 @@ describe('what is seen from another time', () => {
   }
 
   it('given 1,000 ledgers, when a room is asked for, then it is what the contract says of what was known', async () => {
-    const rooms = new FindRoomHandler(parts())
+    const rooms = new GetRoomHandler(ledger, alwaysConsistent)
     await check(async (one) => {
-      const answer = await asked(rooms.execute(new FindRoom({ roomId: one.roomId, query: one.standpoint })))
+      const answer = await asked(rooms.execute(new GetRoomQuery(one.roomId, one.standpoint)))
       const expected = referenceRoom(known(one), one.standpoint.at)
       const { cause: destroyCause, ...room } = { cause: undefined, ...expected?.room }
       const whole = expected ? { ...room, destroyCause } : (nothing(one) ?? 'room-not-known-at')
@@ -93,22 +92,22 @@ describe('what is seen from another time', () => {
   })
 
   it('given 1,000 ledgers, when the owners are asked for, then the trail is what the contract says of what was known', async () => {
-    const owners = new ReadOwnersHandler(parts())
+    const owners = new GetOwnerTrailHandler(projections, ledger, directory, createPageMemory(), alwaysConsistent)
     await check(async (one) => {
-      const answer = await asked(owners.execute(new ReadOwners({ roomId: one.roomId, query: one.standpoint })).then(parsed))
+      const answer = await asked(owners.execute(new GetOwnerTrailQuery(one.roomId, one.standpoint)).then(parsed))
       const { items, gaps } = referenceTrail(known(one), one.standpoint.at)
       expect({ answer }).toMatchObject({ answer: nothing(one) ?? { items, gaps, continuous: gaps.length === 0 } })
     })
   })
 
   it('given 1,000 ledgers, when a history is asked for, then its entries stand among the others as the contract says', async () => {
-    const histories = new ReadHistoryHandler(parts())
+    const histories = new GetRoomHistoryHandler(projections, ledger, directory, createPageMemory(), alwaysConsistent)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
       let cursor: string | null = null
       do {
         const query = { limit: 4, include: 'operations', ...params, ...(cursor !== null && { cursor }) } as const
-        const page = await histories.execute(new ReadHistory({ roomId, query }))
+        const page = await histories.execute(new GetRoomHistoryQuery(roomId, query))
         if (isRefusal(page)) return page
         items.push(...page.parse().items)
         cursor = page.parse().nextCursor
@@ -129,14 +128,12 @@ describe('what is seen from another time', () => {
   })
 
   it('given 1,000 ledgers, when ownerships are asked for, then they are those of what was known, and with a time those that hold then, or may', async () => {
-    const ownerships = new ListOwnershipsHandler(parts())
+    const ownerships = new ListOwnershipsHandler(directory, ledger, alwaysConsistent)
     const readAll = async (account: string, params: Standpoint) => {
       const items: object[] = []
       let cursor: string | null = null
       do {
-        const page = await ownerships.execute(
-          new ListOwnerships({ account, query: { limit: 3, ...params, ...(cursor !== null && { cursor }) } }),
-        )
+        const page = await ownerships.execute(new ListOwnershipsQuery(account, { limit: 3, ...params, ...(cursor !== null && { cursor }) }))
         if (isRefusal(page)) throw new Error(page.refused)
         items.push(...page.items)
         cursor = page.nextCursor

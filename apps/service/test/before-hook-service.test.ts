@@ -4,7 +4,7 @@ import { createCallbackReader } from '#live-engine'
 import { isPlausible } from '#room'
 import { StoreUnavailable, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
-import { BeforeHookService } from '../src/callbacks/before-hook-service.js'
+import { BeforeHookService } from '../src/callbacks/before-hook.service.js'
 
 const command = 'Live.CallbackBeforeSendGift'
 const body = JSON.stringify({ CallbackCommand: command, RoomId: 'gifts' })

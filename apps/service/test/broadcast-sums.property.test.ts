@@ -7,9 +7,10 @@ import { ledgers, withTotals } from '../../../libs/room/test/ledgers.js'
 import { referenceBroadcasts, referenceSums } from '../../../libs/room/test/reference/broadcasts.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 import { createDerivedFile } from '#index/derived'
+import type { Directory } from '#index'
 import { foldRoom, type RecordedFact } from '#room'
-import type { Rooms } from '../src/parts.js'
-import { SumBroadcasts, SumBroadcastsHandler } from '../src/rooms/broadcasts.js'
+import { SummarizeBroadcastsHandler, SummarizeBroadcastsQuery } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
+import { alwaysConsistent } from './always-consistent.js'
 
 const start = Date.UTC(2026, 2, 26, 17)
 const hour = 3_600_000
@@ -75,11 +76,7 @@ describe('what broadcasts came to together', () => {
             return sums.end()
           }
           const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
-          const handler = new SumBroadcastsHandler({
-            directory,
-            fresh: async () => undefined,
-            indexLag: async () => ({}),
-          } as unknown as Rooms)
+          const handler = new SummarizeBroadcastsHandler(directory as unknown as Directory, alwaysConsistent)
           for (const { by, zone, period, owner } of asked) {
             const [from, to] = period ?? [0, now + 1]
             const given = {
@@ -88,7 +85,7 @@ describe('what broadcasts came to together', () => {
               ...(owner && { owner }),
               ...(period && { from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
             }
-            const answer = await handler.execute(new SumBroadcasts(given as SumBroadcasts['given']))
+            const answer = await handler.execute(new SummarizeBroadcastsQuery(given as SummarizeBroadcastsQuery['options']))
             const expected = referenceSums(rows, { by, zone, from, to: Math.min(to, now + 1), now, owner })
             expect({ given, items: 'items' in answer && answer.items.toSorted(byKey) }).toEqual({ given, items: expected.toSorted(byKey) })
           }

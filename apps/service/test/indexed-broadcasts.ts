@@ -4,7 +4,7 @@ import { foldRoom, type Broadcast, type RoomEvent } from '#room'
 import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
 import { directoryTables } from '../../../libs/index/src/schema.js'
-import { broadcastsAsCsv } from '../src/rooms/broadcasts-as-csv.js'
+import { broadcastsToCsv } from '../src/broadcasts/broadcasts-csv.js'
 
 interface IndexedBroadcasts {
   readonly broadcasts: readonly Broadcast[]
@@ -36,7 +36,7 @@ export const indexBroadcasts = async (
   while (totals.addSome());
 
   // No value in the random ledgers contains a comma.
-  const lines = await Array.fromAsync(broadcastsAsCsv([page.items]))
+  const lines = await Array.fromAsync(broadcastsToCsv([page.items]))
   const [header, ...rows] = lines.map((line) => line.trimEnd().split(','))
   const csvRows = rows.map((cells) => Object.fromEntries(header!.map((column, index) => [column, cells[index]!])))
   return { broadcasts: page.items, csvRows, totalsByOwner: totals.end() }

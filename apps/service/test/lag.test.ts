@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { createIndexLag, lagOf } from '../src/health/lag.js'
+import { lagOf } from '../src/common/lag.js'
+import { ReadConsistencyService } from '../src/infrastructure/read-consistency.service.js'
 
 describe('lag', () => {
   it.each([
@@ -18,11 +19,7 @@ describe('the lag that answers out of the search index tell of', () => {
     ['lacks what this instance wrote', { position: 5n, caughtUp: true }, { indexLag: 4 }],
     ['is rebuilt', { position: -1n, caughtUp: false }, { indexLag: 10 }],
   ])('given an index that %s, then it is %o → %o', async (_, status, told) => {
-    const indexLag = createIndexLag({
-      store: { head: async () => 9n },
-      ledger: { newest: () => 7n },
-      directory: { status: () => status },
-    })
-    expect(await indexLag()).toEqual(told)
+    const [store, ledger, roomIndex] = [{ head: async () => 9n }, { newest: () => 7n }, { status: () => status }] as never[]
+    expect(await new ReadConsistencyService(store!, ledger!, roomIndex!).indexLag()).toEqual(told)
   })
 })

@@ -5,7 +5,7 @@ import type { Directory } from '#index'
 import type { EventStore } from '#store'
 import { MetricsController } from '#platform'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import { measureProgress } from '../src/health/gauges.js'
+import { ReadModelMetrics } from '../src/health/read-model.metrics.js'
 
 const state = (name: string, more: Partial<ProjectionStatus> = {}): ProjectionStatus => ({
   name,
@@ -23,16 +23,16 @@ const state = (name: string, more: Partial<ProjectionStatus> = {}): ProjectionSt
 /** What somebody sees who looks at the metrics, and how long that took. */
 const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Promise<bigint>) => {
   let asked = 0
-  measureProgress({
-    store: { engine: 'sqlite', head } as unknown as EventStore,
-    directory: { status: () => ({ position: 7n, caughtUp: true }) } as unknown as Directory,
-    projections: {
+  new ReadModelMetrics(
+    { engine: 'sqlite', head } as unknown as EventStore,
+    { status: () => ({ position: 7n, caughtUp: true }) } as unknown as Directory,
+    {
       status: () => {
         asked += 1
         return status()
       },
     } as unknown as Projections,
-  })
+  ).onModuleInit()
   const app = Fastify()
   app.get('/metrics', () => new MetricsController().getMetrics())
   await app.ready()

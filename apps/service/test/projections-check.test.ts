@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { StoreUnavailable } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import { createProjectionsCheck } from '../src/health/checks.js'
+import { ProjectionsHealthCheck } from '../src/health/projections.health.js'
 
 const one = (status: ProjectionStatus['status']): ProjectionStatus => ({
   name: 'room-history',
@@ -16,7 +16,7 @@ const one = (status: ProjectionStatus['status']): ProjectionStatus => ({
 })
 
 /** The check of projections that answer so, whatever the time. */
-const checkOf = (status: () => Promise<ProjectionStatus[]>) => createProjectionsCheck({ status } as unknown as Projections)
+const checkOf = (status: () => Promise<ProjectionStatus[]>) => new ProjectionsHealthCheck({ status } as unknown as Projections)
 
 describe('whether projections keep the service from being ready', () => {
   beforeEach(() => void vi.useFakeTimers())
@@ -24,14 +24,14 @@ describe('whether projections keep the service from being ready', () => {
 
   it('given one that faulted, then it does when that lasts, and no more once it runs', async () => {
     let status: ProjectionStatus['status'] = 'Faulted'
-    const { check } = checkOf(async () => [one(status)])
-    expect(await check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Faulted' } } })
+    const health = checkOf(async () => [one(status)])
+    expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Faulted' } } })
     await vi.advanceTimersByTimeAsync(9_000)
-    expect(await check()).toMatchObject({ ok: true })
+    expect(await health.check()).toMatchObject({ ok: true })
     await vi.advanceTimersByTimeAsync(2_000)
-    expect(await check()).toMatchObject({ ok: false })
+    expect(await health.check()).toMatchObject({ ok: false })
     status = 'Running'
-    expect(await check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Running', lag: 0 } } })
+    expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Running', lag: 0 } } })
   })
 
   it('given a server that never answers about them, then it does not, and the answer comes in time', async () => {

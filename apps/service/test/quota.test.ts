@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest'
-import { createQuota } from '../src/http/quota.js'
+import { CredentialQuota } from '../src/common/streaming/credential-quota.js'
 
-it('given a credential that has its share, then 429, and others go on until all places are taken', () => {
-  const quota = createQuota({ what: 'streams open', max: 3, maxEach: 2, retryAfter: 10 })
+it('rejects with 429 when a credential reaches its limit, and with 503 when all slots are in use', () => {
+  const quota = new CredentialQuota({ subject: 'streams open', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })
   const [ann, ben] = (['ann', 'ben'] as const).map((id) => ({ kind: 'apiKey' as const, id }))
-  const leave = quota.take(ann)
-  quota.take({ ...ann!, onBehalfOf: 'eve' })
-  expect(() => quota.take(ann)).toThrow(expect.objectContaining({ status: 429, message: 'One credential may have 2 streams open.' }))
-  quota.take(ben)
-  expect(() => quota.take(ben)).toThrow(expect.objectContaining({ status: 503 }))
-  leave()
-  expect(quota.open()).toBe(2)
-  quota.take(ann)
-  expect(quota.open()).toBe(3)
+  const release = quota.acquire(ann)
+  quota.acquire({ ...ann!, onBehalfOf: 'eve' })
+  expect(() => quota.acquire(ann)).toThrow(expect.objectContaining({ status: 429, message: 'One credential may have 2 streams open.' }))
+  quota.acquire(ben)
+  expect(() => quota.acquire(ben)).toThrow(expect.objectContaining({ status: 503 }))
+  release()
+  expect(quota.inFlight).toBe(2)
+  quota.acquire(ann)
+  expect(quota.inFlight).toBe(3)
 })

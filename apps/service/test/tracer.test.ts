@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openCollector, type Collector } from '../../../test/support/collector.js'
 import { eventually } from '../../../test/support/eventually.js'
-import { openTracer } from '../src/tracing/tracer.js'
+import { openTracer } from '../src/infrastructure/tracing/tracer.js'
 
 /** So many spans are sent at once. */
 const batch = 512

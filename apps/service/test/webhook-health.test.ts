@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { findFailing } from '../src/health/deliveries.js'
+import { findFailing } from '../src/deliveries/webhook-status.js'
 
-it('given webhooks in every state, then those that fail or were given up are named, the one that has waited longest first', () => {
+it('lists failing and failed webhooks, longest wait first', () => {
   const states = [
     { name: 'working', state: 'active', lag: 0, since: undefined } as const,
     { name: 'billing', state: 'failing', lag: 1, since: '2026-03-26T17:00:00.000Z' } as const,

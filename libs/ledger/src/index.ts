@@ -4,7 +4,7 @@ export { createAnomalies, type Anomalies, type AnomaliesFound } from './anomalie
 export { createReviews, type Reviews } from './anomalies/reviews.js'
 export { beginLedger, readBeginning } from './beginning.js'
 export { BeforeHookRecorder } from './callbacks/before-hook-recorder.js'
-export { createImportMark } from './callbacks/import-mark.js'
+export { createImportMark, type ImportMark } from './callbacks/import-mark.js'
 export { createCallbackImport, type CallbackImport, type ImportResult } from './callbacks/import-callbacks.js'
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type Replayed } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'

@@ -10,12 +10,13 @@ import { createCommandQueue } from '../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../src/operations/run-operation.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 
-const destroy: OperationRequest = {
+type Request = Omit<OperationRequest, 'callVendor'>
+
+const destroy: Request = {
   kind: 'destroy-room',
   roomId: 'fading',
   parameters: {},
   requestedBy: { kind: 'apiKey', id: 'dashboard' },
-  call: { api: 'destroyRoom', request: { roomId: 'fading' } },
   waitMs: 0,
 }
 
@@ -44,26 +45,25 @@ const given = () => {
   const calls: string[] = []
   const unrecorded: { operationId: string; error: Error }[] = []
   let admission: Admission = { permit: { take: async () => 'go', release: () => undefined } }
-  const live = {
-    admit: async () => admission,
-    destroyRoom: async () => {
-      calls.push('destroy-room')
-      away = goesAway === 'before the outcome'
-      return { outcome: 'ok', vendor: { errorCode: 0 } }
-    },
-  } as unknown as LiveEngine
+  const live = { admit: async () => admission } as unknown as LiveEngine
+  const callVendor: OperationRequest['callVendor'] = async () => {
+    calls.push('destroy-room')
+    away = goesAway === 'before the outcome'
+    return { outcome: 'ok', vendor: { errorCode: 0 } }
+  }
+  const runner = createOperationRunner({
+    ledger: createRoomLedger(store, { sdkAppId: 1, now }),
+    store,
+    now,
+    live,
+    askAbout: () => undefined,
+    onOutcomeNotRecorded: ({ operationId }, error) => void unrecorded.push({ operationId, error }),
+    requireReason: false,
+    roomMutex: new KeyedMutex(),
+    stopping: new AbortController().signal,
+  })
   return {
-    run: createOperationRunner({
-      ledger: createRoomLedger(store, { sdkAppId: 1, now }),
-      store,
-      now,
-      live,
-      askAbout: () => undefined,
-      onOutcomeNotRecorded: ({ operationId }, error) => void unrecorded.push({ operationId, error }),
-      requireReason: false,
-      roomMutex: new KeyedMutex(),
-      stopping: new AbortController().signal,
-    }),
+    run: (request: Request) => runner.run({ ...request, callVendor }),
     calls,
     unrecorded,
     store,
@@ -153,7 +153,7 @@ describe('a command that the vendor cannot be called for', () => {
 
 describe('an Idempotency-Key that release 9db1f1e recorded', () => {
   const reused = { refused: 'idempotency-key-reused' }
-  const requestFor = (onBehalfOf: string | undefined): OperationRequest => ({
+  const requestFor = (onBehalfOf: string | undefined): Request => ({
     ...destroy,
     idempotencyKey: 'k',
     requestedBy: { ...destroy.requestedBy, ...(onBehalfOf !== undefined && { onBehalfOf }) },

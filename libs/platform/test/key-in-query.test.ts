@@ -41,7 +41,6 @@ const guess = 'hidden-guess'
 const sha256 = createHash('sha256').update(secret).digest('hex')
 const rooms = createHash('sha256').update('rooms').digest('hex')
 
-/** nestjs-pino keeps the first logger of a process: an application is closed before the next one starts. */
 const withApp = (keysInQuery: boolean): (() => RunningApp) => {
   let app: RunningApp
   let folder: string

@@ -1,5 +1,11 @@
 /** Detects a life whose create was lost, from the destroy callback that ended it. */
-import type { Moment } from './timeline.js'
+import type { RoomEventMetadata } from './events.js'
+
+/** The fields of a fact that show whether the room existed. */
+interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'source'> {
+  readonly type: string
+  readonly exists?: boolean | undefined
+}
 
 /** Reports of a room's end that are at most this far apart describe the same end, because their clocks differ. */
 const sameEndToleranceMs = 60_000
@@ -11,12 +17,12 @@ const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time)
  * receipt may belong to a delayed callback about the earlier end.
  * @param endedAt when the previous life ended; undefined if that destroy is not among the facts of a compacted room
  */
-export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: Moment, endedAt: string | undefined): boolean => {
+export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {
   const isTimedDestroy = type === 'RoomDestroyed' && source === 'callback' && timeSource === 'eventTime'
   return isTimedDestroy && (endedAt === undefined || isMuchLater(occurredAt, endedAt))
 }
 
-type SortedFacts = readonly { readonly moment: Moment }[]
+type SortedFacts = readonly { readonly moment: LifeEvidence }[]
 
 /**
  * Finds the first fact of the next life, if only that life's destroy proves that it existed.

@@ -4,6 +4,40 @@
  */
 
 export interface paths {
+  '/problems': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Types of problems */
+    get: operations['listProblemTypes']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/problems/{slug}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** What a type of problem means; a page for browsers */
+    get: operations['getProblemType']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/rooms': {
     parameters: {
       query?: never
@@ -11,10 +45,10 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Search rooms */
+    /** List and search rooms */
     get: operations['listRooms']
     put?: never
-    /** Open a room */
+    /** Create a room */
     post: operations['createRoom']
     delete?: never
     options?: never
@@ -30,17 +64,17 @@ export interface paths {
       cookie?: never
     }
     /**
-     * A room as it is, was at a time, or was known to be
-     * @description With at or knownAt the answer has no ETag: it is not what If-Match means. A moment before the first fact is 404 /problems/room-not-known-at, here and for the history and the owners.
+     * Get a room, now or at a point in time
+     * @description With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first fact returns 404 `/problems/room-not-known-at`, as it does for the history and the owner trail.
      */
     get: operations['getRoom']
     put?: never
     post?: never
-    /** Dissolve a room */
+    /** Destroy a room */
     delete: operations['destroyRoom']
     options?: never
     head?: never
-    /** Change attributes of a room */
+    /** Update a room */
     patch: operations['updateRoom']
     trace?: never
   }
@@ -52,9 +86,195 @@ export interface paths {
       cookie?: never
     }
     get?: never
-    /** Give a room to another account */
+    /** Change a room's owner */
     put: operations['changeOwner']
     post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/rooms/{roomId}/history': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get a room's history, field by field, in recording order */
+    get: operations['getRoomHistory']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/rooms/{roomId}/owners': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get a room's owner trail, in chronological order */
+    get: operations['getRoomOwners']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/rooms/{roomId}/operations': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List a room's operations, newest first */
+    get: operations['listRoomOperations']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/operations': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List operations, newest first */
+    get: operations['listOperations']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/operations/{operationId}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get an operation and its outcome */
+    get: operations['getOperation']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/accounts/{account}/ownerships': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List the rooms that an account owns or has owned
+     * @description Items are sorted by `since`, newest first. With `at`, only the rooms owned at that time are returned. With `at` or `knownAt`, items are sorted by room ID, and a page may be short or empty. Keep reading until `nextCursor` is null.
+     */
+    get: operations['listOwnerships']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/search': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Search rooms, accounts, and operations
+     * @description Intended for type-ahead suggestions. Exact matches come first, followed by active rooms.
+     */
+    get: operations['search']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/vendor/rooms': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List the vendor's public rooms
+     * @description The pages come directly from the vendor. Nothing is recorded.
+     */
+    get: operations['listVendorRooms']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/rooms/{roomId}/reconcile': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Check a room with the vendor now
+     * @description Records any difference, and adopts the room if the ledger does not know it. Returns the room after the check. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and the new facts.
+     */
+    post: operations['reconcileRoom']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/drift': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Check whether the drift scan is on hold
+     * @description The scan goes on hold when too many rooms are missing at the vendor. `state` is `running`, `held`, or `accepted` (an administrator has confirmed the loss, and the rooms are being recorded as gone). `hold` describes the latest hold and lists up to 5,000 missing rooms. `decision` is the decision about that hold. `remaining` counts its rooms that are not yet recorded as gone.
+     */
+    get: operations['getDrift']
+    put?: never
+    /** Decide whether the rooms that are missing at the vendor are gone */
+    post: operations['decideDrift']
     delete?: never
     options?: never
     head?: never
@@ -69,8 +289,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Whether callbacks arrive, and why not
-     * @description Since this instance started (`since`): the last callback received, counts by result, commands that never arrived (`neverReceived`), and the last 100 refusals with reason and sender, newest first. `unreportedChanges`, of all instances: what looks at the vendor found changed within the last hour, and no callback has reported. `address` is the one that the vendor needs; a path secret is not shown. `minutes` (of the last hour) and `recent` (the last 50) survive a restart.
+     * Check whether callbacks are arriving
+     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that never arrived (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart.
      */
     get: operations['getCallbackReport']
     put?: never
@@ -89,8 +309,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Changes that no callback has reported
-     * @description What looks at the vendor found within the last hour: the last 100, newest first. `eventId`: what the look recorded.
+     * List changes that no callback reported
+     * @description Returns up to 100 changes that reconciliation found in the last hour, newest first. `eventId` identifies the event that the reconciliation check recorded.
      */
     get: operations['listMissingCallbacks']
     put?: never
@@ -110,7 +330,10 @@ export interface paths {
     }
     get?: never
     put?: never
-    /** Import callbacks; the answer has the result of each line, and comes when all are on disk */
+    /**
+     * Import past callbacks
+     * @description Responds with the result of each line, after all lines are on disk.
+     */
     post: operations['importCallbacks']
     delete?: never
     options?: never
@@ -125,7 +348,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Callbacks in quarantine, oldest first */
+    /** List quarantined callbacks, oldest first */
     get: operations['listQuarantine']
     put?: never
     post?: never
@@ -144,7 +367,7 @@ export interface paths {
     }
     get?: never
     put?: never
-    /** Replay a callback */
+    /** Replay a quarantined callback */
     post: operations['replayCallback']
     delete?: never
     options?: never
@@ -152,58 +375,7 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/v1/rooms/{roomId}/history': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** What happened to a room, field by field, in the order of recording */
-    get: operations['getRoomHistory']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/rooms/{roomId}/owners': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** The owner audit trail, in the order in which it happened */
-    get: operations['getRoomOwners']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/rooms/{roomId}/operations': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Operations on a room, newest first */
-    get: operations['listRoomOperations']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/broadcasts': {
+  '/v1/webhooks': {
     parameters: {
       query?: never
       header?: never
@@ -211,10 +383,10 @@ export interface paths {
       cookie?: never
     }
     /**
-     * What each life of a room came to: how long it lasted, who owned it, and the totals of the vendor
-     * @description `seconds` is null while a broadcast is live, and where its start or its end is only known within bounds.
+     * List this credential's webhooks, sorted by name
+     * @description With the `admin` scope, all webhooks are listed.
      */
-    get: operations['listBroadcasts']
+    get: operations['listWebhooks']
     put?: never
     post?: never
     delete?: never
@@ -223,7 +395,163 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/v1/broadcasts/summary': {
+  '/v1/webhooks/{name}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get a webhook with its state, backlog, and recent attempts */
+    get: operations['getWebhook']
+    /**
+     * Create a webhook
+     * @description Returns 201 for a new webhook, with its `secret`, which is never returned again. If the webhook exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ. Events are sent as `application/cloudevents+json`, which `express.json()` does not parse by default.
+     */
+    put: operations['setWebhook']
+    post?: never
+    /**
+     * Delete a webhook
+     * @description A new webhook with the same name starts at its own `from`.
+     */
+    delete: operations['deleteWebhook']
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/attempts': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List recent delivery attempts, newest first */
+    get: operations['listWebhookAttempts']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/pause': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Pause a webhook
+     * @description No event is lost. Deliveries continue when you resume the webhook.
+     */
+    post: operations['pauseWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/resume': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Resume a paused or failed webhook
+     * @description Pending events are retried immediately.
+     */
+    post: operations['resumeWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/seek': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /** Move a webhook forward or backward */
+    post: operations['seekWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/skip': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Skip an event that the receiver keeps rejecting
+     * @description All earlier events of the same room are skipped too.
+     */
+    post: operations['skipEvent']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/secret': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Rotate the signing secret
+     * @description Only this response contains the new secret. The old secret stays valid for 24 hours.
+     */
+    post: operations['renewWebhookSecret']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/test': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /** Send a `room-ledger.Test` event and return the result */
+    post: operations['testWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/forwards': {
     parameters: {
       query?: never
       header?: never
@@ -231,10 +559,10 @@ export interface paths {
       cookie?: never
     }
     /**
-     * What broadcasts came to together, by owner, by day or by room
-     * @description Time is counted where it passed, and for whoever owned the room then; the totals of the vendor where a broadcast ended, and for the account that owned it longest.
+     * List the backends that callbacks are forwarded to, with their backlog
+     * @description The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string.
      */
-    get: operations['sumBroadcasts']
+    get: operations['listForwards']
     put?: never
     post?: never
     delete?: never
@@ -243,74 +571,20 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/v1/search': {
+  '/v1/forwards/{name}/skip': {
     parameters: {
       query?: never
       header?: never
       path?: never
       cookie?: never
     }
+    get?: never
+    put?: never
     /**
-     * Rooms, accounts and operations by what somebody remembers of them
-     * @description Made for suggestions while typing. What the text names exactly comes first, then rooms that are active.
+     * Skip a callback that a backend keeps rejecting
+     * @description All earlier callbacks of the same room are skipped too.
      */
-    get: operations['search']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/operations': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Operations, newest first */
-    get: operations['listOperations']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/operations/{operationId}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** An operation and what became of it */
-    get: operations['getOperation']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/accounts/{account}/ownerships': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Rooms that an account owns or owned
-     * @description By since, newest first. With at: those that it owned then. With at or knownAt: by room id, and a page may end before its limit, even without items; nextCursor null is the end.
-     */
-    get: operations['listOwnerships']
-    put?: never
-    post?: never
+    post: operations['skipCallback']
     delete?: never
     options?: never
     head?: never
@@ -325,8 +599,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Events as CloudEvents, in recorded order
-     * @description Go on with `cursor`, also where `events` is empty: it may have moved on past what the filter leaves out.
+     * List events as CloudEvents, in recorded order
+     * @description Continue from `cursor` even if `events` is empty, because the cursor may have advanced past filtered-out events.
      */
     get: operations['listEvents']
     put?: never
@@ -345,8 +619,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Events as they are recorded
-     * @description `Last-Event-ID`, or `lastEventId` in the query, goes before `after`.
+     * Stream events as they are recorded
+     * @description The `Last-Event-ID` header and the `lastEventId` parameter take precedence over `after`.
      */
     get: operations['streamEvents']
     put?: never
@@ -365,8 +639,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Named consumers of this credential, by name, and how far behind each is
-     * @description With the scope `admin`: those of all. `lag` is exact for those that are near the end of the feed; with `lagIsAtLeast` there may be more.
+     * List this credential's consumers and their lag, sorted by name
+     * @description With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, it is a lower bound.
      */
     get: operations['listConsumers']
     put?: never
@@ -385,19 +659,19 @@ export interface paths {
       cookie?: never
     }
     /**
-     * A consumer, how far it is, and what waits for it
-     * @description `position`: what is acknowledged. `delivered`: how far it was given events. `lag`: events behind `position`, of its types, up to 10,000; `lagIsAtLeast`: there may be more. `oldestWaiting`: when the first of them was recorded.
+     * Get a consumer with its position and lag
+     * @description `position` is the last acknowledged cursor, and `delivered` is the last cursor sent to the consumer. `lag` counts the events of its types after `position`, up to 10,000. If `lagIsAtLeast` is set, there may be more. `oldestWaiting` is when the first of those events was recorded.
      */
     get: operations['getConsumer']
     /**
      * Register a consumer
-     * @description 201 for a new one; 200, and nothing changes, where it is there with the same settings; 409 where they differ.
+     * @description Returns 201 for a new consumer. If the consumer exists, nothing changes: the response is 200 if the settings are the same, and 409 if they differ.
      */
     put: operations['registerConsumer']
     post?: never
     /**
-     * Remove a consumer
-     * @description A later consumer of that name begins at its own `from`.
+     * Delete a consumer
+     * @description A new consumer with the same name starts at its own `from`.
      */
     delete: operations['deleteConsumer']
     options?: never
@@ -413,8 +687,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Events behind what is acknowledged, as CloudEvents, in recorded order
-     * @description The same events again until they are acknowledged with the `cursor` of the page, also where `events` is empty.
+     * Read unacknowledged events as CloudEvents, in recorded order
+     * @description The same events are returned until you acknowledge the page's `cursor`. Acknowledge it even if `events` is empty.
      */
     get: operations['readConsumerEvents']
     put?: never
@@ -435,8 +709,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * Say that all up to an event is done with
-     * @description Said again it changes nothing. It goes forward only, and no further than what was given out.
+     * Acknowledge events up to a cursor
+     * @description Repeating the request changes nothing. The position moves only forward, and never past the last delivered event.
      */
     post: operations['acknowledgeEvents']
     delete?: never
@@ -455,8 +729,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * Set a consumer to another place, forward or back
-     * @description What follows is given out again. What was given out before can no longer be acknowledged: 409.
+     * Move a consumer forward or backward
+     * @description Events after the new position are delivered again. Acknowledging a delivery from before the move returns 409.
      */
     post: operations['seekConsumer']
     delete?: never
@@ -472,7 +746,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** The description of the feed (AsyncAPI 3.0) */
+    /** Get the AsyncAPI 3.0 description of the feed */
     get: operations['getFeedDescription']
     put?: never
     post?: never
@@ -489,7 +763,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Types of events, with the address of the schema of each */
+    /** List the event types and the URLs of their schemas */
     get: operations['listSchemas']
     put?: never
     post?: never
@@ -506,7 +780,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** The JSON Schema of the data of a type of event */
+    /** Get the JSON Schema of the `data` of an event type */
     get: operations['getSchema']
     put?: never
     post?: never
@@ -516,7 +790,7 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/v1/webhooks': {
+  '/v1/broadcasts': {
     parameters: {
       query?: never
       header?: never
@@ -524,10 +798,10 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Webhooks of this credential, by name
-     * @description With the scope `admin`: all webhooks.
+     * List broadcasts with their duration, their owners, and the vendor's totals
+     * @description `seconds` is null while a broadcast is live, and if its start or end is known only within bounds.
      */
-    get: operations['listWebhooks']
+    get: operations['listBroadcasts']
     put?: never
     post?: never
     delete?: never
@@ -536,151 +810,7 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/v1/webhooks/{name}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** A webhook: its state, what waits for it, and its last answers */
-    get: operations['getWebhook']
-    /**
-     * Create a webhook
-     * @description 201 for a new one, with its `secret`, which is not shown again. 200 if it exists with the same settings: nothing changes. 409 if it exists with others. Events come as `application/cloudevents+json`, which `express.json()` skips.
-     */
-    put: operations['setWebhook']
-    post?: never
-    /**
-     * Delete a webhook
-     * @description A new one of that name begins at its own `from`.
-     */
-    delete: operations['deleteWebhook']
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/attempts': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** The last attempts to deliver, newest first */
-    get: operations['listWebhookAttempts']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/pause': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Pause deliveries until it is resumed; no event is lost */
-    post: operations['pauseWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/resume': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Resume a paused or failed webhook; what waits is tried at once */
-    post: operations['resumeWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/seek': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Continue from another place, later or earlier */
-    post: operations['seekWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/skip': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Skip an event that is never taken, and all earlier ones of its room */
-    post: operations['skipEvent']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/secret': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Create a new secret, shown only here; the old one stays valid for 24 hours */
-    post: operations['renewWebhookSecret']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/webhooks/{name}/test': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Send an event of the type `room-ledger.Test`, and show the result */
-    post: operations['testWebhook']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/forwards': {
+  '/v1/broadcasts/summary': {
     parameters: {
       query?: never
       header?: never
@@ -688,29 +818,12 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Backends that callbacks are forwarded to, and what waits for each
-     * @description Those in LIVE_CALLBACK_FORWARD_URL. Addresses are shown without their query.
+     * Summarize broadcasts by owner, day, or room
+     * @description Time counts for the day on which it passed and for the account that owned the room then. The vendor's totals count for the day on which the broadcast ended and for its longest owner.
      */
-    get: operations['listForwards']
+    get: operations['sumBroadcasts']
     put?: never
     post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/forwards/{name}/skip': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /** Skip a callback that a backend never takes, and all earlier ones of its room */
-    post: operations['skipCallback']
     delete?: never
     options?: never
     head?: never
@@ -725,8 +838,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Signed checkpoints, the newest first
-     * @description `verifier`: where the program is that verifies an export, and its SHA-256 in hex.
+     * List signed checkpoints, newest first
+     * @description `verifier` gives the path of the program that verifies exports, and its SHA-256 hash in hex.
      */
     get: operations['listCheckpoints']
     put?: never
@@ -745,8 +858,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * The last checkpoint as a signed note (C2SP tlog-checkpoint)
-     * @description 409 when the log is not a continuation of what was signed before: then nothing is signed.
+     * Get the latest checkpoint as a signed note (C2SP tlog-checkpoint)
+     * @description The response is 409 if the log is not consistent with an earlier checkpoint. No checkpoints are signed in that state.
      */
     get: operations['getLatestCheckpoint']
     put?: never
@@ -764,7 +877,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Proof that an event is in the tree of so many events */
+    /** Prove that an event is in the Merkle tree of a given size */
     get: operations['proveInclusion']
     put?: never
     post?: never
@@ -781,7 +894,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Proof that the tree of `from` events is the beginning of the tree of `to` events */
+    /** Prove that the tree of size `from` is a prefix of the tree of size `to` */
     get: operations['proveConsistency']
     put?: never
     post?: never
@@ -799,8 +912,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Events with what proves them, as NDJSON or CSV
-     * @description Verified without the service by `room-ledger verify`. An NDJSON file without its last line was cut off.
+     * Export events with their proofs, as NDJSON or CSV
+     * @description `room-ledger verify` checks an export without the service. An NDJSON file that lacks its closing line is incomplete.
      */
     get: operations['exportEvents']
     put?: never
@@ -819,8 +932,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * An event as it is kept, with the callback that it came in
-     * @description Every event that is under the tree: of rooms, of callbacks in quarantine or kept, and of the access log.
+     * Get an event as it is stored, with the callback that reported it
+     * @description Works for every event in the Merkle tree: room events, quarantined and kept callbacks, and access log entries.
      */
     get: operations['getRecordedEvent']
     put?: never
@@ -839,8 +952,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Who owned a room at a time, as a sentence and with the events that say so
-     * @description As known now: the end of an owner's time is told also where it came after the time asked about. An unknown room is an answer, not an error.
+     * Find who owned a room at a point in time
+     * @description Returns the owner, a sentence that states the result, and the events that support it. The result uses everything known now, so it includes the end of the ownership even if that came after `at`. An unknown room gets a normal response, not an error.
      */
     get: operations['findOwner']
     put?: never
@@ -858,7 +971,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** A room's owner trail as a page to be printed, with the checkpoint it was made at */
+    /** Get a room's owner trail as a printable page, with a checkpoint that covers it */
     get: operations['getReport']
     put?: never
     post?: never
@@ -875,7 +988,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** The public key of the one that signs */
+    /** Get the public key that verifies new checkpoints */
     get: operations['getPublicKey']
     put?: never
     post?: never
@@ -893,8 +1006,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * All keys that have signed, the first one first
-     * @description `statement`: a note by the key before that vouches for this one; null for the first.
+     * List all keys that have signed checkpoints, oldest first
+     * @description `statement` is a note in which the previous key vouches for this key. It is null for the first key.
      */
     get: operations['listPublicKeys']
     put?: never
@@ -913,8 +1026,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Calls that needed audit:read or admin, newest first
-     * @description Each was written down before its answer left, or before it changed anything. One answer looks at 20,000 of them at the most: it may hold few items, or none, and still have a `nextCursor`. Go on until that is null.
+     * List requests that needed audit:read or admin, newest first
+     * @description Each request was recorded before its response was sent, or before it changed anything. One page scans at most 20,000 entries, so it may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.
      */
     get: operations['listAccesses']
     put?: never
@@ -933,8 +1046,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * What in the record needs an explanation, each with the ids of the events that show it
-     * @description The newest first, by `knownAt`; `total` counts all that match. With another `lateMs` than 60000 and no `roomId`, rooms are read one by one, by id: without `total`, and an answer may hold few items, or none, and still have a `nextCursor`. Go on until that is null.
+     * List anomalies, with the IDs of the events that show them
+     * @description An anomaly is something in the record that needs an explanation. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If `lateMs` is not 60000 and there is no `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.
      */
     get: operations['listAnomalies']
     put?: never
@@ -953,8 +1066,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * How many anomalies nobody has reviewed
-     * @description For a menu that shows the number: this call is not recorded in the access log.
+     * Count the anomalies that have no review
+     * @description Intended for a badge in a menu. This request is not recorded in the access log.
      */
     get: operations['countOpenAnomalies']
     put?: never
@@ -975,8 +1088,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * Write down one note for many anomalies
-     * @description As for one; all of them get it, or none. Sent again, it is there once.
+     * Review several anomalies with one note
+     * @description Works like reviewing a single anomaly. Either all anomalies get the note or none do. Repeating the request adds no duplicates.
      */
     post: operations['reviewAnomalies']
     delete?: never
@@ -995,8 +1108,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * Write down that an anomaly was looked at, and what was found
-     * @description The anomaly is named by its odd event, the last of its `eventIds`. The review is kept for good (`AnomalyReviewed` in the stream of the room), and the list of anomalies shows it.
+     * Review an anomaly
+     * @description Records that the anomaly was investigated, and what was found. Identify the anomaly by the last of its `eventIds`. The review is stored permanently as `AnomalyReviewed` in the room's stream, and appears in the list of anomalies.
      */
     post: operations['reviewAnomaly']
     delete?: never
@@ -1012,7 +1125,10 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** The program that verifies an export: one file that needs nothing but Node 20 or later */
+    /**
+     * Download the program that verifies exports
+     * @description A single file that needs only Node 20 or later.
+     */
     get: operations['getVerifyProgram']
     put?: never
     post?: never
@@ -1029,8 +1145,52 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** The page that verifies an export: one file that opens from the disk in any browser, without a network */
+    /**
+     * Download the page that verifies exports
+     * @description A single file that opens from disk in any browser and needs no network.
+     */
     get: operations['getVerifyPage']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/erasures': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List erasures, newest first
+     * @description Each item says when and why an account was erased, and who requested it. It never names the erased account.
+     */
+    get: operations['listErasures']
+    put?: never
+    /**
+     * Erase an account
+     * @description Once the response is sent, `erased:N` replaces the account everywhere. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. After a 503, the erasure may have begun: it then resumes by itself, and repeating the request continues it.
+     */
+    post: operations['eraseAccount']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/erasures/{erasureId}': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** Get an erasure and its remaining steps */
+    get: operations['getErasure']
     put?: never
     post?: never
     delete?: never
@@ -1047,8 +1207,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * How the service is: store, what is computed from it, vendor, audit, readers
-     * @description Of the instance that answers. `checklist`: what a service for real rooms should have, as far as the service can know it; each item that is not `ok` says what to do.
+     * Get the status of the store, read models, vendor, audit log, and subscribers
+     * @description Describes the instance that responds. `checklist` lists the production requirements that the service can check. Each item that is not `ok` says what to do.
      */
     get: operations['getStatus']
     put?: never
@@ -1067,8 +1227,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * The API keys: what each may do, and when it was last used
-     * @description `lastUsedAt` is what this instance has seen since its start: null says nothing of others, or of before. The keys are those of API_KEYS_FILE; of their secrets nothing is shown.
+     * List API keys with their scopes and last use
+     * @description Lists the keys in `API_KEYS_FILE`, without any part of their secrets. `lastUsedAt` covers only this instance since it started, so null does not mean that a key is unused.
      */
     get: operations['listKeys']
     put?: never
@@ -1086,104 +1246,8 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** State and lag of the projections */
+    /** List the projections with their state and lag */
     get: operations['listProjections']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/vendor/rooms': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** The vendor's public rooms, page by page as the vendor lists them; nothing is recorded */
-    get: operations['listVendorRooms']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/rooms/{roomId}/reconcile': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    get?: never
-    put?: never
-    /**
-     * Ask the vendor about a room now; adopts one that the ledger has never heard of
-     * @description The room as it is then, and under `reconciliation` what the look brought: adopted, changed or unchanged, and the new facts.
-     */
-    post: operations['reconcileRoom']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/drift': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /**
-     * Whether the walk for drift is held because too many rooms are missing at the vendor
-     * @description `state`: running, held, or accepted (an administrator has accepted, and the rooms are being recorded). `hold`: what the latest hold was about, with all rooms that are missing (5,000 at the most). `decision`: what was said to it. `remaining`: how many of these rooms are not recorded as gone.
-     */
-    get: operations['getDrift']
-    put?: never
-    /** Say whether the rooms that are missing at the vendor are gone */
-    post: operations['decideDrift']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/erasures': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** The erasures so far, the newest first: what, when, why and by whom, never who */
-    get: operations['listErasures']
-    put?: never
-    /**
-     * Erase an account from all that was recorded
-     * @description From the answer on, `erased:N` stands in its place everywhere. `done`: nothing of it is left on the disk. `remaining`: what a person still has to do. After a 503, the erasure may have begun: it then resumes by itself, and repeating the request continues it.
-     */
-    post: operations['eraseAccount']
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/v1/erasures/{erasureId}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** One erasure, and what is left to do */
-    get: operations['getErasure']
     put?: never
     post?: never
     delete?: never
@@ -1243,40 +1307,6 @@ export interface paths {
     patch?: never
     trace?: never
   }
-  '/problems': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** Types of problems */
-    get: operations['listProblemTypes']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
-  '/problems/{slug}': {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    /** What a type of problem means; a page for browsers */
-    get: operations['getProblemType']
-    put?: never
-    post?: never
-    delete?: never
-    options?: never
-    head?: never
-    patch?: never
-    trace?: never
-  }
   '/session': {
     parameters: {
       query?: never
@@ -1284,12 +1314,12 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Who has signed in to the console, by the cookie of the session */
+    /** Get the current console session */
     get: operations['getSession']
     put?: never
     /**
-     * Sign in: begins a session of at most 12 hours
-     * @description Takes either `apiKey` or `token`. The cookie counts like that credential wherever no `Authorization` is sent; what changes something must come from a page of this service (`Origin`, or `Sec-Fetch-Site`).
+     * Sign in for up to 12 hours
+     * @description Send either `apiKey` or `token`. The session cookie then acts as that credential in requests without an `Authorization` header. Writes must come from the same origin, as shown by `Origin` or `Sec-Fetch-Site`.
      */
     post: operations['signIn']
     /** Sign out */
@@ -1324,11 +1354,11 @@ export type webhooks = Record<string, never>
 export interface components {
   schemas: {
     CreateRoomBody: {
-      /** @description Room id. At most 48 bytes. */
+      /** @description The room ID. At most 48 bytes. */
       roomId: string
-      /** @description The vendor's seat template, e.g. VideoDynamicGrid9Seats. At most 64 bytes. */
+      /** @description The vendor's seat template, such as VideoDynamicGrid9Seats. At most 64 bytes. */
       seatTemplate: string
-      /** @description Owner account; default: the admin account. At most 32 bytes. */
+      /** @description The owner's account. Defaults to the admin account. At most 32 bytes. */
       owner?: string
       /** @description Number of seats for the AudioSalon and Karaoke templates. A video template may override it. */
       maxSeatCount?: number
@@ -1336,61 +1366,73 @@ export interface components {
       isUnlimitedRoomEnabled?: boolean
       /** @description Whether the vendor records the room. Takes effect only if isUnlimitedRoomEnabled is true. If omitted, the recording setting in the vendor's console applies. */
       isCloudRecordEnabled?: boolean
-      /** @description Name of the room. At most 100 bytes. */
+      /** @description The name of the room. At most 100 bytes. */
       roomName?: string
-      /** @description How many members fit in */
+      /** @description The maximum number of members. */
       maxMemberCount?: number
-      /** @description Silences all but the owner and the admins */
+      /** @description Mutes chat for everyone except the owner and the admins. */
       isMessageDisabled?: boolean
-      /** @description Address of the cover picture. At most 200 bytes. */
+      /** @description The URL of the cover image. At most 200 bytes. */
       coverUrl?: string
-      /** @description Tags: at most 3 integers. */
+      /** @description Up to 3 integer tags. */
       category?: number[]
-      /** @description A status of your own */
+      /** @description A status code that your application defines. */
       activityStatus?: number
-      /** @description Listed for everybody */
+      /** @description Whether the room appears in the public room list. */
       isPublicVisible?: boolean
       /**
-       * @description How a seat is taken
+       * @description Whether members can take a seat freely or must apply for it.
        * @enum {string}
        */
       takeSeatMode?: 'FreeToTake' | 'ApplyToTake'
-      /** @description Why; kept for the audit. At most 500 characters. */
+      /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
       reason?: string
     }
     UpdateRoomBody: {
-      /** @description Name of the room. At most 100 bytes. */
+      /** @description The name of the room. At most 100 bytes. */
       roomName?: string
-      /** @description How many members fit in */
+      /** @description The maximum number of members. */
       maxMemberCount?: number
-      /** @description Silences all but the owner and the admins */
+      /** @description Mutes chat for everyone except the owner and the admins. */
       isMessageDisabled?: boolean
-      /** @description Address of the cover picture. At most 200 bytes. */
+      /** @description The URL of the cover image. At most 200 bytes. */
       coverUrl?: string
-      /** @description Tags: at most 3 integers. */
+      /** @description Up to 3 integer tags. */
       category?: number[]
-      /** @description A status of your own */
+      /** @description A status code that your application defines. */
       activityStatus?: number
-      /** @description Listed for everybody */
+      /** @description Whether the room appears in the public room list. */
       isPublicVisible?: boolean
       /**
-       * @description How a seat is taken
+       * @description Whether members can take a seat freely or must apply for it.
        * @enum {string}
        */
       takeSeatMode?: 'FreeToTake' | 'ApplyToTake'
-      /** @description Notice to the audience. At most 100 bytes. */
+      /** @description An announcement for the audience. At most 100 bytes. */
       notice?: string
-      /** @description Why; kept for the audit. At most 500 characters. */
+      /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
       reason?: string
     }
     ChangeOwnerBody: {
-      /** @description Why; kept for the audit. At most 500 characters. */
+      /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
       reason?: string
-      /** @description Account of the new owner. At most 32 bytes. */
+      /** @description The new owner's account. At most 32 bytes. */
       newOwner: string
     }
+    DriftBody: {
+      /**
+       * @description `accept` confirms that the rooms in `hold` are gone. Each one is checked again and recorded as destroyed if it is still missing. No other room is affected. `discard` says that they are not gone, and resets the count to 0.
+       * @enum {string}
+       */
+      decision: 'accept' | 'discard'
+      /**
+       * Format: date-time
+       * @description The `since` of the hold that this decision is for. It is rejected if that hold is no longer current. Default: the current hold.
+       */
+      since?: string
+    }
     ImportBody: {
-      /** @description Lines as in the file of `room-ledger import`, each as text. */
+      /** @description Lines in the format that `room-ledger import` reads, each as a string. */
       lines: string[]
       /**
        * @description The position of each line in its file. Identical before-hooks are duplicates only at the same position, so send this when a file takes several requests. Default: 1, 2, and so on.
@@ -1400,45 +1442,22 @@ export interface components {
        */
       lineNumbers?: number[]
     }
-    ConsumerBody: {
-      /** @description Where it begins: `start`, `now` (what comes after this request), behind the event of a cursor, or at a time. */
-      from: string
-      /** @description Types of event. Default: all. */
-      types?: (
-        | 'RoomCreated'
-        | 'RoomUpdated'
-        | 'OwnerChanged'
-        | 'RoomDestroyed'
-        | 'RoomMetadataSet'
-        | 'RoomMetadataDeleted'
-        | 'RoomAdminsChanged'
-        | 'RoomObserved'
-        | 'RoomCreationRequested'
-        | 'RoomUpdateRequested'
-        | 'OwnerChangeRequested'
-        | 'RoomDestructionRequested'
-        | 'RequestAccepted'
-        | 'RequestRejected'
-        | 'RequestUnresolved'
-        | 'SubjectErased'
-      )[]
-    }
-    AckBody: {
-      /** @description `cursor` of a page, or of an event, that the consumer was given. */
-      cursor: string
-    }
     SeekBody: {
-      /** @description `start`, `now`, a cursor, or a time: from the first event that was recorded then or later. */
+      /** @description `start`, `now`, a cursor, or a time. A time selects the events recorded at or after it. */
       to: string
     }
+    AckBody: {
+      /** @description The `cursor` of a page or event that the consumer has received. */
+      cursor: string
+    }
     SecretBody: {
-      /** @description As in `PUT`. Default: a new one. */
+      /** @description The new signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. */
       secret?: string
     }
     WebhookBody: {
-      /** @description Where events are sent: an https:// address. */
+      /** @description The https:// URL that receives the events. */
       url: string
-      /** @description Types of event. Default: all. */
+      /** @description Event types to send. Default: all. */
       types?: (
         | 'RoomCreated'
         | 'RoomUpdated'
@@ -1457,25 +1476,48 @@ export interface components {
         | 'RequestUnresolved'
         | 'SubjectErased'
       )[]
-      /** @description Only events of this room. At most 48 bytes. */
+      /** @description Send only events of this room. At most 48 bytes. */
       roomId?: string
-      /** @description Where it begins: `start`, `now`, after the event of a cursor, or at a time. */
+      /** @description Where deliveries start: `start`, `now`, after a cursor, or at a time. */
       from: string
-      /** @description Maximum events in one delivery, 1 to 500. Default: a single event, not in a list */
+      /** @description Maximum number of events per delivery, from 1 to 500. By default, each delivery is one event rather than an array. */
       batch?: number
-      /** @description Signs the deliveries: `whsec_` and 24 to 64 bytes in base64. Default: a new one. The answer shows it this once. */
+      /** @description The signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. It is returned only once. */
       secret?: string
     }
     SkipBody: {
-      /** @description The callback that is never taken, as `next` names it. `now`: all that wait. */
+      /** @description The callback to skip, as shown in `next`. Use `now` to skip all pending callbacks. */
       callback: string
     }
+    ConsumerBody: {
+      /** @description Where the consumer starts: `start`, `now` (after this request), after a cursor, or at a time. */
+      from: string
+      /** @description Event types to receive. Default: all. */
+      types?: (
+        | 'RoomCreated'
+        | 'RoomUpdated'
+        | 'OwnerChanged'
+        | 'RoomDestroyed'
+        | 'RoomMetadataSet'
+        | 'RoomMetadataDeleted'
+        | 'RoomAdminsChanged'
+        | 'RoomObserved'
+        | 'RoomCreationRequested'
+        | 'RoomUpdateRequested'
+        | 'OwnerChangeRequested'
+        | 'RoomDestructionRequested'
+        | 'RequestAccepted'
+        | 'RequestRejected'
+        | 'RequestUnresolved'
+        | 'SubjectErased'
+      )[]
+    }
     ReviewsBody: {
-      /** @description What was found. At most 500 characters. */
+      /** @description What the reviewer found. At most 500 characters. */
       note: string
-      /** @description The odd events of the anomalies: the last of their `eventIds`. Up to 100. */
+      /** @description The anomalies to review, each identified by the last of its `eventIds`. Up to 100. */
       eventIds: string[]
-      /** @description Kinds of the anomalies, where an event shows others too; default: all of them. */
+      /** @description The kinds of anomaly to review, if an event shows several. Default: all of them. */
       kinds?: (
         | 'owner-change-unreported'
         | 'owner-gap'
@@ -1489,10 +1531,10 @@ export interface components {
       )[]
     }
     ReviewBody: {
-      /** @description What was found. At most 500 characters. */
+      /** @description What the reviewer found. At most 500 characters. */
       note: string
       /**
-       * @description Kind of the anomaly, where the event shows several; default: all of them.
+       * @description The kind of anomaly to review, if the event shows several. Default: all of them.
        * @enum {string}
        */
       kind?:
@@ -1506,34 +1548,185 @@ export interface components {
         | 'implausible-time'
         | 'events-missing'
     }
-    DriftBody: {
-      /**
-       * @description `accept`: the rooms in `hold` are gone. Each is looked at again and recorded where it still is missing; no other room is. `discard`: they are not. The count begins again at 0.
-       * @enum {string}
-       */
-      decision: 'accept' | 'discard'
-      /**
-       * Format: date-time
-       * @description `since` of the hold that is answered; default: the present one. Refused when other rooms are asked about by now.
-       */
-      since?: string
-    }
     ErasureBody: {
-      /** @description The account, as the vendor names it. At most 1024 bytes. */
+      /** @description The vendor account to erase. At most 1024 bytes. */
       account: string
-      /** @description Why it is erased. It is kept for good, so it must not hold the account. At most 1024 bytes. */
+      /** @description Why the account is erased. The reason is stored permanently, so it must not contain the account. At most 1024 bytes. */
       reason: string
     }
     SignInBody: {
       /** @description The secret of an API key. */
       apiKey?: string
-      /** @description An access token, in the place of an API key. */
+      /** @description An access token, instead of an API key. */
       token?: string
+    }
+    /** @description A call that was throttled, met a fault of the configuration, or got no clear answer. */
+    CallFailure: {
+      /** Format: date-time */
+      at: string
+      /** @description The vendor's API, e.g. `get_room_info`. */
+      command: string
+      /** @description In one stable word: `timeout`, `connection`, `http-502`, `throttled`, `configuration`, … */
+      cause: string
+      errorCode?: number
+    }
+    RetentionStatus: {
+      days: number
+      /** @description Rooms that ended before are emptied. */
+      before: string
+      /** @description How many were, since the service started. */
+      rooms: number
+    }
+    ReceivedCallback: {
+      /** Format: date-time */
+      at: string
+      command?: string
+      /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
+      sender: string
+    }
+    /** @description Changes that reconciliation checks found and that no callback reported. */
+    UnreportedChanges: {
+      lastHour: number
+      /** Format: date-time */
+      lastFoundAt: string | null
+      /** @description True if such a change was found in the last hour, or if no callback has arrived since the most recent one. */
+      callbacksMissing: boolean
+    }
+    ChecklistItem: {
+      /** @description A stable name, e.g. `callbacks-signed`. */
+      id: string
+      ok: boolean
+      /** @description The remedy, or the reason. */
+      detail?: string
+    }
+    /** @description The status of one instance. Figures that count from a start refer to the start of that instance. */
+    ServiceStatus: {
+      version: string
+      nodeVersion: string
+      /** Format: date-time */
+      startedAt: string
+      store: {
+        /** @enum {string} */
+        kind: 'sqlite' | 'eventstoredb'
+        ok: boolean
+        /** @description The size of the SQLite file in bytes. Null on EventStoreDB. */
+        size: number | null
+      }
+      projections: {
+        name: string
+        /** @enum {string} */
+        status: 'Running' | 'Stopped' | 'Faulted'
+        stateReason: string | null
+        lag: number
+        rebuilding: boolean
+      }[]
+      /** @description The room index. The lag is in events on SQLite and in bytes on EventStoreDB. */
+      directory: {
+        lag: number
+        rebuilding: boolean
+      }
+      /** @description The Merkle tree. The lag has the same unit as that of the room index. */
+      tree: {
+        lag: number
+        rebuilding: boolean
+      }
+      vendor: {
+        sandbox: boolean
+        reachable: boolean
+        /**
+         * @description The circuit breaker. While it is `open`, no calls are made. While it is `probing`, one call tests whether the vendor is back.
+         * @enum {string}
+         */
+        breaker: 'closed' | 'open' | 'probing'
+        /** @description Calls that are waiting for the rate limiter. */
+        queued: number
+        inFlight: number
+        /** @description The last call that was throttled, failed because of the configuration, or had an unknown outcome. */
+        lastFailure: null | components['schemas']['CallFailure']
+      }
+      /** @enum {string} */
+      drift: 'running' | 'held' | 'accepted'
+      /** @description `refused` says why this instance is not signing checkpoints, or is null if it is. */
+      checkpoint: {
+        last: {
+          size: number
+          /** Format: date-time */
+          signedAt: string
+          ageSeconds: number
+        } | null
+        refused: string | null
+      }
+      /** @description The destination of checkpoint copies. `reachedAt` is when it last had all checkpoints. */
+      sink: {
+        set: boolean
+        /** Format: date-time */
+        reachedAt: string | null
+        failure: string | null
+      }
+      /** @description Named consumers. A lag is counted up to 10,000 events. */
+      consumers: {
+        count: number
+        greatestLag: number
+      }
+      /** @description Webhooks by state. `failing` webhooks are being retried, and `failed` ones have been given up on. `notTaken` lists both kinds, with the time since which their oldest event has been waiting. */
+      deliveries: {
+        notTaken: {
+          name: string
+          /** @enum {string} */
+          state: 'failing' | 'failed'
+          /** Format: date-time */
+          since: string | null
+        }[]
+        active: number
+        failing: number
+        paused: number
+        failed: number
+      }
+      /** @description Forward targets. `behind` counts the targets for which a callback has been waiting for more than a minute. */
+      forwards: {
+        backends: number
+        behind: number
+      }
+      /** @description Rooms that ended more than `days` days ago are emptied. Null if rooms are kept permanently. */
+      retention: null | components['schemas']['RetentionStatus']
+      callbacks: {
+        lastReceived: null | components['schemas']['ReceivedCallback']
+        unreportedChanges: components['schemas']['UnreportedChanges']
+      }
+      /** @description The production checklist. */
+      checklist: components['schemas']['ChecklistItem'][]
+    }
+    /** @description An API key as administrators see it. */
+    KnownKey: {
+      id: string
+      scopes: ('rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'admin' | 'metrics:read')[]
+      mayActFor: boolean
+      /**
+       * Format: date-time
+       * @description By this instance, since its start; null: not yet.
+       */
+      lastUsedAt: string | null
+    }
+    ProjectionsItem: {
+      position: string
+      head: string
+      lag: number
+      name: string
+      /** @enum {string} */
+      status: 'Running' | 'Stopped' | 'Faulted'
+      /** @description Why it is faulted, or what it waits for; `null` when there is nothing to say. */
+      stateReason: string | null
+      caughtUp: boolean
+      /** @description How often it was rebuilt: 1 for the first run. */
+      epoch: number
+      version: number
+      /** @description Events handed to a handler in this epoch. */
+      eventsProcessed: number
     }
     /** @description The requester of a command: a credential, and the person it says it acts for. */
     Requester: {
       /** @enum {string} */
-      kind: 'apiKey' | 'oidc'
+      kind: 'oidc' | 'apiKey'
       id: string
       onBehalfOf?: string
     }
@@ -1567,7 +1760,7 @@ export interface components {
       }
       requestedBy: {
         /** @enum {string} */
-        kind: 'apiKey' | 'oidc'
+        kind: 'oidc' | 'apiKey'
         id: string
         onBehalfOf?: string
       }
@@ -1805,25 +1998,90 @@ export interface components {
           /** Format: date-time */
           knownAt: string
         }
-    /** @description How many anomalies nobody has written a review for. */
+    /** @description The number of anomalies that have no review. */
     OpenAnomalies: {
       open: number
     }
     ListedCheckpoint: {
-      note: string
+      /** @description The number of events that the checkpoint covers. */
+      size: number
+      /** @description The root hash of the Merkle tree, in base64. */
       root: string
       /** Format: date-time */
       createdAt: string
-      size: number
+      /** @description The checkpoint as a signed note. */
+      note: string
     }
-    /** @description `verifier`: what an export is verified with; the hash (hex) is that of the file in the repository of this version. */
     CheckpointsPage: {
+      /** @description The program that verifies exports. `sha256` is in hex, and matches the file in the repository at this version. */
       verifier: {
         path: string
         sha256: string
       }
       items: components['schemas']['ListedCheckpoint'][]
       nextCursor: string | null
+    }
+    KnownThen: {
+      /** @description Null if the owner is not known, or if the room had no owner. */
+      owner: string | null
+      /** @description Possible owners. The list is never complete, because if one change went unreported, several may have. */
+      candidates?: string[]
+      sentence: string
+    }
+    /** @description The owner of a room at a point in time. `since` and `until` span the whole ownership, as it is known now. */
+    OwnerAtTime: {
+      roomId: string
+      /** Format: date-time */
+      at: string
+      /** @description The IDs of the events that the result is based on. */
+      evidence: string[]
+      /** @description What the ledger would have reported at `knownAt`, which defaults to `at`. */
+      knownThen: components['schemas']['KnownThen']
+      /** @description Null if the owner is not known, or if the room had no owner. */
+      owner: string | null
+      /** @description Possible owners. The list is never complete, because if one change went unreported, several may have. */
+      candidates?: string[]
+      sentence: string
+      /** Format: date-time */
+      since: string | null
+      sinceWithin?: components['schemas']['Within']
+      /** Format: date-time */
+      until: string | null
+      untilWithin?: components['schemas']['Within']
+    }
+    /** @description An RFC 6962 inclusion proof. Hashes are in base64. */
+    InclusionProof: {
+      eventId: string
+      /** @description The zero-based index of the event in the log. */
+      index: number
+      size: number
+      leafHash: string
+      proof: string[]
+      root: string
+      /** @description The signed note for this size, or null if no checkpoint of this size was signed. */
+      checkpoint: string | null
+    }
+    /** @description An RFC 6962 consistency proof. Hashes are in base64. */
+    ConsistencyProof: {
+      /** @description The size of the earlier tree. */
+      from: number
+      /** @description The size of the later tree. */
+      to: number
+      fromRoot: string
+      toRoot: string
+      proof: string[]
+    }
+    PublicKeysItem: {
+      keyId: string
+      /** @description The verifier key of C2SP signed notes. */
+      vkey: string
+      pem: string
+      /** Format: date-time */
+      adoptedAt: string
+      /** @description True for the key that signs new checkpoints. */
+      current: boolean
+      /** @description A note in which the previous key vouches for this key. Null for the first key. */
+      statement: string | null
     }
     JsonObject: {
       [key: string]: unknown
@@ -1861,9 +2119,9 @@ export interface components {
     KeptEvent: {
       /** Format: date-time */
       recordedAt: string
-      /** @description For `minPosition`. */
+      /** @description Can be passed as `minPosition`. */
       position: string
-      /** @description As in an export: the event without its salt. */
+      /** @description The event without its salt, as it appears in an export. */
       content: {
         id: string
         stream: string
@@ -1872,70 +2130,122 @@ export interface components {
         data: components['schemas']['JsonObject']
         metadata: components['schemas']['JsonObject']
       }
-      /** @description The callback that it came in, which is in `content.metadata` too; null: it came in none. */
+      /** @description The callback that reported the event, or null if there was none. It also appears in `content.metadata`. */
       callback: null | components['schemas']['CallbackEvidence']
     }
-    KnownThen: {
-      /** @description `null`: not known, or the room had none. */
-      owner: string | null
-      /** @description Possible owners. Never complete: where one change was not reported, there may have been several. */
-      candidates?: string[]
-      sentence: string
+    /** @description Who is signed in to the console. */
+    SessionState: {
+      sandbox: boolean
+      /** @description Whether users can sign in through an OIDC issuer. */
+      oidc: boolean
+      user: {
+        /** @enum {string} */
+        kind: 'oidc' | 'apiKey'
+        id: string
+        scopes: string[]
+        mayActFor: boolean
+        /** Format: date-time */
+        expiresAt: string
+      } | null
+      /** @description Null unless a user is signed in. */
+      service: {
+        version: string
+        sdkAppId: number
+        /** @enum {string} */
+        store: 'sqlite' | 'eventstoredb'
+        publicUrl: string
+      } | null
     }
-    /** @description The owner of a room at a time. `since` and `until` are those of the owner's whole time, as known now. */
-    OwnerAtTime: {
-      roomId: string
-      /** Format: date-time */
-      at: string
-      /** @description Ids of the events that the answer rests on. */
-      evidence: string[]
-      /** @description The answer that the ledger would have given at that time, or at `knownAt`. */
-      knownThen: components['schemas']['KnownThen']
-      /** @description `null`: not known, or the room had none. */
-      owner: string | null
-      /** @description Possible owners. Never complete: where one change was not reported, there may have been several. */
-      candidates?: string[]
-      sentence: string
-      /** Format: date-time */
+    /** @description A stretch of a broadcast with one owner. `account: null`: nobody knows who it was. */
+    OwnerTime: {
+      account: string | null
+      /**
+       * Format: date-time
+       * @description `null`: before the first that was heard of the room.
+       */
       since: string | null
-      sinceWithin?: components['schemas']['Within']
-      /** Format: date-time */
+      /**
+       * Format: date-time
+       * @description `null`: still, or until the end that nobody saw.
+       */
       until: string | null
-      untilWithin?: components['schemas']['Within']
+      /** @description `null` where one of them is. */
+      seconds: number | null
     }
-    /** @description Hashes are base64, as in RFC 6962. */
-    InclusionProof: {
-      /** @description Place of the event in the log: 0, 1, 2, … */
-      index: number
-      size: number
-      proof: string[]
-      /** @description The signed note of that size; null where none was signed for it. */
-      checkpoint: string | null
-      eventId: string
-      root: string
-      leafHash: string
+    Statistics: {
+      totalViewers?: number
+      totalGiftsSent?: number
+      totalGiftCoins?: number
+      totalUniqueGiftSenders?: number
+      totalLikesReceived?: number
     }
-    ConsistencyProof: {
-      proof: string[]
-      fromRoot: string
-      toRoot: string
-      from: number
-      to: number
-    }
-    PublicKeysItem: {
-      keyId: string
-      vkey: string
-      pem: string
+    Broadcast: {
+      roomId: string
+      life: number
+      /** @description The last name that was heard of. */
+      roomName: string | null
+      /** @enum {string} */
+      status: 'live' | 'ended'
       /** Format: date-time */
-      adoptedAt: string
-      current: boolean
-      statement: string | null
+      startedAt: string | null
+      startedWithin?: components['schemas']['Within']
+      /** Format: date-time */
+      endedAt: string | null
+      endedWithin?: components['schemas']['Within']
+      /** @description `null` while it is live, and where the start or the end is only known within bounds. */
+      seconds: number | null
+      /** @description The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. */
+      secondsAtLeast: number
+      /** @description As the vendor sent it; `Superseded`: the destroy was lost, and the room id was used again; `null`: nobody said. */
+      cause: string | null
+      owners: components['schemas']['OwnerTime'][]
+      statistics: null | components['schemas']['Statistics']
+      /** @enum {string|null} */
+      statisticsSource: 'callback' | 'command' | null
+      /** @description Its start, its end or one of its owners is only known within bounds. */
+      uncertain: boolean
+      /**
+       * Format: date-time
+       * @description When something was last recorded that this row may depend on.
+       */
+      recordedAt: string
     }
-    /** @description The callbacks of one minute. */
+    BroadcastsPage: {
+      items: components['schemas']['Broadcast'][]
+      nextCursor: string | null
+      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
+      /** @description Present with `recordedSince`. Pass the value from the first page as the next poll's `recordedSince`, and no change is missed. */
+      recordedUntil?: string
+    }
+    /** @description The totals of some broadcasts. */
+    BroadcastSum: {
+      /** @description The account, the room id or the day; `null`: time of which nobody knows the owner. */
+      key: string | null
+      broadcasts: number
+      /** @description The certain part of their time. */
+      seconds: number
+      viewers: number
+      giftsSent: number
+      giftCoins: number
+      giftSenders: number
+      likes: number
+      /** @description Of those that ended: so many without totals of the vendor. */
+      withoutStatistics: number
+      /** @description So many of which a time or an owner is only known within bounds. */
+      uncertain: number
+    }
+    Summary: {
+      items: components['schemas']['BroadcastSum'][]
+      nextCursor: string | null
+      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
+    }
+    /** @description The callbacks that arrived in one minute. */
     Minute: {
       /**
        * Format: date-time
-       * @description Its begin.
+       * @description The start of the minute.
        */
       at: string
       results: {
@@ -1943,31 +2253,16 @@ export interface components {
       }
       maxDelayMs: number | null
     }
-    /** @description A callback whose sender was checked. It names no room and no account: the file outlives what is erased. */
+    /** @description A callback from a verified sender. It has no room or account, because erasures do not cover the file that stores it. */
     Arrival: {
       /** Format: date-time */
       at: string
       command: string | null
-      /** @description Address of the client, determined with `TRUSTED_PROXIES`. */
+      /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
       result: string
-      /** @description From the vendor's time of the fact to the receipt; null where the callback brought no new fact, or no time. */
+      /** @description Time from the vendor's event time to receipt. Null if the callback had no new fact or no event time. */
       delayMs: number | null
-    }
-    ReceivedCallback: {
-      /** Format: date-time */
-      at: string
-      command?: string
-      /** @description Address of the client, determined with `TRUSTED_PROXIES`. */
-      sender: string
-    }
-    /** @description Changes that only looks at the vendor found: the callbacks that should have reported them are missing. */
-    UnreportedChanges: {
-      lastHour: number
-      /** Format: date-time */
-      lastFoundAt: string | null
-      /** @description One was found within the hour, or no callback has come since the last one. */
-      callbacksMissing: boolean
     }
     RefusedCallback: {
       status: number
@@ -1975,17 +2270,17 @@ export interface components {
       /** Format: date-time */
       at: string
       command?: string
-      /** @description Address of the client, determined with `TRUSTED_PROXIES`. */
+      /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
     }
     CallbackReport: {
+      unreportedChanges: components['schemas']['UnreportedChanges']
       minutes: components['schemas']['Minute'][]
       recent: components['schemas']['Arrival'][]
       address: string
       /** Format: date-time */
       since: string
       lastReceived: null | components['schemas']['ReceivedCallback']
-      unreportedChanges: components['schemas']['UnreportedChanges']
       results: {
         [key: string]: number
       }
@@ -2008,7 +2303,7 @@ export interface components {
           }
         | {
             /** @enum {string} */
-            result: 'rejected' | 'quarantined'
+            result: 'quarantined' | 'rejected'
             why: string
           }
       )[]
@@ -2026,97 +2321,180 @@ export interface components {
       /** @enum {string} */
       result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
     }
-    /** @description The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
-    OperationParameters: {
-      owner?: string
-      newOwner?: string
-      /** @description Whether the vendor records the room. Only a create sets it, and the vendor never reports it. */
-      isCloudRecordEnabled?: boolean
-      roomName?: string
-      maxMemberCount?: number
-      isMessageDisabled?: boolean
-      coverUrl?: string
-      category?: number[]
-      activityStatus?: number
-      isPublicVisible?: boolean
-      takeSeatMode?: string
-      notice?: string
-      roomType?: string
-      seatTemplate?: string
-      isSeatEnabled?: boolean
-      maxSeatCount?: number
-      customInfo?: string
-      backgroundUrl?: string
-      isUnlimitedRoomEnabled?: boolean
+    ForwardsItem: {
+      name: string
+      /** @description Without its query. */
+      url: string
+      /** @description The next callback to pass on, where one is there; those of `waiting` come on their own. */
+      next: string | null
+      /** @description Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
+      waiting: {
+        stream: string
+        next: string | null
+        /** Format: date-time */
+        since: string
+        failures: number
+        /** Format: date-time */
+        retryAt: string
+        answer: string
+      }[]
+      lastAnswers: {
+        /** Format: date-time */
+        at: string
+        callback: string
+        ok: boolean
+        answer: string
+        ms: number
+      }[]
     }
-    Statistics: {
-      totalViewers?: number
-      totalGiftsSent?: number
-      totalGiftCoins?: number
-      totalUniqueGiftSenders?: number
-      totalLikesReceived?: number
+    SkipCallbackItem: {
+      name: string
+      /** @description Without its query. */
+      url: string
+      /** @description The next callback to pass on, where one is there; those of `waiting` come on their own. */
+      next: string | null
+      /** @description Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
+      waiting: {
+        stream: string
+        next: string | null
+        /** Format: date-time */
+        since: string
+        failures: number
+        /** Format: date-time */
+        retryAt: string
+        answer: string
+      }[]
+      lastAnswers: {
+        /** Format: date-time */
+        at: string
+        callback: string
+        ok: boolean
+        answer: string
+        ms: number
+      }[]
     }
-    Confirmation: {
+    /** @description An attempt to deliver, as it is stored. */
+    Attempt: {
+      /**
+       * Format: date-time
+       * @description RFC 3339.
+       */
+      at: string
+      /** @description Of the first event. */
       eventId: string
-      /** @enum {string} */
-      attribution: 'unique' | 'ambiguous'
-      /** @description Requested fields that neither an answering callback nor the look at the vendor showed. */
-      unverified?: string[]
-      /**
-       * Format: date-time
-       * @description When it happened: RFC 3339 UTC with milliseconds. For requests and outcomes the time of recording.
-       */
-      occurredAt: string
-      /**
-       * Format: date-time
-       * @description When the service wrote it down; never falls within one process.
-       */
-      recordedAt: string
-      /** @enum {string} */
-      source: 'callback' | 'command' | 'reconciliation'
+      events: number
+      ok: boolean
+      /** @description Status of the answer, or why there is none. */
+      answer: string
+      ms: number
     }
-    Operation: {
-      operationId: string
-      roomId: string
+    Webhook: {
+      name: string
+      url: string
+      types: string[] | null
+      roomId: string | null
+      batch: number | null
+      from: string
       /** @enum {string} */
-      kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
+      state: 'active' | 'paused' | 'failed'
+      /** @description Why the service deactivated the webhook. Null if it is active or a client paused it. */
+      why: string | null
+      /** Format: date-time */
+      createdAt: string
+      createdBy: components['schemas']['Requester']
+      position: string
+      /** @description Undelivered events, including those of `waitingRooms`. Events after `position` are counted up to 10,000. Null if the position is not in the ledger. */
+      lag: number | null
+      /** Format: date-time */
+      oldestWaiting: string | null
+      /** @description Rooms whose next event the receiver has not accepted, longest wait first. They do not delay other rooms. */
+      waitingRooms: {
+        roomId: string
+        /** @description The room's events are delivered up to this cursor. */
+        position: string
+        /** Format: date-time */
+        since: string
+        failures: number
+        /** Format: date-time */
+        retryAt: string
+        answer: string
+      }[]
+      lastAnswers: components['schemas']['Attempt'][]
+    }
+    RenewWebhookSecretAnswer: {
+      secret: string
+    }
+    SetWebhookAnswer: {
+      secret?: string
+      name: string
+      url: string
+      types: string[] | null
+      roomId: string | null
+      batch: number | null
+      from: string
       /** @enum {string} */
-      status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
+      state: 'active' | 'paused' | 'failed'
+      /** @description Why the service deactivated the webhook. Null if it is active or a client paused it. */
+      why: string | null
+      /** Format: date-time */
+      createdAt: string
+      createdBy: components['schemas']['Requester']
+      position: string
+      /** @description Undelivered events, including those of `waitingRooms`. Events after `position` are counted up to 10,000. Null if the position is not in the ledger. */
+      lag: number | null
+      /** Format: date-time */
+      oldestWaiting: string | null
+      /** @description Rooms whose next event the receiver has not accepted, longest wait first. They do not delay other rooms. */
+      waitingRooms: {
+        roomId: string
+        /** @description The room's events are delivered up to this cursor. */
+        position: string
+        /** Format: date-time */
+        since: string
+        failures: number
+        /** Format: date-time */
+        retryAt: string
+        answer: string
+      }[]
+      lastAnswers: components['schemas']['Attempt'][]
+    }
+    /** @description An erasure and the manual steps that remain. A dry run has only the counts and the steps. */
+    ErasureAnswer: {
+      rooms: number
+      events: number
+      /** @description The manual steps that remain after the erasure. */
+      remaining: string[]
+      erasureId?: string
+      /** @enum {string} */
+      status?: 'running' | 'done'
+      reason?: string
+      requestedBy?: components['schemas']['Requester']
+      /** Format: date-time */
+      requestedAt?: string
+    }
+    ErasuresItem: {
+      erasureId: string
+      /** @enum {string} */
+      status: 'running' | 'done'
+      reason: string
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
-      reason: string | null
-      parameters: components['schemas']['OperationParameters']
-      position: string
-      vendor: {
-        requestId?: string
-        errorCode?: number
-        errorInfo?: string
-        statistics?: components['schemas']['Statistics']
-      } | null
-      confirmation: null | components['schemas']['Confirmation']
-      cause: string | null
+      rooms: number
+      events: number
+      remaining: string[]
     }
-    /** @description The user of the console. `oidc`: signing in with an account of the issuer is possible. `service`: null unless signed in. */
-    SessionState: {
-      sandbox: boolean
-      oidc: boolean
-      user: {
-        /** @enum {string} */
-        kind: 'apiKey' | 'oidc'
-        id: string
-        scopes: string[]
-        mayActFor: boolean
-        /** Format: date-time */
-        expiresAt: string
-      } | null
-      service: {
-        version: string
-        sdkAppId: number
-        /** @enum {string} */
-        store: 'sqlite' | 'eventstoredb'
-        publicUrl: string
-      } | null
+    Erasure: {
+      erasureId: string
+      /** @enum {string} */
+      status: 'running' | 'done'
+      reason: string
+      requestedBy: components['schemas']['Requester']
+      /** Format: date-time */
+      requestedAt: string
+      rooms: number
+      events: number
+      remaining: string[]
     }
     Consumer: {
       /** Format: date-time */
@@ -2134,6 +2512,29 @@ export interface components {
     }
     /** @description Attributes of a room. A field that is absent was not said; none is ever `null`. */
     RoomInfo: {
+      roomName?: string
+      maxMemberCount?: number
+      isMessageDisabled?: boolean
+      coverUrl?: string
+      category?: number[]
+      activityStatus?: number
+      isPublicVisible?: boolean
+      takeSeatMode?: string
+      notice?: string
+      roomType?: string
+      seatTemplate?: string
+      isSeatEnabled?: boolean
+      maxSeatCount?: number
+      customInfo?: string
+      backgroundUrl?: string
+      isUnlimitedRoomEnabled?: boolean
+    }
+    /** @description The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
+    OperationParameters: {
+      owner?: string
+      newOwner?: string
+      /** @description Whether the vendor records the room. Only a create sets it, and the vendor never reports it. */
+      isCloudRecordEnabled?: boolean
       roomName?: string
       maxMemberCount?: number
       isMessageDisabled?: boolean
@@ -2221,7 +2622,7 @@ export interface components {
        * @description The kind of `authid`: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known.
        * @enum {string}
        */
-      authtype: 'system' | 'unknown' | 'app_user' | 'api_key'
+      authtype: 'system' | 'app_user' | 'api_key' | 'unknown'
       /** @description The actor. */
       authid: string
       /** @description The room id: all that is of one room keeps its order where this is the key of a partition. */
@@ -2330,7 +2731,7 @@ export interface components {
     }
     EventsPage: {
       events: components['schemas']['CloudEvent'][]
-      /** @description Read on behind it. */
+      /** @description Continue reading after this cursor. */
       cursor: string
     }
     AcknowledgeEventsAnswer: {
@@ -2348,63 +2749,11 @@ export interface components {
       type: string
       version: string
     }
-    ForwardsItem: {
-      name: string
-      /** @description Without its query. */
-      url: string
-      /** @description The next callback to pass on, where one is there; those of `waiting` come on their own. */
-      next: string | null
-      /** @description Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
-      waiting: {
-        stream: string
-        next: string | null
-        /** Format: date-time */
-        since: string
-        failures: number
-        /** Format: date-time */
-        retryAt: string
-        answer: string
-      }[]
-      lastAnswers: {
-        /** Format: date-time */
-        at: string
-        callback: string
-        ok: boolean
-        answer: string
-        ms: number
-      }[]
-    }
-    SkipCallbackItem: {
-      name: string
-      /** @description Without its query. */
-      url: string
-      /** @description The next callback to pass on, where one is there; those of `waiting` come on their own. */
-      next: string | null
-      /** @description Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
-      waiting: {
-        stream: string
-        next: string | null
-        /** Format: date-time */
-        since: string
-        failures: number
-        /** Format: date-time */
-        retryAt: string
-        answer: string
-      }[]
-      lastAnswers: {
-        /** Format: date-time */
-        at: string
-        callback: string
-        ok: boolean
-        answer: string
-        ms: number
-      }[]
-    }
     DriftReport: {
-      /** @description How many rooms of `hold` are not recorded as gone: after `accept` the number falls. `null`: there never was a hold. */
+      /** @description The number of rooms in `hold` that are not yet recorded as gone. It falls after `accept`. Null if there has never been a hold. */
       remaining: number | null
       /** @enum {string} */
-      state: 'accepted' | 'held' | 'running'
+      state: 'running' | 'held' | 'accepted'
       /** @description The latest hold; null when there never was one. */
       hold: {
         /** @description How many rooms the vendor did not show. */
@@ -2425,192 +2774,6 @@ export interface components {
         by: components['schemas']['JsonObject']
       } | null
     }
-    /** @description An erasure, with what it leaves to do; of a dry run the counts alone. */
-    ErasureAnswer: {
-      rooms: number
-      events: number
-      /** @description The steps that are left to a person. */
-      remaining: string[]
-      erasureId?: string
-      /** @enum {string} */
-      status?: 'running' | 'done'
-      reason?: string
-      requestedBy?: components['schemas']['Requester']
-      /** Format: date-time */
-      requestedAt?: string
-    }
-    ErasuresItem: {
-      remaining: string[]
-      erasureId: string
-      /** @enum {string} */
-      status: 'running' | 'done'
-      reason: string
-      requestedBy: components['schemas']['Requester']
-      /** Format: date-time */
-      requestedAt: string
-      rooms: number
-      events: number
-    }
-    Erasure: {
-      remaining: string[]
-      erasureId: string
-      /** @enum {string} */
-      status: 'running' | 'done'
-      reason: string
-      requestedBy: components['schemas']['Requester']
-      /** Format: date-time */
-      requestedAt: string
-      rooms: number
-      events: number
-    }
-    /** @description A call that was throttled, met a fault of the configuration, or got no clear answer. */
-    CallFailure: {
-      /** Format: date-time */
-      at: string
-      /** @description The vendor's API, e.g. `get_room_info`. */
-      command: string
-      /** @description In one stable word: `timeout`, `connection`, `http-502`, `throttled`, `configuration`, … */
-      cause: string
-      errorCode?: number
-    }
-    RetentionStatus: {
-      days: number
-      /** @description Rooms that ended before are emptied. */
-      before: string
-      /** @description How many were, since the service started. */
-      rooms: number
-    }
-    ChecklistItem: {
-      /** @description A stable name, e.g. `callbacks-signed`. */
-      id: string
-      ok: boolean
-      /** @description The remedy, or the reason. */
-      detail?: string
-    }
-    /** @description How an instance of the service is. What counts from a start, counts from its own. */
-    ServiceStatus: {
-      version: string
-      /** @description Of Node. */
-      nodeVersion: string
-      /** Format: date-time */
-      startedAt: string
-      store: {
-        /** @enum {string} */
-        kind: 'sqlite' | 'eventstoredb'
-        ok: boolean
-        /** @description In bytes; null where a server keeps it. */
-        size: number | null
-      }
-      projections: {
-        name: string
-        /** @enum {string} */
-        status: 'Running' | 'Stopped' | 'Faulted'
-        stateReason: string | null
-        lag: number
-        rebuilding: boolean
-      }[]
-      /** @description The search index. Its lag, and that of the tree: events with SQLite, bytes of the log with EventStoreDB. */
-      directory: {
-        lag: number
-        rebuilding: boolean
-      }
-      /** @description The Merkle tree. */
-      tree: {
-        lag: number
-        rebuilding: boolean
-      }
-      vendor: {
-        sandbox: boolean
-        reachable: boolean
-        /**
-         * @description `open`: it could not be reached of late, and no call is made. `probing`: one call finds out whether it is back.
-         * @enum {string}
-         */
-        breaker: 'closed' | 'open' | 'probing'
-        /** @description Calls that wait for their turn. */
-        queued: number
-        inFlight: number
-        /** @description Of a call that was throttled, met a fault of the configuration, or got no clear answer. */
-        lastFailure: null | components['schemas']['CallFailure']
-      }
-      /** @enum {string} */
-      drift: 'accepted' | 'held' | 'running'
-      /** @description `refused`: why this instance signs none at the moment. */
-      checkpoint: {
-        last: {
-          size: number
-          /** Format: date-time */
-          signedAt: string
-          ageSeconds: number
-        } | null
-        refused: string | null
-      }
-      /** @description Where checkpoints also go. `reachedAt`: when it last had all of them. */
-      sink: {
-        set: boolean
-        /** Format: date-time */
-        reachedAt: string | null
-        failure: string | null
-      }
-      /** @description Named ones. Lags are counted to 10,000. */
-      consumers: {
-        count: number
-        greatestLag: number
-      }
-      /** @description Webhooks by state. `failing`: something is not taken at the moment, and tried again. `failed`: given up. `notTaken` names both, with the time since when the oldest event waits. */
-      deliveries: {
-        notTaken: {
-          name: string
-          state: string
-          /** Format: date-time */
-          since: string | null
-        }[]
-        active: number
-        failing: number
-        paused: number
-        failed: number
-      }
-      /** @description Backends that callbacks are passed on to. `behind`: something has been waiting for more than a minute. */
-      forwards: {
-        backends: number
-        behind: number
-      }
-      /** @description Rooms that ended longer ago are emptied; null: never. */
-      retention: null | components['schemas']['RetentionStatus']
-      callbacks: {
-        lastReceived: null | components['schemas']['ReceivedCallback']
-        unreportedChanges: components['schemas']['UnreportedChanges']
-      }
-      /** @description The checklist for production. */
-      checklist: components['schemas']['ChecklistItem'][]
-    }
-    /** @description An API key as administrators see it. */
-    KnownKey: {
-      id: string
-      scopes: ('rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'admin' | 'metrics:read')[]
-      mayActFor: boolean
-      /**
-       * Format: date-time
-       * @description By this instance, since its start; null: not yet.
-       */
-      lastUsedAt: string | null
-    }
-    ProjectionsItem: {
-      position: string
-      head: string
-      lag: number
-      name: string
-      /** @enum {string} */
-      status: 'Running' | 'Stopped' | 'Faulted'
-      /** @description Why it is faulted, or what it waits for; `null` when there is nothing to say. */
-      stateReason: string | null
-      caughtUp: boolean
-      /** @description How often it was rebuilt: 1 for the first run. */
-      epoch: number
-      version: number
-      /** @description Events handed to a handler in this epoch. */
-      eventsProcessed: number
-    }
     VendorRoomsItem: {
       roomId: string
       owner: string | null
@@ -2629,7 +2792,7 @@ export interface components {
       /** Format: date-time */
       by: string
     }
-    /** @description null: not known at the time asked about. */
+    /** @description A field is null if its value at the requested time is unknown. */
     KnownInfo: {
       roomName?: string | null
       maxMemberCount?: number | null
@@ -2651,9 +2814,9 @@ export interface components {
     Reconciliation: {
       /** @enum {string} */
       outcome: 'changed' | 'adopted' | 'unchanged'
-      /** @description Whether the vendor has the room. */
+      /** @description Whether the room exists at the vendor. */
       exists: boolean
-      /** @description Recent changes in the ledger. */
+      /** @description The facts that the check recorded. */
       facts: {
         /** Format: date-time */
         occurredAt: string
@@ -2661,7 +2824,7 @@ export interface components {
         type: string
       }[]
     }
-    /** @description The room as a look at the vendor left it, and what the look brought. */
+    /** @description The room after a reconciliation check, with the result of that check. */
     ReconciledRoom: {
       uncertain?: components['schemas']['Uncertain'][]
       position: string
@@ -2670,7 +2833,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
+        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -2713,113 +2876,6 @@ export interface components {
       roomId: string
       reconciliation: components['schemas']['Reconciliation']
     }
-    /** @description A stretch of a broadcast with one owner. `account: null`: nobody knows who it was. */
-    OwnerTime: {
-      account: string | null
-      /**
-       * Format: date-time
-       * @description `null`: before the first that was heard of the room.
-       */
-      since: string | null
-      /**
-       * Format: date-time
-       * @description `null`: still, or until the end that nobody saw.
-       */
-      until: string | null
-      /** @description `null` where one of them is. */
-      seconds: number | null
-    }
-    Broadcast: {
-      roomId: string
-      life: number
-      /** @description The last name that was heard of. */
-      roomName: string | null
-      /** @enum {string} */
-      status: 'live' | 'ended'
-      /** Format: date-time */
-      startedAt: string | null
-      startedWithin?: components['schemas']['Within']
-      /** Format: date-time */
-      endedAt: string | null
-      endedWithin?: components['schemas']['Within']
-      /** @description `null` while it is live, and where the start or the end is only known within bounds. */
-      seconds: number | null
-      /** @description The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. */
-      secondsAtLeast: number
-      /** @description As the vendor sent it; `Superseded`: the destroy was lost, and the room id was used again; `null`: nobody said. */
-      cause: string | null
-      owners: components['schemas']['OwnerTime'][]
-      statistics: null | components['schemas']['Statistics']
-      /** @enum {string|null} */
-      statisticsSource: 'callback' | 'command' | null
-      /** @description Its start, its end or one of its owners is only known within bounds. */
-      uncertain: boolean
-      /**
-       * Format: date-time
-       * @description When something was last recorded that this row may depend on.
-       */
-      recordedAt: string
-    }
-    BroadcastsPage: {
-      items: components['schemas']['Broadcast'][]
-      nextCursor: string | null
-      /** @description How far the search index is behind, while it is: events with SQLite, bytes of the log with EventStoreDB. */
-      indexLag?: number
-      /** @description With `recordedSince`: what to ask with next time. Take it from the first page; whatever is recorded later is found with it. */
-      recordedUntil?: string
-    }
-    /** @description The totals of some broadcasts. */
-    BroadcastSum: {
-      /** @description The account, the room id or the day; `null`: time of which nobody knows the owner. */
-      key: string | null
-      broadcasts: number
-      /** @description The certain part of their time. */
-      seconds: number
-      viewers: number
-      giftsSent: number
-      giftCoins: number
-      giftSenders: number
-      likes: number
-      /** @description Of those that ended: so many without totals of the vendor. */
-      withoutStatistics: number
-      /** @description So many of which a time or an owner is only known within bounds. */
-      uncertain: number
-    }
-    Summary: {
-      items: components['schemas']['BroadcastSum'][]
-      nextCursor: string | null
-      /** @description How far the search index is behind, while it is: events with SQLite, bytes of the log with EventStoreDB. */
-      indexLag?: number
-    }
-    FoundRoom: {
-      roomName: string | null
-      roomId: string
-      owner: string | null
-      /** @enum {string} */
-      status: 'active' | 'destroyed'
-    }
-    /** @description An account that owns a room, or owned one. */
-    FoundAccount: {
-      account: string
-      /** @description Rooms that it owns now. */
-      activeRooms: number
-    }
-    SearchAnswer: {
-      operations: {
-        operationId: string
-        roomId: string
-      }[]
-      rooms: components['schemas']['FoundRoom'][]
-      accounts: components['schemas']['FoundAccount'][]
-      /** @description How far the search index is behind, while it is: events with SQLite, bytes of the log with EventStoreDB. */
-      indexLag?: number
-    }
-    PageOfOperations: {
-      items: components['schemas']['Operation'][]
-      nextCursor: string | null
-      /** @description How far the search index is behind, while it is: events with SQLite, bytes of the log with EventStoreDB. */
-      indexLag?: number
-    }
     /** @description With a time: `false` where that lies within the bounds of an unknown beginning or end. */
     OwnershipAsOf: {
       roomId: string
@@ -2843,6 +2899,53 @@ export interface components {
       link: 'first' | 'continuous' | 'gap' | 'inferred'
       certain?: boolean
     }
+    Confirmation: {
+      eventId: string
+      /** @enum {string} */
+      attribution: 'unique' | 'ambiguous'
+      /** @description Requested fields that neither an answering callback nor the look at the vendor showed. */
+      unverified?: string[]
+      /**
+       * Format: date-time
+       * @description When it happened: RFC 3339 UTC with milliseconds. For requests and outcomes the time of recording.
+       */
+      occurredAt: string
+      /**
+       * Format: date-time
+       * @description When the service wrote it down; never falls within one process.
+       */
+      recordedAt: string
+      /** @enum {string} */
+      source: 'callback' | 'command' | 'reconciliation'
+    }
+    Operation: {
+      operationId: string
+      roomId: string
+      /** @enum {string} */
+      kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
+      /** @enum {string} */
+      status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
+      requestedBy: components['schemas']['Requester']
+      /** Format: date-time */
+      requestedAt: string
+      reason: string | null
+      parameters: components['schemas']['OperationParameters']
+      position: string
+      vendor: {
+        requestId?: string
+        errorCode?: number
+        errorInfo?: string
+        statistics?: components['schemas']['Statistics']
+      } | null
+      confirmation: null | components['schemas']['Confirmation']
+      cause: string | null
+    }
+    PageOfOperations: {
+      items: components['schemas']['Operation'][]
+      nextCursor: string | null
+      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
+    }
     ListedRoom: {
       position: string
       /** @description What to look at. `gap`: a change of its owners is missing. `late`: a fact was recorded after a newer one of its life. `uncertain`: what it is now is in doubt, since a fact came after its end or the outcome of an operation is not known. `anomaly`: a change of owner that nobody reported, a change after its end, an operation that no callback confirmed or that was not done, or a time that cannot be true. */
@@ -2857,7 +2960,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
+        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -2897,9 +3000,9 @@ export interface components {
     RoomsPage: {
       items: components['schemas']['ListedRoom'][]
       nextCursor: string | null
-      /** @description How far the search index is behind, while it is: events with SQLite, bytes of the log with EventStoreDB. */
+      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
-      /** @description With `recordedSince`: what to ask with next time. Take it from the first page; whatever is recorded later is found with it. */
+      /** @description Present with `recordedSince`. Pass the value from the first page as the next poll's `recordedSince`, and no change is missed. */
       recordedUntil?: string
     }
     Room: {
@@ -2910,7 +3013,7 @@ export interface components {
         /** @enum {string} */
         kind: 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
         /** @enum {string} */
-        status: 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
+        status: 'accepted' | 'rejected' | 'requested' | 'confirmed' | 'unresolved'
         /** Format: date-time */
         requestedAt: string
       }[]
@@ -2971,6 +3074,9 @@ export interface components {
           late: boolean
           /** @description Its life was over: it changed nothing. */
           afterDestroy: boolean
+          revision: number
+          /** @description The operation that a fact confirms, inferred; see `attribution`. */
+          operationId?: string
           /**
            * Format: date-time
            * @description When it happened: RFC 3339 UTC with milliseconds. For requests and outcomes the time of recording.
@@ -3002,14 +3108,11 @@ export interface components {
           claimedAt?: string
           /** @description The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
           actor: components['schemas']['Actor']
-          /** @description The operation that a fact confirms, inferred; see `attribution`. */
-          operationId?: string
           /**
            * @description `ambiguous`: another open operation would have fitted too.
            * @enum {string}
            */
           attribution?: 'unique' | 'ambiguous'
-          revision: number
           /** @description So many values more than are shown. */
           omitted?: number
           requestedBy?: components['schemas']['Requester']
@@ -3065,18 +3168,20 @@ export interface components {
     }
     /** @description An owner, with who asked for it and why where it was ours to ask for. */
     OwnersItem: {
-      requestedBy?: components['schemas']['Requester']
       /** Format: date-time */
       since: string | null
+      life: number
+      from: string | null
+      to: string
+      /** @description The operation that a fact confirms, inferred; see `attribution`. */
+      operationId?: string
+      requestedBy?: components['schemas']['Requester']
       /**
        * Format: date-time
        * @description When the service wrote it down; never falls within one process.
        */
       recordedAt: string
-      life: number
       eventId: string
-      from: string | null
-      to: string
       /**
        * Format: date-time
        * @description For `observed`: the last moment at which the old value was known.
@@ -3096,20 +3201,18 @@ export interface components {
       claimedAt?: string
       /** @description The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
       actor: components['schemas']['Actor']
-      /** @description The operation that a fact confirms, inferred; see `attribution`. */
-      operationId?: string
       /**
        * @description `ambiguous`: another open operation would have fitted too.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
       sinceWithin?: components['schemas']['Within']
+      reason?: string
       /**
        * @description `gap`: the owner before, as the vendor names it, is not the one before in this order, or only a look at the vendor shows this owner, and nobody reported who came before (`from: null`). `inferred`: known only as somebody's predecessor, or as the last owner of a life; `eventId` is then the event that names it.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
-      reason?: string
       /** @description Recorded after a newer change of that life, be it one that a look had found and this one explains. */
       late: boolean
       /** Format: date-time */
@@ -3124,90 +3227,28 @@ export interface components {
       items: components['schemas']['OwnersItem'][]
       nextCursor: string | null
     }
-    /** @description An attempt to deliver, as it is stored. */
-    Attempt: {
-      /**
-       * Format: date-time
-       * @description RFC 3339.
-       */
-      at: string
-      /** @description Of the first event. */
-      eventId: string
-      events: number
-      ok: boolean
-      /** @description Status of the answer, or why there is none. */
-      answer: string
-      ms: number
-    }
-    SetWebhookAnswer: {
-      secret?: string
-      name: string
-      url: string
-      types: string[] | null
-      roomId: string | null
-      batch: number | null
-      from: string
+    FoundRoom: {
+      roomName: string | null
       /** @enum {string} */
-      state: 'active' | 'failed' | 'paused'
-      /** @description Why it is not active, if no client has paused it. */
-      why: string | null
-      /** Format: date-time */
-      createdAt: string
-      createdBy: components['schemas']['Requester']
-      position: string
-      /** @description Events that wait, including those of `waitingRooms`. After `position` up to 10,000 are counted. Null if the position is not in the ledger. */
-      lag: number | null
-      /** Format: date-time */
-      oldestWaiting: string | null
-      /** @description Rooms whose next event is not taken, the one that has waited longest first. Other rooms are not affected. */
-      waitingRooms: {
-        roomId: string
-        /** @description The room is delivered up to here. */
-        position: string
-        /** Format: date-time */
-        since: string
-        failures: number
-        /** Format: date-time */
-        retryAt: string
-        answer: string
-      }[]
-      lastAnswers: components['schemas']['Attempt'][]
+      status: 'active' | 'destroyed'
+      roomId: string
+      owner: string | null
     }
-    Webhook: {
-      name: string
-      url: string
-      types: string[] | null
-      roomId: string | null
-      batch: number | null
-      from: string
-      /** @enum {string} */
-      state: 'active' | 'failed' | 'paused'
-      /** @description Why it is not active, if no client has paused it. */
-      why: string | null
-      /** Format: date-time */
-      createdAt: string
-      createdBy: components['schemas']['Requester']
-      position: string
-      /** @description Events that wait, including those of `waitingRooms`. After `position` up to 10,000 are counted. Null if the position is not in the ledger. */
-      lag: number | null
-      /** Format: date-time */
-      oldestWaiting: string | null
-      /** @description Rooms whose next event is not taken, the one that has waited longest first. Other rooms are not affected. */
-      waitingRooms: {
-        roomId: string
-        /** @description The room is delivered up to here. */
-        position: string
-        /** Format: date-time */
-        since: string
-        failures: number
-        /** Format: date-time */
-        retryAt: string
-        answer: string
-      }[]
-      lastAnswers: components['schemas']['Attempt'][]
+    /** @description An account that owns a room, or owned one. */
+    FoundAccount: {
+      account: string
+      /** @description Rooms that it owns now. */
+      activeRooms: number
     }
-    RenewWebhookSecretAnswer: {
-      secret: string
+    SearchAnswer: {
+      operations: {
+        operationId: string
+        roomId: string
+      }[]
+      rooms: components['schemas']['FoundRoom'][]
+      accounts: components['schemas']['FoundAccount'][]
+      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      indexLag?: number
     }
     Liveness: {
       status: string
@@ -3279,6 +3320,43 @@ export interface components {
     }
   }
   responses: {
+    /** @description The request is malformed */
+    'invalid-request': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Not ready; Overloaded */
+    'not-ready.overloaded': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Internal error; Method not allowed; The request took too long; The headers are too long */
+    'internal-error.method-not-allowed.request-timeout.headers-too-large': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Not known */
+    'not-found': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
     /** @description The vendor has no such room */
     'room-not-at-vendor': {
       headers: {
@@ -3381,24 +3459,6 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The request is malformed */
-    'invalid-request': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Internal error; Method not allowed; The request took too long; The headers are too long */
-    'internal-error.method-not-allowed.request-timeout.headers-too-large': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
     /** @description Too many requests */
     'too-many-requests': {
       headers: {
@@ -3430,108 +3490,6 @@ export interface components {
     }
     /** @description Token issuer unavailable; Store unavailable; Not ready; Overloaded */
     'issuer-unavailable.store-unavailable.not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Not known */
-    'not-found': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description The callback is still not recognised */
-    'still-not-recognised': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description The cursor is of another ledger; The ledger does not hold what the cursor names */
-    'cursor-of-another-ledger.cursor-not-in-ledger': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description The consumer exists with other settings; The cursor is of another ledger; The ledger does not hold what the cursor names */
-    'consumer-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description There are too many consumers; Too many requests */
-    'too-many-consumers.too-many-requests': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Acknowledged further already; Not delivered yet; The cursor is of another ledger; The ledger does not hold what the cursor names */
-    'ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Not ready; Overloaded */
-    'not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description The webhook exists with other settings; The cursor is of another ledger; The ledger does not hold what the cursor names */
-    'webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Events cannot be sent there */
-    'address-not-allowed': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description The log is not what was signed */
-    'ledger-inconsistent': {
-      headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Not ready; Overloaded */
-    'not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
@@ -3578,6 +3536,89 @@ export interface components {
     }
     /** @description Nothing to decide */
     'drift-not-held': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description The callback is still not recognised */
+    'still-not-recognised': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description The webhook exists with other settings; The cursor is of another ledger; The ledger does not hold what the cursor names */
+    'webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Events cannot be sent there */
+    'address-not-allowed': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description There are too many consumers; Too many requests */
+    'too-many-consumers.too-many-requests': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Not ready; Overloaded */
+    'not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description The cursor is of another ledger; The ledger does not hold what the cursor names */
+    'cursor-of-another-ledger.cursor-not-in-ledger': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description The consumer exists with other settings; The cursor is of another ledger; The ledger does not hold what the cursor names */
+    'consumer-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Acknowledged further already; Not delivered yet; The cursor is of another ledger; The ledger does not hold what the cursor names */
+    'ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description The log is not what was signed */
+    'ledger-inconsistent': {
       headers: {
         [name: string]: unknown
       }
@@ -3676,32 +3717,112 @@ export interface components {
 }
 export type $defs = Record<string, never>
 export interface operations {
+  listProblemTypes: {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "status": 404,
+           *           "title": "Not known",
+           *           "meaning": "The ledger, or this address, knows nothing under that name.",
+           *           "type": "/problems/not-found"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['ProblemTypesItem'][]
+            nextCursor: null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getProblemType: {
+    parameters: {
+      query?: never
+      header?: never
+      path: {
+        slug: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "status": 404,
+           *       "title": "Not known",
+           *       "meaning": "The ledger, or this address, knows nothing under that name.",
+           *       "type": "/problems/not-found"
+           *     }
+           */
+          'application/json': {
+            status: number
+            title: string
+            meaning: string
+            type: string
+          }
+          /** @example <!doctype html><html lang="en">…</html> */
+          'text/html': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      404: components['responses']['not-found']
+      503: components['responses']['not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
   listRooms: {
     parameters: {
       query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
+        /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Default: both. */
+        /** @description Only rooms with this status. Default: both. */
         status?: 'active' | 'destroyed'
-        /** @description Account that owns the room. */
+        /** @description Only rooms that this account owns. */
         owner?: string
-        /** @description A tag that the room carries. */
+        /** @description Only rooms with this tag. */
         category?: number
-        /** @description Activity status. */
+        /** @description Only rooms with this activity status. */
         activityStatus?: number
-        /** @description Listed for everybody or not. */
+        /** @description Only public rooms, or only private rooms. */
         isPublicVisible?: boolean
-        /** @description Changed at or after this time, by the vendor’s clock. A late callback may be older: to poll, use recordedSince. */
+        /** @description Only rooms that changed at or after this time, by the vendor's clock. To poll, use `recordedSince`, which also finds late callbacks. */
         updatedSince?: string
-        /** @description Something was recorded of the room at or after this time, whenever it happened. */
+        /** @description Only rooms with an event recorded at or after this time, regardless of when it occurred. */
         recordedSince?: string
-        /** @description Part of the id, the name or the owner. */
+        /** @description Part of the room's ID, name, or owner. */
         q?: string
-        /** @description Order; a minus before it turns it round. */
+        /** @description The sort field. Prefix it with `-` for descending order. */
         sort?: 'updatedAt' | 'createdAt' | 'roomId' | '-updatedAt' | '-createdAt' | '-roomId'
       }
       header?: {
@@ -3789,11 +3910,11 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description wait=N holds the answer back up to N seconds, 30 at the most, until the callback came. `Preference-Applied` names what was honoured; the rest is ignored. */
+        /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description The room's ETag, or several: only if its newest fact still is that one. * = any known room. */
+        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Same key, body and On-Behalf-Of: the same operation, for good. */
+        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -3930,11 +4051,11 @@ export interface operations {
   getRoom: {
     parameters: {
       query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description As it was then: of what is known, only what had happened by that time (occurredAt), inclusive. */
+        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description As it was known then: only what the service had recorded by that time (recordedAt), inclusive. */
+        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
         knownAt?: string
       }
       header?: {
@@ -3950,7 +4071,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
         roomId: string
       }
       cookie?: never
@@ -4019,15 +4140,15 @@ export interface operations {
   destroyRoom: {
     parameters: {
       query?: {
-        /** @description Why; kept for the audit. At most 500 characters. */
+        /** @description Why the change is made. It is stored for auditing. At most 500 characters. */
         reason?: string
       }
       header?: {
-        /** @description wait=N holds the answer back up to N seconds, 30 at the most, until the callback came. `Preference-Applied` names what was honoured; the rest is ignored. */
+        /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description The room's ETag, or several: only if its newest fact still is that one. * = any known room. */
+        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Same key, body and On-Behalf-Of: the same operation, for good. */
+        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -4036,7 +4157,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
         roomId: string
       }
       cookie?: never
@@ -4136,11 +4257,11 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description wait=N holds the answer back up to N seconds, 30 at the most, until the callback came. `Preference-Applied` names what was honoured; the rest is ignored. */
+        /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description The room's ETag, or several: only if its newest fact still is that one. * = any known room. */
+        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Same key, body and On-Behalf-Of: the same operation, for good. */
+        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -4149,7 +4270,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
         roomId: string
       }
       cookie?: never
@@ -4274,11 +4395,11 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description wait=N holds the answer back up to N seconds, 30 at the most, until the callback came. `Preference-Applied` names what was honoured; the rest is ignored. */
+        /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description The room's ETag, or several: only if its newest fact still is that one. * = any known room. */
+        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Same key, body and On-Behalf-Of: the same operation, for good. */
+        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -4287,7 +4408,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
         roomId: string
       }
       cookie?: never
@@ -4399,6 +4520,778 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
+  getRoomHistory: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        at?: string
+        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        knownAt?: string
+        /** @description Ascending or descending recording order. Default: asc. */
+        order?: 'asc' | 'desc'
+        /** @description Only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
+        types?: string
+        /** @description Only events that occurred at or after this time. */
+        from?: string
+        /** @description Only events that occurred before this time. */
+        to?: string
+        /** @description Set to `operations` to include requests and their outcomes as well as facts. */
+        include?: 'operations'
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        roomId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "life": 1,
+           *           "changes": [
+           *             {
+           *               "field": "owner",
+           *               "before": "alice",
+           *               "after": "bob",
+           *               "applied": true
+           *             }
+           *           ],
+           *           "late": false,
+           *           "afterDestroy": false,
+           *           "revision": 4,
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "occurredAt": "2026-03-26T17:29:16.000Z",
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "type": "OwnerChanged",
+           *           "timeSource": "eventTime",
+           *           "source": "callback",
+           *           "actor": {
+           *             "kind": "account",
+           *             "id": "alice"
+           *           },
+           *           "reason": "Handed over for the evening"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['RoomHistoryItem'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found.room-not-known-at']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getRoomOwners: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        at?: string
+        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        knownAt?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        roomId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "continuous": true,
+           *       "gaps": [],
+           *       "items": [
+           *         {
+           *           "since": "2026-03-26T17:29:16.000Z",
+           *           "life": 1,
+           *           "from": "alice",
+           *           "to": "bob",
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "timeSource": "eventTime",
+           *           "source": "callback",
+           *           "actor": {
+           *             "kind": "account",
+           *             "id": "alice"
+           *           },
+           *           "reason": "Handed over for the evening",
+           *           "link": "first",
+           *           "late": false,
+           *           "until": null,
+           *           "position": "cm9vbS1saXZlLTQyQDQ"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['OwnersPage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found.room-not-known-at']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listRoomOperations: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Only operations with one of these statuses. Comma-separated: requested, accepted, confirmed, rejected, unresolved. */
+        status?: string
+        /** @description Only operations on this room. */
+        roomId?: string
+        /** @description Only operations requested by the credential with this ID. */
+        requestedBy?: string
+        /** @description Only operations requested at or after this time. */
+        since?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        roomId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "roomId": "live-42",
+           *           "kind": "change-owner",
+           *           "status": "confirmed",
+           *           "requestedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard"
+           *           },
+           *           "requestedAt": "2026-03-26T17:29:16.000Z",
+           *           "reason": "Handed over for the evening",
+           *           "parameters": {
+           *             "newOwner": "bob"
+           *           },
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "vendor": {
+           *             "requestId": "Id-7a1f",
+           *             "errorCode": 0,
+           *             "errorInfo": ""
+           *           },
+           *           "confirmation": {
+           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *             "attribution": "unique",
+           *             "occurredAt": "2026-03-26T17:29:16.000Z",
+           *             "recordedAt": "2026-03-26T17:29:16.000Z",
+           *             "source": "callback"
+           *           },
+           *           "cause": null
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['PageOfOperations']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listOperations: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Only operations with one of these statuses. Comma-separated: requested, accepted, confirmed, rejected, unresolved. */
+        status?: string
+        /** @description Only operations on this room. */
+        roomId?: string
+        /** @description Only operations requested by the credential with this ID. */
+        requestedBy?: string
+        /** @description Only operations requested at or after this time. */
+        since?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "roomId": "live-42",
+           *           "kind": "change-owner",
+           *           "status": "confirmed",
+           *           "requestedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard"
+           *           },
+           *           "requestedAt": "2026-03-26T17:29:16.000Z",
+           *           "reason": "Handed over for the evening",
+           *           "parameters": {
+           *             "newOwner": "bob"
+           *           },
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "vendor": {
+           *             "requestId": "Id-7a1f",
+           *             "errorCode": 0,
+           *             "errorInfo": ""
+           *           },
+           *           "confirmation": {
+           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *             "attribution": "unique",
+           *             "occurredAt": "2026-03-26T17:29:16.000Z",
+           *             "recordedAt": "2026-03-26T17:29:16.000Z",
+           *             "source": "callback"
+           *           },
+           *           "cause": null
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['PageOfOperations']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getOperation: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        operationId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          'Ledger-Position': components['headers']['Ledger-Position']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *       "roomId": "live-42",
+           *       "kind": "change-owner",
+           *       "status": "confirmed",
+           *       "requestedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "requestedAt": "2026-03-26T17:29:16.000Z",
+           *       "reason": "Handed over for the evening",
+           *       "parameters": {
+           *         "newOwner": "bob"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "vendor": {
+           *         "requestId": "Id-7a1f",
+           *         "errorCode": 0,
+           *         "errorInfo": ""
+           *       },
+           *       "confirmation": {
+           *         "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *         "attribution": "unique",
+           *         "occurredAt": "2026-03-26T17:29:16.000Z",
+           *         "recordedAt": "2026-03-26T17:29:16.000Z",
+           *         "source": "callback"
+           *       },
+           *       "cause": null
+           *     }
+           */
+          'application/json': components['schemas']['Operation']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listOwnerships: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        at?: string
+        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        knownAt?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        account: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "roomId": "live-42",
+           *           "since": "2026-03-26T17:29:16.000Z",
+           *           "until": null,
+           *           "life": 1,
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "timeSource": "eventTime",
+           *           "link": "first"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['OwnershipAsOf'][]
+            nextCursor: string | null
+            /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+            indexLag?: number
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  search: {
+    parameters: {
+      query: {
+        /** @description Part of a room's ID, name, or owner, or a full operation ID. */
+        q: string
+        /** @description Maximum number of rooms, and of accounts, to return, from 1 to 50. Default: 8. */
+        limit?: number
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "operations": [
+           *         {
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "roomId": "live-42"
+           *         }
+           *       ],
+           *       "rooms": [
+           *         {
+           *           "roomName": "Evening show",
+           *           "status": "active",
+           *           "roomId": "live-42",
+           *           "owner": "bob"
+           *         }
+           *       ],
+           *       "accounts": [
+           *         {
+           *           "account": "bob",
+           *           "activeRooms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['SearchAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listVendorRooms: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. The vendor returns at most 20 per page. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "roomId": "live-42",
+           *           "owner": "bob",
+           *           "info": {
+           *             "roomName": "Evening show",
+           *             "category": [
+           *               7
+           *             ],
+           *             "seatTemplate": "VideoDynamicGrid9Seats"
+           *           },
+           *           "createdAt": "2026-03-26T17:29:16.000Z",
+           *           "viewCount": 1
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['VendorRoomsItem'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      422: components['responses']['vendor-refused-parameters']
+      429: components['responses']['vendor-throttled.too-many-requests']
+      502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  reconcileRoom: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        roomId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          ETag: components['headers']['ETag']
+          'Ledger-Position': components['headers']['Ledger-Position']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "pendingOperations": [],
+           *       "status": "active",
+           *       "owner": "bob",
+           *       "info": {
+           *         "roomName": "Evening show",
+           *         "category": [
+           *           7
+           *         ],
+           *         "seatTemplate": "VideoDynamicGrid9Seats"
+           *       },
+           *       "vendorHeardAt": "2026-03-26T17:29:16.000Z",
+           *       "revision": 4,
+           *       "statistics": null,
+           *       "statisticsSource": null,
+           *       "life": 1,
+           *       "origin": "created",
+           *       "admins": [
+           *         "carol"
+           *       ],
+           *       "metadata": {},
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "updatedAt": "2026-03-26T17:29:16.000Z",
+           *       "destroyedAt": null,
+           *       "destroyCause": null,
+           *       "roomId": "live-42",
+           *       "reconciliation": {
+           *         "outcome": "changed",
+           *         "exists": true,
+           *         "facts": [
+           *           {
+           *             "occurredAt": "2026-03-26T17:29:16.000Z",
+           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *             "type": "OwnerChanged"
+           *           }
+           *         ]
+           *       }
+           *     }
+           */
+          'application/json': components['schemas']['ReconciledRoom']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found.room-not-at-vendor']
+      409: components['responses']['vendor-not-permitted']
+      422: components['responses']['vendor-refused-parameters']
+      429: components['responses']['vendor-throttled.too-many-requests']
+      502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getDrift: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "remaining": 1,
+           *       "state": "running",
+           *       "hold": null,
+           *       "decision": null
+           *     }
+           */
+          'application/json': components['schemas']['DriftReport']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  decideDrift: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "decision": "accept"
+         *     }
+         */
+        'application/json': components['schemas']['DriftBody']
+      }
+    }
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "remaining": 1,
+           *       "state": "running",
+           *       "hold": null,
+           *       "decision": null
+           *     }
+           */
+          'application/json': components['schemas']['DriftReport']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['drift-not-held']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
   getCallbackReport: {
     parameters: {
       query?: never
@@ -4422,6 +5315,11 @@ export interface operations {
         content: {
           /**
            * @example {
+           *       "unreportedChanges": {
+           *         "lastHour": 1,
+           *         "lastFoundAt": "2026-03-26T17:29:16.000Z",
+           *         "callbacksMissing": true
+           *       },
            *       "minutes": [
            *         {
            *           "at": "2026-03-26T17:29:16.000Z",
@@ -4444,11 +5342,6 @@ export interface operations {
            *         "at": "2026-03-26T17:29:16.000Z",
            *         "command": "Live.CallbackAfterChangeOwner",
            *         "sender": "203.0.113.7"
-           *       },
-           *       "unreportedChanges": {
-           *         "lastHour": 1,
-           *         "lastFoundAt": "2026-03-26T17:29:16.000Z",
-           *         "callbacksMissing": true
            *       },
            *       "results": {
            *         "recorded": 1042,
@@ -4571,11 +5464,11 @@ export interface operations {
   listQuarantine: {
     parameters: {
       query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
+        /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
       }
       header?: {
@@ -4671,29 +5564,13 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  getRoomHistory: {
+  listWebhooks: {
     parameters: {
       query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description As it was then: of what is known, only what had happened by that time (occurredAt), inclusive. */
-        at?: string
-        /** @description As it was known then: only what the service had recorded by that time (recordedAt), inclusive. */
-        knownAt?: string
-        /** @description Order of recording; default asc. */
-        order?: 'asc' | 'desc'
-        /** @description Types of event. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
-        types?: string
-        /** @description Happened at or after this time. */
-        from?: string
-        /** @description Happened before this time. */
-        to?: string
-        /** @description operations: requests and outcomes too. */
-        include?: 'operations'
       }
       header?: {
         /**
@@ -4702,10 +5579,7 @@ export interface operations {
          */
         'On-Behalf-Of'?: string
       }
-      path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
-        roomId: string
-      }
+      path?: never
       cookie?: never
     }
     requestBody?: never
@@ -4720,430 +5594,44 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "life": 1,
-           *           "changes": [
-           *             {
-           *               "field": "owner",
-           *               "before": "alice",
-           *               "after": "bob",
-           *               "applied": true
-           *             }
+           *           "name": "warehouse",
+           *           "url": "https://example.com/events",
+           *           "types": [
+           *             "OwnerChanged"
            *           ],
-           *           "late": false,
-           *           "afterDestroy": false,
-           *           "occurredAt": "2026-03-26T17:29:16.000Z",
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "type": "OwnerChanged",
-           *           "timeSource": "eventTime",
-           *           "source": "callback",
-           *           "actor": {
-           *             "kind": "account",
-           *             "id": "alice"
+           *           "roomId": "live-42",
+           *           "batch": 1,
+           *           "from": "start",
+           *           "state": "active",
+           *           "why": null,
+           *           "createdAt": "2026-03-26T17:29:16.000Z",
+           *           "createdBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard"
            *           },
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *           "revision": 4,
-           *           "reason": "Handed over for the evening"
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "lag": 0,
+           *           "oldestWaiting": null,
+           *           "waitingRooms": [],
+           *           "lastAnswers": [
+           *             {
+           *               "at": "2026-03-26T17:29:16.000Z",
+           *               "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *               "events": 1,
+           *               "ok": true,
+           *               "answer": "204",
+           *               "ms": 1
+           *             }
+           *           ]
            *         }
            *       ],
            *       "nextCursor": null
            *     }
            */
           'application/json': {
-            items: components['schemas']['RoomHistoryItem'][]
+            items: components['schemas']['Webhook'][]
             nextCursor: string | null
           }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found.room-not-known-at']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getRoomOwners: {
-    parameters: {
-      query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
-        limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: string
-        /** @description As it was then: of what is known, only what had happened by that time (occurredAt), inclusive. */
-        at?: string
-        /** @description As it was known then: only what the service had recorded by that time (recordedAt), inclusive. */
-        knownAt?: string
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
-        roomId: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "continuous": true,
-           *       "gaps": [],
-           *       "items": [
-           *         {
-           *           "since": "2026-03-26T17:29:16.000Z",
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
-           *           "life": 1,
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "from": "alice",
-           *           "to": "bob",
-           *           "timeSource": "eventTime",
-           *           "source": "callback",
-           *           "actor": {
-           *             "kind": "account",
-           *             "id": "alice"
-           *           },
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *           "link": "first",
-           *           "reason": "Handed over for the evening",
-           *           "late": false,
-           *           "until": null,
-           *           "position": "cm9vbS1saXZlLTQyQDQ"
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': components['schemas']['OwnersPage']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found.room-not-known-at']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listRoomOperations: {
-    parameters: {
-      query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
-        limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: string
-        /** @description One of these. Comma-separated: requested, accepted, confirmed, rejected, unresolved. */
-        status?: string
-        /** @description Room id. */
-        roomId?: string
-        /** @description Id of the credential that asked. */
-        requestedBy?: string
-        /** @description Asked for at or after this time. */
-        since?: string
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
-        roomId: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *           "roomId": "live-42",
-           *           "kind": "change-owner",
-           *           "status": "confirmed",
-           *           "requestedBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "requestedAt": "2026-03-26T17:29:16.000Z",
-           *           "reason": "Handed over for the evening",
-           *           "parameters": {
-           *             "newOwner": "bob"
-           *           },
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "vendor": {
-           *             "requestId": "Id-7a1f",
-           *             "errorCode": 0,
-           *             "errorInfo": ""
-           *           },
-           *           "confirmation": {
-           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *             "attribution": "unique",
-           *             "occurredAt": "2026-03-26T17:29:16.000Z",
-           *             "recordedAt": "2026-03-26T17:29:16.000Z",
-           *             "source": "callback"
-           *           },
-           *           "cause": null
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': components['schemas']['PageOfOperations']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listBroadcasts: {
-    parameters: {
-      query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
-        limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: string
-        /** @description Broadcasts that lasted after this time. */
-        from?: string
-        /** @description Broadcasts that had begun before this time. */
-        to?: string
-        /** @description Account that owned the room for a part of it. */
-        owner?: string
-        /** @description One room. */
-        roomId?: string
-        /** @description Default: both. */
-        status?: 'live' | 'ended'
-        /** @description Why it ended, as the vendor sent it, or Superseded. */
-        cause?: string
-        /** @description The smallest secondsAtLeast to include. */
-        minSeconds?: number
-        /** @description Broadcasts of which something was recorded at or after this time. */
-        recordedSince?: string
-        /** @description Order; a minus before it turns it round. Default -startedAt. */
-        sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
-        /** @description json (default) comes page by page; csv is one file. */
-        format?: 'json' | 'csv'
-        /** @description Of csv: with a byte order mark, by which Excel knows that names are in UTF-8. */
-        bom?: boolean
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "roomId": "live-42",
-           *           "life": 1,
-           *           "roomName": "Evening show",
-           *           "status": "live",
-           *           "startedAt": "2026-03-26T17:29:16.000Z",
-           *           "endedAt": "2026-03-26T17:29:16.000Z",
-           *           "seconds": 1,
-           *           "secondsAtLeast": 1,
-           *           "cause": null,
-           *           "owners": [
-           *             {
-           *               "account": "bob",
-           *               "since": "2026-03-26T17:29:16.000Z",
-           *               "until": null,
-           *               "seconds": 1
-           *             }
-           *           ],
-           *           "statistics": null,
-           *           "statisticsSource": null,
-           *           "uncertain": true,
-           *           "recordedAt": "2026-03-26T17:29:16.000Z"
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': components['schemas']['BroadcastsPage']
-          /**
-           * @example roomId,life,roomName,status
-           *     morning-show,3,Morning show,ended
-           */
-          'text/csv': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  sumBroadcasts: {
-    parameters: {
-      query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-        /** @description Broadcasts that lasted after this time. */
-        from?: string
-        /** @description Broadcasts that had begun before this time. */
-        to?: string
-        /** @description Account that owned the room for a part of it. */
-        owner?: string
-        /** @description One room. */
-        roomId?: string
-        /** @description What the figures are summed for. Default owner. */
-        by?: 'owner' | 'day' | 'room'
-        /** @description With by=day: the time zone whose midnights part the days: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
-        zone?: string
-        /** @description Items in the answer, 1 to 500. Default 500. */
-        limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: number
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "key": "key",
-           *           "broadcasts": 1,
-           *           "seconds": 1,
-           *           "viewers": 1,
-           *           "giftsSent": 1,
-           *           "giftCoins": 1,
-           *           "giftSenders": 1,
-           *           "likes": 1,
-           *           "withoutStatistics": 1,
-           *           "uncertain": 1
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': components['schemas']['Summary']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  search: {
-    parameters: {
-      query: {
-        /** @description What somebody remembers: a part of the id, the name or the owner of a room, or a whole operation id. */
-        q: string
-        /** @description Rooms, and accounts, in the answer: 1 to 50; default 8. */
-        limit?: number
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "operations": [
-           *         {
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *           "roomId": "live-42"
-           *         }
-           *       ],
-           *       "rooms": [
-           *         {
-           *           "roomName": "Evening show",
-           *           "roomId": "live-42",
-           *           "owner": "bob",
-           *           "status": "active"
-           *         }
-           *       ],
-           *       "accounts": [
-           *         {
-           *           "account": "bob",
-           *           "activeRooms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['SearchAnswer']
         }
       }
       400: components['responses']['invalid-request']
@@ -5154,24 +5642,692 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  listOperations: {
+  getWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  setWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "url": "https://example.com/events",
+         *       "types": [
+         *         "OwnerChanged"
+         *       ],
+         *       "roomId": "live-42",
+         *       "from": "start"
+         *     }
+         */
+        'application/json': components['schemas']['WebhookBody']
+      }
+    }
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['SetWebhookAnswer']
+        }
+      }
+      /** @description Made */
+      201: {
+        headers: {
+          Location: components['headers']['Location']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['SetWebhookAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      422: components['responses']['address-not-allowed']
+      429: components['responses']['too-many-consumers.too-many-requests']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  deleteWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Removed */
+      204: {
+        headers: {
+          [name: string]: unknown
+        }
+        content?: never
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listWebhookAttempts: {
     parameters: {
       query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: string
-        /** @description One of these. Comma-separated: requested, accepted, confirmed, rejected, unresolved. */
-        status?: string
-        /** @description Room id. */
-        roomId?: string
-        /** @description Id of the credential that asked. */
-        requestedBy?: string
-        /** @description Asked for at or after this time. */
-        since?: string
       }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['Attempt'][]
+            nextCursor: null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  pauseWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  resumeWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  seekWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "to": "start"
+         *     }
+         */
+        'application/json': components['schemas']['SeekBody']
+      }
+    }
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  skipEvent: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "cursor": "AAAAAAAAAAQ"
+         *     }
+         */
+        'application/json': components['schemas']['AckBody']
+      }
+    }
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard"
+           *       },
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  renewWebhookSecret: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /** @example {} */
+        'application/json': components['schemas']['SecretBody']
+      }
+    }
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "secret": "secret"
+           *     }
+           */
+          'application/json': components['schemas']['RenewWebhookSecretAnswer']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  testWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "at": "2026-03-26T17:29:16.000Z",
+           *       "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *       "events": 1,
+           *       "ok": true,
+           *       "answer": "204",
+           *       "ms": 1
+           *     }
+           */
+          'application/json': components['schemas']['Attempt']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listForwards: {
+    parameters: {
+      query?: never
       header?: {
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -5194,55 +6350,39 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *           "roomId": "live-42",
-           *           "kind": "change-owner",
-           *           "status": "confirmed",
-           *           "requestedBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "requestedAt": "2026-03-26T17:29:16.000Z",
-           *           "reason": "Handed over for the evening",
-           *           "parameters": {
-           *             "newOwner": "bob"
-           *           },
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "vendor": {
-           *             "requestId": "Id-7a1f",
-           *             "errorCode": 0,
-           *             "errorInfo": ""
-           *           },
-           *           "confirmation": {
-           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *             "attribution": "unique",
-           *             "occurredAt": "2026-03-26T17:29:16.000Z",
-           *             "recordedAt": "2026-03-26T17:29:16.000Z",
-           *             "source": "callback"
-           *           },
-           *           "cause": null
+           *           "name": "warehouse",
+           *           "url": "https://example.com/events",
+           *           "next": null,
+           *           "waiting": [],
+           *           "lastAnswers": [
+           *             {
+           *               "at": "2026-03-26T17:29:16.000Z",
+           *               "callback": "7@room-live-42",
+           *               "ok": true,
+           *               "answer": "204",
+           *               "ms": 1
+           *             }
+           *           ]
            *         }
-           *       ],
-           *       "nextCursor": null
+           *       ]
            *     }
            */
-          'application/json': components['schemas']['PageOfOperations']
+          'application/json': {
+            items: components['schemas']['ForwardsItem'][]
+          }
         }
       }
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  getOperation: {
+  skipCallback: {
     parameters: {
-      query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-      }
+      query?: never
       header?: {
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -5251,89 +6391,21 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        operationId: string
+        /** @description Name of the backend, as listed by `GET /v1/forwards`. */
+        name: string
       }
       cookie?: never
     }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          'Ledger-Position': components['headers']['Ledger-Position']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *       "roomId": "live-42",
-           *       "kind": "change-owner",
-           *       "status": "confirmed",
-           *       "requestedBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "requestedAt": "2026-03-26T17:29:16.000Z",
-           *       "reason": "Handed over for the evening",
-           *       "parameters": {
-           *         "newOwner": "bob"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "vendor": {
-           *         "requestId": "Id-7a1f",
-           *         "errorCode": 0,
-           *         "errorInfo": ""
-           *       },
-           *       "confirmation": {
-           *         "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *         "attribution": "unique",
-           *         "occurredAt": "2026-03-26T17:29:16.000Z",
-           *         "recordedAt": "2026-03-26T17:29:16.000Z",
-           *         "source": "callback"
-           *       },
-           *       "cause": null
-           *     }
-           */
-          'application/json': components['schemas']['Operation']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listOwnerships: {
-    parameters: {
-      query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
-        minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
-        limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: string
-        /** @description As it was then: of what is known, only what had happened by that time (occurredAt), inclusive. */
-        at?: string
-        /** @description As it was known then: only what the service had recorded by that time (recordedAt), inclusive. */
-        knownAt?: string
-      }
-      header?: {
+    requestBody: {
+      content: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
+         * @example {
+         *       "callback": "7@room-live-42"
+         *     }
          */
-        'On-Behalf-Of'?: string
+        'application/json': components['schemas']['SkipBody']
       }
-      path: {
-        account: string
-      }
-      cookie?: never
     }
-    requestBody?: never
     responses: {
       /** @description Done */
       200: {
@@ -5345,46 +6417,51 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "roomId": "live-42",
-           *           "since": "2026-03-26T17:29:16.000Z",
-           *           "until": null,
-           *           "life": 1,
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "timeSource": "eventTime",
-           *           "link": "first"
+           *           "name": "warehouse",
+           *           "url": "https://example.com/events",
+           *           "next": null,
+           *           "waiting": [],
+           *           "lastAnswers": [
+           *             {
+           *               "at": "2026-03-26T17:29:16.000Z",
+           *               "callback": "7@room-live-42",
+           *               "ok": true,
+           *               "answer": "204",
+           *               "ms": 1
+           *             }
+           *           ]
            *         }
-           *       ],
-           *       "nextCursor": null
+           *       ]
            *     }
            */
           'application/json': {
-            items: components['schemas']['OwnershipAsOf'][]
-            nextCursor: string | null
-            /** @description How far the search index is behind, while it is: events with SQLite, bytes of the log with EventStoreDB. */
-            indexLag?: number
+            items: components['schemas']['SkipCallbackItem'][]
           }
         }
       }
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
   listEvents: {
     parameters: {
       query?: {
-        /** @description Events behind this one: a cursor, `start` (default) or `now`; or a time: from the first event recorded then. */
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. A time selects the events recorded at or after it. */
         after?: string
-        /** @description Types of event. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
+        /** @description Return only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
         types?: string
-        /** @description Events of this room alone. */
+        /** @description Return only events of this room. */
         roomId?: string
-        /** @description Events in the answer, 1 to 500; default 50. */
+        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description Seconds to wait for an event where there is none yet, 0 (default) to 30. */
+        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
         wait?: number
       }
       header?: {
@@ -5450,13 +6527,13 @@ export interface operations {
   streamEvents: {
     parameters: {
       query?: {
-        /** @description Events behind this one: a cursor, `start` (default) or `now`; or a time: from the first event recorded then. */
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. A time selects the events recorded at or after it. */
         after?: string
-        /** @description Types of event. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
+        /** @description Return only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
         types?: string
-        /** @description Events of this room alone. */
+        /** @description Return only events of this room. */
         roomId?: string
-        /** @description As the header `Last-Event-ID`, which goes before it: for clients that cannot send one. */
+        /** @description For clients that cannot send the `Last-Event-ID` header. The header takes precedence. */
         lastEventId?: string
         /** @description The API key or token, in place of the header Authorization. Refused (401) unless the setting EVENTS_KEY_IN_QUERY is `allow`. */
         access_token?: string
@@ -5504,9 +6581,9 @@ export interface operations {
   listConsumers: {
     parameters: {
       query?: {
-        /** @description Items in the answer, 1 to 500; default 50. */
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
       }
       header?: {
@@ -5575,7 +6652,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Name of the consumer: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
         name: string
       }
       cookie?: never
@@ -5629,7 +6706,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Name of the consumer: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
         name: string
       }
       cookie?: never
@@ -5725,7 +6802,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Name of the consumer: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
         name: string
       }
       cookie?: never
@@ -5751,9 +6828,9 @@ export interface operations {
   readConsumerEvents: {
     parameters: {
       query?: {
-        /** @description Events in the answer, 1 to 500; default 50. */
+        /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description Seconds to wait for an event where there is none yet, 0 (default) to 30. */
+        /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
         wait?: number
       }
       header?: {
@@ -5764,7 +6841,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Name of the consumer: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
         name: string
       }
       cookie?: never
@@ -5831,7 +6908,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Name of the consumer: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
         name: string
       }
       cookie?: never
@@ -5886,7 +6963,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Name of the consumer: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
+        /** @description Name of the consumer: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
         name: string
       }
       cookie?: never
@@ -6031,13 +7108,37 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  listWebhooks: {
+  listBroadcasts: {
     parameters: {
       query?: {
-        /** @description Items in the answer, 1 to 500; default 50. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
+        /** @description Only broadcasts that were still open after this time. */
+        from?: string
+        /** @description Only broadcasts that started before this time. */
+        to?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. */
+        owner?: string
+        /** @description Only broadcasts in this room. */
+        roomId?: string
+        /** @description Only broadcasts with this status. Default: both. */
+        status?: 'live' | 'ended'
+        /** @description Only broadcasts that ended for this reason: the vendor's value, or `Superseded`. */
+        cause?: string
+        /** @description The smallest `secondsAtLeast` to include. */
+        minSeconds?: number
+        /** @description Only broadcasts with an event recorded at or after this time. */
+        recordedSince?: string
+        /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
+        sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
       }
       header?: {
         /**
@@ -6061,740 +7162,70 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "name": "warehouse",
-           *           "url": "https://example.com/events",
-           *           "types": [
-           *             "OwnerChanged"
-           *           ],
            *           "roomId": "live-42",
-           *           "batch": 1,
-           *           "from": "start",
-           *           "state": "active",
-           *           "why": null,
-           *           "createdAt": "2026-03-26T17:29:16.000Z",
-           *           "createdBy": {
-           *             "kind": "apiKey",
-           *             "id": "dashboard"
-           *           },
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "lag": 0,
-           *           "oldestWaiting": null,
-           *           "waitingRooms": [],
-           *           "lastAnswers": [
+           *           "life": 1,
+           *           "roomName": "Evening show",
+           *           "status": "live",
+           *           "startedAt": "2026-03-26T17:29:16.000Z",
+           *           "endedAt": "2026-03-26T17:29:16.000Z",
+           *           "seconds": 1,
+           *           "secondsAtLeast": 1,
+           *           "cause": null,
+           *           "owners": [
            *             {
-           *               "at": "2026-03-26T17:29:16.000Z",
-           *               "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *               "events": 1,
-           *               "ok": true,
-           *               "answer": "204",
-           *               "ms": 1
+           *               "account": "bob",
+           *               "since": "2026-03-26T17:29:16.000Z",
+           *               "until": null,
+           *               "seconds": 1
            *             }
-           *           ]
+           *           ],
+           *           "statistics": null,
+           *           "statisticsSource": null,
+           *           "uncertain": true,
+           *           "recordedAt": "2026-03-26T17:29:16.000Z"
            *         }
            *       ],
            *       "nextCursor": null
            *     }
            */
-          'application/json': {
-            items: components['schemas']['Webhook'][]
-            nextCursor: string | null
-          }
+          'application/json': components['schemas']['BroadcastsPage']
+          /**
+           * @example roomId,life,roomName,status
+           *     morning-show,3,Morning show,ended
+           */
+          'text/csv': string
         }
       }
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  getWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  setWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "url": "https://example.com/events",
-         *       "types": [
-         *         "OwnerChanged"
-         *       ],
-         *       "roomId": "live-42",
-         *       "from": "start"
-         *     }
-         */
-        'application/json': components['schemas']['WebhookBody']
-      }
-    }
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['SetWebhookAnswer']
-        }
-      }
-      /** @description Made */
-      201: {
-        headers: {
-          Location: components['headers']['Location']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['SetWebhookAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      422: components['responses']['address-not-allowed']
-      429: components['responses']['too-many-consumers.too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  deleteWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Removed */
-      204: {
-        headers: {
-          [name: string]: unknown
-        }
-        content?: never
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listWebhookAttempts: {
+  sumBroadcasts: {
     parameters: {
       query?: {
-        /** @description Items in the answer, 1 to 500; default 50. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Only broadcasts that were still open after this time. */
+        from?: string
+        /** @description Only broadcasts that started before this time. */
+        to?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. */
+        owner?: string
+        /** @description Only broadcasts in this room. */
+        roomId?: string
+        /** @description How to group the totals. Default: owner. */
+        by?: 'owner' | 'day' | 'room'
+        /** @description The time zone that defines a day for `by=day`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description Maximum number of items to return, from 1 to 500. Default: 500. */
         limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: number
       }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['Attempt'][]
-            nextCursor: null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  pauseWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  resumeWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  seekWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "to": "start"
-         *     }
-         */
-        'application/json': components['schemas']['SeekBody']
-      }
-    }
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  skipEvent: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "cursor": "AAAAAAAAAAQ"
-         *     }
-         */
-        'application/json': components['schemas']['AckBody']
-      }
-    }
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "name": "warehouse",
-           *       "url": "https://example.com/events",
-           *       "types": [
-           *         "OwnerChanged"
-           *       ],
-           *       "roomId": "live-42",
-           *       "batch": 1,
-           *       "from": "start",
-           *       "state": "active",
-           *       "why": null,
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "createdBy": {
-           *         "kind": "apiKey",
-           *         "id": "dashboard"
-           *       },
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "lag": 0,
-           *       "oldestWaiting": null,
-           *       "waitingRooms": [],
-           *       "lastAnswers": [
-           *         {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *           "events": 1,
-           *           "ok": true,
-           *           "answer": "204",
-           *           "ms": 1
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['Webhook']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  renewWebhookSecret: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /** @example {} */
-        'application/json': components['schemas']['SecretBody']
-      }
-    }
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "secret": "secret"
-           *     }
-           */
-          'application/json': components['schemas']['RenewWebhookSecretAnswer']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  testWebhook: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the webhook: it must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-". */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "at": "2026-03-26T17:29:16.000Z",
-           *       "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *       "events": 1,
-           *       "ok": true,
-           *       "answer": "204",
-           *       "ms": 1
-           *     }
-           */
-          'application/json': components['schemas']['Attempt']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listForwards: {
-    parameters: {
-      query?: never
       header?: {
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -6817,112 +7248,38 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "name": "warehouse",
-           *           "url": "https://example.com/events",
-           *           "next": null,
-           *           "waiting": [],
-           *           "lastAnswers": [
-           *             {
-           *               "at": "2026-03-26T17:29:16.000Z",
-           *               "callback": "7@room-live-42",
-           *               "ok": true,
-           *               "answer": "204",
-           *               "ms": 1
-           *             }
-           *           ]
+           *           "key": "key",
+           *           "broadcasts": 1,
+           *           "seconds": 1,
+           *           "viewers": 1,
+           *           "giftsSent": 1,
+           *           "giftCoins": 1,
+           *           "giftSenders": 1,
+           *           "likes": 1,
+           *           "withoutStatistics": 1,
+           *           "uncertain": 1
            *         }
-           *       ]
+           *       ],
+           *       "nextCursor": null
            *     }
            */
-          'application/json': {
-            items: components['schemas']['ForwardsItem'][]
-          }
+          'application/json': components['schemas']['Summary']
         }
       }
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  skipCallback: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Name of the backend, as it is listed. */
-        name: string
-      }
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "callback": "7@room-live-42"
-         *     }
-         */
-        'application/json': components['schemas']['SkipBody']
-      }
-    }
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "name": "warehouse",
-           *           "url": "https://example.com/events",
-           *           "next": null,
-           *           "waiting": [],
-           *           "lastAnswers": [
-           *             {
-           *               "at": "2026-03-26T17:29:16.000Z",
-           *               "callback": "7@room-live-42",
-           *               "ok": true,
-           *               "answer": "204",
-           *               "ms": 1
-           *             }
-           *           ]
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['SkipCallbackItem'][]
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
   listCheckpoints: {
     parameters: {
       query?: {
-        /** @description Items in the answer, 1 to 500. */
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
       }
       header?: {
@@ -6951,10 +7308,10 @@ export interface operations {
            *       },
            *       "items": [
            *         {
-           *           "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n",
+           *           "size": 5,
            *           "root": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=",
            *           "createdAt": "2026-03-26T17:29:16.000Z",
-           *           "size": 5
+           *           "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n"
            *         }
            *       ],
            *       "nextCursor": null
@@ -7014,9 +7371,9 @@ export interface operations {
   proveInclusion: {
     parameters: {
       query: {
-        /** @description Id of the event. */
+        /** @description Event ID. */
         eventId: string
-        /** @description Size of the tree. Default: that of the last checkpoint that has the event. */
+        /** @description Tree size. Default: the size of the latest checkpoint, which is signed now if none includes the event. */
         size?: number
       }
       header?: {
@@ -7039,15 +7396,15 @@ export interface operations {
         content: {
           /**
            * @example {
+           *       "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *       "index": 1,
            *       "size": 5,
+           *       "leafHash": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=",
            *       "proof": [
            *         "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ="
            *       ],
-           *       "checkpoint": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n",
-           *       "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *       "root": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=",
-           *       "leafHash": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ="
+           *       "checkpoint": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n"
            *     }
            */
           'application/json': components['schemas']['InclusionProof']
@@ -7066,9 +7423,9 @@ export interface operations {
   proveConsistency: {
     parameters: {
       query?: {
-        /** @description Size of the earlier tree. */
+        /** @description Size of the earlier tree. The response is 400 without it. */
         from?: number
-        /** @description Size of the later tree. Default: that of the last checkpoint. */
+        /** @description Size of the later tree. Default: the size of the latest checkpoint. */
         to?: number
       }
       header?: {
@@ -7091,13 +7448,13 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "proof": [
-           *         "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ="
-           *       ],
+           *       "from": 4,
+           *       "to": 5,
            *       "fromRoot": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=",
            *       "toRoot": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=",
-           *       "from": 4,
-           *       "to": 5
+           *       "proof": [
+           *         "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ="
+           *       ]
            *     }
            */
           'application/json': components['schemas']['ConsistencyProof']
@@ -7115,23 +7472,23 @@ export interface operations {
   exportEvents: {
     parameters: {
       query?: {
-        /** @description ndjson (default) can be verified; csv is for reading. */
+        /** @description `ndjson` (default) can be verified, and `csv` is for reading. */
         format?: 'ndjson' | 'csv'
-        /** @description Events of this room alone; 404 when the ledger does not know it. */
+        /** @description Export only events of this room. The response is 404 if the ledger does not know the room. */
         roomId?: string
-        /** @description Events that name this account: as owner, from, to, administrator, or as who did it. */
+        /** @description Export only events that name this account as owner, previous or new owner, administrator, or actor. */
         account?: string
-        /** @description Happened at or after this time. */
+        /** @description Export only events that occurred at or after this time. */
         from?: string
-        /** @description Happened before this time. */
+        /** @description Export only events that occurred before this time. */
         to?: string
-        /** @description Types of event. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied. */
+        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied. */
         types?: string
-        /** @description Of csv: with a byte order mark. */
+        /** @description Whether to start the file with a byte order mark. CSV only. */
         bom?: boolean
-        /** @description At the checkpoint of this size; default: one of now. */
+        /** @description Export at the checkpoint of this size. Default: a checkpoint that is signed now. */
         size?: number
-        /** @description Of ndjson, with size: only what stands behind the event of this id, to go on where an export was cut off. */
+        /** @description Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`. */
         after?: string
       }
       header?: {
@@ -7226,17 +7583,17 @@ export interface operations {
   findOwner: {
     parameters: {
       query: {
-        /** @description As it was then: of what is known, only what had happened by that time (occurredAt), inclusive. */
+        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description As it was known then: only what the service had recorded by that time (recordedAt), inclusive. */
+        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
         knownAt?: string
-        /** @description The room. */
+        /** @description Room ID. */
         roomId: string
-        /** @description The time zone of the times in the sentences: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        /** @description The time zone for times that appear in sentences and reports: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
       }
       header?: {
-        /** @description The language of the sentences: en (default) or zh. */
+        /** @description The language of the sentences: `en` (default) or `zh`. */
         'Accept-Language'?: string
         /**
          * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
@@ -7286,13 +7643,13 @@ export interface operations {
   getReport: {
     parameters: {
       query: {
-        /** @description As it was then: of what is known, only what had happened by that time (occurredAt), inclusive. */
+        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description As it was known then: only what the service had recorded by that time (recordedAt), inclusive. */
+        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
         knownAt?: string
-        /** @description The room. */
+        /** @description Room ID. */
         roomId: string
-        /** @description The time zone to show times in: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        /** @description The time zone for times that appear in sentences and reports: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
       }
       header?: {
@@ -7330,7 +7687,7 @@ export interface operations {
   getPublicKey: {
     parameters: {
       query?: {
-        /** @description Default pem; vkey: the verifier string of C2SP signed notes. */
+        /** @description `pem` (default), or `vkey` for the verifier key of C2SP signed notes. */
         format?: 'pem' | 'vkey'
       }
       header?: {
@@ -7372,9 +7729,9 @@ export interface operations {
   listPublicKeys: {
     parameters: {
       query?: {
-        /** @description Items in the answer, 1 to 500; default 50. */
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
       }
       header?: {
@@ -7427,23 +7784,23 @@ export interface operations {
   listAccesses: {
     parameters: {
       query?: {
-        /** @description Calls of the credential with this id. */
+        /** @description Return only requests made with the credential that has this ID. */
         by?: string
-        /** @description Calls on behalf of this person. */
+        /** @description Return only requests made on behalf of this person. */
         onBehalfOf?: string
-        /** @description Calls about this room: it stands in their path or in their filter. */
+        /** @description Return only requests that name this room in their path or query. */
         roomId?: string
-        /** @description Recorded at or after this time. */
+        /** @description Return only requests recorded at or after this time. */
         from?: string
-        /** @description Recorded before this time. */
+        /** @description Return only requests recorded before this time. */
         to?: string
-        /** @description true: also what pages of the console read by themselves when they are opened. */
+        /** @description Whether to include the requests that console pages make on their own when they open. Default: false. */
         automatic?: boolean
-        /** @description json (default) comes page by page; csv is one file. */
+        /** @description `json` (default) is paginated, and `csv` is a single file. */
         format?: 'json' | 'csv'
-        /** @description Items in the answer, 1 to 500; default 50, and all of them in a csv. */
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50 for JSON, and all items for CSV. */
         limit?: number
-        /** @description Of json: nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. JSON only. */
         cursor?: string
       }
       header?: {
@@ -7512,21 +7869,21 @@ export interface operations {
   listAnomalies: {
     parameters: {
       query?: {
-        /** @description A position out of an earlier answer: wait up to 5 s until this answer includes it. */
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description Items in the answer, 1 to 500. */
+        /** @description Maximum number of items to return, from 1 to 500. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Kinds of anomaly; default: all. Comma-separated: owner-change-unreported, owner-gap, late-callback, changed-after-destroy, confirmed-by-reconciliation, operator-new-to-room, accepted-but-not-done, implausible-time, events-missing. */
+        /** @description The kinds of anomaly to return. Default: all. Comma-separated: owner-change-unreported, owner-gap, late-callback, changed-after-destroy, confirmed-by-reconciliation, operator-new-to-room, accepted-but-not-done, implausible-time, events-missing. */
         kind?: string
-        /** @description This room alone; 404 when the ledger does not know it. */
+        /** @description Return only anomalies of this room. The response is 404 if the ledger does not know the room. */
         roomId?: string
-        /** @description Whether somebody has written a review; default: both. */
+        /** @description Return only anomalies with a review (true) or without one (false). Default: both. */
         reviewed?: boolean
-        /** @description Known at or after this time: `knownAt` of the items. */
+        /** @description Return only anomalies whose `knownAt` is at or after this time. */
         since?: string
-        /** @description Milliseconds a callback may take from the happening to the receipt; default 60000. */
+        /** @description A callback is late if it arrives more than this many milliseconds after the change. Default: 60000. */
         lateMs?: number
       }
       header?: {
@@ -7586,7 +7943,7 @@ export interface operations {
               'implausible-time'?: number
               'events-missing'?: number
             }
-            /** @description How far the search index is behind, while it is: events with SQLite, bytes of the log with EventStoreDB. */
+            /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
             indexLag?: number
           }
         }
@@ -7805,494 +8162,12 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
-  getStatus: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "version": "0.1.0",
-           *       "nodeVersion": "v24.11.0",
-           *       "startedAt": "2026-03-26T17:29:16.000Z",
-           *       "store": {
-           *         "kind": "sqlite",
-           *         "ok": true,
-           *         "size": 5
-           *       },
-           *       "projections": [
-           *         {
-           *           "name": "warehouse",
-           *           "status": "Running",
-           *           "stateReason": "",
-           *           "lag": 0,
-           *           "rebuilding": true
-           *         }
-           *       ],
-           *       "directory": {
-           *         "lag": 0,
-           *         "rebuilding": true
-           *       },
-           *       "tree": {
-           *         "lag": 0,
-           *         "rebuilding": true
-           *       },
-           *       "vendor": {
-           *         "sandbox": true,
-           *         "reachable": true,
-           *         "breaker": "closed",
-           *         "queued": 1,
-           *         "inFlight": 1,
-           *         "lastFailure": {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "command": "Live.CallbackAfterChangeOwner",
-           *           "cause": "cause"
-           *         }
-           *       },
-           *       "drift": "accepted",
-           *       "checkpoint": {
-           *         "last": {
-           *           "size": 5,
-           *           "signedAt": "2026-03-26T17:29:16.000Z",
-           *           "ageSeconds": 1
-           *         },
-           *         "refused": "refused"
-           *       },
-           *       "sink": {
-           *         "set": true,
-           *         "reachedAt": "2026-03-26T17:29:16.000Z",
-           *         "failure": "failure"
-           *       },
-           *       "consumers": {
-           *         "count": 1,
-           *         "greatestLag": 1
-           *       },
-           *       "deliveries": {
-           *         "notTaken": [
-           *           {
-           *             "name": "warehouse",
-           *             "state": "running",
-           *             "since": "2026-03-26T17:29:16.000Z"
-           *           }
-           *         ],
-           *         "active": 1,
-           *         "failing": 1,
-           *         "paused": 1,
-           *         "failed": 1
-           *       },
-           *       "forwards": {
-           *         "backends": 1,
-           *         "behind": 1
-           *       },
-           *       "retention": {
-           *         "days": 1,
-           *         "before": "before",
-           *         "rooms": 1
-           *       },
-           *       "callbacks": {
-           *         "lastReceived": {
-           *           "at": "2026-03-26T17:29:16.000Z",
-           *           "command": "Live.CallbackAfterChangeOwner",
-           *           "sender": "203.0.113.7"
-           *         },
-           *         "unreportedChanges": {
-           *           "lastHour": 1,
-           *           "lastFoundAt": "2026-03-26T17:29:16.000Z",
-           *           "callbacksMissing": true
-           *         }
-           *       },
-           *       "checklist": [
-           *         {
-           *           "id": "reason-required",
-           *           "ok": true
-           *         }
-           *       ]
-           *     }
-           */
-          'application/json': components['schemas']['ServiceStatus']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listKeys: {
-    parameters: {
-      query?: {
-        /** @description Items in the answer, 1 to 500; default 50. */
-        limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "id": "dashboard",
-           *           "scopes": [
-           *             "rooms:read",
-           *             "rooms:command"
-           *           ],
-           *           "mayActFor": true,
-           *           "lastUsedAt": "2026-03-26T17:29:16.000Z"
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['KnownKey'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listProjections: {
-    parameters: {
-      query?: {
-        /** @description Items in the answer, 1 to 500; default 50. */
-        limit?: number
-        /** @description nextCursor of the page before. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "position": "cm9vbS1saXZlLTQyQDQ",
-           *           "head": "1042",
-           *           "lag": 0,
-           *           "name": "warehouse",
-           *           "status": "Running",
-           *           "stateReason": "",
-           *           "caughtUp": true,
-           *           "epoch": 1,
-           *           "version": 1,
-           *           "eventsProcessed": 1
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['ProjectionsItem'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listVendorRooms: {
-    parameters: {
-      query?: {
-        /** @description Items in the answer, 1 to 500; the vendor gives 20 at the most. */
-        limit?: number
-        /** @description `nextCursor` of the page before. */
-        cursor?: string
-      }
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "roomId": "live-42",
-           *           "owner": "bob",
-           *           "info": {
-           *             "roomName": "Evening show",
-           *             "category": [
-           *               7
-           *             ],
-           *             "seatTemplate": "VideoDynamicGrid9Seats"
-           *           },
-           *           "createdAt": "2026-03-26T17:29:16.000Z",
-           *           "viewCount": 1
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['VendorRoomsItem'][]
-            nextCursor: string | null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      422: components['responses']['vendor-refused-parameters']
-      429: components['responses']['vendor-throttled.too-many-requests']
-      502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  reconcileRoom: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path: {
-        /** @description Room id, percent-encoded. At most 48 bytes. */
-        roomId: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          ETag: components['headers']['ETag']
-          'Ledger-Position': components['headers']['Ledger-Position']
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "position": "cm9vbS1saXZlLTQyQDQ",
-           *       "pendingOperations": [],
-           *       "status": "active",
-           *       "owner": "bob",
-           *       "info": {
-           *         "roomName": "Evening show",
-           *         "category": [
-           *           7
-           *         ],
-           *         "seatTemplate": "VideoDynamicGrid9Seats"
-           *       },
-           *       "vendorHeardAt": "2026-03-26T17:29:16.000Z",
-           *       "revision": 4,
-           *       "statistics": null,
-           *       "statisticsSource": null,
-           *       "life": 1,
-           *       "origin": "created",
-           *       "admins": [
-           *         "carol"
-           *       ],
-           *       "metadata": {},
-           *       "createdAt": "2026-03-26T17:29:16.000Z",
-           *       "updatedAt": "2026-03-26T17:29:16.000Z",
-           *       "destroyedAt": null,
-           *       "destroyCause": null,
-           *       "roomId": "live-42",
-           *       "reconciliation": {
-           *         "outcome": "changed",
-           *         "exists": true,
-           *         "facts": [
-           *           {
-           *             "occurredAt": "2026-03-26T17:29:16.000Z",
-           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *             "type": "OwnerChanged"
-           *           }
-           *         ]
-           *       }
-           *     }
-           */
-          'application/json': components['schemas']['ReconciledRoom']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      404: components['responses']['not-found.room-not-at-vendor']
-      409: components['responses']['vendor-not-permitted']
-      422: components['responses']['vendor-refused-parameters']
-      429: components['responses']['vendor-throttled.too-many-requests']
-      502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getDrift: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "remaining": 1,
-           *       "state": "running",
-           *       "hold": null,
-           *       "decision": null
-           *     }
-           */
-          'application/json': components['schemas']['DriftReport']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  decideDrift: {
-    parameters: {
-      query?: never
-      header?: {
-        /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
-         * @example nadia@example.org
-         */
-        'On-Behalf-Of'?: string
-      }
-      path?: never
-      cookie?: never
-    }
-    requestBody: {
-      content: {
-        /**
-         * @example {
-         *       "decision": "accept"
-         *     }
-         */
-        'application/json': components['schemas']['DriftBody']
-      }
-    }
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "remaining": 1,
-           *       "state": "running",
-           *       "hold": null,
-           *       "decision": null
-           *     }
-           */
-          'application/json': components['schemas']['DriftReport']
-        }
-      }
-      400: components['responses']['invalid-request']
-      401: components['responses']['unauthorized']
-      403: components['responses']['forbidden']
-      409: components['responses']['drift-not-held']
-      413: components['responses']['payload-too-large']
-      415: components['responses']['unsupported-media-type']
-      429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
   listErasures: {
     parameters: {
       query?: {
-        /** @description Items in the answer, 1 to 500; default 50. */
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
         limit?: number
-        /** @description nextCursor of the page before. */
+        /** @description The `nextCursor` of the previous page. */
         cursor?: string
       }
       header?: {
@@ -8317,9 +8192,6 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "remaining": [
-           *             "remaining"
-           *           ],
            *           "erasureId": "erasureId",
            *           "status": "running",
            *           "reason": "Handed over for the evening",
@@ -8329,7 +8201,10 @@ export interface operations {
            *           },
            *           "requestedAt": "2026-03-26T17:29:16.000Z",
            *           "rooms": 1,
-           *           "events": 1
+           *           "events": 1,
+           *           "remaining": [
+           *             "remaining"
+           *           ]
            *         }
            *       ],
            *       "nextCursor": null
@@ -8352,7 +8227,7 @@ export interface operations {
   eraseAccount: {
     parameters: {
       query?: {
-        /** @description Only count what names the account: nothing is changed, and no name is recorded. */
+        /** @description Only count the events that name the account. Nothing is changed, and the account is not recorded. */
         dryRun?: boolean
       }
       header?: {
@@ -8424,7 +8299,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8453,9 +8328,6 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "remaining": [
-           *         "remaining"
-           *       ],
            *       "erasureId": "erasureId",
            *       "status": "running",
            *       "reason": "Handed over for the evening",
@@ -8465,7 +8337,10 @@ export interface operations {
            *       },
            *       "requestedAt": "2026-03-26T17:29:16.000Z",
            *       "rooms": 1,
-           *       "events": 1
+           *       "events": 1,
+           *       "remaining": [
+           *         "remaining"
+           *       ]
            *     }
            */
           'application/json': components['schemas']['Erasure']
@@ -8475,6 +8350,252 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getStatus: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "version": "0.1.0",
+           *       "nodeVersion": "v24.11.0",
+           *       "startedAt": "2026-03-26T17:29:16.000Z",
+           *       "store": {
+           *         "kind": "sqlite",
+           *         "ok": true,
+           *         "size": 5
+           *       },
+           *       "projections": [
+           *         {
+           *           "name": "warehouse",
+           *           "status": "Running",
+           *           "stateReason": "",
+           *           "lag": 0,
+           *           "rebuilding": true
+           *         }
+           *       ],
+           *       "directory": {
+           *         "lag": 0,
+           *         "rebuilding": true
+           *       },
+           *       "tree": {
+           *         "lag": 0,
+           *         "rebuilding": true
+           *       },
+           *       "vendor": {
+           *         "sandbox": true,
+           *         "reachable": true,
+           *         "breaker": "closed",
+           *         "queued": 1,
+           *         "inFlight": 1,
+           *         "lastFailure": {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "command": "Live.CallbackAfterChangeOwner",
+           *           "cause": "cause"
+           *         }
+           *       },
+           *       "drift": "running",
+           *       "checkpoint": {
+           *         "last": {
+           *           "size": 5,
+           *           "signedAt": "2026-03-26T17:29:16.000Z",
+           *           "ageSeconds": 1
+           *         },
+           *         "refused": "refused"
+           *       },
+           *       "sink": {
+           *         "set": true,
+           *         "reachedAt": "2026-03-26T17:29:16.000Z",
+           *         "failure": "failure"
+           *       },
+           *       "consumers": {
+           *         "count": 1,
+           *         "greatestLag": 1
+           *       },
+           *       "deliveries": {
+           *         "notTaken": [
+           *           {
+           *             "name": "warehouse",
+           *             "state": "failing",
+           *             "since": "2026-03-26T17:29:16.000Z"
+           *           }
+           *         ],
+           *         "active": 1,
+           *         "failing": 1,
+           *         "paused": 1,
+           *         "failed": 1
+           *       },
+           *       "forwards": {
+           *         "backends": 1,
+           *         "behind": 1
+           *       },
+           *       "retention": {
+           *         "days": 1,
+           *         "before": "before",
+           *         "rooms": 1
+           *       },
+           *       "callbacks": {
+           *         "lastReceived": {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "command": "Live.CallbackAfterChangeOwner",
+           *           "sender": "203.0.113.7"
+           *         },
+           *         "unreportedChanges": {
+           *           "lastHour": 1,
+           *           "lastFoundAt": "2026-03-26T17:29:16.000Z",
+           *           "callbacksMissing": true
+           *         }
+           *       },
+           *       "checklist": [
+           *         {
+           *           "id": "reason-required",
+           *           "ok": true
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['ServiceStatus']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listKeys: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "id": "dashboard",
+           *           "scopes": [
+           *             "rooms:read",
+           *             "rooms:command"
+           *           ],
+           *           "mayActFor": true,
+           *           "lastUsedAt": "2026-03-26T17:29:16.000Z"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['KnownKey'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listProjections: {
+    parameters: {
+      query?: {
+        /** @description Maximum number of items to return, from 1 to 500. Default: 50. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+      }
+      header?: {
+        /**
+         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Done */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "head": "1042",
+           *           "lag": 0,
+           *           "name": "warehouse",
+           *           "status": "Running",
+           *           "stateReason": "",
+           *           "caughtUp": true,
+           *           "epoch": 1,
+           *           "version": 1,
+           *           "eventsProcessed": 1
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['ProjectionsItem'][]
+            nextCursor: string | null
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
@@ -8563,86 +8684,6 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  listProblemTypes: {
-    parameters: {
-      query?: never
-      header?: never
-      path?: never
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "items": [
-           *         {
-           *           "status": 404,
-           *           "title": "Not known",
-           *           "meaning": "The ledger, or this address, knows nothing under that name.",
-           *           "type": "/problems/not-found"
-           *         }
-           *       ],
-           *       "nextCursor": null
-           *     }
-           */
-          'application/json': {
-            items: components['schemas']['ProblemTypesItem'][]
-            nextCursor: null
-          }
-        }
-      }
-      400: components['responses']['invalid-request']
-      503: components['responses']['not-ready.overloaded']
-      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
-    }
-  }
-  getProblemType: {
-    parameters: {
-      query?: never
-      header?: never
-      path: {
-        slug: string
-      }
-      cookie?: never
-    }
-    requestBody?: never
-    responses: {
-      /** @description Done */
-      200: {
-        headers: {
-          [name: string]: unknown
-        }
-        content: {
-          /**
-           * @example {
-           *       "status": 404,
-           *       "title": "Not known",
-           *       "meaning": "The ledger, or this address, knows nothing under that name.",
-           *       "type": "/problems/not-found"
-           *     }
-           */
-          'application/json': {
-            status: number
-            title: string
-            meaning: string
-            type: string
-          }
-          /** @example <!doctype html><html lang="en">…</html> */
-          'text/html': string
-        }
-      }
-      400: components['responses']['invalid-request']
-      404: components['responses']['not-found']
       503: components['responses']['not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }

@@ -1,41 +1,76 @@
 import { Module } from '@nestjs/common'
+import { ErasureModule } from '../erasure/erasure.module.js'
 import { AccessLogController } from './access-log.controller.js'
-import { AnomaliesController, CountOpenAnomaliesHandler, ListAnomaliesHandler, ReviewAnomaliesHandler } from './anomalies.controller.js'
-import { CheckpointsController, LatestCheckpointHandler, ListCheckpointsHandler } from './checkpoints.controller.js'
-import { EventsController, ReadEventHandler } from './events.controller.js'
-import { ExportController, ExportRecordHandler } from './export/export.controller.js'
-import { WhoOwnedController, WhoOwnedHandler } from './owner/who-owned.controller.js'
-import { ProofsController, ProveConsistencyHandler, ProveInclusionHandler } from './proofs.controller.js'
+import { AccessRecorder } from './access-recorder.service.js'
+import { AnomaliesController } from './anomalies.controller.js'
+import { AuditHealthCheck } from './audit.health.js'
+import { AuditMetrics } from './audit.metrics.js'
+import { auditProviders } from './audit.providers.js'
+import { CheckpointsController } from './checkpoints.controller.js'
+import { CheckpointsService } from './checkpoints.service.js'
+import { ReviewAnomaliesHandler } from './commands/review-anomalies.handler.js'
+import { EventLookupService } from './event-lookup.service.js'
+import { ExportController } from './export.controller.js'
+import { OwnerReportController } from './owner-report.controller.js'
+import { OwnerController } from './owner.controller.js'
+import { ProofsController } from './proofs.controller.js'
 import { PublicKeysController } from './public-keys.controller.js'
-import { ReportController, ReportOwnersHandler } from './report/report.controller.js'
-import { VerifyProgramController } from './verify-program.controller.js'
+import { CountOpenAnomaliesHandler } from './queries/count-open-anomalies.handler.js'
+import { ExportAccessesHandler } from './queries/export-accesses.handler.js'
+import { ExportEventsHandler } from './queries/export-events.handler.js'
+import { FindOwnerHandler } from './queries/find-owner.handler.js'
+import { GetLatestCheckpointHandler } from './queries/get-latest-checkpoint.handler.js'
+import { GetOwnerReportHandler } from './queries/get-owner-report.handler.js'
+import { GetRecordedEventHandler } from './queries/get-recorded-event.handler.js'
+import { ListAccessesHandler } from './queries/list-accesses.handler.js'
+import { ListAnomaliesHandler } from './queries/list-anomalies.handler.js'
+import { ListCheckpointsHandler } from './queries/list-checkpoints.handler.js'
+import { ListPublicKeysHandler } from './queries/list-public-keys.handler.js'
+import { ProveConsistencyHandler } from './queries/prove-consistency.handler.js'
+import { ProveInclusionHandler } from './queries/prove-inclusion.handler.js'
+import { RecordedEventsController } from './recorded-events.controller.js'
+import { CHECKPOINT_SIGNER } from './tokens.js'
+import { VerifierController } from './verifier.controller.js'
 
-/** Routes for compliance teams: proofs, exports and the access log. */
+/** Serves compliance teams: signed checkpoints, proofs, exports, owner reports, anomalies, and the access log. */
 @Module({
+  imports: [ErasureModule],
   controllers: [
     CheckpointsController,
     ProofsController,
     ExportController,
-    EventsController,
-    WhoOwnedController,
-    ReportController,
+    RecordedEventsController,
+    OwnerController,
+    OwnerReportController,
     PublicKeysController,
     AccessLogController,
     AnomaliesController,
-    VerifyProgramController,
+    VerifierController,
   ],
   providers: [
-    ListCheckpointsHandler,
-    LatestCheckpointHandler,
-    ProveInclusionHandler,
-    ProveConsistencyHandler,
-    ExportRecordHandler,
-    ReadEventHandler,
-    WhoOwnedHandler,
-    ReportOwnersHandler,
-    ListAnomaliesHandler,
-    CountOpenAnomaliesHandler,
+    ...auditProviders,
+    AccessRecorder,
+    AuditHealthCheck,
+    AuditMetrics,
+    CheckpointsService,
+    EventLookupService,
+
     ReviewAnomaliesHandler,
+
+    CountOpenAnomaliesHandler,
+    ExportAccessesHandler,
+    ExportEventsHandler,
+    FindOwnerHandler,
+    GetLatestCheckpointHandler,
+    GetOwnerReportHandler,
+    GetRecordedEventHandler,
+    ListAccessesHandler,
+    ListAnomaliesHandler,
+    ListCheckpointsHandler,
+    ListPublicKeysHandler,
+    ProveConsistencyHandler,
+    ProveInclusionHandler,
   ],
+  exports: [CHECKPOINT_SIGNER, AccessRecorder, AuditHealthCheck],
 })
 export class AuditModule {}

@@ -1,48 +1,43 @@
-import { Controller, Get, Query, Res } from '@nestjs/common'
+import { Controller, Get, Inject, Query, Res } from '@nestjs/common'
+import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
+import type { Page } from '#ledger'
 import { RequireScopes } from '#platform'
-import { readAdoptedKeys, type Verifier } from '#audit'
-import { OptionalChoice } from '../http/fields.js'
-import { Audit } from '../parts.js'
-import { orProblem } from '../http/refusals.js'
-import { pageOf, ShortListQuery } from '../http/short-list.js'
-
-class PublicKeyQuery {
-  @OptionalChoice(['pem', 'vkey'], 'Default pem; vkey: the verifier string of C2SP signed notes.') format?: 'pem' | 'vkey'
-}
+import { ShortListDto } from '../common/dto/short-list.js'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import type { SigningKey } from '../infrastructure/signing-key.js'
+import { SIGNING_KEY } from '../infrastructure/tokens.js'
+import { GetPublicKeyDto } from './dto/get-public-key.dto.js'
+import { toPem } from './public-key-pem.js'
+import { ListPublicKeysQuery, type PublicKeysItem } from './queries/list-public-keys.handler.js'
 
 @ApiTags('audit')
 @RequireScopes('audit:read')
 @Controller('v1/audit')
 export class PublicKeysController {
-  constructor(private readonly audit: Audit) {}
+  constructor(
+    private readonly queryBus: QueryBus,
+    @Inject(SIGNING_KEY) private readonly signingKey: SigningKey,
+  ) {}
 
   @Get('public-key')
-  @ApiOperation({ summary: 'The public key of the one that signs' })
-  async getPublicKey(@Query() { format = 'pem' }: PublicKeyQuery, @Res() reply: FastifyReply): Promise<void> {
-    const { verifier } = this.audit.signing
-    if (format === 'vkey') await reply.header('Content-Type', 'text/plain; charset=utf-8').send(`${verifier.vkey}\n`)
-    else await reply.header('Content-Type', 'application/x-pem-file').send(pemOf(verifier))
+  @ApiOperation({ summary: 'Get the public key that verifies new checkpoints' })
+  async getPublicKey(@Query() query: GetPublicKeyDto, @Res() reply: FastifyReply): Promise<void> {
+    const { verifier } = this.signingKey
+    if (query.format === 'vkey') {
+      await reply.header('Content-Type', 'text/plain; charset=utf-8').send(`${verifier.vkey}\n`)
+      return
+    }
+    await reply.header('Content-Type', 'application/x-pem-file').send(toPem(verifier))
   }
 
   @Get('public-keys')
   @ApiOperation({
-    summary: 'All keys that have signed, the first one first',
-    description: '`statement`: a note by the key before that vouches for this one; null for the first.',
+    summary: 'List all keys that have signed checkpoints, oldest first',
+    description: '`statement` is a note in which the previous key vouches for this key. It is null for the first key.',
   })
-  async listPublicKeys(@Query() query: ShortListQuery) {
-    const keys = await readAdoptedKeys(this.audit.store)
-    const items = keys.map(({ verifier, statement, adoptedAt }, index) => ({
-      keyId: verifier.keyId,
-      vkey: verifier.vkey,
-      pem: pemOf(verifier),
-      adoptedAt,
-      current: index === keys.length - 1,
-      statement,
-    }))
-    return orProblem(pageOf(items, query))
+  async listPublicKeys(@Query() query: ShortListDto): Promise<Page<PublicKeysItem>> {
+    return unwrapOrThrow(await this.queryBus.execute(new ListPublicKeysQuery(query)))
   }
 }
-
-const pemOf = ({ publicKey }: Verifier): string => publicKey.export({ type: 'spki', format: 'pem' }).toString()

@@ -1,14 +1,28 @@
 import { Module } from '@nestjs/common'
-import { ForwardsController } from '../forwards/forwards.controller.js'
-import { SetWebhookController, SetWebhookHandler } from '../webhooks/set-webhook.controller.js'
-import { webhookHandlers, WebhooksController } from '../webhooks/webhooks.controller.js'
-import { consumerHandlers, ConsumersController } from './consumers.controller.js'
-import { eventHandlers, EventsController } from './events.controller.js'
+import { AcknowledgeEventsHandler } from './commands/acknowledge-events.handler.js'
+import { DeleteConsumerHandler } from './commands/delete-consumer.handler.js'
+import { RegisterConsumerHandler } from './commands/register-consumer.handler.js'
+import { SeekConsumerHandler } from './commands/seek-consumer.handler.js'
+import { ConsumerService } from './consumer.service.js'
+import { ConsumersController } from './consumers.controller.js'
+import { FeedController } from './feed.controller.js'
+import { FeedMetrics } from './feed.metrics.js'
+import { feedProviders } from './feed.providers.js'
+import { GetConsumerHandler } from './queries/get-consumer.handler.js'
+import { ListConsumersHandler } from './queries/list-consumers.handler.js'
+import { ListEventsHandler } from './queries/list-events.handler.js'
+import { ReadConsumerEventsHandler } from './queries/read-consumer-events.handler.js'
+import { StreamEventsHandler } from './queries/stream-events.handler.js'
 import { SchemasController } from './schemas.controller.js'
+import { FEED } from './tokens.js'
 
-/** What other programs get: events that they fetch, and what is sent to webhooks and backends. */
+const commandHandlers = [AcknowledgeEventsHandler, DeleteConsumerHandler, RegisterConsumerHandler, SeekConsumerHandler]
+const queryHandlers = [GetConsumerHandler, ListConsumersHandler, ListEventsHandler, ReadConsumerEventsHandler, StreamEventsHandler]
+
+/** Events that clients pull: pages, server-sent event streams, and named consumers. `DeliveriesModule` pushes events. */
 @Module({
-  controllers: [EventsController, ConsumersController, SchemasController, WebhooksController, SetWebhookController, ForwardsController],
-  providers: [...eventHandlers, ...consumerHandlers, ...webhookHandlers, SetWebhookHandler],
+  controllers: [FeedController, ConsumersController, SchemasController],
+  providers: [...feedProviders, ConsumerService, FeedMetrics, ...commandHandlers, ...queryHandlers],
+  exports: [FEED, ConsumerService],
 })
 export class FeedModule {}

@@ -2,36 +2,40 @@ import { Controller, Get, Header, Param } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { eventSchema, eventSchemas } from '#feed'
 import { Problem, Public } from '#platform'
-import { readDocument } from '../package.js'
-import { FeedServices } from '../parts.js'
+import { readApiDocument } from '../common/package-files.js'
+import { PublicUrl } from '../infrastructure/public-url.js'
 
-/** The feed for programs: as a whole (AsyncAPI), and what an event's `dataschema` leads to, the JSON Schema of its `data`. */
+/** Serves the feed's AsyncAPI document, and the JSON Schemas that each event's `dataschema` refers to. */
 @ApiTags('definitions')
 @Public()
 @Controller()
 export class SchemasController {
-  constructor(private readonly feedServices: FeedServices) {}
+  constructor(private readonly publicUrl: PublicUrl) {}
 
   @Get('asyncapi.yaml')
   @Header('Content-Type', 'application/yaml; charset=utf-8')
-  @ApiOperation({ summary: 'The description of the feed (AsyncAPI 3.0)' })
+  @ApiOperation({ summary: 'Get the AsyncAPI 3.0 description of the feed' })
   getFeedDescription(): string {
-    const { host, protocol } = new URL(this.feedServices.address.url)
-    return readDocument('asyncapi.yaml').replace(/host: .+\n( +)protocol: .+/, `host: ${host}\n$1protocol: ${protocol.slice(0, -1)}`)
+    const { host, protocol } = new URL(this.publicUrl.value)
+    const scheme = protocol.slice(0, -1)
+    return readApiDocument('asyncapi.yaml').replace(/host: .+\n( +)protocol: .+/, `host: ${host}\n$1protocol: ${scheme}`)
   }
 
   @Get('schemas')
-  @ApiOperation({ summary: 'Types of events, with the address of the schema of each' })
+  @ApiOperation({ summary: 'List the event types and the URLs of their schemas' })
   listSchemas() {
-    return { items: eventSchemas.map((schema) => ({ ...schema, id: this.feedServices.address.url + schema.id })), nextCursor: null }
+    const items = eventSchemas.map((schema) => ({ ...schema, id: this.publicUrl.value + schema.id }))
+    return { items, nextCursor: null }
   }
 
   @Get('schemas/:type/:version')
   @Header('Content-Type', 'application/schema+json; charset=utf-8')
-  @ApiOperation({ summary: 'The JSON Schema of the data of a type of event' })
+  @ApiOperation({ summary: 'Get the JSON Schema of the `data` of an event type' })
   getSchema(@Param('type') type: string, @Param('version') version: string): Readonly<Record<string, unknown>> {
     const schema = eventSchema(type, version)
-    if (!schema) throw new Problem({ type: 'not-found', detail: 'There is no such type of event, or none of that version.' })
-    return { ...schema, $id: this.feedServices.address.url + schema['$id'] }
+    if (!schema) {
+      throw new Problem({ type: 'not-found', detail: 'There is no such type of event, or none of that version.' })
+    }
+    return { ...schema, $id: this.publicUrl.value + schema['$id'] }
   }
 }

@@ -3,52 +3,34 @@ import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import { RequireScopes } from '#platform'
-import { FreshQuery } from '../http/fields.js'
-import { orProblem } from '../http/refusals.js'
-import { FindOperation, ListOperations, OperationsQuery } from './operations.js'
-import { ListOwnerships, PageAsOfQuery } from './owners.js'
-import { Search, SearchQuery } from './search.js'
+import { MinPositionDto } from '../common/dto/read.dto.js'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { ListOperationsDto } from './dto/list-operations.dto.js'
+import type { PresentedOperation } from './operation.presenter.js'
+import { GetOperationQuery } from './queries/get-operation.handler.js'
+import { ListOperationsQuery, type OperationsPage } from './queries/list-operations.handler.js'
 
 @ApiTags('queries')
 @RequireScopes('rooms:read')
-@Controller('v1')
+@Controller('v1/operations')
 export class OperationsController {
-  constructor(private readonly queries: QueryBus) {}
+  constructor(private readonly queryBus: QueryBus) {}
 
-  @Get('search')
-  @ApiOperation({
-    summary: 'Rooms, accounts and operations by what somebody remembers of them',
-    description: 'Made for suggestions while typing. What the text names exactly comes first, then rooms that are active.',
-  })
-  async search(@Query() query: SearchQuery) {
-    return this.queries.execute(new Search(query))
+  @Get()
+  @ApiOperation({ summary: 'List operations, newest first' })
+  async listOperations(@Query() options: ListOperationsDto): Promise<OperationsPage> {
+    return unwrapOrThrow(await this.queryBus.execute(new ListOperationsQuery(options)))
   }
 
-  @Get('operations')
-  @ApiOperation({ summary: 'Operations, newest first' })
-  async listOperations(@Query() query: OperationsQuery) {
-    return orProblem(await this.queries.execute(new ListOperations(query)))
-  }
-
-  @Get('operations/:operationId')
-  @ApiOperation({ summary: 'An operation and what became of it' })
+  @Get(':operationId')
+  @ApiOperation({ summary: 'Get an operation and its outcome' })
   async getOperation(
     @Param('operationId') operationId: string,
-    @Query() query: FreshQuery,
+    @Query() { minPosition }: MinPositionDto,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ) {
-    const operation = orProblem(await this.queries.execute(new FindOperation({ operationId, query })))
+  ): Promise<PresentedOperation> {
+    const operation = unwrapOrThrow(await this.queryBus.execute(new GetOperationQuery(operationId, minPosition)))
     void reply.header('Ledger-Position', operation.position)
     return operation
-  }
-
-  @Get('accounts/:account/ownerships')
-  @ApiOperation({
-    summary: 'Rooms that an account owns or owned',
-    description:
-      'By since, newest first. With at: those that it owned then. With at or knownAt: by room id, and a page may end before its limit, even without items; nextCursor null is the end.',
-  })
-  async listOwnerships(@Param('account') account: string, @Query() query: PageAsOfQuery) {
-    return orProblem(await this.queries.execute(new ListOwnerships({ account, query })))
   }
 }

@@ -1,27 +1,41 @@
 import { Module } from '@nestjs/common'
-import { BroadcastsController } from './broadcasts.controller.js'
-import { ListBroadcastsHandler, SumBroadcastsHandler } from './broadcasts.js'
-import { ReadHistoryHandler } from './history.js'
+import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
+import { AccountsController } from './accounts.controller.js'
+import { ChangeOwnerHandler } from './commands/change-owner.handler.js'
+import { CreateRoomHandler } from './commands/create-room.handler.js'
+import { DestroyRoomHandler } from './commands/destroy-room.handler.js'
+import { UpdateRoomHandler } from './commands/update-room.handler.js'
 import { OperationsController } from './operations.controller.js'
-import { FindOperationHandler, ListOperationsHandler } from './operations.js'
-import { ListOwnershipsHandler, ReadOwnersHandler } from './owners.js'
-import { RoomsController } from './rooms.controller.js'
-import { FindRoomHandler, ListRoomsHandler } from './rooms.js'
-import { SearchHandler } from './search.js'
+import { GetOperationHandler } from './queries/get-operation.handler.js'
+import { GetOwnerTrailHandler } from './queries/get-owner-trail.handler.js'
+import { GetRoomHistoryHandler } from './queries/get-room-history.handler.js'
+import { GetRoomHandler } from './queries/get-room.handler.js'
+import { ListOperationsHandler } from './queries/list-operations.handler.js'
+import { ListOwnershipsHandler } from './queries/list-ownerships.handler.js'
+import { ListRoomsHandler } from './queries/list-rooms.handler.js'
+import { SearchHandler } from './queries/search.handler.js'
+import { RoomCommandsController } from './room-commands.controller.js'
+import { RoomQueriesController } from './room-queries.controller.js'
+import { operationRunnerProvider, pageCacheProvider } from './rooms.providers.js'
+import { SearchController } from './search.controller.js'
 
+const commandHandlers = [CreateRoomHandler, UpdateRoomHandler, ChangeOwnerHandler, DestroyRoomHandler]
+
+const queryHandlers = [
+  ListRoomsHandler,
+  GetRoomHandler,
+  GetRoomHistoryHandler,
+  GetOwnerTrailHandler,
+  ListOwnershipsHandler,
+  ListOperationsHandler,
+  GetOperationHandler,
+  SearchHandler,
+]
+
+/** Commands that call the vendor's REST API, and queries for rooms, their history, and their owners. */
 @Module({
-  controllers: [RoomsController, BroadcastsController, OperationsController],
-  providers: [
-    ListBroadcastsHandler,
-    SumBroadcastsHandler,
-    FindRoomHandler,
-    ListRoomsHandler,
-    ReadHistoryHandler,
-    ReadOwnersHandler,
-    ListOwnershipsHandler,
-    SearchHandler,
-    FindOperationHandler,
-    ListOperationsHandler,
-  ],
+  imports: [ReconciliationModule],
+  controllers: [RoomCommandsController, RoomQueriesController, OperationsController, AccountsController, SearchController],
+  providers: [operationRunnerProvider, pageCacheProvider, ...commandHandlers, ...queryHandlers],
 })
 export class RoomsModule {}

@@ -1,16 +1,24 @@
 import { v7 as uuidV7 } from 'uuid'
 import { ConcurrencyLimiter, type KeyedMutex } from '#async'
-import type { Permit } from '#live-engine'
-import { type Command, decideRequest, isOpen, type Operation } from '#room'
+import type { Permit, WriteCommand } from '#live-engine'
+import { type Command, decideRequest, isOpen, type Operation, type OperationKind } from '#room'
 import { type EventStore, StoreUnavailable } from '#store'
 import { deriveId } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { claimKey, findClaim, keyedOperationId } from './claim-key.js'
-import { execute, type ExecuteParts, type VendorCall } from './execute.js'
+import { callVendorAndRecordOutcome, type ExecuteParts, type VendorCall } from './call-vendor.js'
 
 /** Commands on one room that may wait for each other; a vendor that hangs would keep more of them waiting for minutes. */
 const maxWaiting = 100
 const retryAfterMs = 1000
+
+/** The vendor limits each API separately. A slot is reserved before the request is recorded, so that an overload records nothing. */
+const rateLimitedApis: Readonly<Record<OperationKind, WriteCommand>> = {
+  'create-room': 'createRoom',
+  'update-room': 'updateRoomInfo',
+  'change-owner': 'changeRoomOwner',
+  'destroy-room': 'destroyRoom',
+}
 
 /** Wraps the room mutex so that a command is rejected when `maxPerRoom` commands already hold or wait for the lock of its room. */
 export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxWaiting) => {
@@ -29,7 +37,7 @@ export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxWaitin
 }
 
 export interface OperationRequest extends Omit<Command, 'operationId' | 'requestId'> {
-  readonly call: VendorCall
+  readonly callVendor: VendorCall
   readonly idempotencyKey?: string
   /** Milliseconds that the answer may be held back until the operation has ended. */
   readonly waitMs: number
@@ -53,7 +61,11 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
   // One call per room at a time: the vendor promises no order, so the second is sent when the first was answered.
   const enqueue = createCommandQueue(parts.roomMutex)
 
-  const carryOut = async (command: Command, { idempotencyKey, call }: OperationRequest, permit: Permit): Promise<Operation | Refusal> => {
+  const carryOut = async (
+    command: Command,
+    { idempotencyKey, callVendor }: OperationRequest,
+    permit: Permit,
+  ): Promise<Operation | Refusal> => {
     if (idempotencyKey !== undefined && !(await claimKey(store, now, command))) return { refused: 'idempotency-key-reused' }
     const {
       result: decision,
@@ -68,7 +80,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     }
     const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
     if (appended.length > 0) {
-      await execute(parts, operation, call, permit).catch((error: unknown) => {
+      await callVendorAndRecordOutcome(parts, operation, callVendor, permit).catch((error: unknown) => {
         if (!(error instanceof StoreUnavailable)) {
           throw error
         }
@@ -85,7 +97,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     // A repetition makes no call: it is answered whether the vendor can be reached or not.
     const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
     if (recorded) return (await claimKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
-    const admission = await live.admit(request.call.api)
+    const admission = await live.admit(rateLimitedApis[request.kind])
     if (!admission.permit)
       return { refused: 'by-vendor', failure: { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs } }
     return carryOut(command, request, admission.permit).finally(admission.permit.release)
@@ -101,12 +113,14 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     }
   }
 
-  return async (request: OperationRequest): Promise<Operation | Refusal> => {
+  const run = async (request: OperationRequest): Promise<Operation | Refusal> => {
     if (requireReason && !request.reason?.trim()) return { refused: 'reason-required' }
     const deadline = performance.now() + request.waitMs
     const written = await enqueue(request.roomId, () => begin(request))
     return isRefusal(written) ? written : waitForEnd(written, deadline)
   }
+
+  return { run }
 }
 export type OperationRunner = ReturnType<typeof createOperationRunner>
 

@@ -69,6 +69,6 @@ export const createPageMemory = () => {
     pages.clear()
   }
 
-  return Object.assign(getOrLoad, { clear })
+  return { getOrLoad, clear }
 }
 export type PageMemory = ReturnType<typeof createPageMemory>

@@ -6,7 +6,7 @@ describe('pages of a room that were read', () => {
     const room = { revision, read: 0 }
     const pages = createPageMemory()
     const ask = (query: object = {}) =>
-      pages(['history', query], room.revision, async () => {
+      pages.getOrLoad(['history', query], room.revision, async () => {
         room.read += 1
         return { items: [room.revision, query] }
       })
@@ -30,17 +30,17 @@ describe('pages of a room that were read', () => {
 
   it('given a refusal, then the next one who asks may get an answer', async () => {
     const pages = createPageMemory()
-    expect(await pages([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
-    expect(await pages([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })
+    expect(await pages.getOrLoad([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
+    expect(await pages.getOrLoad([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })
   })
 })
 
 describe('clearing the page cache', () => {
   it('reloads a page whose version has not changed', async () => {
     const pages = createPageMemory()
-    await pages([], 1, async () => ({ owner: 'ann' }))
+    await pages.getOrLoad([], 1, async () => ({ owner: 'ann' }))
     pages.clear()
-    expect(await pages([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
+    expect(await pages.getOrLoad([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
   })
 
   it('does not return, share, or cache the result of a load that was in flight', async () => {
@@ -48,11 +48,11 @@ describe('clearing the page cache', () => {
     const slowRead = Promise.withResolvers<{ owner: string }>()
     const reads = [slowRead.promise]
     const read = async () => reads.pop() ?? { owner: 'carla' }
-    const before = pages([], 1, read)
+    const before = pages.getOrLoad([], 1, read)
     pages.clear()
-    const after = pages([], 1, read)
+    const after = pages.getOrLoad([], 1, read)
     slowRead.resolve({ owner: 'ann' })
     const page = { text: '{"owner":"carla"}' }
-    expect([await before, await after, await pages([], 1, read)]).toEqual([page, page, page])
+    expect([await before, await after, await pages.getOrLoad([], 1, read)]).toEqual([page, page, page])
   })
 })

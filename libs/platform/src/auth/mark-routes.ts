@@ -6,6 +6,8 @@ export interface RouteMarks {
   readonly keyInQuery?: boolean
   /** Exempt from the limit on requests in work: it has a limit of its own, or needs none. */
   readonly unbounded?: boolean
+  /** The handler receives the body as a Buffer and validates the body and the query itself. */
+  readonly rawBody?: boolean
 }
 
 declare module 'fastify' {

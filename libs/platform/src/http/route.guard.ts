@@ -17,6 +17,7 @@ export class RouteGuard implements CanActivate {
     const { requester, routeOptions, query, body } = context.switchToHttp().getRequest<Authenticated>()
     if (!requester && routeOptions.config.access !== 'public')
       throw new Problem({ type: 'forbidden', detail: 'No credential has access to this address.' })
+    if (routeOptions.config.rawBody) return true
     const given = [Object.keys(query ?? {}), Object.keys(body ?? {})] as const
     if (given[0].length + given[1].length === 0) return true
     const declared = Object.keys((Reflect.getMetadata(ROUTE_ARGS_METADATA, context.getClass(), context.getHandler().name) ?? {}) as object)

@@ -20,6 +20,10 @@ export const registerStrictJson = (fastify: FastifyInstance): void => {
   })
   fastify.removeAllContentTypeParsers()
   fastify.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit }, (request, body, done) => {
+    if (request.routeOptions.config.rawBody) {
+      done(null, body)
+      return
+    }
     try {
       done(null, request.is404 ? undefined : readJson(request.headers, body as Buffer))
     } catch (error) {

@@ -1,17 +1,23 @@
-import { Controller, Get, Inject, Logger, ServiceUnavailableException } from '@nestjs/common'
+import { Controller, Get, Inject, ServiceUnavailableException } from '@nestjs/common'
 import { HealthCheckService, type HealthCheckResult, type HealthIndicatorResult } from '@nestjs/terminus'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { Public } from '../auth/decorators.js'
 import { markRoutes } from '../auth/mark-routes.js'
+import { LOGGER, type Logger } from '../logging/index.js'
 import { Problem } from '../problems/problem.js'
 import { inTime } from './in-time.js'
+
+export interface HealthResult {
+  readonly ok: boolean
+  readonly detail: object
+}
 
 /** Something that must be well for the service to be ready; an informational one is only shown. */
 export interface HealthCheck {
   readonly name: string
   readonly informational?: boolean
   /** Five seconds without an answer count as not ok. What it throws is logged, not shown: anybody may ask. */
-  check(): Promise<{ readonly ok: boolean; readonly detail: object }>
+  check(): Promise<HealthResult>
 }
 
 export const HEALTH_CHECKS = Symbol('health checks')
@@ -21,11 +27,10 @@ const patienceMs = 5000
 @Public()
 @Controller('health')
 export class HealthController {
-  private readonly logger = new Logger('health')
-
   constructor(
     @Inject(HealthCheckService) private readonly health: HealthCheckService,
     @Inject(HEALTH_CHECKS) private readonly checks: readonly HealthCheck[],
+    @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
   /** The process answers: nothing more. */
@@ -51,7 +56,7 @@ export class HealthController {
   private async indicate(check: HealthCheck): Promise<HealthIndicatorResult> {
     const { name, informational = false } = check
     const { ok, detail } = await inTime(patienceMs, () => check.check()).catch((error: unknown) => {
-      this.logger.warn({ err: error, check: name }, 'health check failed')
+      this.logger.warn({ context: 'health', err: error, check: name }, 'health check failed')
       return { ok: false, detail: { error: 'failed; the log says why' } }
     })
     const status = ok || informational ? 'up' : 'down'

@@ -1,8 +1,24 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client'
 import { inTime } from './in-time.js'
+import { getDroppedLines } from './non-blocking-output.js'
 
 export const registry = new Registry()
 collectDefaultMetrics({ register: registry })
+registry.registerMetric(
+  new Counter({
+    name: 'room_ledger_log_lines_dropped_total',
+    help: 'Log lines that were dropped because their destination was full, stalled, or closed, by stream (stdout, stderr)',
+    labelNames: ['stream'],
+    registers: [],
+    // The buffers keep their own counts, because they are created before the metrics library is loaded.
+    collect() {
+      this.reset()
+      for (const { stream, count } of getDroppedLines()) {
+        this.inc({ stream }, count)
+      }
+    },
+  }),
+)
 
 /**
  * Declares a counter in the service's one registry, once, where a module loads.

@@ -1,8 +1,6 @@
 import type { ServerResponse } from 'node:http'
-import { Inject, Module, type OnModuleInit } from '@nestjs/common'
-import { HttpAdapterHost } from '@nestjs/core'
 import type { FastifyInstance } from 'fastify'
-import { PinoLogger } from 'nestjs-pino'
+import type { Logger } from 'pino'
 import { describeRequest } from '../http/public-path.js'
 import { counter, histogram } from './instruments.js'
 
@@ -20,28 +18,22 @@ const quiet = new WeakSet<object>()
 /** Its answer is logged at `debug` even where it is a 5xx: thousands of refusals are logged as one count. */
 export const logQuietly = (response: ServerResponse): void => void quiet.add(response)
 
-/** Logs and measures each request when it has been answered, by the template of its route: ids and secrets in a path are no labels. */
-@Module({})
-export class ObserveRequests implements OnModuleInit {
-  constructor(
-    @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
-    @Inject(PinoLogger) private readonly pino: PinoLogger,
-  ) {}
-
-  onModuleInit(): void {
-    const fastify = this.host.httpAdapter.getInstance<FastifyInstance>()
-    const { logger } = this.pino
-    fastify.addHook('onResponse', (request, { raw, statusCode, elapsedTime }, done) => {
-      const labels = { method: request.method, route: request.routeOptions.url ?? 'none', status: String(statusCode) }
-      total.inc(labels)
-      duration.observe(labels, elapsedTime / 1000)
-      const level = statusCode >= 500 && !quiet.has(raw) ? 'error' : 'debug'
-      if (logger.isLevelEnabled(level))
-        logger[level](
-          { req: describeRequest(request), res: { statusCode }, responseTime: Math.round(elapsedTime) },
-          statusCode >= 500 ? 'request errored' : 'request completed',
-        )
-      done()
-    })
-  }
+/**
+ * Measures each request and logs it at `debug`, or at `error` for a 5xx response. The metric label is the route pattern, so that IDs and
+ * secrets in a path never become labels.
+ */
+export const observeRequests = (fastify: FastifyInstance, logger: Logger): void => {
+  fastify.addHook('onResponse', (request, { raw, statusCode, elapsedTime }, done) => {
+    const labels = { method: request.method, route: request.routeOptions.url ?? 'none', status: String(statusCode) }
+    total.inc(labels)
+    duration.observe(labels, elapsedTime / 1000)
+    const level = statusCode >= 500 && !quiet.has(raw) ? 'error' : 'debug'
+    if (logger.isLevelEnabled(level)) {
+      logger[level](
+        { req: describeRequest(request), res: { statusCode }, responseTime: Math.round(elapsedTime) },
+        statusCode >= 500 ? 'request errored' : 'request completed',
+      )
+    }
+    done()
+  })
 }

@@ -1,13 +1,14 @@
-import { Catch, Logger, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common'
+import { Catch, Inject, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { describeRequest, publicPath } from '../http/public-path.js'
+import { LOGGER, type Logger } from '../logging/index.js'
 import { sendProblem } from './send-problem.js'
 import { toProblem } from './to-problem.js'
 
 /** Turns everything that is thrown into problem details; an unexpected error is logged, and answered with 500 without its message. */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
-  private readonly logger = new Logger('http')
+  constructor(@Inject(LOGGER) private readonly logger: Logger) {}
 
   catch(error: unknown, host: ArgumentsHost): void {
     const http = host.switchToHttp()
@@ -15,7 +16,7 @@ export class ProblemFilter implements ExceptionFilter {
     const reply = http.getResponse<FastifyReply>()
     const problem = toProblem(error)
     if (problem.parts.type === 'internal-error')
-      this.logger.error({ err: error, requestId: request.id, req: describeRequest(request) }, 'unforeseen error')
+      this.logger.error({ context: 'http', err: error, requestId: request.id, req: describeRequest(request) }, 'unforeseen error')
     // Too late for an answer of our own: a reader of half a stream must not take it for the whole.
     if (reply.raw.headersSent) reply.raw.destroy()
     else sendProblem(reply, problem, publicPath(request.url))

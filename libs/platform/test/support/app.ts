@@ -7,7 +7,6 @@ import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger'
 import { Test } from '@nestjs/testing'
 import { Type } from 'class-transformer'
 import { IsInt, IsString, ValidateNested } from 'class-validator'
-import { Logger } from 'nestjs-pino'
 import request from 'supertest'
 import {
   checkRequests,
@@ -15,7 +14,10 @@ import {
   guardRoutes,
   HEALTH_CHECKS,
   HealthController,
-  loggingModule,
+  createLogger,
+  LOGGER,
+  NestLoggerAdapter,
+  observeRequests,
   MaxBytes,
   MetricsController,
   NoControlCharacters,
@@ -82,19 +84,18 @@ export interface RunningApp {
 @Module({})
 class TestModule {}
 
-/** nestjs-pino keeps the first logger of a process: all applications of a test file log to one place. */
-const lines: string[] = []
-
 const nobody: Authenticator = () => Promise.reject(new Error('no authenticator in this test'))
 
 /** A small real application, put together as the service is. */
 export const startApp = async ({ controllers = [], authenticator = nobody, checks = [] }: AppParts = {}): Promise<RunningApp> => {
-  lines.length = 0
+  const lines: string[] = []
+  const logger = createLogger('debug', { write: (line: string) => void lines.push(line) })
   const module = {
     module: TestModule,
-    imports: [TerminusModule.forRoot({ logger: false }), loggingModule('debug', { write: (line: string) => void lines.push(line) })],
+    imports: [TerminusModule.forRoot({ logger: false })],
     controllers: [ThingsController, HealthController, MetricsController, ProblemsController, ...controllers],
     providers: [
+      { provide: LOGGER, useValue: logger },
       { provide: APP_FILTER, useClass: ProblemFilter },
       { provide: APP_GUARD, useClass: RouteGuard },
       { provide: HEALTH_CHECKS, useValue: checks },
@@ -104,10 +105,11 @@ export const startApp = async ({ controllers = [], authenticator = nobody, check
   const adapter = new FastifyAdapter({ ...fastifyOptions })
   const app = testing.createNestApplication<NestFastifyApplication>(adapter, { bodyParser: false, bufferLogs: true })
   const fastify = adapter.getInstance()
-  app.useLogger(app.get(Logger))
+  app.useLogger(new NestLoggerAdapter(logger))
   checkRequests(fastify)
   guardRoutes(fastify, authenticator)
   registerStrictJson(fastify)
+  observeRequests(fastify, logger)
   app.useGlobalPipes(validation)
   serveOpenApi(app, () => SwaggerModule.createDocument(app, new DocumentBuilder().setTitle('Things').build()))
   await app.init()

@@ -1,72 +1,78 @@
 import type { OwnersPage } from '#ledger'
 import { inWords, usualLateMs, type RoomEventMetadata, type Within } from '#room'
-import { html, type Html } from '../../http/html.js'
-import type { ShowTimes } from './report-times.js'
+import { html, type Html } from '../../common/html.js'
+import type { TimeFormatter } from '../time-formatter.js'
 
 type OwnersItem = OwnersPage['items'][number]
 
-/** A fact that reports an owner, or the end of a room. `index`: its place in the log; undefined if it is not under the tree. */
+/** A fact that reports an owner or the end of a room. */
 type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
   Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'attribution'> & {
     readonly late?: boolean
+    /** The zero-based index of the event in the log, or undefined if the event is not in the Merkle tree. */
     readonly index: number | undefined
   }
 
 export type OwnerRow = OwnersItem & Evidence
 
-/** The end of one of the room's lives. `destroyed`: the fact that reports it; undefined where only the next life shows it. */
+/** The end of one of the room's lives. */
 export interface EndRow {
   readonly life: number
   readonly end: { readonly until: string } | { readonly untilWithin: Within }
+  /** The fact that reports the end, or undefined if the end is known only because the room was created again. */
   readonly destroyed: (Evidence & { readonly cause: string | null }) | undefined
 }
 
-export const ownerRow = (item: OwnerRow, times: ShowTimes): Html => {
+export const renderOwnerRow = (item: OwnerRow, formatTimes: TimeFormatter): Html => {
   const { to, from, link, since, sinceWithin, until, untilWithin } = item
   const isInferred = link === 'inferred'
-  const began = since ?? (sinceWithin ? inWords(sinceWithin) : 'unknown')
-  const ended = until ?? (untilWithin && inWords(untilWithin))
+  const startText = since ?? (sinceWithin ? inWords(sinceWithin) : 'unknown')
+  const endText = until ?? (untilWithin && inWords(untilWithin))
   return html`<tr>
 <th scope="row"><bdi>${to}</bdi>
 ${(from !== null || link === 'first') && html`<small>${from === null ? 'first owner known' : html`after <bdi>${from}</bdi>`}</small>`}
 ${(link === 'gap' || isInferred) && html`<mark>${link}</mark>`}</th>
-<td>from: ${unbroken(times(began))}<br>${ended === undefined ? 'still owner' : html`until: ${unbroken(times(ended))}`}</td>
-<td>${isInferred ? 'Not reported: a later event names this owner.' : who(item)}</td>
-<td>${evidence(item, since, times)}</td>
+<td>from: ${markUpTimes(formatTimes(startText))}<br>${endText === undefined ? 'still owner' : html`until: ${markUpTimes(formatTimes(endText))}`}</td>
+<td>${isInferred ? 'Not reported: a later event names this owner.' : renderAttribution(item)}</td>
+<td>${renderEvidence(item, since, formatTimes)}</td>
 </tr>
 `
 }
 
-export const endRow = ({ end, destroyed }: EndRow, times: ShowTimes): Html => {
-  const at = 'until' in end ? end.until : null
+export const renderEndRow = ({ end, destroyed }: EndRow, formatTimes: TimeFormatter): Html => {
+  const occurredAt = 'until' in end ? end.until : null
   return html`<tr>
 <th scope="row">Room destroyed${destroyed && html` <small>cause: ${destroyed.cause ?? 'not known'}</small>`}</th>
-<td>${unbroken(times('until' in end ? end.until : inWords(end.untilWithin)))}</td>
-<td>${destroyed ? who(destroyed) : 'Not reported: the room was created again.'}</td>
-<td>${destroyed && evidence(destroyed, at, times)}</td>
+<td>${markUpTimes(formatTimes('until' in end ? end.until : inWords(end.untilWithin)))}</td>
+<td>${destroyed ? renderAttribution(destroyed) : 'Not reported: the room was created again.'}</td>
+<td>${destroyed && renderEvidence(destroyed, occurredAt, formatTimes)}</td>
 </tr>
 `
 }
 
-/** No line of the page ends within a time. */
-const unbroken = (text: string): readonly Html[] =>
+/** Wraps each UTC timestamp in `<time>`, which the stylesheet keeps on one line. */
+const markUpTimes = (text: string): readonly Html[] =>
   text.split(/(\S+Z)/).map((part, index) => (index % 2 === 0 ? html`${part}` : html`<time>${part}</time>`))
 
-const who = (reported: Evidence): Html => {
-  const { requestedBy, reason, attribution } = reported
-  return html`${actorOf(reported)}
+const renderAttribution = (evidence: Evidence): Html => {
+  const { requestedBy, reason, attribution } = evidence
+  return html`${renderActor(evidence)}
 ${requestedBy && html`<br>${attribution === 'ambiguous' && 'probably '}requested by <bdi>${requestedBy.id}</bdi>`}
 ${requestedBy?.onBehalfOf !== undefined && html`for <bdi>${requestedBy.onBehalfOf}</bdi>`}
 <small>Reason: ${reason === undefined ? 'none given' : html`<q>${reason}</q>`}</small>`
 }
 
-const actorOf = ({ actor: { kind, id }, source }: Evidence): Html | string => {
-  if (kind !== 'system') return html`by <bdi>${id}</bdi>${kind === 'apiClient' && ' (API)'}`
-  if (source !== 'callback') return 'found by a check'
+const renderActor = ({ actor: { kind, id }, source }: Evidence): Html | string => {
+  if (kind !== 'system') {
+    return html`by <bdi>${id}</bdi>${kind === 'apiClient' && ' (API)'}`
+  }
+  if (source !== 'callback') {
+    return 'found by a check'
+  }
   return id === 'unknown' ? 'by whom is not known' : 'by the platform'
 }
 
-const units: readonly (readonly [string, number])[] = [
+const durationUnits: readonly (readonly [name: string, ms: number])[] = [
   ['days', 86_400_000],
   ['h', 3_600_000],
   ['min', 60_000],
@@ -74,19 +80,19 @@ const units: readonly (readonly [string, number])[] = [
   ['ms', 1],
 ]
 
-/** A duration in its largest unit: `8.2 s`, `3.5 h`. @param ms at least 1 */
-const duration = (ms: number): string => {
-  const [unit, size] = units.find(([, size]) => ms >= size)!
-  return `${Number((ms / size).toFixed(1))}\u00a0${unit}`
+/** Formats a duration of at least 1 ms in the largest unit that fits, such as `8.2 s` or `3.5 h`. */
+const formatDuration = (ms: number): string => {
+  const [unit, unitMs] = durationUnits.find(([, length]) => ms >= length)!
+  return `${Number((ms / unitMs).toFixed(1))}\u00a0${unit}`
 }
 
-/** @param at when it happened; `null` where that is not known */
-const evidence = (reported: Evidence, at: string | null, times: ShowTimes): Html => {
-  const { source, timeSource, claimedAt, recordedAt, late, eventId, index } = reported
-  const delay = at === null ? 0 : Date.parse(recordedAt) - Date.parse(at)
-  const isLate = late || delay > usualLateMs
-  return html`${times(recordedAt)}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
-<small>${delay > 0 && `${duration(delay)} later, `}by ${source === 'callback' ? 'callback' : 'check'}${index !== undefined && `, event ${index + 1}`}</small>
-${claimedAt !== undefined && html`<small>The platform's time, ${times(claimedAt)}, cannot be true.</small>`}
+/** @param occurredAt Null if the exact time is not known. */
+const renderEvidence = (evidence: Evidence, occurredAt: string | null, formatTimes: TimeFormatter): Html => {
+  const { source, timeSource, claimedAt, recordedAt, late, eventId, index } = evidence
+  const delayMs = occurredAt === null ? 0 : Date.parse(recordedAt) - Date.parse(occurredAt)
+  const isLate = late || delayMs > usualLateMs
+  return html`${formatTimes(recordedAt)}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
+<small>${delayMs > 0 && `${formatDuration(delayMs)} later, `}by ${source === 'callback' ? 'callback' : 'check'}${index !== undefined && `, event ${index + 1}`}</small>
+${claimedAt !== undefined && html`<small>The platform's time, ${formatTimes(claimedAt)}, cannot be true.</small>`}
 <small><code>${eventId}</code></small>`
 }

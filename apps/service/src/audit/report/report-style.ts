@@ -1,6 +1,9 @@
-/** For the screen, a phone, and A4. Each printed page bears its number and the code. @param code letters, digits and hyphens */
-export const reportStyle = (code: string): string => `
-@page { size: A4; margin: 14mm 14mm 16mm; font: 8pt system-ui, sans-serif; color: #4a5561; @bottom-left { content: "Verification code ${code}" } @bottom-right { content: "Page " counter(page) " of " counter(pages) } }
+/**
+ * Returns the report's CSS for desktops, phones, and A4. Each printed page shows its number and the verification code.
+ * @param verificationCode Is not escaped, so it must contain only letters, digits, and hyphens.
+ */
+export const buildStylesheet = (verificationCode: string): string => `
+@page { size: A4; margin: 14mm 14mm 16mm; font: 8pt system-ui, sans-serif; color: #4a5561; @bottom-left { content: "Verification code ${verificationCode}" } @bottom-right { content: "Page " counter(page) " of " counter(pages) } }
 * { box-sizing: border-box }
 body { font: 14px/1.45 system-ui, sans-serif; color: #16202b; background: #fff; max-width: 60rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere }
 header { border-bottom: 2px solid; margin-bottom: 1em }

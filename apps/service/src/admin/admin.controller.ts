@@ -1,0 +1,52 @@
+import { Controller, Get, Inject, Query } from '@nestjs/common'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import { RequireScopes, type ApiKeys } from '#platform'
+import type { Projections } from '#store/projections'
+import { paginate, ShortListDto } from '../common/dto/short-list.js'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { lagOf } from '../common/lag.js'
+import { API_KEYS, PROJECTIONS } from '../infrastructure/tokens.js'
+import { StatusService, type ServiceStatus } from './status.service.js'
+
+@ApiTags('operating')
+@RequireScopes('admin')
+@Controller('v1')
+export class AdminController {
+  constructor(
+    @Inject(API_KEYS) private readonly apiKeys: ApiKeys | undefined,
+    @Inject(PROJECTIONS) private readonly projections: Projections,
+    private readonly status: StatusService,
+  ) {}
+
+  @Get('status')
+  @ApiOperation({
+    summary: 'Get the status of the store, read models, vendor, audit log, and subscribers',
+    description:
+      'Describes the instance that responds. `checklist` lists the production requirements that the service can check. Each item that is not `ok` says what to do.',
+  })
+  getStatus(): Promise<ServiceStatus> {
+    return this.status.get()
+  }
+
+  @Get('keys')
+  @ApiOperation({
+    summary: 'List API keys with their scopes and last use',
+    description:
+      'Lists the keys in `API_KEYS_FILE`, without any part of their secrets. `lastUsedAt` covers only this instance since it started, so null does not mean that a key is unused.',
+  })
+  listKeys(@Query() options: ShortListDto) {
+    return unwrapOrThrow(paginate(this.apiKeys?.list() ?? [], options))
+  }
+
+  @Get('projections')
+  @ApiOperation({ summary: 'List the projections with their state and lag' })
+  async listProjections(@Query() options: ShortListDto) {
+    const items = (await this.projections.status()).map((projection) => ({
+      ...projection,
+      position: String(projection.position),
+      head: String(projection.head),
+      lag: lagOf(projection),
+    }))
+    return unwrapOrThrow(paginate(items, options))
+  }
+}

@@ -1,0 +1,168 @@
+import { statSync } from 'node:fs'
+import { Inject, Injectable } from '@nestjs/common'
+import type { AuditLog, Auditor } from '#audit'
+import type { Directory } from '#index'
+import type { Retention, Settlement } from '#ledger'
+import type { LiveEngine } from '#live-engine'
+import { inTime, productionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
+import type { EventStore } from '#store'
+import type { Projections } from '#store/projections'
+import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
+import { CallbackMonitor } from '../callbacks/callback-monitor.js'
+import { MissingCallbacksService } from '../callbacks/missing-callbacks.service.js'
+import { lagBehindLog, lagOf } from '../common/lag.js'
+import { version } from '../common/package-files.js'
+import { singleFlight } from '../common/single-flight.js'
+import { DeliveryStatusService } from '../deliveries/delivery-status.service.js'
+import { RETENTION } from '../erasure/tokens.js'
+import { ConsumerService } from '../feed/consumer.service.js'
+import { StoreHealthCheck } from '../health/store.health.js'
+import { VendorHealthCheck } from '../health/vendor.health.js'
+import { AUDIT_LOG, EVENT_STORE, LIVE_ENGINE, PROJECTIONS, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
+import { RECONCILER } from '../reconciliation/tokens.js'
+
+/** The status of one instance. Figures that count from a start refer to the start of that instance. */
+export interface ServiceStatus extends Awaited<ReturnType<StatusService['load']>> {}
+
+const healthCheckTimeoutMs = 5_000
+
+/** Builds the response of `GET /v1/status`, which reports on every part of the service. */
+@Injectable()
+export class StatusService {
+  /** Concurrent requests share one load. */
+  readonly get = singleFlight(() => this.load())
+  private readonly startedAt = new Date().toISOString()
+  private readonly checklist: readonly ChecklistItem[]
+
+  constructor(
+    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(PROJECTIONS) private readonly projections: Projections,
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: Auditor,
+    @Inject(RECONCILER) private readonly reconciler: Settlement,
+    @Inject(RETENTION) private readonly retention: Retention,
+    private readonly storeHealth: StoreHealthCheck,
+    private readonly vendorHealth: VendorHealthCheck,
+    private readonly consumers: ConsumerService,
+    private readonly deliveryStatus: DeliveryStatusService,
+    private readonly callbackMonitor: CallbackMonitor,
+    private readonly missingCallbacks: MissingCallbacksService,
+  ) {
+    this.checklist = productionChecklist(settings)
+  }
+
+  async load() {
+    const [head, store, projections, vendor, drift, consumers, deliveries, forwards] = await Promise.all([
+      this.store.head(),
+      this.storeStatus(),
+      this.projectionStatuses(),
+      this.vendorStatus(),
+      this.reconciler.driftHold.read(),
+      this.consumerStatus(),
+      this.deliveryStatus.webhookSummary(),
+      this.deliveryStatus.forwardSummary(),
+    ])
+    return {
+      version,
+      nodeVersion: process.version,
+      startedAt: this.startedAt,
+      store,
+      projections,
+      /** The room index. The lag is in events on SQLite and in bytes on EventStoreDB. */
+      directory: describeProgress(this.roomIndex.status(), head),
+      /** The Merkle tree. The lag has the same unit as that of the room index. */
+      tree: describeProgress(this.auditLog.status(), head),
+      vendor,
+      drift: drift.state,
+      /** `refused` says why this instance is not signing checkpoints, or is null if it is. */
+      checkpoint: this.checkpointStatus(),
+      /** The destination of checkpoint copies. `reachedAt` is when it last had all checkpoints. */
+      sink: this.sinkStatus(),
+      /** Named consumers. A lag is counted up to 10,000 events. */
+      consumers,
+      /**
+       * Webhooks by state. `failing` webhooks are being retried, and `failed` ones have been given up on. `notTaken` lists both kinds, with
+       * the time since which their oldest event has been waiting.
+       */
+      deliveries,
+      /** Forward targets. `behind` counts the targets for which a callback has been waiting for more than a minute. */
+      forwards,
+      /** Rooms that ended more than `days` days ago are emptied. Null if rooms are kept permanently. */
+      retention: this.retention.status(),
+      callbacks: { lastReceived: this.callbackMonitor.lastReceived, unreportedChanges: this.missingCallbacks.summarize() },
+      /** The production checklist. */
+      checklist: this.checklist,
+    }
+  }
+
+  private async storeStatus() {
+    const { eventStore } = this.settings
+    const ok = await isHealthy(this.storeHealth)
+    const file = eventStore.kind === 'sqlite' ? statSync(eventStore.path, { throwIfNoEntry: false }) : undefined
+    return {
+      kind: eventStore.kind,
+      ok,
+      /** The size of the SQLite file in bytes. Null on EventStoreDB. */
+      size: file?.size ?? null,
+    }
+  }
+
+  private async projectionStatuses() {
+    return (await this.projections.status()).map((projection) => ({
+      name: projection.name,
+      status: projection.status,
+      stateReason: projection.stateReason,
+      lag: lagOf(projection),
+      rebuilding: !projection.caughtUp,
+    }))
+  }
+
+  private async vendorStatus() {
+    const reachable = await isHealthy(this.vendorHealth)
+    const { breaker, queues, inFlight, lastFailure } = this.liveEngine.status()
+    return {
+      sandbox: this.settings.sandbox,
+      reachable,
+      /** The circuit breaker. While it is `open`, no calls are made. While it is `probing`, one call tests whether the vendor is back. */
+      breaker,
+      /** Calls that are waiting for the rate limiter. */
+      queued: Object.values(queues).reduce((total, length) => total + length, 0),
+      inFlight,
+      /** The last call that was throttled, failed because of the configuration, or had an unknown outcome. */
+      lastFailure: lastFailure ?? null,
+    }
+  }
+
+  private async consumerStatus() {
+    const consumers = await this.consumers.listAllWithLag()
+    return { count: consumers.length, greatestLag: Math.max(0, ...consumers.map(({ waiting }) => waiting?.count ?? 0)) }
+  }
+
+  private checkpointStatus() {
+    const { last, refused } = this.checkpointSigner.status()
+    return {
+      last: last ? { size: last.size, signedAt: last.createdAt, ageSeconds: secondsSince(last.createdAt) } : null,
+      refused: refused?.reason ?? null,
+    }
+  }
+
+  private sinkStatus() {
+    const { sinkReachedAt, sinkFailure } = this.checkpointSigner.status()
+    return { set: this.settings.audit.checkpointSink !== undefined, reachedAt: sinkReachedAt ?? null, failure: sinkFailure ?? null }
+  }
+}
+
+const isHealthy = async (healthCheck: HealthCheck): Promise<boolean> => {
+  const result = await inTime(healthCheckTimeoutMs, () => healthCheck.check()).catch(() => undefined)
+  return result?.ok === true
+}
+
+const describeProgress = ({ position, caughtUp }: ReturnType<Directory['status']>, head: bigint) => ({
+  lag: lagBehindLog(position, head),
+  rebuilding: !caughtUp,
+})
+
+const secondsSince = (time: string): number => Math.max(0, Math.round((Date.now() - Date.parse(time)) / 1000))

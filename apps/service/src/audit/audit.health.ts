@@ -1,0 +1,34 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { AuditLog, Auditor } from '#audit'
+import type { HealthCheck } from '#platform'
+import { AUDIT_LOG } from '../infrastructure/tokens.js'
+import { CHECKPOINT_SIGNER } from './tokens.js'
+
+/** Reports whether checkpoints are being signed and are reaching the sink. */
+@Injectable()
+export class AuditHealthCheck implements HealthCheck {
+  readonly name = 'audit'
+  /** The instance can still serve rooms when this check fails, so it stays in service. */
+  readonly informational = true
+
+  constructor(
+    @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+    @Inject(CHECKPOINT_SIGNER) private readonly signer: Auditor,
+  ) {}
+
+  async check(): ReturnType<HealthCheck['check']> {
+    const { size, caughtUp } = this.auditLog.status()
+    const { last, refused, sinkFailure } = this.signer.status()
+    return {
+      ok: refused === undefined && sinkFailure === undefined,
+      // The endpoint is public, and the full reasons name files and hosts, so they appear only in the log.
+      detail: {
+        size,
+        caughtUp,
+        checkpoint: last ? { size: last.size, createdAt: last.createdAt } : null,
+        signing: refused?.kind ?? 'ok',
+        sink: sinkFailure === undefined ? 'ok' : 'failing',
+      },
+    }
+  }
+}

@@ -1,0 +1,66 @@
+import { Inject, Injectable } from '@nestjs/common'
+import { type AuditLog, type Auditor, CheckpointRefused, type CheckpointStream, type SignedCheckpoint } from '#audit'
+import { isRefusal } from '#ledger'
+import type { ApiRefusal } from '../common/errors/refusals.js'
+import { AUDIT_LOG } from '../infrastructure/tokens.js'
+import { CHECKPOINT_SIGNER, CHECKPOINT_STREAM } from './tokens.js'
+
+/** How long to wait for the Merkle tree to reach the size of a checkpoint. */
+const catchUpTimeoutMs = 10_000
+
+/** Finds or signs the checkpoint that a proof, export, or report is based on. */
+@Injectable()
+export class CheckpointsService {
+  constructor(
+    @Inject(CHECKPOINT_SIGNER) private readonly signer: Auditor,
+    @Inject(CHECKPOINT_STREAM) private readonly checkpointStream: CheckpointStream,
+    @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+  ) {}
+
+  /** Signs a checkpoint of the whole log, or returns the signer's reason for refusing. */
+  async signNow(): Promise<SignedCheckpoint | ApiRefusal> {
+    try {
+      return await this.signer.checkpointNow()
+    } catch (error) {
+      if (error instanceof CheckpointRefused) {
+        return { refused: 'no-checkpoint', kind: error.kind, reason: error.message }
+      }
+      throw error
+    }
+  }
+
+  /** Returns the latest checkpoint, and signs one if there is none yet. Returns a refusal if the log contradicts an earlier checkpoint. */
+  async findLatest(): Promise<SignedCheckpoint | ApiRefusal> {
+    const { refused } = this.signer.status()
+    if (refused?.kind === 'inconsistent') {
+      return { refused: 'no-checkpoint', ...refused }
+    }
+    return (await this.checkpointStream.last()) ?? this.signNow()
+  }
+
+  /** Returns the size of the latest checkpoint if it includes the leaf. Otherwise, signs a new checkpoint and returns its size. */
+  async findSizeIncluding(leafIndex: number): Promise<number | ApiRefusal> {
+    const latest = await this.checkpointStream.last()
+    if (latest && latest.size > leafIndex) {
+      return latest.size
+    }
+    const checkpoint = await this.signNow()
+    return isRefusal(checkpoint) ? checkpoint : checkpoint.size
+  }
+
+  /** Returns the checkpoint of exactly this size, after verifying that the Merkle tree still matches it. */
+  async findBySize(size: number): Promise<SignedCheckpoint | ApiRefusal> {
+    const checkpoint = await this.checkpointStream.ofSize(size)
+    if (!checkpoint) {
+      return { refused: 'bad-field', field: 'size', message: 'is not that of a checkpoint: GET /v1/audit/checkpoints lists them' }
+    }
+    // After a restart, the tree may still be reading the log.
+    if (this.auditLog.status().size < size && !(await this.auditLog.catchUp(catchUpTimeoutMs))) {
+      return { refused: 'tree-behind' }
+    }
+    if (this.auditLog.status().size < size || !this.auditLog.root(size).equals(checkpoint.root)) {
+      return { refused: 'tree-altered', size }
+    }
+    return checkpoint
+  }
+}

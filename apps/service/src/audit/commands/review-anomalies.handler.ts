@@ -1,0 +1,54 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Directory } from '#index'
+import { isRefusal, type Reviews } from '#ledger'
+import type { Requester } from '#platform'
+import { type AnomalyKind, type Review, roomIdOf, roomPrefix, usualLateMs } from '#room'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+import { EventLookupService } from '../event-lookup.service.js'
+import { REVIEW_RECORDER } from '../tokens.js'
+
+const indexCatchUpTimeoutMs = 5_000
+
+export class ReviewAnomaliesCommand extends Command<readonly Review[] | ApiRefusal> {
+  constructor(
+    /** Each anomaly is identified by the last of its `eventIds`. */
+    readonly eventIds: readonly string[],
+    /** If undefined, every anomaly that the events show is reviewed. */
+    readonly kinds: readonly AnomalyKind[] | undefined,
+    readonly note: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(ReviewAnomaliesCommand)
+export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCommand> {
+  constructor(
+    private readonly eventLookup: EventLookupService,
+    @Inject(REVIEW_RECORDER) private readonly recordReviews: Reviews,
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+  ) {}
+
+  async execute({ eventIds, kinds, note, requester }: ReviewAnomaliesCommand): Promise<readonly Review[] | ApiRefusal> {
+    const events: { roomId: string; eventId: string }[] = []
+    for (const eventId of new Set(eventIds)) {
+      const event = await this.eventLookup.findEvent(eventId)
+      if (isRefusal(event)) {
+        return event
+      }
+      if (!event.stream.startsWith(roomPrefix)) {
+        return { refused: 'no-anomaly', eventId }
+      }
+      events.push({ roomId: roomIdOf(event.stream), eventId })
+    }
+    // The reviewer may have listed late callbacks with any `lateMs`, so any delay counts if the request names that kind.
+    const lateMs = kinds?.includes('late-callback') ? 0 : usualLateMs
+    const reviews = await this.recordReviews({ events, kinds, note, by: requester, lateMs })
+    // Wait for the room index, so that the next list of anomalies shows the reviews.
+    await this.roomIndex.catchUp(indexCatchUpTimeoutMs)
+    return reviews
+  }
+}

@@ -1,0 +1,69 @@
+import type { Authenticated } from '#platform'
+
+/** A request as the access log stores it. */
+export interface AccessDescription {
+  readonly method: string
+  /** The path template, such as `/v1/rooms/{roomId}`. */
+  readonly route: string
+  /** The path as the client sent it. */
+  readonly path: string
+  readonly query: Readonly<Record<string, string>>
+  /** Present if anything was truncated. */
+  readonly cut?: boolean
+}
+
+/** The query parameters that name a room or an account. */
+export const nameParameters: readonly string[] = ['account', 'roomId']
+
+/** In characters. Valid requests stay far below these limits, and anything longer is truncated. */
+const maxLength = { path: 1_000, name: 100, value: 500 }
+const maxParameters = 30
+
+const redactedPlaceholder = '[redacted]'
+const erasedPlaceholder = '[unknown]'
+
+/** No route accepts a credential in these parameters. A client may send one anyway, and the access log is permanent. */
+const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
+
+/** Describes a request for the access log, with a bounded size and without secrets. */
+export const describeAccess = ({ method, url, routeOptions, query, headers }: Authenticated): AccessDescription => {
+  const bearerToken = /^Bearer +(\S+)/i.exec(headers.authorization ?? '')?.[1]
+  const isSecret = (name: string, value: string): boolean =>
+    secretParameterPattern.test(name) || (bearerToken !== undefined && value.includes(bearerToken))
+
+  const [path = ''] = url.split(/[?#]/)
+  const allParameters = Object.entries(query as Readonly<Record<string, unknown>>)
+  const parameters = allParameters.slice(0, maxParameters).map(([name, rawValue]) => {
+    const value = String(rawValue)
+    return { name, value: isSecret(name, value) ? redactedPlaceholder : value }
+  })
+  const isTruncated =
+    path.length > maxLength.path ||
+    allParameters.length > maxParameters ||
+    parameters.some(({ name, value }) => name.length > maxLength.name || value.length > maxLength.value)
+
+  const description = {
+    method,
+    route: (routeOptions.url ?? '').replaceAll(/:(\w+)/g, '{$1}'),
+    path: truncate(path, maxLength.path),
+    query: Object.fromEntries(parameters.map(({ name, value }) => [truncate(name, maxLength.name), truncate(value, maxLength.value)])),
+  }
+  return isTruncated ? { ...description, cut: true } : description
+}
+
+/** Masks path and query parameters that may be erased names. Otherwise, a request for such a name would write it back into the log. */
+export const maskErasedNames = (access: AccessDescription, mayBeErased: (name: string) => boolean): AccessDescription => {
+  const routeSegments = access.route.split('/')
+  const pathSegments = access.path.split('/').map((segment, index) => {
+    const isParameter = routeSegments[index]?.startsWith('{')
+    return isParameter && mayBeErased(decodeURIComponent(segment)) ? erasedPlaceholder : segment
+  })
+  const parameters = Object.entries(access.query).map(([name, value]): [string, string] => [
+    name,
+    nameParameters.includes(name) && mayBeErased(value) ? erasedPlaceholder : value,
+  ])
+  return { ...access, path: pathSegments.join('/'), query: Object.fromEntries(parameters) }
+}
+
+/** The cut may split a surrogate pair, which `toWellFormed` repairs. */
+const truncate = (text: string, length: number): string => (text.length <= length ? text : text.slice(0, length).toWellFormed())

@@ -1,0 +1,45 @@
+import { eventTypes } from '#room'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
+
+/** Every event type in the Merkle tree: room events, quarantined and kept callbacks, accesses, reviews, and erasures. */
+const auditedTypes = [
+  ...eventTypes,
+  'CallbackQuarantined',
+  'CallbackReplayed',
+  'CallbackKept',
+  'AuditAccessed',
+  'AnomalyReviewed',
+  'ErasureRequested',
+  'ErasureCompleted',
+  'Emptied',
+]
+
+export class ExportEventsDto {
+  @OptionalEnum(['ndjson', 'csv'], '`ndjson` (default) can be verified, and `csv` is for reading.')
+  format?: 'ndjson' | 'csv'
+
+  @OptionalString(48, 'Export only events of this room. The response is 404 if the ledger does not know the room.')
+  roomId?: string
+
+  @OptionalString(Infinity, 'Export only events that name this account as owner, previous or new owner, administrator, or actor.')
+  account?: string
+
+  @OptionalTime('Export only events that occurred at or after this time.')
+  from?: string
+
+  @OptionalTime('Export only events that occurred before this time.')
+  to?: string
+
+  @QueryEnumList(auditedTypes, 'The event types to export')
+  types?: string[]
+
+  @QueryBoolean('Whether to start the file with a byte order mark. CSV only.')
+  bom?: boolean
+
+  @QueryInteger(1, Number.MAX_SAFE_INTEGER, 'Export at the checkpoint of this size. Default: a checkpoint that is signed now.')
+  size?: number
+
+  @OptionalString(200, 'Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`.')
+  after?: string
+}

@@ -1,0 +1,31 @@
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../common/dto/query-fields.js'
+
+export class ListAccessesDto {
+  @OptionalString(Infinity, 'Return only requests made with the credential that has this ID.')
+  by?: string
+
+  @OptionalString(128, 'Return only requests made on behalf of this person.')
+  onBehalfOf?: string
+
+  @OptionalString(48, 'Return only requests that name this room in their path or query.')
+  roomId?: string
+
+  @OptionalTime('Return only requests recorded at or after this time.')
+  from?: string
+
+  @OptionalTime('Return only requests recorded before this time.')
+  to?: string
+
+  @QueryBoolean('Whether to include the requests that console pages make on their own when they open. Default: false.')
+  automatic?: boolean
+
+  @OptionalEnum(['json', 'csv'], '`json` (default) is paginated, and `csv` is a single file.')
+  format?: 'json' | 'csv'
+
+  @QueryInteger(1, 500, 'Maximum number of items to return, from 1 to 500. Default: 50 for JSON, and all items for CSV.')
+  limit?: number
+
+  @OptionalString(200, 'The `nextCursor` of the previous page. JSON only.')
+  cursor?: string
+}

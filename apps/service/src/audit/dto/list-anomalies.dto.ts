@@ -1,0 +1,25 @@
+import { IntersectionType } from '@nestjs/swagger'
+import { anomalyKinds, earlierKinds } from '#room'
+import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
+import { PageDto } from '../../common/dto/read.dto.js'
+
+const maxLateMs = 366 * 24 * 3600 * 1000
+
+class AnomalyFilterDto {
+  @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all', earlierKinds)
+  kind?: string[]
+
+  @OptionalString(48, 'Return only anomalies of this room. The response is 404 if the ledger does not know the room.')
+  roomId?: string
+
+  @QueryBoolean('Return only anomalies with a review (true) or without one (false). Default: both.')
+  reviewed?: boolean
+
+  @OptionalTime('Return only anomalies whose `knownAt` is at or after this time.')
+  since?: string
+
+  @QueryInteger(0, maxLateMs, 'A callback is late if it arrives more than this many milliseconds after the change. Default: 60000.')
+  lateMs?: number
+}
+
+export class ListAnomaliesDto extends IntersectionType(PageDto, AnomalyFilterDto) {}

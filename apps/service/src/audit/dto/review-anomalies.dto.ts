@@ -1,0 +1,16 @@
+import { ApiSchema } from '@nestjs/swagger'
+import { type AnomalyKind, anomalyKinds } from '#room'
+import { OptionalEnumArray, RequiredIdArray } from '../../common/dto/body-fields.js'
+import { ReviewNote } from './review-anomaly.dto.js'
+
+@ApiSchema({ name: 'ReviewsBody' })
+export class ReviewAnomaliesDto {
+  @ReviewNote()
+  note!: string
+
+  @RequiredIdArray('The anomalies to review, each identified by the last of its `eventIds`.')
+  eventIds!: string[]
+
+  @OptionalEnumArray(anomalyKinds, 'The kinds of anomaly to review, if an event shows several. Default: all of them.')
+  kinds?: AnomalyKind[]
+}

@@ -1,0 +1,15 @@
+import { ApiSchema } from '@nestjs/swagger'
+import { type AnomalyKind, anomalyKinds } from '#room'
+import { RequiredString } from '../../common/dto/body-fields.js'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+
+export const ReviewNote = (): PropertyDecorator => RequiredString(500, 'What the reviewer found. At most 500 characters.')
+
+@ApiSchema({ name: 'ReviewBody' })
+export class ReviewAnomalyDto {
+  @ReviewNote()
+  note!: string
+
+  @OptionalEnum(anomalyKinds, 'The kind of anomaly to review, if the event shows several. Default: all of them.')
+  kind?: AnomalyKind
+}

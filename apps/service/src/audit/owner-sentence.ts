@@ -1,0 +1,129 @@
+import type { Interval, OwnerAnswer, Within } from '#room'
+import type { TimeFormatter } from './time-formatter.js'
+
+export type Language = 'en' | 'zh'
+
+interface OwnerLookup {
+  readonly roomId: string
+  /** Default: now. */
+  readonly at?: string | undefined
+  /** The sentence states what the ledger knew at this time. Default: now. */
+  readonly knownAt?: string | undefined
+}
+
+type IntervalEnd = Pick<Interval, 'until' | 'untilWithin'>
+
+/** States who owned a room, in one or two sentences. They claim only what is known, because any number of changes may be unreported. */
+export const describeOwner = (
+  ownership: OwnerAnswer,
+  lookup: OwnerLookup,
+  formatTime: TimeFormatter,
+  language: Language = 'en',
+): string => {
+  const { knownAt } = lookup
+  if (language === 'zh') {
+    const prefix = knownAt === undefined ? '' : `按 ${formatTime(knownAt)} 时的记录：`
+    return prefix + describeInChinese(ownership, lookup, formatTime)
+  }
+  const sentence = describeInEnglish(ownership, lookup, formatTime)
+  return knownAt === undefined ? sentence.charAt(0).toUpperCase() + sentence.slice(1) : `As known at ${formatTime(knownAt)}: ${sentence}`
+}
+
+const describeInEnglish = (ownership: OwnerAnswer, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
+  const formatBounds = ({ after, by }: Within): string =>
+    after === null ? `by ${formatTime(by)}` : `between ${formatTime(after)} and ${formatTime(by)}`
+  const formatStart = ({ since, sinceWithin }: Interval): string => {
+    if (since !== null) {
+      return formatTime(since)
+    }
+    return sinceWithin?.after === null ? `${formatTime(sinceWithin.by)} at the latest` : `a time ${formatBounds(sinceWithin!)}`
+  }
+  const formatEnd = ({ until, untilWithin }: IntervalEnd): string =>
+    until === null ? formatBounds(untilWithin!) : `at ${formatTime(until)}`
+  const room = at === undefined ? `room ${roomId}` : `room ${roomId} at ${formatTime(at)}`
+
+  switch (ownership.is) {
+    case 'owned': {
+      const { owner, until, untilWithin } = ownership
+      const opening = `the owner of ${room} ${at === undefined ? 'is' : 'was'} ${owner}, from ${formatStart(ownership)}`
+      if (until !== null) {
+        return `${opening} until ${formatTime(until)}.`
+      }
+      if (untilWithin) {
+        return `${opening} until a time ${formatBounds(untilWithin)}.`
+      }
+      return at === undefined || knownAt !== undefined ? `${opening} on.` : `${opening} on, and still is.`
+    }
+    case 'uncertain': {
+      const opening = `who owned ${room} is not known: `
+      const { candidates, firstHeard, by } = ownership
+      if (firstHeard) {
+        return `${opening}the first owner reported after that is ${candidates[0]}, at ${formatTime(by)}.`
+      }
+      return `${opening}${candidates.join(' or ')}, or somebody in between whom nobody reported. What changed ${formatBounds(ownership)} was not reported.`
+    }
+    case 'perhaps-gone':
+      return `whether ${ownership.candidates.join(' or ')} still owned ${room} is not known: the room was destroyed ${formatBounds(ownership)}.`
+    case 'destroyed': {
+      const lastOwner = ownership.last === undefined ? '' : ` Its last known owner was ${ownership.last}.`
+      return `nobody owned ${room}: it was destroyed ${formatEnd(ownership.end)}.${lastOwner}`
+    }
+    case 'perhaps-back':
+      return `who owned ${room} is not known: it was destroyed ${formatEnd(ownership.end)}, and the platform reported more of it after that.`
+    case 'unnamed':
+      return `who owned ${room} is not known: nobody reported an owner.`
+    case 'unheard': {
+      if (ownership.from === undefined) {
+        return `the ledger knows no room ${roomId}.`
+      }
+      const creation = ownership.created ? ', when it was created' : ''
+      return `no owner of ${room} is known: the ledger has nothing of it before ${formatTime(ownership.from)}${creation}.`
+    }
+  }
+}
+
+const describeInChinese = (ownership: OwnerAnswer, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
+  const formatBounds = ({ after, by }: Within): string =>
+    after === null ? `${formatTime(by)} 之前` : `${formatTime(after)} 与 ${formatTime(by)} 之间`
+  const formatStart = ({ since, sinceWithin }: Interval): string => {
+    if (since !== null) {
+      return formatTime(since)
+    }
+    return sinceWithin?.after === null ? `最迟 ${formatTime(sinceWithin.by)}` : formatBounds(sinceWithin!)
+  }
+  const formatEnd = ({ until, untilWithin }: IntervalEnd): string | undefined =>
+    until === null ? untilWithin && formatBounds(untilWithin) : formatTime(until)
+  const room = at === undefined ? `房间 ${roomId} 现在` : `房间 ${roomId} ${formatTime(at)} 时`
+
+  switch (ownership.is) {
+    case 'owned': {
+      const opening = `${room}的房主是 ${ownership.owner}，从 ${formatStart(ownership)}`
+      const end = formatEnd(ownership)
+      if (end !== undefined) {
+        return `${opening} 到 ${end}。`
+      }
+      return knownAt === undefined ? `${opening} 起，至今仍是。` : `${opening} 起。`
+    }
+    case 'uncertain':
+      return ownership.firstHeard
+        ? `${room}的房主未知：此后首次上报的房主是 ${ownership.candidates[0]}（${formatTime(ownership.by)}）。`
+        : `${room}的房主未知：${ownership.candidates.join(' 或 ')}，或其间无人上报的其他人。${formatBounds(ownership)}的变更没有上报。`
+    case 'perhaps-gone':
+      return `${room}是否仍归 ${ownership.candidates.join(' 或 ')} 未知：房间在 ${formatBounds(ownership)}被解散。`
+    case 'destroyed': {
+      const lastOwner = ownership.last === undefined ? '' : `最后已知的房主是 ${ownership.last}。`
+      return `${room}没有房主：房间已在 ${formatEnd(ownership.end)} 被解散。${lastOwner}`
+    }
+    case 'perhaps-back':
+      return `${room}的房主未知：房间已在 ${formatEnd(ownership.end)} 被解散，但平台此后仍上报了它的变更。`
+    case 'unnamed':
+      return `${room}的房主未知：无人上报过房主。`
+    case 'unheard': {
+      if (ownership.from === undefined) {
+        return `账本中没有房间 ${roomId}。`
+      }
+      const creation = ownership.created ? '，即房间创建时' : ''
+      return `${room}没有已知的房主：账本中关于它的最早记录在 ${formatTime(ownership.from)}${creation}。`
+    }
+  }
+}

@@ -1,0 +1,26 @@
+import { Inject } from '@nestjs/common'
+import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { Directory } from '#index'
+import { isRefusal } from '#ledger'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+
+/** The number of anomalies that have no review. */
+export interface OpenAnomalies {
+  readonly open: number
+}
+
+export class CountOpenAnomaliesQuery extends Query<OpenAnomalies> {}
+
+@QueryHandler(CountOpenAnomaliesQuery)
+export class CountOpenAnomaliesHandler implements IQueryHandler<CountOpenAnomaliesQuery> {
+  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: Directory) {}
+
+  async execute(): Promise<OpenAnomalies> {
+    const page = this.roomIndex.listAnomalies({ reviewed: false, limit: 1 })
+    if (isRefusal(page)) {
+      return { open: 0 }
+    }
+    const countsByKind = Object.values(page.total)
+    return { open: countsByKind.reduce((sum, count) => sum + count, 0) }
+  }
+}

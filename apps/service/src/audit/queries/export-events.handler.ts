@@ -1,0 +1,133 @@
+import { Inject } from '@nestjs/common'
+import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { AuditLog } from '#audit'
+import { UnknownPlace, writeCsv, writeNdjson } from '#audit/export'
+import { erasuresStream, isRefusal } from '#ledger'
+import { foldRoom, notesOnOwners, type OwnerNote, readOwnerTrail, roomStreamOf, toRoomEvent, trailEntryOf } from '#room'
+import type { EventStore } from '#store'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { SigningKey } from '../../infrastructure/signing-key.js'
+import { AUDIT_LOG, EVENT_STORE, SIGNING_KEY } from '../../infrastructure/tokens.js'
+import { CheckpointsService } from '../checkpoints.service.js'
+import type { ExportEventsDto } from '../dto/export-events.dto.js'
+import { checkRoomId, checkTimeRange, invalidField } from '../validation.js'
+
+/** An export that has passed all checks and produced its first line. */
+export interface StartedExport {
+  /** The size of the checkpoint that the export is based on. */
+  readonly size: number
+  readonly lines: AsyncGenerator<string>
+}
+
+export class ExportEventsQuery extends Query<StartedExport | ApiRefusal> {
+  constructor(readonly options: ExportEventsDto) {
+    super()
+  }
+}
+
+const afterNotInExport = invalidField('after', 'is the id of no event of this export')
+
+@QueryHandler(ExportEventsQuery)
+export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
+  constructor(
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+    @Inject(SIGNING_KEY) private readonly signingKey: SigningKey,
+    private readonly checkpoints: CheckpointsService,
+  ) {}
+
+  async execute({ options }: ExportEventsQuery): Promise<StartedExport | ApiRefusal> {
+    const { format = 'ndjson', size: requestedSize, bom, after, roomId, account, from, to, types } = options
+    const refusal = checkOptions(options)
+    if (refusal) {
+      return refusal
+    }
+    if (roomId !== undefined && !(await this.hasEvents(roomId))) {
+      return { refused: 'unknown-room', roomId }
+    }
+
+    const checkpoint = requestedSize === undefined ? await this.checkpoints.signNow() : await this.checkpoints.findBySize(requestedSize)
+    if (isRefusal(checkpoint)) {
+      return checkpoint
+    }
+    const { size, note } = checkpoint
+    // The export could contain erased events without the record of their erasure, which would look like tampering.
+    if (format === 'ndjson' && requestedSize !== undefined && (await this.hasErasureAfter(size))) {
+      return invalidField('size', 'is from before the last erasure: leave it out')
+    }
+    if (after !== undefined && !this.isInTree(after, size)) {
+      return afterNotInExport
+    }
+
+    const origin = this.signingKey.verifier.name
+    const request = {
+      filter: { roomId, account, from, to, types: types && [...new Set(types)].toSorted() },
+      checkpoint: { size, note, origin },
+      signer: { name: origin, privateKey: this.signingKey.privateKey },
+      notes: roomId === undefined ? [] : await this.readOwnerNotes(roomId, size),
+      after,
+    }
+    const source = { store: this.store, log: this.auditLog }
+    const lines = await prefetchFirstLine(format === 'csv' ? writeCsv(source, request, bom) : writeNdjson(source, request))
+    return isRefusal(lines) ? lines : { size, lines }
+  }
+
+  private async hasEvents(roomId: string): Promise<boolean> {
+    const events = await Array.fromAsync(this.store.readStream(roomStreamOf(roomId), { limit: 1 }))
+    return events.length > 0
+  }
+
+  private async hasErasureAfter(treeSize: number): Promise<boolean> {
+    const latestErasureEvent = await this.store.last([erasuresStream])
+    return latestErasureEvent !== undefined && !this.isInTree(latestErasureEvent.id, treeSize)
+  }
+
+  private isInTree(eventId: string, treeSize: number): boolean {
+    const index = this.auditLog.indexOf(eventId)
+    return index !== undefined && index < treeSize
+  }
+
+  /** Describes the gaps in the owner trail. It uses only events in the tree of this size, so a repeated export has the same notes. */
+  private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnerNote[]> {
+    const events = await Array.fromAsync(this.store.readStream(roomStreamOf(roomId)))
+    const room = foldRoom(events.filter(({ id }) => this.isInTree(id, treeSize)).map(toRoomEvent))
+    return notesOnOwners(readOwnerTrail(room.sorted.map(trailEntryOf)).items)
+  }
+}
+
+const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEventsDto): ApiRefusal | undefined => {
+  const invalidRoomId = roomId === undefined ? undefined : checkRoomId(roomId)
+  if (invalidRoomId) {
+    return invalidRoomId
+  }
+  if (bom !== undefined && format !== 'csv') {
+    return invalidField('bom', 'goes with format=csv alone')
+  }
+  if (after !== undefined && format === 'csv') {
+    return invalidField('after', 'goes with format=ndjson alone')
+  }
+  if (after !== undefined && size === undefined) {
+    return invalidField('after', 'needs size: that of the export to go on with')
+  }
+  return checkTimeRange({ from, to })
+}
+
+/** Reads the first line before the response starts, so that an unavailable store or an unknown `after` still gets its own status code. */
+const prefetchFirstLine = async (lines: AsyncGenerator<string>): Promise<AsyncGenerator<string> | ApiRefusal> => {
+  try {
+    return prepend(await lines.next(), lines)
+  } catch (error) {
+    if (error instanceof UnknownPlace) {
+      return afterNotInExport
+    }
+    throw error
+  }
+}
+
+async function* prepend(first: IteratorResult<string>, rest: AsyncGenerator<string>): AsyncGenerator<string> {
+  if (first.done) {
+    return
+  }
+  yield first.value
+  yield* rest
+}

@@ -1,0 +1,90 @@
+import { Inject } from '@nestjs/common'
+import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { RoomLedger } from '#ledger'
+import { type Interval, type OwnerAnswer, whoOwned } from '#room'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
+import { describeOwner, type Language } from '../owner-sentence.js'
+import { createTimeFormatter } from '../time-formatter.js'
+import { checkRoomId } from '../validation.js'
+
+/** @schemaName KnownThen */
+export interface OwnerSummary {
+  /** Null if the owner is not known, or if the room had no owner. */
+  readonly owner: string | null
+  /** Possible owners. The list is never complete, because if one change went unreported, several may have. */
+  readonly candidates?: readonly string[]
+  readonly sentence: string
+}
+
+/** The owner of a room at a point in time. `since` and `until` span the whole ownership, as it is known now. */
+export interface OwnerAtTime extends OwnerSummary, Interval {
+  readonly roomId: string
+  readonly at: string
+  /** The IDs of the events that the result is based on. */
+  readonly evidence: readonly string[]
+  /** What the ledger would have reported at `knownAt`, which defaults to `at`. */
+  readonly knownThen: OwnerSummary
+}
+
+export class FindOwnerQuery extends Query<OwnerAtTime | ApiRefusal> {
+  constructor(
+    readonly lookup: OwnerLookupDto,
+    readonly language: Language,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(FindOwnerQuery)
+export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
+  constructor(@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger) {}
+
+  async execute({ lookup, language }: FindOwnerQuery): Promise<OwnerAtTime | ApiRefusal> {
+    const { roomId, zone = 'UTC' } = lookup
+    const refusal = checkRoomId(roomId)
+    if (refusal) {
+      return refusal
+    }
+    const at = lookup.at ?? new Date().toISOString()
+    const knownAt = lookup.knownAt ?? at
+    const { sorted: facts } = await this.ledger.load(roomId)
+    const knownNow = whoOwned(facts, { at })
+    const knownThen = whoOwned(facts, { at, knownAt })
+    const formatTimes = createTimeFormatter(zone)
+    return {
+      roomId,
+      at,
+      ...presentOwner(knownNow),
+      ...presentInterval(knownNow),
+      sentence: describeOwner(knownNow, { roomId, at: lookup.at }, formatTimes, language),
+      evidence: knownNow.evidence,
+      knownThen: {
+        ...presentOwner(knownThen),
+        sentence: describeOwner(knownThen, { roomId, at, knownAt }, formatTimes, language),
+      },
+    }
+  }
+}
+
+const presentOwner = (ownership: OwnerAnswer): Omit<OwnerSummary, 'sentence'> => ({
+  owner: ownership.is === 'owned' ? ownership.owner : null,
+  ...('candidates' in ownership && { candidates: ownership.candidates }),
+})
+
+/** Returns the period of the ownership. If the owner is not known, returns the bounds within which the owner may have changed. */
+const presentInterval = (ownership: OwnerAnswer): Interval => {
+  if (ownership.is === 'owned') {
+    const { since, sinceWithin, until, untilWithin } = ownership
+    return { since, ...(sinceWithin && { sinceWithin }), until, ...(untilWithin && { untilWithin }) }
+  }
+  if (!('by' in ownership)) {
+    return { since: null, until: null }
+  }
+  const bounds = { after: ownership.after, by: ownership.by }
+  if (ownership.is === 'uncertain') {
+    return { since: null, sinceWithin: bounds, until: null, untilWithin: bounds }
+  }
+  return { since: null, until: null, untilWithin: bounds }
+}

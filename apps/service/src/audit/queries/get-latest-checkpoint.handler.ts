@@ -1,0 +1,17 @@
+import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import { isRefusal } from '#ledger'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { CheckpointsService } from '../checkpoints.service.js'
+
+/** Returns the latest checkpoint as a signed note. */
+export class GetLatestCheckpointQuery extends Query<string | ApiRefusal> {}
+
+@QueryHandler(GetLatestCheckpointQuery)
+export class GetLatestCheckpointHandler implements IQueryHandler<GetLatestCheckpointQuery> {
+  constructor(private readonly checkpoints: CheckpointsService) {}
+
+  async execute(): Promise<string | ApiRefusal> {
+    const checkpoint = await this.checkpoints.findLatest()
+    return isRefusal(checkpoint) ? checkpoint : checkpoint.note
+  }
+}

@@ -1,0 +1,99 @@
+import { Inject } from '@nestjs/common'
+import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { AuditLog } from '#audit'
+import { findRequest, isRefusal, pageOfOwners, type RoomLedger } from '#ledger'
+import type { Requester } from '#platform'
+import { asOf, livesIn, momentOf, placeFacts, type RoomState, trailEntryOf, whoOwned } from '#room'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { AUDIT_LOG, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import { roomAsOf } from '../../common/room.presenter.js'
+import { CheckpointsService } from '../checkpoints.service.js'
+import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
+import { describeOwner } from '../owner-sentence.js'
+import { renderOwnerReport, type ReportPage } from '../report/owner-report.js'
+import type { EndRow } from '../report/report-rows.js'
+import { createTimeFormatter } from '../time-formatter.js'
+import { checkRoomId } from '../validation.js'
+
+export class GetOwnerReportQuery extends Query<ReportPage | ApiRefusal> {
+  constructor(
+    readonly lookup: OwnerLookupDto,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(GetOwnerReportQuery)
+export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery> {
+  constructor(
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+    private readonly checkpoints: CheckpointsService,
+  ) {}
+
+  async execute({ lookup, requester }: GetOwnerReportQuery): Promise<ReportPage | ApiRefusal> {
+    const { roomId, zone = 'UTC', ...standpoint } = lookup
+    const { at, knownAt } = standpoint
+    const refusal = checkRoomId(roomId)
+    if (refusal) {
+      return refusal
+    }
+    const currentState = await this.ledger.load(roomId)
+    const room = roomAsOf(roomId, currentState, standpoint)
+    if (isRefusal(room)) {
+      return room
+    }
+    // The trail ignores `at`. It must include later changes, or a past owner would be shown as "still owner".
+    const trail = pageOfOwners(roomId, currentState, currentState.sorted.map(trailEntryOf), { knownAt })
+    if (isRefusal(trail)) {
+      return trail
+    }
+    // Sign after loading the room, so that the checkpoint covers every event in the report.
+    const checkpoint = await this.checkpoints.signNow()
+    if (isRefusal(checkpoint)) {
+      return checkpoint
+    }
+
+    const generatedAt = new Date().toISOString()
+    const ownership = whoOwned(currentState.sorted, { ...standpoint, at: at ?? generatedAt })
+    return renderOwnerReport({
+      ...standpoint,
+      ...trail,
+      room,
+      owners: trail.items.map((item) => ({ ...item, index: this.auditLog.indexOf(item.eventId) })),
+      sentence: describeOwner(ownership, { roomId, ...standpoint }, createTimeFormatter(zone)),
+      ends: this.buildEndRows(currentState, knownAt),
+      lastRecordedAt: findLastRecordedAt(currentState, knownAt),
+      zone,
+      checkpoint: checkpoint.note,
+      generatedAt,
+      generatedFor: requester.onBehalfOf === undefined ? requester.id : `${requester.id} for ${requester.onBehalfOf}`,
+    })
+  }
+
+  /** Returns one row for each life of the room that was known to have ended at `knownAt`. */
+  private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly EndRow[] {
+    const { sorted: facts, life: latestLife } = asOf(currentState, { knownAt }).state
+    const findRequestOf = findRequest(currentState)
+    return livesIn(placeFacts(facts, momentOf)).flatMap(({ life, end, placed }): readonly EndRow[] => {
+      if (!end) {
+        return []
+      }
+      const { id: eventId, type, data, metadata } = placed.at(-1)!.fact
+      if (type !== 'RoomDestroyed') {
+        return [{ life, end, destroyed: undefined }]
+      }
+      // If a reconciliation check found the room destroyed, a later callback may have supplied the cause.
+      const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
+      const index = this.auditLog.indexOf(eventId)
+      return [{ life, end, destroyed: { ...metadata, ...findRequestOf(metadata.operationId), eventId, index, cause } }]
+    })
+  }
+}
+
+/** At least one fact must have been recorded by `knownAt`. */
+const findLastRecordedAt = ({ sorted: facts }: RoomState, knownAt: string | undefined): string => {
+  const recordedTimes = facts.map(({ metadata }) => metadata.recordedAt).filter((time) => knownAt === undefined || time <= knownAt)
+  return recordedTimes.toSorted().at(-1)!
+}

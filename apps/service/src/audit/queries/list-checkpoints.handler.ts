@@ -1,0 +1,69 @@
+import { Inject } from '@nestjs/common'
+import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { CheckpointStream, SignedCheckpoint } from '#audit'
+import { readVerifyProgram } from '#audit/export'
+import type { Page } from '#ledger'
+import { fromOpaque, toOpaque } from '#store'
+import { defaultPageSize } from '../../common/dto/read.dto.js'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { CHECKPOINT_STREAM } from '../tokens.js'
+
+export interface ListedCheckpoint {
+  /** The number of events that the checkpoint covers. */
+  readonly size: number
+  /** The root hash of the Merkle tree, in base64. */
+  readonly root: string
+  readonly createdAt: string
+  /** The checkpoint as a signed note. */
+  readonly note: string
+}
+
+export interface CheckpointsPage extends Page<ListedCheckpoint> {
+  /** The program that verifies exports. `sha256` is in hex, and matches the file in the repository at this version. */
+  readonly verifier: { readonly path: string; readonly sha256: string }
+}
+
+export class ListCheckpointsQuery extends Query<CheckpointsPage | ApiRefusal> {
+  constructor(
+    readonly limit: number | undefined,
+    readonly cursor: string | undefined,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(ListCheckpointsQuery)
+export class ListCheckpointsHandler implements IQueryHandler<ListCheckpointsQuery> {
+  private readonly verifier = { path: '/verify.mjs', sha256: readVerifyProgram().sha256 }
+
+  constructor(@Inject(CHECKPOINT_STREAM) private readonly checkpointStream: CheckpointStream) {}
+
+  async execute({ limit = defaultPageSize, cursor }: ListCheckpointsQuery): Promise<CheckpointsPage | ApiRefusal> {
+    const startRevision = cursor === undefined ? undefined : parseCursor(cursor)
+    if (cursor !== undefined && startRevision === undefined) {
+      return { refused: 'bad-cursor' }
+    }
+    const checkpoints = await this.checkpointStream.page(limit + 1, startRevision)
+    const firstOfNextPage = checkpoints[limit]
+    return {
+      items: checkpoints.slice(0, limit).map(presentCheckpoint),
+      nextCursor: firstOfNextPage ? formatCursor(firstOfNextPage.revision) : null,
+      verifier: this.verifier,
+    }
+  }
+}
+
+const presentCheckpoint = ({ size, root, createdAt, note }: SignedCheckpoint): ListedCheckpoint => ({
+  size,
+  root: root.toString('base64'),
+  createdAt,
+  note,
+})
+
+const formatCursor = (revision: number): string => toOpaque(`checkpoints:${revision}`)
+
+/** Returns the revision in a cursor, or undefined if the cursor is invalid. */
+const parseCursor = (cursor: string): number | undefined => {
+  const digits = /^checkpoints:(\d{1,15})$/.exec(fromOpaque(cursor) ?? '')?.[1]
+  return digits === undefined ? undefined : Number(digits)
+}

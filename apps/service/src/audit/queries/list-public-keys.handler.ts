@@ -1,0 +1,45 @@
+import { Inject } from '@nestjs/common'
+import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import { readAdoptedKeys } from '#audit'
+import type { Page } from '#ledger'
+import type { EventStore } from '#store'
+import { paginate, type ShortListDto } from '../../common/dto/short-list.js'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { EVENT_STORE } from '../../infrastructure/tokens.js'
+import { toPem } from '../public-key-pem.js'
+
+export interface PublicKeysItem {
+  readonly keyId: string
+  /** The verifier key of C2SP signed notes. */
+  readonly vkey: string
+  readonly pem: string
+  readonly adoptedAt: string
+  /** True for the key that signs new checkpoints. */
+  readonly current: boolean
+  /** A note in which the previous key vouches for this key. Null for the first key. */
+  readonly statement: string | null
+}
+
+export class ListPublicKeysQuery extends Query<Page<PublicKeysItem> | ApiRefusal> {
+  constructor(readonly paging: ShortListDto) {
+    super()
+  }
+}
+
+@QueryHandler(ListPublicKeysQuery)
+export class ListPublicKeysHandler implements IQueryHandler<ListPublicKeysQuery> {
+  constructor(@Inject(EVENT_STORE) private readonly store: EventStore) {}
+
+  async execute({ paging }: ListPublicKeysQuery): Promise<Page<PublicKeysItem> | ApiRefusal> {
+    const keys = await readAdoptedKeys(this.store)
+    const items = keys.map(({ verifier, statement, adoptedAt }, index) => ({
+      keyId: verifier.keyId,
+      vkey: verifier.vkey,
+      pem: toPem(verifier),
+      adoptedAt,
+      current: index === keys.length - 1,
+      statement,
+    }))
+    return paginate(items, paging)
+  }
+}

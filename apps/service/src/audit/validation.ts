@@ -1,0 +1,34 @@
+// Checks that the DTO decorators cannot express. Each one returns a refusal, or undefined if the input is valid.
+import type { ApiRefusal } from '../common/errors/refusals.js'
+import { validateRoomId } from '../common/path-parameter.js'
+
+export const invalidField = (field: string, message: string): ApiRefusal => ({ refused: 'bad-field', field, message })
+
+export const checkRoomId = (roomId: string): ApiRefusal | undefined => {
+  const message = validateRoomId(roomId)
+  return message === undefined ? undefined : invalidField('roomId', message)
+}
+
+export const checkTimeRange = ({
+  from,
+  to,
+}: {
+  readonly from?: string | undefined
+  readonly to?: string | undefined
+}): ApiRefusal | undefined =>
+  from !== undefined && to !== undefined && from >= to ? invalidField('to', 'must be later than from') : undefined
+
+interface TreeSizeLimits {
+  readonly min: number
+  readonly max: number
+  /** Added to the message if the size is below `min`. */
+  readonly reasonForMin: string
+}
+
+export const checkTreeSize = (field: string, size: number, { min, max, reasonForMin }: TreeSizeLimits): ApiRefusal | undefined => {
+  if (size >= min && size <= max) {
+    return undefined
+  }
+  const range = `must be from ${min} to ${max}`
+  return { refused: 'out-of-range', field, message: size < min ? `${range}: ${reasonForMin}` : range }
+}

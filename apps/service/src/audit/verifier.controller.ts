@@ -1,0 +1,31 @@
+import { Controller, Get, Header, Res } from '@nestjs/common'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { FastifyReply } from 'fastify'
+import { readVerifyPage, readVerifyProgram } from '#audit/export'
+import { Public } from '#platform'
+
+/** Serves the tools that verify an export offline. */
+@ApiTags('audit')
+@Public()
+@Controller()
+export class VerifierController {
+  private readonly program = readVerifyProgram()
+  private readonly page = readVerifyPage()
+
+  @Get('verify.mjs')
+  @Header('Content-Type', 'text/javascript; charset=utf-8')
+  @ApiOperation({ summary: 'Download the program that verifies exports', description: 'A single file that needs only Node 20 or later.' })
+  getVerifyProgram(): string {
+    return this.program.text
+  }
+
+  @Get('verify.html')
+  @ApiOperation({
+    summary: 'Download the page that verifies exports',
+    description: 'A single file that opens from disk in any browser and needs no network.',
+  })
+  async getVerifyPage(@Res() reply: FastifyReply): Promise<void> {
+    const { text, policy } = this.page
+    await reply.headers({ 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': policy }).send(text)
+  }
+}

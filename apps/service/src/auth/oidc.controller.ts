@@ -1,0 +1,106 @@
+import { Controller, Get, Inject, Query, Req, Res } from '@nestjs/common'
+import { ApiExcludeController } from '@nestjs/swagger'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { LOGGER, onceAMinute, Problem, Public, type FlowSecrets, type Identify, type Logger, type Sessions } from '#platform'
+import { html } from '../common/html.js'
+import { PublicUrl } from '../infrastructure/public-url.js'
+import type { OidcSignIn } from './auth.providers.js'
+import { BeginOidcDto } from './dto/begin-oidc.dto.js'
+import { IDENTIFY, OIDC_SIGN_IN, SESSIONS } from './tokens.js'
+
+/** How long a user may spend at the issuer. */
+const signInTimeoutMs = 10 * 60_000
+
+/** The OIDC authorization code flow for the console. Only browsers use these routes, so they are not in the API description. */
+@ApiExcludeController()
+@Public()
+@Controller('session/oidc')
+export class OidcController {
+  private readonly logFailure = onceAMinute((reason, client, count) =>
+    this.logger.warn({ context: 'oidc', reason, client, count }, `Sign-in failed: ${reason}`),
+  )
+
+  constructor(
+    @Inject(OIDC_SIGN_IN) private readonly oidcSignIn: OidcSignIn | undefined,
+    @Inject(IDENTIFY) private readonly identify: Identify,
+    @Inject(SESSIONS) private readonly sessions: Sessions,
+    @Inject(LOGGER) private readonly logger: Logger,
+    private readonly publicUrl: PublicUrl,
+  ) {}
+
+  @Get()
+  async begin(@Query() { to = '/' }: BeginOidcDto, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    const { flow, pendingCookie } = this.requireOidc()
+    const { address: authorizationUrl, secrets } = await flow.begin(this.redirectUri).catch((error: unknown) => {
+      this.logFailure((error as Error).message, request.ip)
+      throw new Problem({ type: 'issuer-unavailable', detail: 'The issuer cannot be asked where to sign in at the moment.' })
+    })
+    pendingCookie.write(request, reply, { ...secrets, to }, Date.now() + signInTimeoutMs)
+    await reply.redirect(authorizationUrl, 302)
+  }
+
+  @Get('callback')
+  async finish(
+    @Query() query: Readonly<Record<string, string>>,
+    @Req() request: FastifyRequest,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    const { pendingCookie } = this.requireOidc()
+    const pending = pendingCookie.read(request)?.value
+    pendingCookie.remove(request, reply)
+    try {
+      if (!pending) {
+        throw unauthorized('It took too long, or began in another browser or at another address of this service.')
+      }
+      const token = await this.exchangeCodeForToken(query, pending, request.ip)
+      const credential = await this.identify({ client: request.ip, authorization: `Bearer ${token}` })
+      this.sessions.begin(request, reply, credential)
+      await sendResultPage(reply, 200, 'You are signed in.', `${this.publicUrl.value}${pending.to}`)
+    } catch (error) {
+      if (!(error instanceof Problem)) {
+        throw error
+      }
+      await sendResultPage(reply, error.status, `Signing in did not work. ${error.message}`, `${this.publicUrl.value}/`)
+    }
+  }
+
+  private async exchangeCodeForToken(query: Readonly<Record<string, string>>, secrets: FlowSecrets, clientIp: string): Promise<string> {
+    const callbackUrl = new URL(`${this.redirectUri}?${new URLSearchParams(query)}`)
+    const { flow } = this.requireOidc()
+    const token = await flow.finish(callbackUrl, secrets).catch((error: Error & { error?: string }) => {
+      this.logFailure(error.message, clientIp)
+      throw unauthorized(`Reason: ${error.error ?? error.message}.`)
+    })
+    const isJwt = token.split('.').length === 3
+    if (!isJwt) {
+      throw unauthorized('The issuer gave an access token that is no JWT: OIDC_AUDIENCE may not be known there.')
+    }
+    return token
+  }
+
+  private requireOidc(): OidcSignIn {
+    if (!this.oidcSignIn) {
+      throw new Problem({ type: 'not-found', detail: 'Signing in with an account of the issuer needs the setting OIDC_CLIENT_ID.' })
+    }
+    return this.oidcSignIn
+  }
+
+  private get redirectUri(): string {
+    return `${this.publicUrl.value}/session/oidc/callback`
+  }
+}
+
+const unauthorized = (detail: string): Problem => new Problem({ type: 'unauthorized', detail })
+
+/**
+ * Sends a page that links to the console and, after a successful sign-in, opens it. An HTTP redirect would not work: the browser would
+ * treat the next request as coming from the issuer's site and omit the SameSite=Strict session cookie.
+ */
+const sendResultPage = (reply: FastifyReply, status: number, message: string, nextUrl: string): FastifyReply => {
+  const refresh = status === 200 && html`<meta http-equiv="refresh" content="0; url=${nextUrl}">`
+  const page = html`<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><title>Room Ledger</title>${refresh}</head>
+<body><p>${message}</p><p><a href="${nextUrl}">Go on to Room Ledger</a></p></body></html>
+`
+  return reply.status(status).type('text/html; charset=utf-8').send(page.text)
+}

@@ -1,0 +1,85 @@
+import { Body, Controller, Delete, Get, HttpCode, Inject, Post, Req, Res } from '@nestjs/common'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { invalid, Public, type Identify, type Session, type Sessions, type Settings } from '#platform'
+import { version } from '../common/package-files.js'
+import { PublicUrl } from '../infrastructure/public-url.js'
+import { SETTINGS } from '../infrastructure/tokens.js'
+import type { OidcSignIn } from './auth.providers.js'
+import { SignInDto } from './dto/sign-in.dto.js'
+import { IDENTIFY, OIDC_SIGN_IN, SESSIONS } from './tokens.js'
+
+/** Who is signed in to the console. */
+interface SessionState {
+  readonly sandbox: boolean
+  /** Whether users can sign in through an OIDC issuer. */
+  readonly oidc: boolean
+  readonly user: ReturnType<typeof presentUser> | null
+  /** Null unless a user is signed in. */
+  readonly service: { version: string; sdkAppId: number; store: Settings['eventStore']['kind']; publicUrl: string } | null
+}
+
+const presentUser = ({ kind, id, scopes, mayActFor, expiresAt }: Session) => ({
+  kind,
+  id,
+  scopes: scopes as readonly string[],
+  mayActFor,
+  expiresAt: new Date(expiresAt).toISOString(),
+})
+
+@ApiTags('console')
+@Public()
+@Controller('session')
+export class SessionController {
+  constructor(
+    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(IDENTIFY) private readonly identify: Identify,
+    @Inject(SESSIONS) private readonly sessions: Sessions,
+    @Inject(OIDC_SIGN_IN) private readonly oidcSignIn: OidcSignIn | undefined,
+    private readonly publicUrl: PublicUrl,
+  ) {}
+
+  @Get()
+  @ApiOperation({ summary: 'Get the current console session' })
+  getSession(@Req() request: FastifyRequest): SessionState {
+    return this.presentSession(this.sessions.find(request))
+  }
+
+  @Post()
+  @HttpCode(200)
+  @ApiOperation({
+    summary: 'Sign in for up to 12 hours',
+    description:
+      'Send either `apiKey` or `token`. The session cookie then acts as that credential in requests without an `Authorization` header. Writes must come from the same origin, as shown by `Origin` or `Sec-Fetch-Site`.',
+  })
+  async signIn(
+    @Body() { apiKey, token }: SignInDto,
+    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SessionState> {
+    this.sessions.refuseForeign(request)
+    if ((apiKey === undefined) === (token === undefined)) {
+      throw invalid('apiKey', 'or token must be there, and not both')
+    }
+    const credential = await this.identify({ client: request.ip, authorization: `Bearer ${apiKey ?? token}` })
+    return this.presentSession(this.sessions.begin(request, reply, credential))
+  }
+
+  @Delete()
+  @HttpCode(204)
+  @ApiOperation({ summary: 'Sign out' })
+  signOut(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): void {
+    this.sessions.refuseForeign(request)
+    this.sessions.end(request, reply)
+  }
+
+  private presentSession(session: Session | undefined): SessionState {
+    const { sandbox, live, eventStore } = this.settings
+    return {
+      sandbox,
+      oidc: this.oidcSignIn !== undefined,
+      user: session ? presentUser(session) : null,
+      service: session ? { version, sdkAppId: live.sdkAppId, store: eventStore.kind, publicUrl: this.publicUrl.value } : null,
+    }
+  }
+}

@@ -1,0 +1,52 @@
+import { Controller, Get, Query, Req, Res } from '@nestjs/common'
+import { QueryBus } from '@nestjs/cqrs'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { FastifyReply } from 'fastify'
+import { invalid, RequireScopes, type Authenticated } from '#platform'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
+import { ListBroadcastsDto } from './dto/list-broadcasts.dto.js'
+import { SummarizeBroadcastsDto } from './dto/summarize-broadcasts.dto.js'
+import { ExportBroadcastsQuery } from './queries/export-broadcasts.handler.js'
+import { ListBroadcastsQuery } from './queries/list-broadcasts.handler.js'
+import { SummarizeBroadcastsQuery, type BroadcastSummary } from './queries/summarize-broadcasts.handler.js'
+
+@ApiTags('queries')
+@RequireScopes('rooms:read')
+@Controller('v1/broadcasts')
+export class BroadcastsController {
+  constructor(
+    private readonly queryBus: QueryBus,
+    private readonly downloads: DownloadSender,
+  ) {}
+
+  @Get()
+  @ApiOperation({
+    summary: "List broadcasts with their duration, their owners, and the vendor's totals",
+    description: '`seconds` is null while a broadcast is live, and if its start or end is known only within bounds.',
+  })
+  async listBroadcasts(
+    @Query() { format, bom, ...options }: ListBroadcastsDto,
+    @Req() request: Authenticated,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    if (format === 'csv') {
+      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportBroadcastsQuery(options, bom ?? false)))
+      return this.downloads.send(request, reply, lines, attachmentHeaders('broadcasts.csv'))
+    }
+    if (bom !== undefined) {
+      throw invalid('bom', 'goes with format=csv alone', 'bom goes with format=csv alone.')
+    }
+    void reply.send(unwrapOrThrow(await this.queryBus.execute(new ListBroadcastsQuery(options))))
+  }
+
+  @Get('summary')
+  @ApiOperation({
+    summary: 'Summarize broadcasts by owner, day, or room',
+    description:
+      "Time counts for the day on which it passed and for the account that owned the room then. The vendor's totals count for the day on which the broadcast ended and for its longest owner.",
+  })
+  async sumBroadcasts(@Query() options: SummarizeBroadcastsDto): Promise<BroadcastSummary> {
+    return unwrapOrThrow(await this.queryBus.execute(new SummarizeBroadcastsQuery(options)))
+  }
+}

@@ -1,0 +1,12 @@
+import { Module } from '@nestjs/common'
+import { BroadcastsController } from './broadcasts.controller.js'
+import { ExportBroadcastsHandler } from './queries/export-broadcasts.handler.js'
+import { ListBroadcastsHandler } from './queries/list-broadcasts.handler.js'
+import { SummarizeBroadcastsHandler } from './queries/summarize-broadcasts.handler.js'
+
+/** Reports on broadcasts. A broadcast is one life of a room, from its creation to its destruction. */
+@Module({
+  controllers: [BroadcastsController],
+  providers: [ListBroadcastsHandler, ExportBroadcastsHandler, SummarizeBroadcastsHandler],
+})
+export class BroadcastsModule {}

@@ -1,0 +1,25 @@
+import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+
+/** The filters that the list and the summary share. */
+export class BroadcastSelectionDto {
+  @OptionalTime('Only broadcasts that were still open after this time.')
+  from?: string
+
+  @OptionalTime('Only broadcasts that started before this time.')
+  to?: string
+
+  @OptionalString(Infinity, 'Only broadcasts that this account owned for at least part of the time.')
+  owner?: string
+
+  @OptionalString(48, 'Only broadcasts in this room.')
+  roomId?: string
+}
+
+/** Returns a refusal if the time range is empty or reversed. */
+export const validateTimeRange = ({ from, to }: BroadcastSelectionDto): ApiRefusal | undefined => {
+  if (from !== undefined && to !== undefined && from >= to) {
+    return { refused: 'bad-field', field: 'to', message: 'must be later than from' }
+  }
+  return undefined
+}

@@ -1,0 +1,52 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Directory } from '#index'
+import { isRefusal } from '#ledger'
+import type { Broadcast } from '#room'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+import { broadcastsToCsv } from '../broadcasts-csv.js'
+import { ListBroadcastsQuery, type BroadcastListOptions } from './list-broadcasts.handler.js'
+
+const rowsPerRead = 2_000
+
+/** Returns the lines of a CSV file with all matching broadcasts, or with the first `limit` of them. */
+export class ExportBroadcastsQuery extends Query<AsyncGenerator<string> | ApiRefusal> {
+  constructor(
+    readonly options: BroadcastListOptions,
+    readonly withByteOrderMark: boolean,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(ExportBroadcastsQuery)
+export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQuery> {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    private readonly queryBus: QueryBus,
+  ) {}
+
+  async execute({ options, withByteOrderMark }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiRefusal> {
+    // Listing one row validates the request and waits for the index. After the download has begun, an error can no longer be reported.
+    const firstRow = await this.queryBus.execute(new ListBroadcastsQuery({ ...options, limit: 1 }))
+    if ('refused' in firstRow) {
+      return firstRow
+    }
+    return broadcastsToCsv(this.readPages(options), withByteOrderMark)
+  }
+
+  private *readPages({ limit = Infinity, ...filter }: BroadcastListOptions): Generator<readonly Broadcast[]> {
+    let remaining = limit
+    let { cursor } = filter
+    do {
+      const page = this.roomIndex.listBroadcasts({ ...filter, cursor, limit: Math.min(remaining, rowsPerRead) })
+      if (isRefusal(page)) {
+        return
+      }
+      yield page.items
+      remaining -= page.items.length
+      cursor = page.nextCursor ?? undefined
+    } while (cursor !== undefined && remaining > 0)
+  }
+}

@@ -1,0 +1,44 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Directory } from '#index'
+import { isRefusal, type Page } from '#ledger'
+import type { Broadcast } from '#room'
+import { defaultPageSize } from '../../common/dto/read.dto.js'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+import { validateTimeRange } from '../dto/broadcast-selection.dto.js'
+import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
+
+export type BroadcastsPage = Page<Broadcast> & IndexLag & RecordedUntil
+
+export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom'>
+
+export class ListBroadcastsQuery extends Query<BroadcastsPage | ApiRefusal> {
+  constructor(readonly options: BroadcastListOptions) {
+    super()
+  }
+}
+
+@QueryHandler(ListBroadcastsQuery)
+export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery> {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ options }: ListBroadcastsQuery): Promise<BroadcastsPage | ApiRefusal> {
+    const { minPosition, limit = defaultPageSize, ...filter } = options
+    const refusal = (await this.readConsistency.waitForIndex(minPosition)) ?? validateTimeRange(filter)
+    if (refusal) {
+      return refusal
+    }
+    const recordedUntil = await this.readConsistency.recordedUntil(filter.recordedSince)
+    if (isRefusal(recordedUntil)) {
+      return recordedUntil
+    }
+    await this.roomIndex.loadBroadcasts()
+    const page = this.roomIndex.listBroadcasts({ limit, ...filter })
+    return isRefusal(page) ? page : { ...page, ...recordedUntil, ...(await this.readConsistency.indexLag()) }
+  }
+}

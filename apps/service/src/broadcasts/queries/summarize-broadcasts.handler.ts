@@ -1,0 +1,58 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { BroadcastSum, Directory } from '#index'
+import type { Page } from '#ledger'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+import { splitIntoDays } from '../days.js'
+import { validateTimeRange } from '../dto/broadcast-selection.dto.js'
+import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
+
+/** @schemaName Summary */
+export type BroadcastSummary = Page<BroadcastSum> & IndexLag
+
+/** The longest range that can be grouped by day. */
+const maxDays = 1_100
+/** The length of a day that a clock change shortens by two hours. */
+const shortestDayMs = 22 * 3_600_000
+
+export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiRefusal> {
+  constructor(readonly options: SummarizeBroadcastsDto) {
+    super()
+  }
+}
+
+@QueryHandler(SummarizeBroadcastsQuery)
+export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadcastsQuery> {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ options }: SummarizeBroadcastsQuery): Promise<BroadcastSummary | ApiRefusal> {
+    const { by = 'owner', zone = 'UTC', limit = 500, cursor = 0, minPosition } = options
+    const refusal = (await this.readConsistency.waitForIndex(minPosition)) ?? validateTimeRange(options)
+    if (refusal) {
+      return refusal
+    }
+
+    const now = Date.now()
+    await this.roomIndex.loadBroadcasts()
+    const to = options.to === undefined ? now + 1 : Math.min(Date.parse(options.to), now + 1)
+    let from = options.from === undefined ? -Infinity : Date.parse(options.from)
+    // Finding the first broadcast is slow, so the range is narrowed only if it could have too many days.
+    if (by === 'day' && to - from >= maxDays * shortestDayMs) {
+      from = Math.max(from, this.roomIndex.firstBroadcast() ?? now)
+    }
+    const periods = by === 'day' ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]
+    if (!periods) {
+      return { refused: 'bad-field', field: 'from', message: `must lie at most ${maxDays} days before the end` }
+    }
+
+    // One extra item shows whether there is another page.
+    const totals = from < to ? await this.roomIndex.sumBroadcasts(by, periods, now, { ...options, skip: cursor, limit: limit + 1 }) : []
+    const nextCursor = totals.length > limit ? String(cursor + limit) : null
+    return { items: totals.slice(0, limit), nextCursor, ...(await this.readConsistency.indexLag()) }
+  }
+}

@@ -1,0 +1,107 @@
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { PeriodicTask } from '#async'
+
+/** A callback from a verified sender. It has no room or account, because erasures do not cover the file that stores it. */
+export interface Arrival {
+  readonly at: string
+  readonly command: string | null
+  /** The sender's IP address, taking `TRUSTED_PROXIES` into account. */
+  readonly sender: string
+  readonly result: string
+  /** Time from the vendor's event time to receipt. Null if the callback had no new fact or no event time. */
+  readonly delayMs: number | null
+}
+
+/**
+ * The callbacks that arrived in one minute.
+ * @schemaName Minute
+ */
+interface MinuteCounts {
+  /** The start of the minute. */
+  readonly at: string
+  results: { [result: string]: number }
+  maxDelayMs: number | null
+}
+
+interface ArrivalReport {
+  readonly minutes: MinuteCounts[]
+  readonly recent: Arrival[]
+}
+
+const hourMs = 3_600_000
+const maxRecent = 50
+/** A crash loses the arrivals since the last save. */
+const saveIntervalMs = 5_000
+
+/** Keeps per-minute counts for the last hour and the last 50 callbacks. Both are saved to a file, so they survive a restart. */
+export class ArrivalLog {
+  private minutes: MinuteCounts[]
+  private readonly recent: Arrival[]
+  private isDirty = false
+  private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
+
+  constructor(private readonly file: string) {
+    const { minutes, recent } = readSavedReport(file)
+    this.minutes = minutes
+    this.recent = recent
+  }
+
+  add(arrival: Arrival): void {
+    const { at, result, delayMs } = arrival
+    const minuteStart = `${at.slice(0, 16)}:00.000Z`
+    let minute = this.minutes.at(-1)
+    if (minute?.at !== minuteStart) {
+      minute = { at: minuteStart, results: {}, maxDelayMs: null }
+      this.minutes = [...this.lastHour(), minute]
+    }
+    minute.results[result] = (minute.results[result] ?? 0) + 1
+    if (delayMs !== null) {
+      minute.maxDelayMs = Math.max(delayMs, minute.maxDelayMs ?? 0)
+    }
+    this.recent.unshift(arrival)
+    this.recent.splice(maxRecent)
+    this.isDirty = true
+  }
+
+  report(): ArrivalReport {
+    return { minutes: this.lastHour(), recent: this.recent }
+  }
+
+  start(): void {
+    this.saveTask.start()
+  }
+
+  stop(): void {
+    void this.saveTask.stop()
+    this.save()
+  }
+
+  private lastHour(): MinuteCounts[] {
+    const oneHourAgo = new Date(Date.now() - hourMs).toISOString()
+    return this.minutes.filter(({ at }) => at > oneHourAgo)
+  }
+
+  private save(): void {
+    if (!this.isDirty) {
+      return
+    }
+    const temporaryFile = `${this.file}.draft`
+    try {
+      mkdirSync(dirname(this.file), { recursive: true, mode: 0o700 })
+      writeFileSync(temporaryFile, JSON.stringify({ minutes: this.minutes, recent: this.recent }), { mode: 0o600 })
+      renameSync(temporaryFile, this.file)
+      this.isDirty = false
+    } catch {
+      // These statistics are not worth an error, for example on a full disk. The next run tries again.
+    }
+  }
+}
+
+const readSavedReport = (file: string): ArrivalReport => {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as ArrivalReport
+  } catch {
+    return { minutes: [], recent: [] }
+  }
+}

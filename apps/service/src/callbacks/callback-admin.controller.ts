@@ -1,0 +1,53 @@
+import { Body, Controller, Get, HttpCode, Post, Req } from '@nestjs/common'
+import { CommandBus } from '@nestjs/cqrs'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { FastifyRequest } from 'fastify'
+import type { ImportResult } from '#ledger'
+import { RequireScopes } from '#platform'
+import { CallbackMonitor } from './callback-monitor.js'
+import { ImportCallbacksCommand } from './commands/import-callbacks.handler.js'
+import { ImportCallbacksDto } from './dto/import-callbacks.dto.js'
+import { MissingCallbacksService } from './missing-callbacks.service.js'
+
+/** Endpoints for administrators. The vendor's callbacks themselves arrive in `VendorCallbackController`. */
+@ApiTags('operating')
+@RequireScopes('admin')
+@Controller('v1/callbacks')
+export class CallbackAdminController {
+  constructor(
+    private readonly commandBus: CommandBus,
+    private readonly monitor: CallbackMonitor,
+    private readonly missingCallbacks: MissingCallbacksService,
+  ) {}
+
+  @Get()
+  @ApiOperation({
+    summary: 'Check whether callbacks are arriving',
+    description:
+      'Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that never arrived (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart.',
+  })
+  async getCallbackReport(@Req() request: FastifyRequest) {
+    const report = await this.monitor.report(`${request.protocol}://${request.host}`)
+    return { ...report, unreportedChanges: this.missingCallbacks.summarize() }
+  }
+
+  @Get('missing')
+  @ApiOperation({
+    summary: 'List changes that no callback reported',
+    description:
+      'Returns up to 100 changes that reconciliation found in the last hour, newest first. `eventId` identifies the event that the reconciliation check recorded.',
+  })
+  listMissingCallbacks() {
+    return { items: this.missingCallbacks.list() }
+  }
+
+  @Post('import')
+  @HttpCode(200)
+  @ApiOperation({
+    summary: 'Import past callbacks',
+    description: 'Responds with the result of each line, after all lines are on disk.',
+  })
+  async importCallbacks(@Body() { lines, lineNumbers }: ImportCallbacksDto): Promise<{ readonly results: readonly ImportResult[] }> {
+    return { results: await this.commandBus.execute(new ImportCallbacksCommand(lines, lineNumbers)) }
+  }
+}

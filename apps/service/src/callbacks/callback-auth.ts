@@ -1,0 +1,148 @@
+import { createParamDecorator, Inject, Injectable, type ExecutionContext } from '@nestjs/common'
+import type { FastifyInstance, FastifyReply, FastifyRequest, onErrorHookHandler, onRequestHookHandler } from 'fastify'
+import { ConcurrencyLimiter, type Slot } from '#async'
+import { callbackPath, type VerifiedSender } from '#live-engine'
+import {
+  bodyLimit,
+  createFailedAttempts,
+  LOGGER,
+  logQuietly,
+  markRoutes,
+  Problem,
+  sendProblem,
+  toProblem,
+  type FailedAttempts,
+  type Logger,
+  type Settings,
+} from '#platform'
+import { isBeforeHookCommand } from '#room'
+import { SETTINGS } from '../infrastructure/tokens.js'
+import { CallbackMonitor } from './callback-monitor.js'
+import { readQueryAndHeaders, type QueryAndHeaders } from './original-request.js'
+import { createSenderVerifier, type SenderVerifier } from './verify-sender.js'
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Set on callback routes once the sender is verified. */
+    verifiedCallback: Pick<IncomingCallback, 'sender' | 'slot'> | undefined
+  }
+}
+
+/** A callback whose sender has been verified. Its body has not been parsed yet. */
+export interface IncomingCallback {
+  readonly sender: VerifiedSender
+  /** This callback's share of the in-flight limit. */
+  readonly slot: Slot
+  readonly clientIp: string
+  readonly requestId: string
+  /** The body exactly as it was sent, which may be compressed. */
+  readonly rawBody: Buffer
+  readonly contentEncoding: string | undefined
+  readonly readQueryAndHeaders: () => QueryAndHeaders
+}
+
+/** Marks a route as the vendor's webhook. It needs no API key, gets its body as bytes, and has its own in-flight limit. */
+export const CallbackRoute = (): ClassDecorator => markRoutes({ access: 'public', rawBody: true, unbounded: true })
+
+/** Injects the `IncomingCallback`. */
+export const VerifiedCallback = createParamDecorator((_: unknown, context: ExecutionContext): IncomingCallback => {
+  const request = context.switchToHttp().getRequest<FastifyRequest>()
+  if (!request.verifiedCallback) {
+    throw new Error(`@VerifiedCallback() works only on routes under ${callbackPath}.`)
+  }
+  const { sender, slot } = request.verifiedCallback
+  return {
+    sender,
+    slot,
+    clientIp: request.ip,
+    requestId: request.id,
+    rawBody: Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0),
+    contentEncoding: request.headers['content-encoding'],
+    readQueryAndHeaders: () => readQueryAndHeaders(request.raw),
+  }
+})
+
+const mebibyte = 1024 * 1024
+
+/**
+ * Verifies the sender of a callback, and applies the in-flight limit, before the body is read. It uses a Fastify hook because Nest
+ * guards run only after the body has been read, which would let anyone make the service buffer 256 KiB per connection.
+ */
+@Injectable()
+export class CallbackAuth {
+  /**
+   * Allows about as many callbacks as the store writes in half a second. Without a limit, callbacks that arrive faster than the disk can
+   * write them would queue until none got its response in time.
+   */
+  private readonly callbackLimiter = new ConcurrencyLimiter({ maxTotal: 500, maxWeight: 32 * mebibyte })
+  /** Before-hooks wait for a forward target instead of the store. Their separate limit keeps a slow store from blocking gifts. */
+  private readonly beforeHookLimiter = new ConcurrencyLimiter({ maxTotal: 2_000, maxWeight: 64 * mebibyte })
+  /** Rate-limits clients that keep sending a wrong `Sign` or path secret. */
+  private readonly failedAttempts: FailedAttempts
+  private readonly verifySender: SenderVerifier
+
+  constructor(
+    @Inject(SETTINGS) settings: Settings,
+    @Inject(LOGGER) logger: Logger,
+    private readonly monitor: CallbackMonitor,
+  ) {
+    this.verifySender = createSenderVerifier(settings.live)
+    this.failedAttempts = createFailedAttempts({
+      onTooMany: (client) => logger.warn({ context: 'callbacks', client }, 'Too many callbacks with an invalid signature from one client'),
+    })
+  }
+
+  /** Adds the hooks to the callback routes. Call it before Nest registers its routes. */
+  install(fastify: FastifyInstance): void {
+    fastify.decorateRequest('verifiedCallback')
+    fastify.addHook('onRoute', (route) => {
+      if (route.url.startsWith(callbackPath)) {
+        route.onRequest = this.authenticate
+        route.onError = this.countBodyError
+      }
+    })
+  }
+
+  private readonly authenticate: onRequestHookHandler = (request, reply, done) => {
+    try {
+      const sender = this.verifySender(request)
+      request.verifiedCallback = { sender, slot: this.acquireSlot(sender, request, reply) }
+    } catch (error) {
+      if (!(error instanceof Problem)) {
+        throw error
+      }
+      this.monitor.recordRejected(error, request)
+      const isAuthFailure = error.status === 401 || error.status === 403
+      void sendProblem(reply, isAuthFailure ? this.failedAttempts.count(request.ip, error) : error, callbackPath)
+      return
+    }
+    // The contract ignores a callback's Content-Type, but Fastify would reject a malformed one.
+    request.raw.headers['content-type'] = 'application/json'
+    done()
+  }
+
+  /** Errors that occur while Fastify reads the body, such as a body that is too large, never reach `CallbackErrorFilter`. */
+  private readonly countBodyError: onErrorHookHandler = (request, _reply, error, done) => {
+    this.monitor.recordRejected(toProblem(error), request)
+    done()
+  }
+
+  private acquireSlot(sender: VerifiedSender, request: FastifyRequest, reply: FastifyReply): Slot {
+    const limiter = isBeforeHookCommand(sender.command) ? this.beforeHookLimiter : this.callbackLimiter
+    const slot = limiter.tryAcquire({ weight: expectedBodyBytes(request) })
+    if (!slot.acquired) {
+      logQuietly(reply.raw)
+      throw new Problem({ type: 'overloaded', detail: 'Too many callbacks at once. This one was not recorded.' })
+    }
+    reply.raw.once('close', slot.release)
+    return slot
+  }
+}
+
+/** A body that is compressed or has no Content-Length may grow to the limit. */
+const expectedBodyBytes = ({ headers }: FastifyRequest): number => {
+  if (headers['content-encoding'] !== undefined) {
+    return bodyLimit
+  }
+  return Math.min(bodyLimit, Number(headers['content-length'] ?? bodyLimit) || 0)
+}

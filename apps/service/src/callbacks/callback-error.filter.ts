@@ -1,0 +1,20 @@
+import { Catch, Inject, type ArgumentsHost } from '@nestjs/common'
+import type { FastifyRequest } from 'fastify'
+import { LOGGER, ProblemFilter, toProblem, type Logger } from '#platform'
+import { CallbackMonitor } from './callback-monitor.js'
+
+/** Counts a failed callback for `GET /v1/callbacks` and the metrics, then sends the usual problem response. */
+@Catch()
+export class CallbackErrorFilter extends ProblemFilter {
+  constructor(
+    @Inject(LOGGER) logger: Logger,
+    private readonly monitor: CallbackMonitor,
+  ) {
+    super(logger)
+  }
+
+  override catch(error: unknown, host: ArgumentsHost): void {
+    this.monitor.recordRejected(toProblem(error), host.switchToHttp().getRequest<FastifyRequest>())
+    super.catch(error, host)
+  }
+}

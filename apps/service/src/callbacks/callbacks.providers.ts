@@ -1,0 +1,61 @@
+import { join } from 'node:path'
+import type { Provider } from '@nestjs/common'
+import { BeforeHookRelay } from '#feed/deliveries'
+import {
+  BeforeHookRecorder,
+  createCallbackImport,
+  createCallbackReceiver,
+  createQuarantine,
+  type CallbackReceiver,
+  type ImportMark,
+  type RoomLedger,
+  type Settlement,
+} from '#ledger'
+import { createCallbackReader, type CallbackReader } from '#live-engine'
+import { LOGGER, type Logger, type Settings } from '#platform'
+import { isPlausible } from '#room'
+import type { EventStore } from '#store'
+import { Clock } from '../infrastructure/clock.js'
+import { EVENT_STORE, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
+import { IMPORT_MARK, RECONCILER } from '../reconciliation/tokens.js'
+import { ArrivalLog } from './arrival-log.js'
+import { BeforeHookService } from './before-hook.service.js'
+import { CALLBACK_IMPORT, CALLBACK_READER, CALLBACK_RECEIVER, QUARANTINE } from './tokens.js'
+
+export const callbackProviders: Provider[] = [
+  {
+    provide: CALLBACK_READER,
+    inject: [SETTINGS],
+    useFactory: ({ live }: Settings) =>
+      createCallbackReader({ sdkAppId: live.sdkAppId, adminAccount: live.adminAccount, keep: live.callbackKeep, isPlausible }),
+  },
+  {
+    provide: CALLBACK_RECEIVER,
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, CALLBACK_READER, RECONCILER, Clock],
+    useFactory: ({ live }: Settings, store: EventStore, ledger: RoomLedger, read: CallbackReader, reconciler: Settlement, clock: Clock) =>
+      createCallbackReceiver({ ledger, store, read, now: clock.now, sdkAppId: live.sdkAppId, askAbout: reconciler.askAbout }),
+  },
+  {
+    provide: CALLBACK_IMPORT,
+    inject: [CALLBACK_RECEIVER, IMPORT_MARK, Clock],
+    useFactory: (receiver: CallbackReceiver, importMark: ImportMark, clock: Clock) => createCallbackImport(receiver, importMark, clock.now),
+  },
+  {
+    provide: QUARANTINE,
+    inject: [EVENT_STORE, CALLBACK_RECEIVER, Clock],
+    useFactory: (store: EventStore, receiver: CallbackReceiver, clock: Clock) => createQuarantine(store, receiver.receive, clock.now),
+  },
+  {
+    provide: BeforeHookService,
+    inject: [SETTINGS, EVENT_STORE, CALLBACK_READER, BeforeHookRelay, Clock, LOGGER],
+    useFactory: ({ live }: Settings, store: EventStore, read: CallbackReader, relay: BeforeHookRelay, { now }: Clock, logger: Logger) => {
+      const recorder = new BeforeHookRecorder(store, { sdkAppId: live.sdkAppId, now }, (message) => logger.error(message))
+      return new BeforeHookService(read, relay, recorder, now)
+    },
+  },
+  {
+    provide: ArrivalLog,
+    inject: [SETTINGS],
+    useFactory: ({ dataDir }: Settings) => new ArrivalLog(join(dataDir, 'derived', 'callbacks.json')),
+  },
+]

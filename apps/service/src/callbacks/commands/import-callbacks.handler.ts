@@ -1,0 +1,27 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { CallbackImport, ImportResult } from '#ledger'
+import { invalid } from '#platform'
+import { CALLBACK_IMPORT } from '../tokens.js'
+
+export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
+  constructor(
+    readonly lines: readonly string[],
+    readonly lineNumbers: readonly number[] | undefined,
+  ) {
+    super()
+  }
+}
+
+/** Records past callbacks, and returns one result per line. */
+@CommandHandler(ImportCallbacksCommand)
+export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacksCommand> {
+  constructor(@Inject(CALLBACK_IMPORT) private readonly importLines: CallbackImport) {}
+
+  async execute({ lines, lineNumbers }: ImportCallbacksCommand): Promise<readonly ImportResult[]> {
+    if (lineNumbers && lineNumbers.length !== lines.length) {
+      throw invalid('lineNumbers', 'must have one number for each line')
+    }
+    return this.importLines(lines, lineNumbers)
+  }
+}

@@ -1,0 +1,24 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Quarantine, Refusal, Replayed } from '#ledger'
+import type { Requester } from '#platform'
+import { QUARANTINE } from '../tokens.js'
+
+export class ReplayCallbackCommand extends Command<Replayed | Refusal> {
+  constructor(
+    readonly eventId: string,
+    readonly requestedBy: Requester,
+  ) {
+    super()
+  }
+}
+
+/** Processes a quarantined callback again, which can succeed after an upgrade. */
+@CommandHandler(ReplayCallbackCommand)
+export class ReplayCallbackHandler implements ICommandHandler<ReplayCallbackCommand> {
+  constructor(@Inject(QUARANTINE) private readonly quarantine: Quarantine) {}
+
+  execute({ eventId, requestedBy }: ReplayCallbackCommand): Promise<Replayed | Refusal> {
+    return this.quarantine.replay(eventId, requestedBy.id)
+  }
+}

@@ -1,0 +1,43 @@
+import { promisify } from 'node:util'
+import { gunzip, inflate, inflateRaw } from 'node:zlib'
+import { bodyLimit, Problem } from '#platform'
+
+type Decompress = (body: Buffer, options: { maxOutputLength: number }) => Promise<Buffer>
+
+const decompressGzip: Decompress = promisify(gunzip)
+const decompressZlib: Decompress = promisify(inflate)
+const decompressRawDeflate: Decompress = promisify(inflateRaw)
+
+/** `deflate` means the zlib format, but some senders leave out its header (RFC 9110, section 8.4.1.2). */
+const hasZlibHeader = (body: Buffer): boolean => body.length > 1 && (body[0]! & 15) === 8 && body.readUInt16BE(0) % 31 === 0
+
+const decompressors = new Map<string, Decompress>([
+  ['', async (body) => body],
+  ['identity', async (body) => body],
+  ['gzip', decompressGzip],
+  ['x-gzip', decompressGzip],
+  ['deflate', (body, options) => (hasZlibHeader(body) ? decompressZlib : decompressRawDeflate)(body, options)],
+])
+
+/** @throws Problem 413 if the result exceeds 256 KiB, 415 for an encoding other than gzip or deflate, and 400 for corrupt data. */
+export const decompressBody = async (body: Buffer, contentEncoding = ''): Promise<Buffer> => {
+  const decompress = decompressors.get(contentEncoding.trim().toLowerCase())
+  if (!decompress) {
+    throw new Problem({
+      type: 'unsupported-media-type',
+      detail: 'Content-Encoding may be gzip or deflate.',
+      headers: { 'Accept-Encoding': 'gzip, deflate' },
+    })
+  }
+  try {
+    return await decompress(body, { maxOutputLength: bodyLimit })
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') {
+      throw new Problem({ type: 'payload-too-large', detail: 'The decompressed body is larger than 256 KiB.' })
+    }
+    throw new Problem({
+      type: 'invalid-request',
+      detail: 'The body cannot be decompressed: it is truncated, or is not what Content-Encoding says.',
+    })
+  }
+}

@@ -1,0 +1,52 @@
+import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
+import type { Directory } from '#index'
+import { gauge } from '#platform'
+import { ROOM_INDEX } from '../infrastructure/tokens.js'
+import { CallbackMonitor } from './callback-monitor.js'
+
+/** Changes that reconciliation checks found and that no callback reported. */
+export interface UnreportedChanges {
+  readonly lastHour: number
+  readonly lastFoundAt: string | null
+  /** True if such a change was found in the last hour, or if no callback has arrived since the most recent one. */
+  readonly callbacksMissing: boolean
+}
+
+const hourMs = 3_600_000
+const maxListed = 100
+
+const oneHourAgo = (): string => new Date(Date.now() - hourMs).toISOString()
+
+/** Detects missing callbacks from the changes that only reconciliation found. The figures cover all instances. */
+@Injectable()
+export class MissingCallbacksService implements OnModuleInit {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    private readonly monitor: CallbackMonitor,
+  ) {}
+
+  onModuleInit(): void {
+    gauge(
+      'room_ledger_unreported_changes',
+      'Changes that reconciliation found in the last hour and that no callback reported, across all instances',
+      () => this.roomIndex.unreported(oneHourAgo()).changes,
+    )
+    gauge(
+      'room_ledger_unreported_owner_changes',
+      'Owner changes that reconciliation found in the last hour and that neither a callback nor a command explains',
+      () => this.roomIndex.unreported(oneHourAgo()).unexplainedOwners,
+    )
+  }
+
+  summarize(): UnreportedChanges {
+    const { changes: lastHour, foundAt: lastFoundAt, callbackAt } = this.roomIndex.unreported(oneHourAgo())
+    const callbackTimes = [callbackAt ?? '', this.monitor.lastReceived?.at ?? '']
+    const isSilentSinceLastChange = lastFoundAt !== null && callbackTimes.every((time) => time < lastFoundAt)
+    return { lastHour, lastFoundAt, callbacksMissing: lastHour > 0 || isSilentSinceLastChange }
+  }
+
+  /** Returns the unreported changes of the last hour, newest first. */
+  list(): ReturnType<Directory['listUnreported']> {
+    return this.roomIndex.listUnreported(oneHourAgo(), maxListed)
+  }
+}

@@ -1,0 +1,24 @@
+import type { IncomingMessage } from 'node:http'
+
+/** The parts of a callback, besides its body, that are needed to forward it. */
+export interface QueryAndHeaders {
+  /** The query string, without the `?`. */
+  readonly query: string
+  readonly headers: Readonly<Record<string, string>>
+}
+
+/** Hop-by-hop headers, cookies, and the headers that the forwarded request sets itself. */
+const unforwardedHeader = /^(host|connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade|expect|content-length|cookie)$/i
+
+/** Returns the query and the headers with the vendor's original spelling. */
+export const readQueryAndHeaders = ({ url = '', rawHeaders }: IncomingMessage): QueryAndHeaders => {
+  const headers = new Map<string, string>()
+  for (let index = 0; index < rawHeaders.length; index += 2) {
+    const name = rawHeaders[index]!
+    const value = rawHeaders[index + 1]!
+    if (!unforwardedHeader.test(name)) {
+      headers.set(name, headers.has(name) ? `${headers.get(name)}, ${value}` : value)
+    }
+  }
+  return { query: url.split('?').slice(1).join('?'), headers: Object.fromEntries(headers) }
+}

@@ -1,0 +1,107 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Forwarding } from '#feed/deliveries'
+import type { CallbackReceiver } from '#ledger'
+import { callbackAcknowledgement, testCommand } from '#live-engine'
+import { Problem } from '#platform'
+import { isBeforeHook } from '#room'
+import { FORWARDING } from '../deliveries/tokens.js'
+import { TRACING } from '../infrastructure/tokens.js'
+import type { Tracing } from '../infrastructure/tracing/tracing.js'
+import { BeforeHookService } from './before-hook.service.js'
+import type { IncomingCallback } from './callback-auth.js'
+import { CallbackMonitor } from './callback-monitor.js'
+import { decompressBody } from './decompress-body.js'
+import { CALLBACK_RECEIVER } from './tokens.js'
+
+/** The HTTP response that the vendor gets. */
+export interface CallbackResponse {
+  readonly status: number
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string | Buffer
+}
+
+export class RecordCallbackCommand extends Command<CallbackResponse> {
+  constructor(readonly callback: IncomingCallback) {
+    super()
+  }
+}
+
+const jsonHeaders = { 'content-type': 'application/json; charset=utf-8' }
+const acknowledgment: CallbackResponse = { status: 200, headers: jsonHeaders, body: JSON.stringify(callbackAcknowledgement) }
+
+/** Turns a vendor callback into a domain event, such as `OwnerChanged`, `RoomUpdated`, or `RoomDestroyed`. */
+@CommandHandler(RecordCallbackCommand)
+export class RecordCallbackHandler implements ICommandHandler<RecordCallbackCommand> {
+  constructor(
+    @Inject(CALLBACK_RECEIVER) private readonly receiver: CallbackReceiver,
+    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+    @Inject(TRACING) private readonly tracing: Tracing | undefined,
+    private readonly beforeHooks: BeforeHookService,
+    private readonly monitor: CallbackMonitor,
+  ) {}
+
+  async execute({ callback }: RecordCallbackCommand): Promise<CallbackResponse> {
+    const { sender, rawBody, contentEncoding } = callback
+    if (sender.command === testCommand) {
+      return this.acknowledgeTest(callback)
+    }
+    const body = contentEncoding === undefined ? rawBody : await decompressBody(rawBody, contentEncoding)
+    if (isBeforeHook(sender.command, body.toString())) {
+      return this.relayBeforeHook(callback, body)
+    }
+    return this.record(callback, body)
+  }
+
+  private async record(callback: IncomingCallback, body: Buffer): Promise<CallbackResponse> {
+    const { sender, clientIp, rawBody } = callback
+    // The query and headers are stored with the event only if they are needed to forward it later.
+    const original = this.forwarding.targets.length > 0 ? callback.readQueryAndHeaders() : undefined
+    const request = original && body !== rawBody ? { ...original, packed: rawBody.toString('base64') } : original
+    const forwardImmediately = (): void => {
+      if (original) {
+        this.forwarding.passOn({ ...original, body: rawBody })
+      }
+    }
+
+    const receipt = await this.receiver.receive({ ...sender, receivedFrom: clientIp, body, request }).catch((error: unknown) => {
+      // The vendor does not promise to retry, so the forward targets should get the callback even if we could not store it.
+      forwardImmediately()
+      throw error
+    })
+    if (receipt.kind === 'refused') {
+      throw new Problem({ type: 'invalid-request', detail: `The body cannot be used: ${receipt.why}.` })
+    }
+    this.monitor.recordReceived(receipt, sender.command, clientIp)
+
+    // Stored callbacks are forwarded from the store. An ignored callback is not stored, so this is its only chance.
+    if (receipt.kind === 'ignored') {
+      forwardImmediately()
+    }
+    if (receipt.kind !== 'recorded') {
+      return acknowledgment
+    }
+    if (receipt.operationId !== undefined) {
+      this.tracing?.causedBy(receipt.operationId)
+    }
+    return { ...acknowledgment, headers: { ...jsonHeaders, 'ledger-position': receipt.position } }
+  }
+
+  /** A before-hook asks for permission, for example to send a gift. The forward target decides, not the ledger. */
+  private async relayBeforeHook(callback: IncomingCallback, body: Buffer): Promise<CallbackResponse> {
+    const { sender, clientIp, rawBody, requestId } = callback
+    const { result, response } = await this.beforeHooks.handle({
+      callback: { ...sender, receivedFrom: clientIp, body },
+      original: { ...callback.readQueryAndHeaders(), body: rawBody },
+      requestId,
+    })
+    this.monitor.recordReceived({ kind: result }, sender.command, clientIp)
+    return response
+  }
+
+  /** `room-ledger doctor` and `room-ledger connect` send a test callback to check that the URL reaches this service. */
+  private acknowledgeTest({ clientIp }: IncomingCallback): CallbackResponse {
+    this.monitor.recordReceived({ kind: 'test' }, testCommand, clientIp)
+    return { ...acknowledgment, body: JSON.stringify({ ...callbackAcknowledgement, ReceivedFrom: clientIp }) }
+  }
+}

@@ -1,0 +1,11 @@
+/** `CallbackReader`: parses a callback body and translates it into a fact. */
+export const CALLBACK_READER = Symbol('CALLBACK_READER')
+
+/** `CallbackReceiver`: appends the event for a callback, unless it is a duplicate. */
+export const CALLBACK_RECEIVER = Symbol('CALLBACK_RECEIVER')
+
+/** `CallbackImport`: records past callbacks. */
+export const CALLBACK_IMPORT = Symbol('CALLBACK_IMPORT')
+
+/** `Quarantine`: the callbacks that could not be translated. */
+export const QUARANTINE = Symbol('QUARANTINE')

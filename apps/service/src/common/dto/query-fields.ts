@@ -1,0 +1,90 @@
+// Decorators for optional query parameters. Each one parses the string, validates it, and describes it in the OpenAPI document.
+// `OptionalString` and `OptionalTime` also work in JSON bodies.
+import { applyDecorators } from '@nestjs/common'
+import { Transform } from 'class-transformer'
+import { IsBoolean, IsIn, IsInt, IsString, isTimeZone, Max, MaxLength, Min, ValidateBy } from 'class-validator'
+import { toUtc } from '#ledger'
+import { latestAheadMs } from '#room'
+import { OptionalField } from './optional-field.js'
+
+/** Parses a string. A value of any other type is left for the validation rules to reject. */
+const ParseWith = (parse: (text: string) => unknown): PropertyDecorator =>
+  Transform(({ value }: { value: unknown }) => (typeof value === 'string' ? parse(value) : value))
+
+/** @param maxLength In characters. Use Infinity for vendor accounts, which are limited only by the length of the URL. */
+export const OptionalString = (maxLength: number, description: string): PropertyDecorator =>
+  OptionalField({ type: String, ...(maxLength < Infinity && { maxLength }), description }, IsString(), MaxLength(maxLength))
+
+export const QueryInteger = (minimum: number, maximum: number, description: string): PropertyDecorator =>
+  OptionalField(
+    { type: 'integer', minimum, maximum, description },
+    ParseWith((text) => (/^-?\d+$/.test(text) ? Number(text) : text)),
+    IsInt(),
+    Min(minimum),
+    Max(maximum),
+  )
+
+export const QueryBoolean = (description: string): PropertyDecorator =>
+  OptionalField(
+    { type: Boolean, description },
+    ParseWith((text) => (text === 'true' || text === 'false' ? text === 'true' : text)),
+    IsBoolean(),
+  )
+
+/** An RFC 3339 time. It is converted to the ledger's format, UTC with milliseconds, and further digits are dropped. */
+export const OptionalTime = (description: string): PropertyDecorator =>
+  OptionalField(
+    { type: String, format: 'date-time', description },
+    // `toUtc` turns an invalid time into null, which this rule rejects.
+    IsString({ message: '$property must be a time with its zone, such as 2026-03-26T17:29:16Z' }),
+    Transform(({ value }: { value: unknown }) => toUtc(value)),
+  )
+
+/** The time of a point-in-time query. It may be slightly in the future, because the vendor's clock may be ahead of ours. */
+export const OptionalPastTime = (description: string): PropertyDecorator =>
+  applyDecorators(
+    ValidateBy({
+      name: 'isPast',
+      validator: {
+        validate: (value) => typeof value !== 'string' || Date.parse(value) - Date.now() <= latestAheadMs,
+        defaultMessage: () => `$property must not lie more than ${latestAheadMs / 1000} s in the future`,
+      },
+    }),
+    OptionalTime(description),
+  )
+
+/** The three-letter names that mean the same zone everywhere. Node also accepts ambiguous ones, such as CST, IST, and BST. */
+const unambiguousAbbreviations = ['UTC', 'UCT', 'GMT', 'WET', 'CET', 'MET', 'EET', 'CAT', 'EAT', 'JST', 'HST', 'PRC', 'ROC', 'ROK']
+
+const isUnambiguousTimeZone = (zone: unknown): boolean =>
+  isTimeZone(zone) && (!/^[a-z]{3}$/i.test(String(zone)) || unambiguousAbbreviations.includes(String(zone).toUpperCase()))
+
+export const QueryTimeZone = (description: string): PropertyDecorator =>
+  OptionalField(
+    { type: String, description: `${description}: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC.` },
+    ValidateBy({
+      name: 'isTimeZone',
+      validator: {
+        validate: isUnambiguousTimeZone,
+        defaultMessage: () =>
+          '$property must be an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00; abbreviations such as CST mean several zones',
+      },
+    }),
+    // A plus sign that was not percent-encoded arrives as a space.
+    ParseWith((text) => text.replace(/^ (?=\d)/, '+')),
+  )
+
+/**
+ * A comma-separated list of strings from a fixed set.
+ * @param aliases Maps names from earlier releases to their current names.
+ */
+export const QueryEnumList = (
+  values: readonly string[],
+  description: string,
+  aliases: Readonly<Record<string, string>> = {},
+): PropertyDecorator =>
+  OptionalField(
+    { type: String, description: `${description}. Comma-separated: ${values.join(', ')}.` },
+    ParseWith((text) => text.split(',').map((name) => aliases[name] ?? name)),
+    IsIn([...values], { each: true }),
+  )

@@ -1,0 +1,26 @@
+// Query parameters that many read endpoints share.
+import { OptionalPastTime, OptionalString, QueryInteger } from './query-fields.js'
+
+export const defaultPageSize = 50
+
+export class MinPositionDto {
+  @OptionalString(400, 'A `position` from an earlier response. The request waits up to 5 s until the result includes that write.')
+  minPosition?: string
+}
+
+export class PageDto extends MinPositionDto {
+  @QueryInteger(1, 500, 'Maximum number of items to return, from 1 to 500.')
+  limit?: number
+
+  @OptionalString(2000, 'The `nextCursor` of the previous page.')
+  cursor?: string
+}
+
+/** The two time axes of a point-in-time query. */
+export class AsOfDto {
+  @OptionalPastTime('Use only facts that occurred at or before this time (`occurredAt`).')
+  at?: string
+
+  @OptionalPastTime('Use only facts that the service had recorded at or before this time (`recordedAt`).')
+  knownAt?: string
+}

@@ -1,0 +1,24 @@
+import type { Page } from '#ledger'
+import { decodeCursor, encodeCursor } from '#store'
+import type { ApiRefusal } from '../errors/refusals.js'
+import { OptionalString, QueryInteger } from './query-fields.js'
+import { defaultPageSize } from './read.dto.js'
+
+/** Paging parameters for a list that is short enough to build in full for each request. */
+export class ShortListDto {
+  @QueryInteger(1, 500, 'Maximum number of items to return, from 1 to 500. Default: 50.')
+  limit?: number
+
+  @OptionalString(200, 'The `nextCursor` of the previous page.')
+  cursor?: string
+}
+
+/** Returns one page of an in-memory list. The cursor is an offset, so the list may grow only at its end. */
+export const paginate = <Item>(items: readonly Item[], { limit = defaultPageSize, cursor }: ShortListDto): Page<Item> | ApiRefusal => {
+  const [start] = cursor === undefined ? [0] : (decodeCursor(cursor, ['count']) ?? [])
+  if (start === undefined) {
+    return { refused: 'bad-cursor' }
+  }
+  const end = start + limit
+  return { items: items.slice(start, end), nextCursor: end < items.length ? encodeCursor(end) : null }
+}

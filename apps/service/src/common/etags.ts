@@ -1,0 +1,27 @@
+import { hash } from 'node:crypto'
+import type { JsonText } from '#formats'
+import { memoizeByObject } from './memoize.js'
+import type { PresentedRoom } from './room.presenter.js'
+
+/**
+ * Returns the `ETag` of a room. It is the revision of the newest fact, so that our own requests do not invalidate an `If-Match`.
+ * Open operations, totals from a command's response, and erasures change the room without a fact. They go into a suffix, so that a 304
+ * never hides them.
+ */
+export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom): string => {
+  const commandStatistics = statisticsSource === 'command' ? statistics : null
+  if (pendingOperations.length === 0 && !commandStatistics && erasures === undefined) {
+    return `"${revision}"`
+  }
+  const suffix = hash('sha256', JSON.stringify([pendingOperations, commandStatistics, erasures])).slice(0, 8)
+  return `"${revision}.p${suffix}"`
+}
+
+/** Returns the `ETag` of a list page. It is a hash of the page, so changes to other rooms do not affect it. It never satisfies `If-Match`. */
+export const listEtag = memoizeByObject((page: JsonText<unknown>) => `"list.${hash('sha256', page.text).slice(0, 24)}"`)
+
+/** Returns the revision in an unquoted entity tag, or undefined if the tag is not a room's. */
+export const parseRoomEtag = (tag: string): number | undefined => {
+  const digits = /^(\d{1,15})(\.p[\da-f]+)?$/.exec(tag)?.[1]
+  return digits === undefined ? undefined : Number(digits)
+}

@@ -1,0 +1,16 @@
+import { gauges } from '#platform'
+
+/**
+ * Declares a gauge with one label.
+ * @param read Returns pairs of label value and gauge value. A pair whose gauge value is undefined is omitted.
+ */
+export const labeledGauge = (
+  name: string,
+  help: string,
+  label: string,
+  read: () => Promise<readonly (readonly [string, number | undefined])[]>,
+): void => {
+  gauges(name, help, [label], async () =>
+    (await read()).flatMap(([key, value]) => (value === undefined ? [] : { labels: { [label]: key }, value })),
+  )
+}

@@ -1,0 +1,34 @@
+import { Param } from '@nestjs/common'
+import { ApiParam } from '@nestjs/swagger'
+import { invalid } from '#platform'
+
+/**
+ * Injects a percent-decoded path parameter, validates it, and describes it in the OpenAPI document.
+ * @param validate Returns an error message, or undefined if the value is valid.
+ */
+export const PathParameter =
+  (name: string, description: string, validate: (value: string) => string | undefined): ParameterDecorator =>
+  (target, method, index) => {
+    const transform = (value: string): string => {
+      const message = validate(value)
+      if (message !== undefined) {
+        throw invalid(name, message)
+      }
+      return value
+    }
+    Param(name, { transform })(target, method, index)
+    ApiParam({ name, type: String, description })(target, method!, Object.getOwnPropertyDescriptor(target, method!)!)
+  }
+
+/** The vendor's limit, in UTF-8 bytes. */
+const maxRoomIdBytes = 48
+
+/** Returns an error message, or undefined if the room ID is valid. */
+export const validateRoomId = (roomId: string): string | undefined => {
+  if (Buffer.byteLength(roomId) > maxRoomIdBytes) {
+    return `must be at most ${maxRoomIdBytes} bytes`
+  }
+  return /\p{Cc}/u.test(roomId) || roomId === '' ? 'must not be empty or hold control characters' : undefined
+}
+
+export const RoomIdParam = (): ParameterDecorator => PathParameter('roomId', 'Room ID, percent-encoded. At most 48 bytes.', validateRoomId)

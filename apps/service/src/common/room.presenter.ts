@@ -1,0 +1,59 @@
+import { JsonText } from '#formats'
+import { positionIn, type Refusal } from '#ledger'
+import { asOf, viewOfRoom, type RoomInfo, type RoomState, type RoomView, type Standpoint, type Uncertain } from '#room'
+import { memoizeByObject } from './memoize.js'
+
+export interface PresentedRoom extends NonNullable<ReturnType<typeof toResponse>> {}
+
+/**
+ * A field is null if its value at the requested time is unknown.
+ * @schemaName KnownInfo
+ */
+type NullableRoomInfo = { readonly [Field in keyof RoomInfo]: RoomInfo[Field] | null }
+
+/**
+ * Returns the room as `GET /v1/rooms/{roomId}` shows it, or undefined if the room has no facts.
+ * @param uncertain The fields whose value is unknown. They are shown as null.
+ */
+export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly Uncertain[] = []): PresentedRoom | undefined =>
+  uncertain.length > 0 ? toResponse(roomId, state, uncertain) : toCachedResponse(state, roomId)
+
+/** Returns the room as it was at a point in time, given its full current state. */
+export const roomAsOf = (roomId: string, currentState: RoomState, standpoint: Standpoint): PresentedRoom | Refusal => {
+  const { state, uncertain } = asOf(currentState, standpoint)
+  const room = presentRoom(roomId, state, uncertain)
+  if (room) {
+    return room
+  }
+  return currentState.life ? { refused: 'room-not-known-at', roomId, standpoint } : { refused: 'unknown-room', roomId }
+}
+
+export const serializeRoom = memoizeByObject((room: PresentedRoom) => new JsonText(room))
+
+/** Every event produces a new state object, so a response can be cached for as long as its state is alive. */
+const toCachedResponse = memoizeByObject((state: RoomState, roomId: string) => toResponse(roomId, state, []))
+
+const toResponse = (roomId: string, state: RoomState, uncertain: readonly Uncertain[]) => {
+  const room = viewOfRoom(roomId, state)
+  if (!room) {
+    return undefined
+  }
+  const { pendingOperations, ...view } = room
+  return {
+    ...view,
+    ...nullOutUncertainFields(room, uncertain),
+    position: positionIn(roomId, room.revision),
+    pendingOperations,
+    ...(uncertain.length > 0 && { uncertain }),
+  }
+}
+
+const nullOutUncertainFields = ({ status, owner, info }: RoomView, uncertain: readonly Uncertain[]) => {
+  const uncertainFields = new Set(uncertain.map(({ field }) => field))
+  const infoEntries = Object.entries(info).map(([field, value]) => [field, uncertainFields.has(field) ? null : value])
+  return {
+    status: uncertainFields.has('status') ? null : status,
+    owner: uncertainFields.has('owner') ? null : owner,
+    info: Object.fromEntries(infoEntries) as NullableRoomInfo,
+  }
+}

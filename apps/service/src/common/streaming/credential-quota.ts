@@ -1,0 +1,39 @@
+import { ConcurrencyLimiter } from '#async'
+import { Problem, type Requester } from '#platform'
+
+export interface CredentialQuotaOptions {
+  /** What is limited, in the plural. It completes the message "One credential may have 3 …". */
+  readonly subject: string
+  readonly maxTotal: number
+  readonly maxPerCredential: number
+  readonly retryAfterSeconds: number
+}
+
+/** Limits long-lived responses, such as exports and event streams, and turns a reached limit into an HTTP problem. */
+export class CredentialQuota {
+  private readonly limiter: ConcurrencyLimiter
+
+  constructor(private readonly options: CredentialQuotaOptions) {
+    this.limiter = new ConcurrencyLimiter({ maxTotal: options.maxTotal, maxPerKey: options.maxPerCredential })
+  }
+
+  get inFlight(): number {
+    return this.limiter.inFlight
+  }
+
+  /**
+   * Takes a slot and returns the function that releases it.
+   * @throws Problem 429 if the credential has reached its limit, or 503 if all slots are in use.
+   */
+  acquire(requester: Requester | undefined): () => void {
+    const slot = this.limiter.tryAcquire({ key: JSON.stringify([requester?.kind, requester?.id]) })
+    if (slot.acquired) {
+      return slot.release
+    }
+    const { subject, maxTotal, maxPerCredential, retryAfterSeconds: retryAfter } = this.options
+    if (slot.limit === 'maxPerKey') {
+      throw new Problem({ type: 'too-many-requests', detail: `One credential may have ${maxPerCredential} ${subject}.`, retryAfter })
+    }
+    throw new Problem({ type: 'overloaded', detail: `There are ${maxTotal} ${subject}: no more are taken.`, retryAfter })
+  }
+}

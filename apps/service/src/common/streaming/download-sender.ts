@@ -1,0 +1,93 @@
+import type { FastifyReply } from 'fastify'
+import { createFairRounds, type Authenticated } from '#platform'
+import { CredentialQuota } from './credential-quota.js'
+import { respondToHead, streamResponse } from './stream-response.js'
+
+export interface DownloadSenderOptions {
+  /** Aborts the downloads in flight. */
+  readonly shutdownSignal: AbortSignal
+  /** A client that reads nothing for this long is disconnected. Default: 60 s. */
+  readonly stallTimeoutMs?: number
+  /** Concurrent downloads. The limit is low because each export reads the whole log. Default: 12. */
+  readonly maxTotal?: number
+  /** Default: 3. */
+  readonly maxPerCredential?: number
+  /** Called if a download fails after its response has begun. */
+  readonly onError?: (error: unknown) => void
+}
+
+/** Lines are sent in chunks of about this many characters. */
+const chunkLength = 64 * 1024
+
+/** Returns the headers of a file download. The file extension selects CSV or NDJSON. */
+export const attachmentHeaders = (fileName: string): Record<string, string> => ({
+  'Content-Type': fileName.endsWith('.csv') ? 'text/csv; charset=utf-8; header=present' : 'application/x-ndjson; charset=utf-8',
+  'Content-Disposition': `attachment; filename="${fileName}"`,
+  'Cache-Control': 'no-store',
+  'X-Accel-Buffering': 'no',
+})
+
+/** Streams CSV and NDJSON files to clients. */
+export class DownloadSender {
+  private readonly quota: CredentialQuota
+  /** All downloads together produce one chunk per event loop iteration, so many downloads delay other requests no more than one does. */
+  private readonly waitForNextChunk = createFairRounds(0)
+
+  constructor(private readonly options: DownloadSenderOptions) {
+    const { maxTotal = 12, maxPerCredential = 3 } = options
+    this.quota = new CredentialQuota({ subject: 'exports under way', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
+  }
+
+  get inFlight(): number {
+    return this.quota.inFlight
+  }
+
+  /**
+   * Sends the lines as the response. If the download cannot be completed, the connection is destroyed, so that the client does not
+   * mistake a partial file for a whole one.
+   * @throws Problem 429 or 503, before anything is sent, if there are too many downloads.
+   */
+  async send(
+    request: Pick<Authenticated, 'method' | 'requester' | 'recordAnswer'>,
+    reply: FastifyReply,
+    lines: AsyncGenerator<string>,
+    headers: Readonly<Record<string, string>>,
+  ): Promise<void> {
+    const { shutdownSignal, stallTimeoutMs = 60_000, onError } = this.options
+    const isHead = request.method === 'HEAD'
+    let releaseSlot: (() => void) | undefined
+    try {
+      releaseSlot = isHead ? undefined : this.quota.acquire(request.requester)
+      await request.recordAnswer?.(200)
+      if (isHead) {
+        return respondToHead(reply, headers)
+      }
+      const chunks = (): AsyncGenerator<string> => this.joinIntoChunks(lines, request.requester?.id ?? '')
+      const outcome = await streamResponse(reply, { headers, chunks, stallTimeoutMs, signal: shutdownSignal })
+      if (outcome.reason === 'complete') {
+        reply.raw.end()
+      } else {
+        reply.raw.destroy()
+      }
+      if (outcome.reason === 'failed') {
+        onError?.(outcome.error)
+      }
+    } finally {
+      releaseSlot?.()
+      await lines.return(undefined)
+    }
+  }
+
+  private async *joinIntoChunks(lines: AsyncGenerator<string>, credentialId: string): AsyncGenerator<string> {
+    let chunk = ''
+    for await (const line of lines) {
+      chunk += line
+      if (chunk.length >= chunkLength) {
+        yield chunk
+        chunk = ''
+        await this.waitForNextChunk(credentialId)
+      }
+    }
+    yield chunk
+  }
+}

@@ -1,0 +1,34 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { WEBHOOKS, type Webhooks } from '../tokens.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+export class ResumeWebhookCommand extends Command<ApiRefusal | undefined> {
+  constructor(
+    readonly name: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(ResumeWebhookCommand)
+export class ResumeWebhookHandler implements ICommandHandler<ResumeWebhookCommand> {
+  constructor(
+    private readonly registry: WebhookRegistry,
+    @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
+  ) {}
+
+  async execute({ name, requester }: ResumeWebhookCommand): Promise<ApiRefusal | undefined> {
+    const webhook = await this.registry.findAccessible(name, requester)
+    if (isRefusal(webhook)) {
+      return webhook
+    }
+    await this.registry.resume(name, requester)
+    await this.webhooks.changed()
+    return undefined
+  }
+}

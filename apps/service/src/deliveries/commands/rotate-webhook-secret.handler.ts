@@ -1,0 +1,52 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import { newSecret, secretProblem, settingsOf, validSecrets } from '#feed/deliveries'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { WEBHOOKS, type Webhooks } from '../tokens.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+/** How long the previous secret stays valid. */
+const gracePeriodMs = 24 * 3_600_000
+/** Each delivery carries one signature per valid secret. */
+const maxValidSecrets = 5
+
+export class RotateWebhookSecretCommand extends Command<{ readonly secret: string } | ApiRefusal> {
+  constructor(
+    readonly name: string,
+    /** Undefined to generate a secret. */
+    readonly requestedSecret: string | undefined,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(RotateWebhookSecretCommand)
+export class RotateWebhookSecretHandler implements ICommandHandler<RotateWebhookSecretCommand> {
+  constructor(
+    private readonly registry: WebhookRegistry,
+    @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
+  ) {}
+
+  async execute({ name, requestedSecret, requester }: RotateWebhookSecretCommand): Promise<{ readonly secret: string } | ApiRefusal> {
+    const secret = requestedSecret ?? newSecret()
+    const secretError = secretProblem(secret)
+    if (secretError) {
+      return { refused: 'bad-field', field: 'secret', message: secretError }
+    }
+    const webhook = await this.registry.findAccessible(name, requester)
+    if (isRefusal(webhook)) {
+      return webhook
+    }
+
+    const now = Date.now()
+    const gracePeriodEnd = new Date(now + gracePeriodMs).toISOString()
+    const oldSecrets = validSecrets(settingsOf(webhook.registration), now).map((old) => ({ ...old, until: old.until ?? gracePeriodEnd }))
+    const secrets = [{ secret, until: null }, ...oldSecrets].slice(0, maxValidSecrets)
+    await this.registry.replaceSecrets(name, secrets, requester)
+    await this.webhooks.changed()
+    return { secret }
+  }
+}

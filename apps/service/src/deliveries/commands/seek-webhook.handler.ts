@@ -1,0 +1,43 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Feed } from '#feed'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { resolveCursor } from '../../feed/resolve-cursor.js'
+import { FEED } from '../../feed/tokens.js'
+import { WEBHOOKS, type Webhooks } from '../tokens.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+export class SeekWebhookCommand extends Command<ApiRefusal | undefined> {
+  constructor(
+    readonly name: string,
+    readonly to: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(SeekWebhookCommand)
+export class SeekWebhookHandler implements ICommandHandler<SeekWebhookCommand> {
+  constructor(
+    @Inject(FEED) private readonly feed: Feed,
+    private readonly registry: WebhookRegistry,
+    @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
+  ) {}
+
+  async execute({ name, to, requester }: SeekWebhookCommand): Promise<ApiRefusal | undefined> {
+    const webhook = await this.registry.findAccessible(name, requester)
+    if (isRefusal(webhook)) {
+      return webhook
+    }
+    const place = await resolveCursor(this.feed, to, 'to')
+    if (isRefusal(place)) {
+      return place
+    }
+    await this.registry.seek(name, place)
+    await this.webhooks.changed()
+    return undefined
+  }
+}

@@ -1,0 +1,75 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Feed, Registration } from '#feed'
+import { addressProblem, newSecret, secretProblem, settingsOf } from '#feed/deliveries'
+import { isRefusal } from '#ledger'
+import type { Requester, Settings } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { resolveCursor } from '../../feed/resolve-cursor.js'
+import { FEED } from '../../feed/tokens.js'
+import { SETTINGS } from '../../infrastructure/tokens.js'
+import type { SetWebhookDto } from '../dto/set-webhook.dto.js'
+import { WEBHOOKS, type Webhooks } from '../tokens.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+interface SetWebhookResult {
+  readonly isNew: boolean
+  /** Present only for a new webhook. The API never returns this secret again. */
+  readonly secret?: string
+}
+
+export class SetWebhookCommand extends Command<SetWebhookResult | ApiRefusal> {
+  constructor(
+    readonly name: string,
+    readonly webhook: SetWebhookDto,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(SetWebhookCommand)
+export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
+  constructor(
+    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(FEED) private readonly feed: Feed,
+    private readonly registry: WebhookRegistry,
+    @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
+  ) {}
+
+  async execute({ name, webhook, requester }: SetWebhookCommand): Promise<SetWebhookResult | ApiRefusal> {
+    const { url, roomId, batch, from, types, secret = newSecret() } = webhook
+    const urlRefusal = this.validateUrl(url)
+    if (urlRefusal) {
+      return urlRefusal
+    }
+    const secretError = secretProblem(secret)
+    if (secretError) {
+      return { refused: 'bad-field', field: 'secret', message: secretError }
+    }
+    const start = await resolveCursor(this.feed, from, 'from')
+    if (isRefusal(start)) {
+      return start
+    }
+
+    const target = { url, ...(roomId !== undefined && { roomId }), ...(batch !== undefined && { batch }) }
+    const push = { secrets: [{ secret, until: null }], state: 'active' }
+    const hasDifferentSecret = (existing: Registration): boolean =>
+      webhook.secret !== undefined && settingsOf(existing).secrets[0]?.secret !== secret
+    const outcome = await this.registry.register({ name, from, cursor: start.cursor, types, target, push }, requester, hasDifferentSecret)
+    if (isRefusal(outcome)) {
+      return outcome
+    }
+    await this.webhooks.changed()
+    return outcome === 'new' ? { isNew: true, secret } : { isNew: false }
+  }
+
+  private validateUrl(url: string): ApiRefusal | undefined {
+    // `https://[fe80::1%25eth0]` cannot be parsed either, but `addressProblem` has the better message for it: the IP address is private.
+    if (!URL.canParse(url) && !/^https?:/i.test(url)) {
+      return { refused: 'bad-field', field: 'url', message: 'must be an address such as https://example.com/events' }
+    }
+    const message = addressProblem(url, this.settings.deliveryAllow)
+    return message ? { refused: 'bad-address', message } : undefined
+  }
+}

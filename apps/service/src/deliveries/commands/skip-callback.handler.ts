@@ -1,0 +1,31 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Forwarding } from '#feed/deliveries'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { FORWARDING } from '../tokens.js'
+
+export class SkipCallbackCommand extends Command<ApiRefusal | undefined> {
+  constructor(
+    readonly backendName: string,
+    /** The cursor of a callback, or `now` for all pending callbacks. */
+    readonly callback: string,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(SkipCallbackCommand)
+export class SkipCallbackHandler implements ICommandHandler<SkipCallbackCommand> {
+  constructor(@Inject(FORWARDING) private readonly forwarding: Forwarding) {}
+
+  async execute({ backendName, callback }: SkipCallbackCommand): Promise<ApiRefusal | undefined> {
+    const problem = await this.forwarding.skip(backendName, callback)
+    if (problem === 'target') {
+      return { refused: 'unknown-forward', name: backendName }
+    }
+    if (problem === 'callback') {
+      return { refused: 'bad-field', field: 'callback', message: 'must be one that the ledger holds, or now' }
+    }
+    return problem && { refused: 'not-skipped', field: 'callback', problem }
+  }
+}

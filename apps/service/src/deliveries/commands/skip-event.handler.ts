@@ -1,0 +1,62 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import { decodeCursor, type Feed } from '#feed'
+import { settingsOf } from '#feed/deliveries'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import { roomStreamOf } from '#room'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { resolveCursor } from '../../feed/resolve-cursor.js'
+import { FEED } from '../../feed/tokens.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+/** Marks a room as delivered to a webhook, up to and including the cursor's event. */
+export class SkipEventCommand extends Command<ApiRefusal | undefined> {
+  constructor(
+    readonly name: string,
+    readonly cursor: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(SkipEventCommand)
+export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
+  constructor(
+    @Inject(FEED) private readonly feed: Feed,
+    private readonly registry: WebhookRegistry,
+  ) {}
+
+  async execute({ name, cursor, requester }: SkipEventCommand): Promise<ApiRefusal | undefined> {
+    const webhook = await this.registry.findAccessible(name, requester)
+    if (isRefusal(webhook)) {
+      return webhook
+    }
+    const { types } = webhook.registration
+    const { roomId } = settingsOf(webhook.registration)
+
+    const place = await resolveCursor(this.feed, cursor, 'cursor')
+    if (isRefusal(place)) {
+      return place
+    }
+    const event = decodeCursor(cursor)
+    if (!event) {
+      return { refused: 'bad-place', field: 'cursor', problem: 'unreadable' }
+    }
+    if (roomId !== undefined && event.roomId !== roomId) {
+      return { refused: 'bad-field', field: 'cursor', message: `must be of an event of the room ${roomId}: the webhook has no others` }
+    }
+
+    const skippedEvent = { stream: roomStreamOf(event.roomId), revision: event.revision, position: place.position, cursor }
+    const problem = await this.registry.skip(name, skippedEvent, {
+      locate: async (otherCursor) => {
+        const located = await this.feed.locate(otherCursor)
+        return located.ok ? located.place.position : undefined
+      },
+      after: (position) => this.feed.after({ position }, { types, roomId }),
+      rest: () => this.feed.after(place, { types, roomId: event.roomId }),
+    })
+    return problem && { refused: 'not-skipped', field: 'cursor', problem }
+  }
+}

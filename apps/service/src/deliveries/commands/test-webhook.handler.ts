@@ -1,0 +1,33 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Attempt } from '#feed/deliveries'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { WEBHOOKS, type Webhooks } from '../tokens.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+export class TestWebhookCommand extends Command<Attempt | ApiRefusal> {
+  constructor(
+    readonly name: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(TestWebhookCommand)
+export class TestWebhookHandler implements ICommandHandler<TestWebhookCommand> {
+  constructor(
+    private readonly registry: WebhookRegistry,
+    @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
+  ) {}
+
+  async execute({ name, requester }: TestWebhookCommand): Promise<Attempt | ApiRefusal> {
+    const webhook = await this.registry.findAccessible(name, requester)
+    if (isRefusal(webhook)) {
+      return webhook
+    }
+    return this.webhooks.test(webhook.registration)
+  }
+}

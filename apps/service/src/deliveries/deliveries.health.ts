@@ -1,0 +1,41 @@
+// Both checks are informational, because an instance can serve rooms while deliveries fail. `/health/ready` is public, so they report
+// counts and never name a webhook or backend.
+import { Inject, Injectable } from '@nestjs/common'
+import type { Forwarding } from '#feed/deliveries'
+import type { HealthCheck } from '#platform'
+import { DeliveryStatusService } from './delivery-status.service.js'
+import { FORWARDING } from './tokens.js'
+
+@Injectable()
+export class WebhooksHealthCheck implements HealthCheck {
+  readonly name = 'deliveries'
+  readonly informational = true
+
+  constructor(private readonly status: DeliveryStatusService) {}
+
+  async check(): Promise<{ ok: boolean; detail: object }> {
+    const { failing, paused, failed } = await this.status.webhookSummary()
+    return { ok: failing + failed === 0, detail: { failing, paused, failed } }
+  }
+}
+
+@Injectable()
+export class ForwardsHealthCheck implements HealthCheck {
+  readonly name = 'forwards'
+  readonly informational = true
+
+  constructor(
+    private readonly status: DeliveryStatusService,
+    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+  ) {}
+
+  /** `/health/ready` includes this check only if a backend is configured. */
+  get isEnabled(): boolean {
+    return this.forwarding.targets.length > 0
+  }
+
+  async check(): Promise<{ ok: boolean; detail: object }> {
+    const detail = await this.status.forwardSummary()
+    return { ok: detail.behind === 0, detail }
+  }
+}

@@ -1,0 +1,69 @@
+import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
+import type { Forwarding } from '#feed/deliveries'
+import { counter } from '#platform'
+import { labeledGauge } from '../common/labeled-gauge.js'
+import { DeliveryStatusService } from './delivery-status.service.js'
+import { FORWARDING } from './tokens.js'
+import { countByState } from './webhook-status.js'
+
+const forwardAttempts = counter(
+  'room_ledger_forwards_total',
+  'Attempts to forward a callback, by result: taken (accepted), failed (will be retried), or lost (not recorded, so not retried)',
+  ['target', 'result'],
+)
+
+const webhookAttempts = counter(
+  'room_ledger_webhook_attempts_total',
+  'Webhook delivery attempts, by result: taken (accepted) or failed (will be retried)',
+  ['webhook', 'result'],
+)
+
+export const countForwardAttempt = (target: string, result: string): void => forwardAttempts.inc({ target, result })
+
+export const countWebhookAttempt = (webhook: string, result: string): void => webhookAttempts.inc({ webhook, result })
+
+const secondsSince = (time: string | undefined): number => (time === undefined ? 0 : Math.max(0, (Date.now() - Date.parse(time)) / 1000))
+
+@Injectable()
+export class DeliveriesMetrics implements OnModuleInit {
+  constructor(
+    private readonly status: DeliveryStatusService,
+    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+  ) {}
+
+  onModuleInit(): void {
+    labeledGauge(
+      'room_ledger_webhooks',
+      'Webhooks by state: active, failing (a delivery is being retried), paused, or failed (given up after three days)',
+      'state',
+      async () => Object.entries(countByState(await this.status.webhookStatuses())),
+    )
+    labeledGauge(
+      'room_ledger_webhook_lag',
+      'Undelivered events of a webhook, counted up to 10,000. Absent while the store is unavailable',
+      'webhook',
+      async () => {
+        const webhooks = await this.status.webhookStatuses()
+        return webhooks.map(({ name, lag }) => [name, lag])
+      },
+    )
+    labeledGauge(
+      'room_ledger_webhook_waiting_seconds',
+      'How long the oldest undelivered event of a webhook has waited, or 0 if there is none. Absent for a paused webhook',
+      'webhook',
+      async () => {
+        const webhooks = await this.status.webhookStatuses()
+        return webhooks.map(({ name, state, since }) => [name, state === 'paused' ? undefined : secondsSince(since)])
+      },
+    )
+    labeledGauge(
+      'room_ledger_forward_waiting_seconds',
+      'How long the oldest recorded callback has waited for a backend to accept it, or 0 if there is none. Absent while the store is unavailable',
+      'target',
+      async () => {
+        const backends = await this.forwarding.waiting()
+        return backends.map(({ name, seconds }) => [name, seconds])
+      },
+    )
+  }
+}

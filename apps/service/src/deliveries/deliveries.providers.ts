@@ -1,0 +1,99 @@
+import { randomUUID } from 'node:crypto'
+import type { Provider } from '@nestjs/common'
+import { createConsumers, type Consumers, type Feed } from '#feed'
+import {
+  BeforeHookRelay,
+  createForwarding,
+  createPost,
+  createWebhooks,
+  forwardStreams,
+  webhookStreams,
+  type Forwarding,
+} from '#feed/deliveries'
+import { callbackStreams } from '#ledger'
+import { LOGGER, type Logger, type Settings } from '#platform'
+import type { EventStore } from '#store'
+import { FEED } from '../feed/tokens.js'
+import { Clock } from '../infrastructure/clock.js'
+import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
+import { countForwardAttempt, countWebhookAttempt } from './deliveries.metrics.js'
+import {
+  FORWARDING,
+  INSTANCE_ID,
+  WEBHOOK_CONSUMERS,
+  WEBHOOK_HTTP_CLIENT,
+  WEBHOOKS,
+  type WebhookHttpClient,
+  type Webhooks,
+} from './tokens.js'
+
+export const deliveriesProviders: Provider[] = [
+  {
+    provide: BeforeHookRelay,
+    inject: [SETTINGS],
+    useFactory: (settings: Settings) => new BeforeHookRelay(settings.live.callbackForwardUrls, countForwardAttempt),
+  },
+  {
+    provide: INSTANCE_ID,
+    inject: [SETTINGS],
+    useFactory: (settings: Settings): string | undefined => (settings.eventStore.kind === 'sqlite' ? undefined : randomUUID()),
+  },
+  {
+    provide: WEBHOOK_CONSUMERS,
+    inject: [EVENT_STORE, FEED, Clock],
+    useFactory: (store: EventStore, feed: Feed, clock: Clock): Consumers =>
+      createConsumers({ store, locate: feed.locate, now: clock.now, streams: webhookStreams }),
+  },
+  {
+    provide: WEBHOOK_HTTP_CLIENT,
+    inject: [SETTINGS],
+    useFactory: (settings: Settings): WebhookHttpClient => createPost(settings.deliveryAllow),
+  },
+  {
+    provide: WEBHOOKS,
+    inject: [SETTINGS, FEED, WEBHOOK_CONSUMERS, WEBHOOK_HTTP_CLIENT, INSTANCE_ID, LOGGER],
+    useFactory: (
+      settings: Settings,
+      feed: Feed,
+      consumers: Consumers,
+      httpClient: WebhookHttpClient,
+      instanceId: string | undefined,
+      logger: Logger,
+    ): Webhooks => {
+      const webhooksLogger = logger.child({ context: 'webhooks' })
+      return createWebhooks({
+        consumers,
+        feed,
+        post: httpClient.post,
+        sdkAppId: settings.live.sdkAppId,
+        me: instanceId,
+        log: (message) => webhooksLogger.warn(message),
+        onAttempt: countWebhookAttempt,
+      })
+    },
+  },
+  {
+    provide: FORWARDING,
+    inject: [SETTINGS, EVENT_STORE, FEED, Clock, INSTANCE_ID, LOGGER],
+    useFactory: (
+      settings: Settings,
+      store: EventStore,
+      feed: Feed,
+      clock: Clock,
+      instanceId: string | undefined,
+      logger: Logger,
+    ): Forwarding => {
+      const forwardingLogger = logger.child({ context: 'forwarding' })
+      return createForwarding({
+        store,
+        consumers: createConsumers({ store, locate: feed.locate, now: clock.now, streams: forwardStreams }),
+        prefixes: callbackStreams,
+        since: feed.since,
+        urls: settings.live.callbackForwardUrls,
+        me: instanceId,
+        log: (message) => forwardingLogger.warn(message),
+        onAttempt: countForwardAttempt,
+      })
+    },
+  },
+]

@@ -1,0 +1,40 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { Forwarding } from '#feed/deliveries'
+import { FORWARDING, WEBHOOK_HTTP_CLIENT, WEBHOOKS, type WebhookHttpClient, type Webhooks } from './tokens.js'
+
+/** Starts, stops, and pauses webhook deliveries and callback forwarding. No other class does. */
+@Injectable()
+export class DeliveriesService {
+  constructor(
+    @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
+    @Inject(WEBHOOK_HTTP_CLIENT) private readonly httpClient: WebhookHttpClient,
+    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+  ) {}
+
+  /**
+   * Registers the backends in `LIVE_CALLBACK_FORWARD_URL`. A new backend starts at the end of the log, so call this before the service
+   * accepts callbacks.
+   * @throws StoreUnavailable
+   */
+  registerForwardTargets(): Promise<void> {
+    return this.forwarding.register()
+  }
+
+  start(): void {
+    this.webhooks.start()
+    this.forwarding.start()
+  }
+
+  /** Stops all deliveries and closes their connections. */
+  async stop(): Promise<void> {
+    await Promise.all([this.httpClient.closeAfter(this.webhooks.stop()), this.forwarding.stop()])
+  }
+
+  /**
+   * Runs the task with all deliveries paused. Delivery progress is reloaded afterward, because an erasure may rename the rooms in it.
+   * If calls overlap, deliveries resume after the last task.
+   */
+  withDeliveriesPaused(task: () => Promise<void>): Promise<void> {
+    return this.webhooks.pausedFor(() => this.forwarding.pausedFor(task))
+  }
+}

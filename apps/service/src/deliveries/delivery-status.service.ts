@@ -1,0 +1,35 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { Forwarding } from '#feed/deliveries'
+import { FORWARDING } from './tokens.js'
+import { WebhookRegistry } from './webhook-registry.service.js'
+import { countByState, findFailing, toWebhookStatus, type WebhookStatus } from './webhook-status.js'
+
+/** A backend counts as behind once a callback has waited longer than this. */
+const maxForwardDelaySeconds = 60
+
+/** Reports the state of webhooks and forwarding to the status endpoint, the health checks, and the metrics. */
+@Injectable()
+export class DeliveryStatusService {
+  constructor(
+    private readonly registry: WebhookRegistry,
+    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+  ) {}
+
+  async webhookStatuses(): Promise<readonly WebhookStatus[]> {
+    const webhooks = await this.registry.listAllWithLag()
+    return webhooks.map(toWebhookStatus)
+  }
+
+  /** Returns the `deliveries` field of `GET /v1/status`. */
+  async webhookSummary() {
+    const webhooks = await this.webhookStatuses()
+    return { ...countByState(webhooks), notTaken: findFailing(webhooks) }
+  }
+
+  /** Returns the `forwards` field of `GET /v1/status`. */
+  async forwardSummary(): Promise<{ backends: number; behind: number }> {
+    const backends = await this.forwarding.waiting()
+    const delayedBackends = backends.filter(({ seconds }) => seconds > maxForwardDelaySeconds)
+    return { backends: backends.length, behind: delayedBackends.length }
+  }
+}

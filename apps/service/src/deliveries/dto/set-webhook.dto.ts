@@ -1,0 +1,32 @@
+import { ApiSchema } from '@nestjs/swagger'
+import { eventTypes } from '#room'
+import { OptionalEnumArray, OptionalIdentifier, OptionalInteger, RequiredString } from '../../common/dto/body-fields.js'
+import { OptionalString } from '../../common/dto/query-fields.js'
+import { maxCursorLength } from '../../feed/resolve-cursor.js'
+
+@ApiSchema({ name: 'WebhookBody' })
+export class SetWebhookDto {
+  @RequiredString(2_000, 'The https:// URL that receives the events.')
+  url: string
+
+  @OptionalEnumArray(eventTypes, 'Event types to send. Default: all.')
+  types?: string[]
+
+  @OptionalIdentifier(48, 'Send only events of this room')
+  roomId?: string
+
+  @RequiredString(maxCursorLength, 'Where deliveries start: `start`, `now`, after a cursor, or at a time.')
+  from: string
+
+  @OptionalInteger('Maximum number of events per delivery, from 1 to 500. By default, each delivery is one event rather than an array.', {
+    minimum: 1,
+    maximum: 500,
+  })
+  batch?: number
+
+  @OptionalString(
+    100,
+    'The signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. It is returned only once.',
+  )
+  secret?: string
+}

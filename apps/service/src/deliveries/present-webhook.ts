@@ -1,0 +1,45 @@
+import { failingLanes, settingsOf, standingOf, type Attempt } from '#feed/deliveries'
+import { roomIdOf, type Requester } from '#room'
+import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
+import { calculateBacklog } from './webhook-status.js'
+
+/** Returns a webhook as the API shows it, without its secrets. */
+export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly Attempt[]) => {
+  const { name, from, types, createdAt, createdBy } = webhook.registration
+  const { url, roomId, batch, state, why } = settingsOf(webhook.registration)
+  const deliveryState = standingOf(webhook)
+  const backlog = calculateBacklog(webhook)
+  return {
+    name,
+    url,
+    types: types ?? null,
+    roomId: roomId ?? null,
+    batch: batch ?? null,
+    from,
+    state,
+    /** Why the service deactivated the webhook. Null if it is active or a client paused it. */
+    why: why ?? null,
+    createdAt,
+    createdBy: createdBy as unknown as Requester,
+    position: deliveryState.place,
+    /**
+     * Undelivered events, including those of `waitingRooms`. Events after `position` are counted up to 10,000. Null if the position is not
+     * in the ledger.
+     */
+    lag: backlog.lag ?? null,
+    oldestWaiting: backlog.since ?? null,
+    /** Rooms whose next event the receiver has not accepted, longest wait first. They do not delay other rooms. */
+    waitingRooms: failingLanes(deliveryState).map((room) => ({
+      roomId: roomIdOf(room.lane),
+      /** The room's events are delivered up to this cursor. */
+      position: room.after,
+      since: room.since,
+      failures: room.failures,
+      retryAt: room.retryAt,
+      answer: room.why,
+    })),
+    lastAnswers: recentAttempts,
+  }
+}
+
+export interface PresentedWebhook extends ReturnType<typeof presentWebhook> {}

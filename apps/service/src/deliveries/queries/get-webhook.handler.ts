@@ -1,0 +1,28 @@
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { PresentedWebhook } from '../present-webhook.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+export class GetWebhookQuery extends Query<PresentedWebhook | ApiRefusal> {
+  constructor(
+    readonly name: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(GetWebhookQuery)
+export class GetWebhookHandler implements IQueryHandler<GetWebhookQuery> {
+  constructor(private readonly registry: WebhookRegistry) {}
+
+  async execute({ name, requester }: GetWebhookQuery): Promise<PresentedWebhook | ApiRefusal> {
+    const webhook = await this.registry.findAccessible(name, requester)
+    if (isRefusal(webhook)) {
+      return webhook
+    }
+    return this.registry.describe(webhook)
+  }
+}

@@ -1,0 +1,29 @@
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Attempt } from '#feed/deliveries'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+export class ListWebhookAttemptsQuery extends Query<readonly Attempt[] | ApiRefusal> {
+  constructor(
+    readonly name: string,
+    readonly limit: number,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(ListWebhookAttemptsQuery)
+export class ListWebhookAttemptsHandler implements IQueryHandler<ListWebhookAttemptsQuery> {
+  constructor(private readonly registry: WebhookRegistry) {}
+
+  async execute({ name, limit, requester }: ListWebhookAttemptsQuery): Promise<readonly Attempt[] | ApiRefusal> {
+    const webhook = await this.registry.findAccessible(name, requester)
+    if (isRefusal(webhook)) {
+      return webhook
+    }
+    return this.registry.listAttempts(webhook.registration, limit)
+  }
+}

@@ -1,0 +1,37 @@
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { isRefusal, type Page } from '#ledger'
+import type { Requester } from '#platform'
+import type { ShortListDto } from '../../common/dto/short-list.js'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { PresentedWebhook } from '../present-webhook.js'
+import { WebhookRegistry } from '../webhook-registry.service.js'
+
+export class ListWebhooksQuery extends Query<Page<PresentedWebhook> | ApiRefusal> {
+  constructor(
+    readonly params: ShortListDto,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(ListWebhooksQuery)
+export class ListWebhooksHandler implements IQueryHandler<ListWebhooksQuery> {
+  constructor(private readonly registry: WebhookRegistry) {}
+
+  async execute({ params, requester }: ListWebhooksQuery): Promise<Page<PresentedWebhook> | ApiRefusal> {
+    const page = await this.registry.listAccessible(params, requester)
+    if (isRefusal(page)) {
+      return page
+    }
+    const items: PresentedWebhook[] = []
+    for (const { name } of page.items) {
+      // The webhook may have been deleted since the list was read.
+      const webhook = await this.registry.find(name)
+      if (webhook) {
+        items.push(await this.registry.describe(webhook))
+      }
+    }
+    return { items, nextCursor: page.nextCursor }
+  }
+}

@@ -1,0 +1,40 @@
+import { failingLanes, settingsOf, standingOf } from '#feed/deliveries'
+import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
+
+export interface WebhookBacklog {
+  /** Undelivered events, including those of rooms that are being retried. Undefined if the webhook's position is not in the ledger. */
+  readonly lag: number | undefined
+  /** When the oldest undelivered event began to wait. */
+  readonly since: string | undefined
+}
+
+export interface WebhookStatus extends WebhookBacklog {
+  readonly name: string
+  /** `failing` means that a delivery failed and will be retried, and `failed` that the service has given up. */
+  readonly state: 'active' | 'failing' | 'paused' | 'failed'
+}
+
+export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): WebhookBacklog => {
+  const delayedRooms = Object.values(standingOf({ progress }).lanes)
+  const waitingTimes = [waiting?.oldest, ...delayedRooms.map((room) => room.since)].filter((time) => time !== undefined)
+  const [since] = waitingTimes.toSorted()
+  const lag = waiting && delayedRooms.reduce((total, room) => total + room.waiting, waiting.count)
+  return { lag, since }
+}
+
+export const toWebhookStatus = (webhook: ConsumerWithLag): WebhookStatus => {
+  const { state } = settingsOf(webhook.registration)
+  const isFailing = state === 'active' && failingLanes(standingOf(webhook)).length > 0
+  return { name: webhook.registration.name, state: isFailing ? 'failing' : state, ...calculateBacklog(webhook) }
+}
+
+export const countByState = (webhooks: readonly WebhookStatus[]) => {
+  const count = (state: WebhookStatus['state']): number => webhooks.filter((webhook) => webhook.state === state).length
+  return { active: count('active'), failing: count('failing'), paused: count('paused'), failed: count('failed') }
+}
+
+/** Returns the failing and failed webhooks, starting with the one that has waited longest. */
+export const findFailing = (webhooks: readonly WebhookStatus[]) =>
+  webhooks
+    .flatMap(({ name, state, since }) => (state === 'failing' || state === 'failed' ? [{ name, state, since: since ?? null }] : []))
+    .toSorted((a, b) => ((a.since ?? '') < (b.since ?? '') ? -1 : 1))

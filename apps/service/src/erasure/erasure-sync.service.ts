@@ -1,0 +1,163 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { Inject, Injectable } from '@nestjs/common'
+import { PeriodicTask } from '#async'
+import type { AuditLog } from '#audit'
+import type { Directory } from '#index'
+import type { FollowsLog } from '#index/derived'
+import { LOGGER, type Logger } from '#platform'
+import type { EventStore } from '#store'
+import { CacheRegistry } from '../infrastructure/cache-registry.js'
+import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
+
+const pollIntervalMs = 1_000
+/** A request triggers its own poll if the last one is older than this. */
+const pollValidForMs = 2_000
+/** How long a request waits for its own poll. It may then proceed, because while the store is unavailable no instance can erase. */
+const pollTimeoutMs = 1_000
+/** How long a request waits for read models that still contain erased events. */
+const catchUpTimeoutMs = 5_000
+/** An erasure is assumed to be complete once no further rewrite has been seen for this long. */
+const quietPeriodMs = 10_000
+
+type ReadModel = Pick<FollowsLog, 'rewrite' | 'rebuild' | 'compact'>
+
+/**
+ * Applies the erasures of other instances that share an EventStoreDB. Every instance polls the store for rewritten events. The erasing
+ * instance responds only after the others have had time to poll, and they hold back requests until their read models have caught up.
+ *
+ * With SQLite there is only one instance, and this service stays idle.
+ */
+@Injectable()
+export class ErasureSync {
+  private readonly readModels: readonly (ReadModel & Pick<FollowsLog, 'waitFor'>)[]
+  /** Read models that start empty cannot contain erased data. */
+  private readonly startedEmpty: boolean
+  private readonly pollTask: PeriodicTask
+  private onErasureApplied: () => void = () => undefined
+
+  /** The log position of the newest rewrite that this instance knows about. */
+  private lastRewrite = -1n
+  private lastPolledAt = performance.now()
+  private isStoreUnavailable = false
+  private isCatchingUp = false
+  private caughtUp = Promise.resolve()
+  /** When the newest rewrite was found. Undefined once the old events have been removed from this instance's disk. */
+  private uncompactedSince: number | undefined
+
+  constructor(
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(ROOM_INDEX) roomIndex: Directory,
+    @Inject(AUDIT_LOG) auditLog: AuditLog,
+    @Inject(LOGGER) logger: Logger,
+    private readonly caches: CacheRegistry,
+  ) {
+    this.readModels = [roomIndex, auditLog]
+    this.startedEmpty = roomIndex.status().position < 0n
+    this.pollTask = new PeriodicTask({
+      intervalMs: pollIntervalMs,
+      run: (signal) => this.pollAndCompact(signal),
+      onError: (err) => logger.error({ context: 'erasure', err }, 'Could not remove erased data from the derived files. Retrying.'),
+    })
+  }
+
+  get isEnabled(): boolean {
+    return this.store.findRewritten !== undefined
+  }
+
+  /**
+   * The read models that an erasure on this instance must update. On EventStoreDB, they learn about the erasure from the log, as on every
+   * other instance, so the erasure only has to wait.
+   */
+  get readModelsToRewrite(): readonly ReadModel[] {
+    if (!this.isEnabled) {
+      return this.readModels
+    }
+    const wait = (): Promise<void> => this.waitForAllInstances()
+    return [{ rewrite: wait, rebuild: wait, compact: () => this.compact() }]
+  }
+
+  /**
+   * Polls once, and then in the background. Call it before the service accepts requests.
+   * @param onErasureApplied Called after the caches have been cleared for a newly found erasure.
+   * @throws StoreUnavailable
+   */
+  async start(onErasureApplied: () => void): Promise<void> {
+    if (!this.isEnabled) {
+      return
+    }
+    this.onErasureApplied = onErasureApplied
+    if (this.startedEmpty) {
+      this.lastRewrite = await this.store.findRewritten!()
+    }
+    await this.poll()
+    this.pollTask.start()
+  }
+
+  /** Does not wait for a poll in flight, because the store may be unavailable. */
+  stop(): void {
+    void this.pollTask.stop()
+  }
+
+  /** Waits until this instance has applied all erasures. Returns false if it still has erased data after the timeout. */
+  async waitUntilCurrent(): Promise<boolean> {
+    if (!this.isStoreUnavailable && performance.now() - this.lastPolledAt > pollValidForMs) {
+      const pollSucceeded = this.poll().then(
+        () => true,
+        () => false,
+      )
+      this.isStoreUnavailable = !(await Promise.race([pollSucceeded, delay(pollTimeoutMs, false)]))
+    }
+    return !this.isCatchingUp || Promise.race([this.caughtUp.then(() => true), delay(catchUpTimeoutMs, false)])
+  }
+
+  private async pollAndCompact(signal: AbortSignal): Promise<void> {
+    try {
+      await this.poll()
+    } catch {
+      this.isStoreUnavailable = true
+    }
+    if (!signal.aborted && this.uncompactedSince !== undefined && performance.now() - this.uncompactedSince > quietPeriodMs) {
+      await this.compact()
+    }
+  }
+
+  private async poll(): Promise<void> {
+    const startedAt = performance.now()
+    const position = await this.store.findRewritten!()
+    if (position > this.lastRewrite) {
+      this.lastRewrite = position
+      this.uncompactedSince = performance.now()
+      this.isCatchingUp = true
+      this.caughtUp = this.catchUpTo(position)
+    }
+    this.lastPolledAt = startedAt
+    this.isStoreUnavailable = false
+  }
+
+  private async catchUpTo(position: bigint): Promise<void> {
+    await Promise.all(this.readModels.map((readModel) => readModel.waitFor(position)))
+    this.caches.clearAll()
+    this.onErasureApplied()
+    if (position === this.lastRewrite) {
+      this.isCatchingUp = false
+    }
+  }
+
+  private async waitForAllInstances(): Promise<void> {
+    await delay(pollValidForMs + pollTimeoutMs)
+    await this.poll()
+    await this.caughtUp
+  }
+
+  /** Removes the erased events from the read models' files. */
+  private async compact(): Promise<void> {
+    await this.poll()
+    await this.caughtUp
+    const compactedUpTo = this.lastRewrite
+    await Promise.all(this.readModels.map((readModel) => readModel.compact()))
+    // Cleared only on success, so that the next poll retries a failed compaction.
+    if (this.lastRewrite === compactedUpTo) {
+      this.uncompactedSince = undefined
+    }
+  }
+}

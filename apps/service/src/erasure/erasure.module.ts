@@ -1,0 +1,19 @@
+import { Module } from '@nestjs/common'
+import { DeliveriesModule } from '../deliveries/deliveries.module.js'
+import { FeedModule } from '../feed/feed.module.js'
+import { EraseAccountHandler } from './commands/erase-account.handler.js'
+import { ErasedNamesService } from './erased-names.service.js'
+import { ErasureSync } from './erasure-sync.service.js'
+import { erasureProviders } from './erasure.providers.js'
+import { ErasureService } from './erasure.service.js'
+import { ErasuresController } from './erasures.controller.js'
+import { RETENTION } from './tokens.js'
+
+/** Removes personal data on request or by age, without invalidating any proof. It is the only module that clears the `CacheRegistry`. */
+@Module({
+  imports: [FeedModule, DeliveriesModule],
+  controllers: [ErasuresController],
+  providers: [...erasureProviders, EraseAccountHandler, ErasureService, ErasureSync, ErasedNamesService],
+  exports: [RETENTION, ErasureService, ErasureSync, ErasedNamesService],
+})
+export class ErasureModule {}

@@ -1,0 +1,77 @@
+import type { Provider } from '@nestjs/common'
+import type { Feed } from '#feed'
+import type { Directory } from '#index'
+import { createErasures, createRetention } from '#ledger'
+import { LOGGER, type Logger, type Settings } from '#platform'
+import type { EventStore } from '#store'
+import { DeliveriesService } from '../deliveries/deliveries.service.js'
+import { FEED } from '../feed/tokens.js'
+import { CacheRegistry } from '../infrastructure/cache-registry.js'
+import { Clock } from '../infrastructure/clock.js'
+import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
+import { EVENT_STORE, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
+import { ErasureSync } from './erasure-sync.service.js'
+import { ERASURES, RETENTION } from './tokens.js'
+
+export const erasureProviders: Provider[] = [
+  {
+    provide: ERASURES,
+    inject: [SETTINGS, EVENT_STORE, FEED, ErasureSync, CacheRegistry, DeliveriesService, Clock, ShutdownSignal, LOGGER],
+    useFactory: (
+      settings: Settings,
+      store: EventStore,
+      feed: Feed,
+      erasureSync: ErasureSync,
+      caches: CacheRegistry,
+      deliveries: DeliveriesService,
+      clock: Clock,
+      shutdown: ShutdownSignal,
+      logger: Logger,
+    ) =>
+      createErasures({
+        store,
+        stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+        cursors: feed.cursors,
+        derived: erasureSync.readModelsToRewrite,
+        undisturbed: (task) => deliveries.withDeliveriesPaused(task),
+        onRewritten: () => caches.clearAll(),
+        onErased: (account) => eraseFromSandbox(settings, account, logger),
+        stopping: shutdown.signal,
+        log: (message) => logger.error(message),
+      }),
+  },
+  {
+    provide: RETENTION,
+    inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, ErasureSync, CacheRegistry, Clock, LOGGER],
+    useFactory: (
+      settings: Settings,
+      store: EventStore,
+      roomIndex: Directory,
+      erasureSync: ErasureSync,
+      caches: CacheRegistry,
+      clock: Clock,
+      logger: Logger,
+    ) =>
+      createRetention({
+        store,
+        stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+        days: settings.retentionDays,
+        directory: roomIndex,
+        derived: erasureSync.readModelsToRewrite,
+        onRewritten: () => caches.clearAll(),
+        log: (message) => logger.error(message),
+      }),
+  },
+]
+
+/** The sandbox saves its state in `DATA_DIR`, so an erasure must remove the account there too. */
+const eraseFromSandbox = async (settings: Settings, account: string, logger: Logger): Promise<void> => {
+  if (!settings.sandbox) {
+    return
+  }
+  try {
+    await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' })
+  } catch (err) {
+    logger.warn({ context: 'erasure', err }, 'Could not remove the erased account from the sandbox')
+  }
+}

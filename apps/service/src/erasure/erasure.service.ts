@@ -1,0 +1,54 @@
+import { Inject, Injectable } from '@nestjs/common'
+import { remainingAfterErasure } from '#feed/deliveries'
+import type { Erasures, RecordedErasure, Retention } from '#ledger'
+import { LOGGER, type Logger, type Settings } from '#platform'
+import { DeliveriesService } from '../deliveries/deliveries.service.js'
+import { WebhookRegistry } from '../deliveries/webhook-registry.service.js'
+import { ConsumerService } from '../feed/consumer.service.js'
+import { SETTINGS } from '../infrastructure/tokens.js'
+import { ErasureSync } from './erasure-sync.service.js'
+import { ERASURES, RETENTION } from './tokens.js'
+
+@Injectable()
+export class ErasureService {
+  constructor(
+    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(ERASURES) private readonly erasures: Erasures,
+    @Inject(RETENTION) private readonly retention: Retention,
+    @Inject(LOGGER) private readonly logger: Logger,
+    private readonly erasureSync: ErasureSync,
+    private readonly deliveries: DeliveriesService,
+    private readonly consumers: ConsumerService,
+    private readonly webhooks: WebhookRegistry,
+  ) {}
+
+  /** Applies the erasures of other instances, and finishes erasures and retention runs that a crash interrupted. */
+  async resume(): Promise<void> {
+    await this.erasureSync.start(() => void this.reloadAfterErasure())
+    await this.erasures.resume()
+    await this.retention.resume()
+  }
+
+  /** Returns all erasures, oldest first, each with the manual steps that remain. */
+  async list(): Promise<(RecordedErasure & { remaining: readonly string[] })[]> {
+    const remaining = await this.remainingSteps()
+    return (await this.erasures.list()).map((erasure) => ({ ...erasure, remaining }))
+  }
+
+  /** Describes what an operator must still do after an erasure, one sentence per step. */
+  remainingSteps(): Promise<readonly string[]> {
+    const keepsOriginals = this.settings.eventStore.kind === 'eventstoredb'
+    return remainingAfterErasure({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
+  }
+
+  /** Pausing makes the deliveries drop the events that they had already read. Listing reloads the erasure records. */
+  private async reloadAfterErasure(): Promise<void> {
+    try {
+      await this.deliveries.withDeliveriesPaused(async () => {
+        await this.erasures.list()
+      })
+    } catch (err) {
+      this.logger.warn({ context: 'erasure', err }, 'Could not reload the list of erasures')
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { Feed } from '#feed'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ConsumerService, type ConsumerPosition } from '../consumer.service.js'
+import { resolveCursor } from '../resolve-cursor.js'
+import { FEED } from '../tokens.js'
+
+export class AcknowledgeEventsCommand extends Command<ConsumerPosition | ApiRefusal> {
+  constructor(
+    readonly name: string,
+    readonly cursor: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@CommandHandler(AcknowledgeEventsCommand)
+export class AcknowledgeEventsHandler implements ICommandHandler<AcknowledgeEventsCommand> {
+  constructor(
+    @Inject(FEED) private readonly feed: Feed,
+    private readonly consumers: ConsumerService,
+  ) {}
+
+  async execute({ name, cursor, requester }: AcknowledgeEventsCommand): Promise<ConsumerPosition | ApiRefusal> {
+    const consumer = await this.consumers.findAccessible(name, requester)
+    if (isRefusal(consumer)) {
+      return consumer
+    }
+    const place = await resolveCursor(this.feed, cursor, 'cursor')
+    if (isRefusal(place)) {
+      return place
+    }
+    return this.consumers.acknowledge(name, place)
+  }
+}

@@ -1,0 +1,17 @@
+import { eventTypes } from '#room'
+import { OptionalString, QueryEnumList } from '../../common/dto/query-fields.js'
+import { maxCursorLength } from '../resolve-cursor.js'
+
+export class EventFilterDto {
+  @OptionalString(
+    maxCursorLength,
+    'Return events after this position: a cursor, `start` (default), or `now`. A time selects the events recorded at or after it.',
+  )
+  after?: string
+
+  @QueryEnumList(eventTypes, 'Return only events of these types')
+  types?: string[]
+
+  @OptionalString(48, 'Return only events of this room.')
+  roomId?: string
+}

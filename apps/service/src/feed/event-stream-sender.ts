@@ -1,0 +1,108 @@
+import type { FastifyReply } from 'fastify'
+import { PeriodicTask } from '#async'
+import { counter, Problem, type Authenticated } from '#platform'
+import { CredentialQuota } from '../common/streaming/credential-quota.js'
+import { respondToHead, streamResponse, type StreamOutcome } from '../common/streaming/stream-response.js'
+
+/** Produces the bytes of a server-sent event stream until the signal aborts. */
+export type EventStream = (signal: AbortSignal) => AsyncIterable<Buffer>
+
+export interface EventStreamSenderOptions {
+  /** A client that reads nothing for this long is disconnected. It can resume from the last ID that it read. Default: 30 s. */
+  readonly stallTimeoutMs?: number
+  /** How often the credential is checked again. A stream outlives a revoked or expired credential by about this long. Default: 15 s. */
+  readonly reauthenticateIntervalMs?: number
+  /** Concurrent streams. Each one costs a connection, some buffers, and a write for every batch of events. Default: 5,000. */
+  readonly maxTotal?: number
+  /** The limit is high because all viewers of a dashboard may share one credential. Default: 2,000. */
+  readonly maxPerCredential?: number
+  /** Called if a stream fails after its response has begun. */
+  readonly onError?: (error: unknown) => void
+}
+
+const endedStreams = counter('room_ledger_feed_streams_total', 'Event streams that have ended, by reason', ['end'])
+
+const endLabels: Readonly<Record<StreamOutcome['reason'], string>> = {
+  complete: 'service',
+  aborted: 'credential',
+  disconnected: 'client',
+  stalled: 'slow',
+  failed: 'failed',
+}
+
+const streamHeaders = {
+  'Content-Type': 'text/event-stream; charset=utf-8',
+  'Cache-Control': 'no-store, no-transform',
+  // Turns off response buffering in nginx.
+  'X-Accel-Buffering': 'no',
+  // No request follows a stream, and an idle connection must not delay shutdown.
+  Connection: 'close',
+}
+
+/** Sends server-sent event streams to clients. */
+export class EventStreamSender {
+  private readonly quota: CredentialQuota
+  private readonly responses = new Set<FastifyReply['raw']>()
+
+  constructor(private readonly options: EventStreamSenderOptions = {}) {
+    const { maxTotal = 5_000, maxPerCredential = 2_000 } = options
+    this.quota = new CredentialQuota({ subject: 'event streams open', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
+  }
+
+  get openCount(): number {
+    return this.quota.inFlight
+  }
+
+  /** The number of streams whose client has not yet read everything that was sent. */
+  get backloggedCount(): number {
+    return [...this.responses].filter((response) => response.writableNeedDrain).length
+  }
+
+  /**
+   * Sends the stream until it ends, or until the client disconnects, stalls, or loses its credential.
+   * @throws Problem 429 or 503, before anything is sent, if there are too many streams.
+   */
+  async send(request: Authenticated, reply: FastifyReply, stream: EventStream): Promise<void> {
+    // A HEAD request would otherwise wait for the end of an endless stream.
+    if (request.method === 'HEAD') {
+      return respondToHead(reply, streamHeaders)
+    }
+    const { stallTimeoutMs = 30_000, onError } = this.options
+    const releaseSlot = this.quota.acquire(request.requester)
+    const revocation = new AbortController()
+    const credentialCheck = this.createCredentialCheck(request, () => revocation.abort())
+    credentialCheck.start()
+
+    // The response ends when the connection closes. Without chunk framing, every client gets the same bytes in a single write.
+    reply.raw.removeHeader('Transfer-Encoding')
+    this.responses.add(reply.raw)
+    const outcome = await streamResponse(reply, { headers: streamHeaders, chunks: stream, stallTimeoutMs, signal: revocation.signal })
+    this.responses.delete(reply.raw)
+    releaseSlot()
+    void credentialCheck.stop()
+    endedStreams.inc({ end: endLabels[outcome.reason] })
+
+    // The status line is already sent, so a failure can only close the connection. The client gets the error when it reconnects.
+    if (outcome.reason === 'failed') {
+      onError?.(outcome.error)
+    }
+    if (outcome.reason === 'failed' || outcome.reason === 'stalled') {
+      reply.raw.destroy()
+    } else {
+      reply.raw.end()
+    }
+  }
+
+  private createCredentialCheck(request: Authenticated, onRevoked: () => void): PeriodicTask {
+    return new PeriodicTask({
+      intervalMs: this.options.reauthenticateIntervalMs ?? 15_000,
+      run: () => request.authenticateAgain?.(),
+      onError: (error) => {
+        // A token issuer that is temporarily unreachable (503) does not revoke the credential.
+        if (error instanceof Problem && error.status < 500) {
+          onRevoked()
+        }
+      },
+    })
+  }
+}

@@ -1,0 +1,14 @@
+import type { FastifyReply } from 'fastify'
+import type { CloudEvent, Page } from '#feed'
+
+export interface EventsPage {
+  readonly events: readonly CloudEvent[]
+  /** Continue reading after this cursor. */
+  readonly cursor: string
+}
+
+/** Sends an `EventsPage`. The events are already serialized, and parsing them only to serialize them again would double the work. */
+export const sendEventsPage = (reply: FastifyReply, { events, place }: Page): void => {
+  const body = `{"events":[${events.join(',')}],"cursor":${JSON.stringify(place.cursor)}}`
+  void reply.header('Content-Type', 'application/json; charset=utf-8').send(body)
+}

@@ -1,0 +1,31 @@
+import { Injectable, type OnModuleInit } from '@nestjs/common'
+import { gauge } from '#platform'
+import { labeledGauge } from '../common/labeled-gauge.js'
+import { ConsumerService } from './consumer.service.js'
+import { EventStreamSender } from './event-stream-sender.js'
+
+@Injectable()
+export class FeedMetrics implements OnModuleInit {
+  constructor(
+    private readonly streams: EventStreamSender,
+    private readonly consumers: ConsumerService,
+  ) {}
+
+  onModuleInit(): void {
+    gauge('room_ledger_feed_streams', 'Open event streams', () => this.streams.openCount)
+    gauge(
+      'room_ledger_feed_streams_behind',
+      'Open event streams whose client has not read everything that was sent',
+      () => this.streams.backloggedCount,
+    )
+    labeledGauge(
+      'room_ledger_consumer_lag',
+      'Events that a named consumer has not acknowledged, counted up to 10,000. Absent while the store is unavailable',
+      'consumer',
+      async () => {
+        const consumers = await this.consumers.listAllWithLag()
+        return consumers.map(({ registration, waiting }) => [registration.name, waiting?.count])
+      },
+    )
+  }
+}

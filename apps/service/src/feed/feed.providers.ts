@@ -1,0 +1,42 @@
+import type { Provider } from '@nestjs/common'
+import { checkpointStream } from '#audit'
+import { createConsumers, createFeed, type Consumers, type Feed } from '#feed'
+import { LOGGER, type Logger } from '#platform'
+import type { EventStore } from '#store'
+import { CacheRegistry } from '../infrastructure/cache-registry.js'
+import { Clock } from '../infrastructure/clock.js'
+import { PublicUrl } from '../infrastructure/public-url.js'
+import { EVENT_STORE } from '../infrastructure/tokens.js'
+import { EventStreamSender } from './event-stream-sender.js'
+import { FEED, FEED_CONSUMERS } from './tokens.js'
+
+export const feedProviders: Provider[] = [
+  {
+    provide: FEED,
+    inject: [EVENT_STORE, PublicUrl, CacheRegistry, LOGGER],
+    useFactory: (store: EventStore, publicUrl: PublicUrl, caches: CacheRegistry, logger: Logger): Feed => {
+      const feedLogger = logger.child({ context: 'feed' })
+      const feed = createFeed({
+        store,
+        marks: checkpointStream,
+        address: () => publicUrl.value,
+        log: (message) => feedLogger.error(message),
+      })
+      caches.register(feed.forget)
+      return feed
+    },
+  },
+  {
+    provide: FEED_CONSUMERS,
+    inject: [EVENT_STORE, FEED, Clock],
+    useFactory: (store: EventStore, feed: Feed, clock: Clock): Consumers => createConsumers({ store, locate: feed.locate, now: clock.now }),
+  },
+  {
+    provide: EventStreamSender,
+    inject: [LOGGER],
+    useFactory: (logger: Logger): EventStreamSender => {
+      const feedLogger = logger.child({ context: 'feed' })
+      return new EventStreamSender({ onError: (err) => feedLogger.error({ err }, 'An event stream failed and was closed') })
+    },
+  },
+]

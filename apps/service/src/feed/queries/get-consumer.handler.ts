@@ -1,0 +1,28 @@
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { isRefusal } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ConsumerService } from '../consumer.service.js'
+import { presentConsumer, type PresentedConsumer } from '../present-consumer.js'
+
+export class GetConsumerQuery extends Query<PresentedConsumer | ApiRefusal> {
+  constructor(
+    readonly name: string,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(GetConsumerQuery)
+export class GetConsumerHandler implements IQueryHandler<GetConsumerQuery> {
+  constructor(private readonly consumers: ConsumerService) {}
+
+  async execute({ name, requester }: GetConsumerQuery): Promise<PresentedConsumer | ApiRefusal> {
+    const consumer = await this.consumers.findAccessible(name, requester)
+    if (isRefusal(consumer)) {
+      return consumer
+    }
+    return presentConsumer(await this.consumers.withLag(consumer))
+  }
+}

@@ -1,0 +1,30 @@
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { isRefusal, type Page } from '#ledger'
+import type { Requester } from '#platform'
+import type { ShortListDto } from '../../common/dto/short-list.js'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { ConsumerService } from '../consumer.service.js'
+import { presentConsumer, type PresentedConsumer } from '../present-consumer.js'
+
+export class ListConsumersQuery extends Query<Page<PresentedConsumer> | ApiRefusal> {
+  constructor(
+    readonly params: ShortListDto,
+    readonly requester: Requester,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(ListConsumersQuery)
+export class ListConsumersHandler implements IQueryHandler<ListConsumersQuery> {
+  constructor(private readonly consumers: ConsumerService) {}
+
+  async execute({ params, requester }: ListConsumersQuery): Promise<Page<PresentedConsumer> | ApiRefusal> {
+    const page = await this.consumers.listAccessible(params, requester)
+    if (isRefusal(page)) {
+      return page
+    }
+    const consumers = await this.consumers.withLagForEach(page.items)
+    return { items: consumers.map(presentConsumer), nextCursor: page.nextCursor }
+  }
+}

@@ -1,0 +1,53 @@
+import { Module, type Provider } from '@nestjs/common'
+import { TerminusModule } from '@nestjs/terminus'
+import { HEALTH_CHECKS, HealthController, MetricsController, type HealthCheck } from '#platform'
+import { AuditHealthCheck } from '../audit/audit.health.js'
+import { AuditModule } from '../audit/audit.module.js'
+import { CallbacksHealthCheck } from '../callbacks/callbacks.health.js'
+import { CallbacksModule } from '../callbacks/callbacks.module.js'
+import { ForwardsHealthCheck, WebhooksHealthCheck } from '../deliveries/deliveries.health.js'
+import { DeliveriesModule } from '../deliveries/deliveries.module.js'
+import { DriftHealthCheck } from '../reconciliation/drift.health.js'
+import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
+import { ProjectionWatchdog } from './projection-watchdog.js'
+import { ProjectionsHealthCheck } from './projections.health.js'
+import { ReadModelMetrics } from './read-model.metrics.js'
+import { RoomIndexHealthCheck } from './room-index.health.js'
+import { StoreHealthCheck } from './store.health.js'
+import { VendorHealthCheck } from './vendor.health.js'
+import { VendorMetrics } from './vendor.metrics.js'
+
+/** The checks behind `/health/ready`. That endpoint is public, so no check may name a webhook, forward target, file, or host. */
+const healthChecksProvider: Provider<HealthCheck[]> = {
+  provide: HEALTH_CHECKS,
+  inject: [
+    StoreHealthCheck,
+    ProjectionsHealthCheck,
+    RoomIndexHealthCheck,
+    VendorHealthCheck,
+    AuditHealthCheck,
+    DriftHealthCheck,
+    WebhooksHealthCheck,
+    ForwardsHealthCheck,
+    CallbacksHealthCheck,
+  ],
+  useFactory: (...checks: HealthCheck[]) => checks.filter((check) => !(check instanceof ForwardsHealthCheck) || check.isEnabled),
+}
+
+/** Serves `/health/live`, `/health/ready`, and `/metrics`. Feature modules provide their own checks and declare their own metrics. */
+@Module({
+  imports: [TerminusModule.forRoot({ logger: false }), AuditModule, CallbacksModule, DeliveriesModule, ReconciliationModule],
+  controllers: [HealthController, MetricsController],
+  providers: [
+    healthChecksProvider,
+    StoreHealthCheck,
+    ProjectionsHealthCheck,
+    RoomIndexHealthCheck,
+    VendorHealthCheck,
+    ReadModelMetrics,
+    VendorMetrics,
+    ProjectionWatchdog,
+  ],
+  exports: [StoreHealthCheck, VendorHealthCheck, ProjectionWatchdog],
+})
+export class HealthModule {}

@@ -1,0 +1,75 @@
+import { Inject, Injectable } from '@nestjs/common'
+import { backoffDelay, PeriodicTask } from '#async'
+import { LOGGER, type Logger } from '#platform'
+import type { Projections, ProjectionStatus } from '#store/projections'
+import { PROJECTIONS } from '../infrastructure/tokens.js'
+
+const checkIntervalMs = 1_000
+const restartBackoff = { initialMs: 1_000, maxMs: 300_000 }
+/** A stopped projection is left alone for this long, because a rebuild or another release's deployment stops it briefly. */
+const stoppedGracePeriodMs = 5_000
+
+interface Outage {
+  readonly restarts: number
+  /** A `performance.now()` time. */
+  readonly nextRestartAt: number
+}
+
+/**
+ * Restarts projections that are faulted or stopped, with backoff. EventStoreDB allows a handler 250 ms, so a briefly overloaded server
+ * faults a healthy projection and never restarts it. Administrators also stop projections that they do not recognize. A restarted
+ * projection continues from its checkpoint, so no entry is missed or emitted twice.
+ */
+@Injectable()
+export class ProjectionWatchdog {
+  private readonly outages = new Map<string, Outage>()
+  private readonly task = new PeriodicTask({
+    intervalMs: checkIntervalMs,
+    run: () => this.checkProjections(),
+    onError: (err) => this.logger.warn({ context: 'projections', err }, 'Could not check the projections'),
+  })
+
+  constructor(
+    @Inject(PROJECTIONS) private readonly projections: Projections,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
+
+  start(): void {
+    this.task.start()
+  }
+
+  stop(): Promise<void> {
+    return this.task.stop()
+  }
+
+  private async checkProjections(): Promise<void> {
+    // `areRunning` is much cheaper than `status`, which also measures the lag.
+    if (this.outages.size === 0 && (await this.projections.areRunning())) {
+      return
+    }
+    for (const projection of await this.projections.status()) {
+      if (projection.status !== 'Running') {
+        await this.restartIfDue(projection)
+      } else if (projection.caughtUp) {
+        this.outages.delete(projection.name)
+      }
+    }
+  }
+
+  private async restartIfDue({ name, status, stateReason }: ProjectionStatus): Promise<void> {
+    const firstRestartAt = status === 'Faulted' ? 0 : performance.now() + stoppedGracePeriodMs
+    const outage = this.outages.get(name) ?? { restarts: 0, nextRestartAt: firstRestartAt }
+    this.outages.set(name, outage)
+    if (performance.now() < outage.nextRestartAt) {
+      return
+    }
+    this.logger.error(
+      { context: 'projections', projection: name, reason: stateReason },
+      `Restarting projection ${name}, which is ${status.toLowerCase()}`,
+    )
+    await this.projections.enable(name)
+    // The delay grows only after the server has accepted a restart, not when it rejects one during a leader election.
+    const restarts = outage.restarts + 1
+    this.outages.set(name, { restarts, nextRestartAt: performance.now() + backoffDelay(restarts, restartBackoff) })
+  }
+}

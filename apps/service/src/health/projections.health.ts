@@ -1,0 +1,53 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { Inject, Injectable } from '@nestjs/common'
+import type { HealthCheck, HealthResult } from '#platform'
+import { StoreUnavailable } from '#store'
+import type { Projections, ProjectionStatus } from '#store/projections'
+import { lagOf } from '../common/lag.js'
+import { singleFlight } from '../common/single-flight.js'
+import { PROJECTIONS } from '../infrastructure/tokens.js'
+
+const statusTimeoutMs = 2_000
+/** `ProjectionWatchdog` restarts a stopped projection within this time. */
+const gracePeriodMs = 10_000
+
+/**
+ * Fails once a projection has been faulted or stopped for 10 s. All instances share the server's projections, so a brief fault must not
+ * take them all out of service. A server that does not report on its projections, as during a leader election, does not fail this check.
+ * `StoreHealthCheck` covers that case.
+ */
+@Injectable()
+export class ProjectionsHealthCheck implements HealthCheck {
+  readonly name = 'projections'
+  private readonly loadStatuses = singleFlight(() => this.projections.status())
+  private downSince: number | undefined
+
+  constructor(@Inject(PROJECTIONS) private readonly projections: Projections) {}
+
+  async check(): Promise<HealthResult> {
+    const statuses = await this.tryLoadStatuses()
+    if (!statuses) {
+      return { ok: true, detail: { state: 'unknown', reason: 'the store does not answer at the moment' } }
+    }
+    const areAllRunning = statuses.every(({ status }) => status === 'Running')
+    this.downSince = areAllRunning ? undefined : (this.downSince ?? performance.now())
+    const isDownTooLong = this.downSince !== undefined && performance.now() - this.downSince > gracePeriodMs
+    const entries = statuses.map(({ name, status, stateReason, ...progress }) => [
+      name,
+      { status, stateReason, caughtUp: progress.caughtUp, lag: lagOf(progress) },
+    ])
+    return { ok: !isDownTooLong, detail: Object.fromEntries(entries) }
+  }
+
+  /** Returns undefined if the store is unavailable or does not respond in time. */
+  private async tryLoadStatuses(): Promise<readonly ProjectionStatus[] | undefined> {
+    try {
+      return await Promise.race([this.loadStatuses(), delay(statusTimeoutMs, undefined, { ref: false })])
+    } catch (error) {
+      if (error instanceof StoreUnavailable) {
+        return undefined
+      }
+      throw error
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
+import type { Directory } from '#index'
+import { gauge } from '#platform'
+import type { EventStore } from '#store'
+import type { Projections, ProjectionStatus } from '#store/projections'
+import { labeledGauge } from '../common/labeled-gauge.js'
+import { lagBehindLog, lagOf } from '../common/lag.js'
+import { singleFlight } from '../common/single-flight.js'
+import { EVENT_STORE, PROJECTIONS, ROOM_INDEX } from '../infrastructure/tokens.js'
+
+/** Gauges for the progress of the projections and the room index. Their values are read on each scrape. */
+@Injectable()
+export class ReadModelMetrics implements OnModuleInit {
+  private readonly loadStatuses = singleFlight(() => this.projections.status())
+
+  constructor(
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(PROJECTIONS) private readonly projections: Projections,
+  ) {}
+
+  onModuleInit(): void {
+    this.projectionGauge('room_ledger_projection_lag', 'Events that a projection has not processed yet', lagOf)
+    this.projectionGauge('room_ledger_projection_running', '1 if the projection is running, 0 if it is faulted or stopped', ({ status }) =>
+      status === 'Running' ? 1 : 0,
+    )
+    this.projectionGauge(
+      'room_ledger_projection_progress_ratio',
+      'The fraction of the log that a projection has processed, from 0 to 1. It shows the progress of a rebuild',
+      (projection) => 1 - lagOf(projection) / (Number(projection.head) + 1),
+    )
+
+    const unit = this.store.engine === 'eventstoredb' ? 'bytes of the log' : 'events'
+    gauge(
+      'room_ledger_directory_lag',
+      `How far the room index is behind the end of the log, in ${unit}. Absent while the store is unavailable`,
+      async () => {
+        const head = await this.store.head()
+        return lagBehindLog(this.roomIndex.status().position, head)
+      },
+    )
+  }
+
+  private projectionGauge(name: string, help: string, readValue: (projection: ProjectionStatus) => number): void {
+    labeledGauge(name, `${help}. Absent while the store is unavailable`, 'projection', async () =>
+      (await this.loadStatuses()).map((projection) => [projection.name, readValue(projection)]),
+    )
+  }
+}

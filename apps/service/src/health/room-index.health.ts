@@ -1,0 +1,17 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { Directory } from '#index'
+import type { HealthCheck, HealthResult } from '#platform'
+import { ROOM_INDEX } from '../infrastructure/tokens.js'
+
+/** Reports the progress of the room index. An index that is behind does not make the service unready, because lists report their lag. */
+@Injectable()
+export class RoomIndexHealthCheck implements HealthCheck {
+  readonly name = 'directory'
+
+  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: Directory) {}
+
+  async check(): Promise<HealthResult> {
+    const { caughtUp, position } = this.roomIndex.status()
+    return { ok: true, detail: { caughtUp, position: String(position) } }
+  }
+}

@@ -1,0 +1,26 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { LiveEngine } from '#live-engine'
+import type { HealthCheck, HealthResult } from '#platform'
+import { memoizeFor } from '../common/single-flight.js'
+import { LIVE_ENGINE } from '../infrastructure/tokens.js'
+
+/** Frequent health checks must not cause frequent vendor calls. */
+const probeTtlMs = 2_000
+
+/** Reports whether the vendor is reachable, by reading a room that does not exist. "No such room" is a healthy response. */
+@Injectable()
+export class VendorHealthCheck implements HealthCheck {
+  readonly name = 'vendor'
+  readonly informational = true
+  private readonly probe = memoizeFor(probeTtlMs, () => this.liveEngine.inBackground().getRoomInfo({ roomId: 'room-ledger-health' }))
+
+  constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
+
+  async check(): Promise<HealthResult> {
+    const { outcome } = await this.probe()
+    const { breaker, configurationFault } = this.liveEngine.status()
+    // The vendor's error message is left out, because the readiness endpoint is public.
+    const fault = configurationFault && { errorCode: configurationFault.errorCode, at: configurationFault.at }
+    return { ok: outcome === 'ok' || outcome === 'refused', detail: { outcome, breaker, ...(fault && { configurationFault: fault }) } }
+  }
+}

@@ -1,0 +1,98 @@
+import { Module, type DynamicModule, type Provider } from '@nestjs/common'
+import { KeyedMutex } from '#async'
+import { LOGGER, type ApiKeys, type Logger, type Settings } from '#platform'
+import { projectionDefinitions, type Projections } from '#store/projections'
+import { DownloadSender } from '../common/streaming/download-sender.js'
+import { CacheRegistry } from './cache-registry.js'
+import { Clock } from './clock.js'
+import { liveEngineProvider } from './live-engine.provider.js'
+import { PublicUrl } from './public-url.js'
+import { ReadConsistencyService } from './read-consistency.service.js'
+import type { Resources } from './resources.js'
+import { roomLedgerProvider } from './room-ledger.provider.js'
+import { ShutdownSignal } from './shutdown-signal.js'
+import {
+  API_KEYS,
+  AUDIT_LOG,
+  EVENT_STORE,
+  PROJECTIONS,
+  RESOURCES,
+  ROOM_INDEX,
+  ROOM_MUTEX,
+  SETTINGS,
+  SIGNING_KEY,
+  TRACING,
+} from './tokens.js'
+
+/** What exists before Nest starts. */
+export interface InfrastructureOptions {
+  readonly settings: Settings
+  readonly logger: Logger
+  readonly apiKeys: ApiKeys | undefined
+  readonly resources: Resources
+}
+
+const sharedProviders: Provider[] = [
+  { provide: EVENT_STORE, inject: [RESOURCES], useFactory: ({ store }: Resources) => store },
+  { provide: ROOM_INDEX, inject: [RESOURCES], useFactory: ({ roomIndex }: Resources) => roomIndex },
+  { provide: AUDIT_LOG, inject: [RESOURCES], useFactory: ({ auditLog }: Resources) => auditLog },
+  { provide: SIGNING_KEY, inject: [RESOURCES], useFactory: ({ signingKey }: Resources) => signingKey },
+  {
+    provide: PROJECTIONS,
+    inject: [RESOURCES, CacheRegistry],
+    useFactory: ({ store, projections }: Resources, caches: CacheRegistry): Projections => {
+      // On SQLite, the projections run in this process and cache their entries. EventStoreDB's projections only ever see the original
+      // events, so rebuilding them would not remove anything.
+      if (!store.findRewritten) {
+        for (const { name } of projectionDefinitions) {
+          caches.register(() => void projections.rebuild(name))
+        }
+      }
+      return projections
+    },
+  },
+  {
+    provide: TRACING,
+    inject: [SETTINGS, LOGGER],
+    useFactory: async ({ tracesEndpoint, live }: Settings, logger: Logger) => {
+      if (tracesEndpoint === undefined) {
+        return undefined
+      }
+      // OpenTelemetry is slow to load, so it is imported only when tracing is on.
+      const { createTracing } = await import('./tracing/tracing.js')
+      return createTracing(tracesEndpoint, live.baseUrl, (level, message) => logger[level](message))
+    },
+  },
+  {
+    provide: DownloadSender,
+    inject: [ShutdownSignal, LOGGER],
+    useFactory: (shutdown: ShutdownSignal, logger: Logger) =>
+      new DownloadSender({
+        shutdownSignal: shutdown.signal,
+        onError: (err) => logger.error({ context: 'http', err }, 'A download failed after its response had begun'),
+      }),
+  },
+  { provide: ROOM_MUTEX, useClass: KeyedMutex },
+  liveEngineProvider,
+  roomLedgerProvider,
+  CacheRegistry,
+  Clock,
+  PublicUrl,
+  ReadConsistencyService,
+  ShutdownSignal,
+]
+
+/** Provides the settings, the store, the vendor client, and the other services that every feature module may inject. */
+@Module({})
+export class InfrastructureModule {
+  static forRoot({ settings, logger, apiKeys, resources }: InfrastructureOptions): DynamicModule {
+    const providers: Provider[] = [
+      { provide: SETTINGS, useValue: settings },
+      { provide: LOGGER, useValue: logger },
+      { provide: API_KEYS, useValue: apiKeys },
+      { provide: RESOURCES, useValue: resources },
+      ...sharedProviders,
+    ]
+    return { module: InfrastructureModule, global: true, providers, exports: providers }
+  }
+}

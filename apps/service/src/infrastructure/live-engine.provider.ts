@@ -1,0 +1,38 @@
+import type { Provider } from '@nestjs/common'
+import { createLiveEngine, remedyForVendorCode, type LiveEngine } from '#live-engine'
+import { counter, LOGGER, type Logger, type Settings } from '#platform'
+import { LIVE_ENGINE, SETTINGS, TRACING } from './tokens.js'
+import type { Tracing } from './tracing/tracing.js'
+
+const vendorCalls = counter(
+  'room_ledger_vendor_calls_total',
+  'Calls to the vendor, including retries, by API and outcome (ok, refused, throttled, configuration, unknown)',
+  ['api', 'outcome'],
+)
+
+const unsentVendorCalls = counter(
+  'room_ledger_vendor_calls_held_total',
+  'Vendor calls that were not sent, by API and cause: busy (the queue was full) or away (the vendor was unreachable)',
+  ['api', 'cause'],
+)
+
+export const liveEngineProvider: Provider<LiveEngine> = {
+  provide: LIVE_ENGINE,
+  inject: [SETTINGS, TRACING, LOGGER],
+  useFactory: (settings: Settings, tracing: Tracing | undefined, logger: Logger) =>
+    createLiveEngine({
+      ...settings.live,
+      onAnswer: (api, outcome, durationMs) => {
+        vendorCalls.inc({ api, outcome })
+        tracing?.vendorAnswered(api, outcome, durationMs)
+      },
+      onHeld: (api, cause) => unsentVendorCalls.inc({ api, cause }),
+      onConfigurationFault: ({ command, errorCode, errorInfo }) => {
+        const remedy = remedyForVendorCode(errorCode) ?? 'run room-ledger doctor for details'
+        logger.error(
+          { context: 'vendor', api: command, errorCode, errorInfo },
+          `The vendor rejected ${command} with ${errorCode}: ${remedy}`,
+        )
+      },
+    }),
+}

@@ -1,0 +1,22 @@
+import { Inject, Injectable } from '@nestjs/common'
+import { addressHere, type Settings } from '#platform'
+import { SETTINGS } from './tokens.js'
+
+/** The URL at which clients reach the service. */
+@Injectable()
+export class PublicUrl {
+  private listeningUrl: string
+
+  constructor(@Inject(SETTINGS) private readonly settings: Settings) {
+    this.listeningUrl = addressHere(settings.host, settings.port)
+  }
+
+  /** Has no trailing slash. Read it on each use, because with `PORT=0` the port is not known until the service listens. */
+  get value(): string {
+    return this.settings.publicUrl ?? this.listeningUrl
+  }
+
+  setListeningUrl(url: string): void {
+    this.listeningUrl = url
+  }
+}

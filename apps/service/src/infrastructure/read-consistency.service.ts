@@ -1,0 +1,63 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { Directory } from '#index'
+import { createFreshness, maxWaitMs, type Freshness, type Refusal, type RoomLedger } from '#ledger'
+import type { EventStore } from '#store'
+import { lagBehindLog } from '../common/lag.js'
+import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
+
+export interface IndexLag {
+  /** Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+  readonly indexLag?: number
+}
+
+export interface RecordedUntil {
+  /** Present with `recordedSince`. Pass the value from the first page as the next poll's `recordedSince`, and no change is missed. */
+  readonly recordedUntil?: string
+}
+
+/** Gives queries read-your-writes consistency (`minPosition`), and reports when the room index is behind. */
+@Injectable()
+export class ReadConsistencyService {
+  private readonly waitForPosition: Freshness
+
+  constructor(
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+  ) {
+    this.waitForPosition = createFreshness({ store, ledger, directory: roomIndex })
+  }
+
+  /** Waits until the store contains `minPosition`. Returns a refusal if the position is invalid or is not reached in time. */
+  waitForLedger(minPosition: string | undefined): Promise<Refusal | undefined> {
+    return this.waitForPosition('ledger', minPosition)
+  }
+
+  /** Like `waitForLedger`, but for the room index. Without `minPosition`, it waits briefly for this instance's own writes. */
+  waitForIndex(minPosition: string | undefined): Promise<Refusal | undefined> {
+    return this.waitForPosition('directory', minPosition)
+  }
+
+  /** Returns the `indexLag` field of a list response. It queries the store only if the index is known to be behind. */
+  async indexLag(): Promise<IndexLag> {
+    const { position, caughtUp } = this.roomIndex.status()
+    if (caughtUp && position >= this.ledger.newest()) {
+      return {}
+    }
+    const head = await this.store.head()
+    const indexLag = lagBehindLog(this.roomIndex.status().position, head)
+    return indexLag > 0 ? { indexLag } : {}
+  }
+
+  /** Returns the `recordedUntil` field of a list response. Call it before reading the list, so that the next poll finds any later change. */
+  async recordedUntil(recordedSince: string | undefined): Promise<RecordedUntil | Refusal> {
+    if (recordedSince === undefined) {
+      return {}
+    }
+    // If the index were behind, the next poll would skip the events that it has not processed yet.
+    if (!(await this.roomIndex.catchUp(maxWaitMs))) {
+      return { refused: 'not-caught-up' }
+    }
+    return { recordedUntil: this.roomIndex.recordedUntil() ?? recordedSince }
+  }
+}

@@ -1,0 +1,51 @@
+import type { AuditLog } from '#audit'
+import type { Directory } from '#index'
+import { moveDerivedFiles, removeDerivedFile } from '#index/derived'
+import { namingStoreIfUnavailable, openLedger } from '#ledger/open'
+import type { Logger } from '#platform/logging'
+import type { Settings } from '#platform/settings'
+import type { EventStore } from '#store'
+import type { Projections } from '#store/projections'
+import { startReadSide } from './read-side/start-read-side.js'
+import { openSigningKey, type SigningKey } from './signing-key.js'
+
+/**
+ * The store and the files that depend on it. They are opened before Nest starts, so that the read-side thread can start up while the main
+ * thread loads the framework. This file must therefore not import Nest.
+ */
+export interface Resources {
+  readonly store: EventStore
+  readonly projections: Projections
+  readonly roomIndex: Directory
+  readonly auditLog: AuditLog
+  readonly signingKey: SigningKey
+  /** Closes the readers first and the store last. */
+  close(): Promise<void>
+}
+
+/** @param whileWaiting Work for the main thread while the read-side thread starts. */
+export const openResources = async (settings: Settings, logger: Logger, whileWaiting: () => Promise<unknown>): Promise<Resources> => {
+  const { dataDir, eventStore } = settings
+  const log = (level: 'debug' | 'info' | 'warn' | 'error', message: string): void => logger[level](message)
+  // This goes to stderr, like other startup failures, so that it is visible at any log level.
+  const reportWaiting = (message: string): void => void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for it\n`)
+  const { store, projections: openProjections } = await openLedger(settings, log, reportWaiting)
+  try {
+    const signingKey = await openSigningKey(settings, store, log)
+    // Earlier releases kept these files directly in DATA_DIR.
+    moveDerivedFiles(dataDir, ['directory', 'audit'])
+    removeDerivedFile(dataDir, 'projections')
+    const [readSide] = await Promise.all([startReadSide({ eventStore, dataDir }, store, log), whileWaiting()])
+    const { directory: roomIndex, auditLog } = readSide
+    const projections = openProjections(({ level, projection, message }) => log(level, `projection ${projection}: ${message}`))
+    const close = async (): Promise<void> => {
+      await Promise.all([projections.stop(), roomIndex.stop(), auditLog.stop()])
+      await readSide.stop()
+      await store.close()
+    }
+    return { store, projections, roomIndex, auditLog, signingKey, close }
+  } catch (error) {
+    await store.close()
+    throw namingStoreIfUnavailable(error)
+  }
+}

@@ -1,0 +1,34 @@
+import type { Provider } from '@nestjs/common'
+import type { Directory } from '#index'
+import { createRoomLedger, type OnConfirmed, type RoomLedger } from '#ledger'
+import { histogram, LOGGER, type Logger, type Settings } from '#platform'
+import type { EventStore } from '#store'
+import { Clock } from './clock.js'
+import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from './tokens.js'
+
+const confirmationTime = histogram(
+  'room_ledger_confirmation_seconds',
+  'Time from the request of an operation until a fact confirmed it, by kind and by source of the fact (callback, reconciliation)',
+  ['kind', 'source'],
+  [0.1, 0.3, 1, 3, 10, 30, 60, 300],
+)
+
+const measureConfirmation: OnConfirmed = ({ kind, requestedAt }, { source, recordedAt }) =>
+  confirmationTime.observe({ kind, source }, Math.max(0, Date.parse(recordedAt) - Date.parse(requestedAt)) / 1000)
+
+export const roomLedgerProvider: Provider<RoomLedger> = {
+  provide: ROOM_LEDGER,
+  inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, Clock, LOGGER],
+  useFactory: (settings: Settings, store: EventStore, roomIndex: Directory, clock: Clock, logger: Logger) =>
+    createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
+      // An erasure gives the index a new file ID, which invalidates the cached rooms. They therefore need no entry in `CacheRegistry`.
+      cacheEpoch: roomIndex.fileId,
+      loadSnapshot: roomIndex.storedRoom,
+      onSnapshotMismatch: roomIndex.repairRoom,
+      onTruncated: (stream, revision) =>
+        logger.error(
+          { context: 'ledger', stream, revision },
+          `The events of ${stream} before revision ${revision} are gone. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,
+        ),
+    }),
+}

@@ -1,0 +1,38 @@
+// Injection tokens for the library objects that `InfrastructureModule` provides. The libraries do not know Nest, so these objects have
+// interfaces but no classes. Inject one with `@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger`.
+
+/** `Settings`: the validated environment variables. */
+export const SETTINGS = Symbol('SETTINGS')
+
+/** `ApiKeys`, or undefined if `API_KEYS_FILE` is not set. */
+export const API_KEYS = Symbol('API_KEYS')
+
+/** `EventStore`: SQLite or EventStoreDB. */
+export const EVENT_STORE = Symbol('EVENT_STORE')
+
+/** `Projections`: `room-history` and `owner-trail`. */
+export const PROJECTIONS = Symbol('PROJECTIONS')
+
+/** `RoomLedger`: loads rooms and appends to their streams. */
+export const ROOM_LEDGER = Symbol('ROOM_LEDGER')
+
+/** `KeyedMutex`: allows one vendor call per room at a time. */
+export const ROOM_MUTEX = Symbol('ROOM_MUTEX')
+
+/** `Directory`: the room index, which is the read model behind lists and searches. */
+export const ROOM_INDEX = Symbol('ROOM_INDEX')
+
+/** `AuditLog`: the Merkle tree over all recorded events. */
+export const AUDIT_LOG = Symbol('AUDIT_LOG')
+
+/** `SigningKey`: signs checkpoints. */
+export const SIGNING_KEY = Symbol('SIGNING_KEY')
+
+/** `LiveEngine`: the client for the vendor's REST API. */
+export const LIVE_ENGINE = Symbol('LIVE_ENGINE')
+
+/** `Tracing`, or undefined if tracing is off. */
+export const TRACING = Symbol('TRACING')
+
+/** `Resources`: everything that is opened before Nest starts. Only `LifecycleService` needs the whole set. */
+export const RESOURCES = Symbol('RESOURCES')

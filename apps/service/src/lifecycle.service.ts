@@ -1,0 +1,122 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { Auditor } from '#audit'
+import type { Feed } from '#feed'
+import type { Retention, Settlement } from '#ledger'
+import type { LiveEngine } from '#live-engine'
+import { inTime, LOGGER, type Logger } from '#platform'
+import { CHECKPOINT_SIGNER } from './audit/tokens.js'
+import { ArrivalLog } from './callbacks/arrival-log.js'
+import { BeforeHookService } from './callbacks/before-hook.service.js'
+import { DeliveriesService } from './deliveries/deliveries.service.js'
+import { ErasureSync } from './erasure/erasure-sync.service.js'
+import { ErasureService } from './erasure/erasure.service.js'
+import { RETENTION } from './erasure/tokens.js'
+import { FEED } from './feed/tokens.js'
+import { ProjectionWatchdog } from './health/projection-watchdog.js'
+import { PublicUrl } from './infrastructure/public-url.js'
+import type { Resources } from './infrastructure/resources.js'
+import { ShutdownSignal } from './infrastructure/shutdown-signal.js'
+import { LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
+import type { Tracing } from './infrastructure/tracing/tracing.js'
+import { RECONCILER } from './reconciliation/tokens.js'
+
+export interface HttpServer {
+  /** Registers the routes, starts listening, and returns the URL. */
+  listen(): Promise<string>
+  /** Stops accepting connections and waits for the requests in flight. Connections still open after `timeoutMs` are destroyed. */
+  close(timeoutMs: number): Promise<void>
+}
+
+// The service promises to exit within 10 s of SIGTERM. These two timeouts leave time for the final checkpoint.
+/** Vendor calls and deliveries still pending after this time are abandoned. They are resolved or retried after the next start. */
+const outboundTimeoutMs = 5_000
+const requestsTimeoutMs = 7_000
+
+/** The order of startup and shutdown. It is kept in one place, instead of in module hooks, because the order matters. */
+@Injectable()
+export class LifecycleService {
+  constructor(
+    @Inject(RESOURCES) private readonly resources: Resources,
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(TRACING) private readonly tracing: Tracing | undefined,
+    @Inject(RECONCILER) private readonly reconciler: Settlement,
+    @Inject(RETENTION) private readonly retention: Retention,
+    @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: Auditor,
+    @Inject(FEED) private readonly feed: Feed,
+    @Inject(LOGGER) private readonly logger: Logger,
+    private readonly erasureService: ErasureService,
+    private readonly erasureSync: ErasureSync,
+    private readonly deliveries: DeliveriesService,
+    private readonly beforeHooks: BeforeHookService,
+    private readonly arrivalLog: ArrivalLog,
+    private readonly projectionWatchdog: ProjectionWatchdog,
+    private readonly publicUrl: PublicUrl,
+    private readonly shutdownSignal: ShutdownSignal,
+  ) {}
+
+  /** Starts the service and returns its URL. If a step fails, it closes all resources and rethrows the error. */
+  async start(http: HttpServer): Promise<string> {
+    const { store, projections, roomIndex, auditLog } = this.resources
+    try {
+      // 1. Start the projections and the read models. They catch up in the background.
+      await Promise.all([projections.start(), roomIndex.start(), auditLog.start()])
+
+      // 2. Finish interrupted erasures, so that no response can contain erased data.
+      await this.erasureService.resume()
+
+      // 3. Register the forward targets, so that they receive the very first callback.
+      await this.deliveries.registerForwardTargets()
+
+      // 4. Accept requests.
+      const url = await http.listen()
+      this.publicUrl.setListeningUrl(url)
+
+      // 5. Start the background jobs.
+      this.arrivalLog.start()
+      this.reconciler.start()
+      this.retention.start()
+      this.projectionWatchdog.start()
+      this.checkpointSigner.start()
+      this.deliveries.start()
+
+      this.logger.info({ url, store: store.engine }, `listening on ${url}, store ${store.engine}`)
+      return url
+    } catch (error) {
+      this.shutdownSignal.abort()
+      this.erasureSync.stop()
+      // Closing often fails for the same reason. The first error is the one that names the remedy.
+      await this.closeResources().catch(() => undefined)
+      throw error
+    }
+  }
+
+  async stop(http: HttpServer): Promise<void> {
+    // 1. Finish the requests in flight while the background jobs wind down.
+    await Promise.all([http.close(requestsTimeoutMs), this.stopBackgroundWork()])
+
+    // 2. Store the before-hooks that have had their response but are not on disk yet.
+    await this.beforeHooks.close()
+
+    // 3. Sign a final checkpoint, now that nothing else is written.
+    await this.checkpointSigner.stop()
+
+    // 4. Close the vendor client, the read models, and the store.
+    await this.closeResources()
+  }
+
+  /** Also ends streams and long polls, so that they do not keep the HTTP server open. */
+  private async stopBackgroundWork(): Promise<void> {
+    this.shutdownSignal.abort()
+    this.erasureSync.stop()
+    this.arrivalLog.stop()
+    // Deliveries save their progress when they stop. An unavailable store must not keep the service from exiting.
+    const deliveriesStopped = inTime(outboundTimeoutMs, () => this.deliveries.stop()).catch(() => undefined)
+    this.feed.stop()
+    setTimeout(() => this.liveEngine.cutOff(), outboundTimeoutMs).unref()
+    await Promise.all([this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), deliveriesStopped])
+  }
+
+  private async closeResources(): Promise<void> {
+    await Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()])
+  }
+}

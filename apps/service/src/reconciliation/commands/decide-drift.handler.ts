@@ -1,0 +1,32 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, QueryBus, type ICommandHandler } from '@nestjs/cqrs'
+import type { DriftDecision, Settlement } from '#ledger'
+import type { Requester } from '#platform'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { GetDriftQuery, type DriftReport } from '../queries/get-drift.handler.js'
+import { RECONCILER } from '../tokens.js'
+
+export class DecideDriftCommand extends Command<DriftReport | ApiRefusal> {
+  constructor(
+    readonly decision: DriftDecision,
+    readonly holdSince: string | undefined,
+    readonly requestedBy: Requester,
+  ) {
+    super()
+  }
+}
+
+/** Records an administrator's decision about the rooms that are missing at the vendor. */
+@CommandHandler(DecideDriftCommand)
+export class DecideDriftHandler implements ICommandHandler<DecideDriftCommand> {
+  constructor(
+    @Inject(RECONCILER) private readonly reconciler: Settlement,
+    private readonly queryBus: QueryBus,
+  ) {}
+
+  async execute({ decision, holdSince, requestedBy }: DecideDriftCommand): Promise<DriftReport | ApiRefusal> {
+    const isRecorded = await this.reconciler.driftHold.decide(decision, requestedBy, holdSince)
+    const report = await this.queryBus.execute(new GetDriftQuery())
+    return isRecorded ? report : { refused: 'drift-not-held', state: report.state, decision }
+  }
+}

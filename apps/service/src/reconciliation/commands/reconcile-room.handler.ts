@@ -1,0 +1,51 @@
+import { Inject } from '@nestjs/common'
+import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import type { KeyedMutex } from '#async'
+import { reconcile, type RoomLedger } from '#ledger'
+import type { LiveEngine } from '#live-engine'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
+import { Clock } from '../../infrastructure/clock.js'
+import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX } from '../../infrastructure/tokens.js'
+
+/** The room after a reconciliation check, with the result of that check. */
+export type ReconciledRoom = PresentedRoom & { readonly reconciliation: Reconciliation }
+
+interface Reconciliation {
+  readonly outcome: 'adopted' | 'changed' | 'unchanged'
+  /** Whether the room exists at the vendor. */
+  readonly exists: boolean
+  /** The facts that the check recorded. */
+  readonly facts: readonly Readonly<Record<'eventId' | 'type' | 'occurredAt', string>>[]
+}
+
+export class ReconcileRoomCommand extends Command<ReconciledRoom | ApiRefusal> {
+  constructor(readonly roomId: string) {
+    super()
+  }
+}
+
+/** Reads a room from the vendor and records any change that no callback reported. It adopts a room that the ledger does not know. */
+@CommandHandler(ReconcileRoomCommand)
+export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomCommand> {
+  constructor(
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    @Inject(ROOM_MUTEX) private readonly roomMutex: KeyedMutex,
+    private readonly clock: Clock,
+  ) {}
+
+  async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiRefusal> {
+    const result = await reconcile({ live: this.liveEngine, ledger: this.ledger, roomMutex: this.roomMutex, now: this.clock.now }, roomId)
+    if (result.outcome !== 'looked') {
+      return { refused: 'by-vendor', failure: result.failure }
+    }
+    const room = presentRoom(roomId, result.state)
+    if (!room) {
+      return { refused: 'room-unknown-everywhere', roomId }
+    }
+    const facts = result.found.map(({ id, type, metadata: { occurredAt } }) => ({ eventId: id, type, occurredAt }))
+    const change = facts.length > 0 ? 'changed' : 'unchanged'
+    return { ...room, reconciliation: { outcome: result.adopted ? 'adopted' : change, exists: result.exists, facts } }
+  }
+}

@@ -1,0 +1,36 @@
+import { Body, Controller, Get, HttpCode, Post } from '@nestjs/common'
+import { CommandBus, QueryBus } from '@nestjs/cqrs'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import { CurrentRequester, RequireScopes, type Requester } from '#platform'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { DecideDriftCommand } from './commands/decide-drift.handler.js'
+import { DecideDriftDto } from './dto/decide-drift.dto.js'
+import { GetDriftQuery, type DriftReport } from './queries/get-drift.handler.js'
+
+/** When many rooms are missing at the vendor, the drift scan goes on hold until an administrator confirms that they are gone. */
+@ApiTags('operating')
+@RequireScopes('admin')
+@Controller('v1/drift')
+export class DriftController {
+  constructor(
+    private readonly commandBus: CommandBus,
+    private readonly queryBus: QueryBus,
+  ) {}
+
+  @Get()
+  @ApiOperation({
+    summary: 'Check whether the drift scan is on hold',
+    description:
+      'The scan goes on hold when too many rooms are missing at the vendor. `state` is `running`, `held`, or `accepted` (an administrator has confirmed the loss, and the rooms are being recorded as gone). `hold` describes the latest hold and lists up to 5,000 missing rooms. `decision` is the decision about that hold. `remaining` counts its rooms that are not yet recorded as gone.',
+  })
+  getDrift(): Promise<DriftReport> {
+    return this.queryBus.execute(new GetDriftQuery())
+  }
+
+  @Post()
+  @HttpCode(200)
+  @ApiOperation({ summary: 'Decide whether the rooms that are missing at the vendor are gone' })
+  async decideDrift(@Body() { decision, since }: DecideDriftDto, @CurrentRequester() requester: Requester): Promise<DriftReport> {
+    return unwrapOrThrow(await this.commandBus.execute(new DecideDriftCommand(decision, since, requester)))
+  }
+}

@@ -1,0 +1,47 @@
+import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
+import type { LookResult, Settlement } from '#ledger'
+import { counter, gauge } from '#platform'
+import { RECONCILER } from './tokens.js'
+
+const driftChecks = counter(
+  'room_ledger_drift_looks_total',
+  'Rooms that the drift scan checked, by result: same, different, missing (not recorded yet), skipped, refused, unanswered',
+  ['result'],
+)
+
+const driftFacts = counter('room_ledger_drift_facts_total', 'Facts that the drift scan found and that no callback had reported, by type', [
+  'type',
+])
+
+export const countDriftCheck = (result: LookResult, factTypes: readonly string[]): void => {
+  driftChecks.inc({ result })
+  for (const type of factTypes) {
+    driftFacts.inc({ type })
+  }
+}
+
+@Injectable()
+export class DriftMetrics implements OnModuleInit {
+  constructor(@Inject(RECONCILER) private readonly reconciler: Settlement) {}
+
+  onModuleInit(): void {
+    // An alert can detect the first increase only if the series already exists.
+    driftChecks.inc({ result: 'different' }, 0)
+    gauge(
+      'room_ledger_drift_held',
+      '1 if the drift scan is on hold until an administrator decides about missing rooms (POST /v1/drift), otherwise 0. Absent while the store is unavailable',
+      async () => ((await this.reconciler.driftHold.read()).state === 'held' ? 1 : 0),
+    )
+    gauge(
+      'room_ledger_drift_round_seconds',
+      'Duration of the last drift scan over all active rooms. Absent until the first scan ends',
+      () => {
+        const durationMs = this.reconciler.lastRoundMs()
+        if (durationMs === undefined) {
+          throw new Error('The first drift scan has not finished yet.')
+        }
+        return durationMs / 1000
+      },
+    )
+  }
+}

@@ -1,0 +1,48 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Page } from '#ledger'
+import type { LiveEngine, VendorRoom } from '#live-engine'
+import { fromOpaque, toOpaque } from '#store'
+import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
+
+/** The vendor's limit (tc 1071/76888). */
+const maxPageSize = 20
+
+/** A field is null if the vendor did not report it. */
+const presentVendorRoom = ({ roomId, owner, info, createdAt, viewCount }: VendorRoom) => ({
+  roomId,
+  owner: owner ?? null,
+  info,
+  createdAt: createdAt ?? null,
+  viewCount: viewCount ?? null,
+})
+
+export type PresentedVendorRoom = ReturnType<typeof presentVendorRoom>
+
+export class ListVendorRoomsQuery extends Query<Page<PresentedVendorRoom> | ApiRefusal> {
+  constructor(
+    readonly limit: number | undefined,
+    readonly cursor: string | undefined,
+  ) {
+    super()
+  }
+}
+
+/** Returns a page of the vendor's public rooms. Its cursor is an offset into a changing list, so a room can be repeated or missed. */
+@QueryHandler(ListVendorRoomsQuery)
+export class ListVendorRoomsHandler implements IQueryHandler<ListVendorRoomsQuery> {
+  constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
+
+  async execute({ limit = maxPageSize, cursor = '' }: ListVendorRoomsQuery): Promise<Page<PresentedVendorRoom> | ApiRefusal> {
+    const next = fromOpaque(cursor)
+    if (next === undefined) {
+      return { refused: 'bad-cursor' }
+    }
+    const page = await this.liveEngine.getRoomList({ next, count: Math.min(limit, maxPageSize) })
+    if (page.outcome !== 'ok') {
+      return { refused: 'by-vendor', failure: page }
+    }
+    return { items: page.rooms.map(presentVendorRoom), nextCursor: page.next === '' ? null : toOpaque(page.next) }
+  }
+}

@@ -1,0 +1,41 @@
+import { Controller, Get, HttpCode, Post, Query, Res } from '@nestjs/common'
+import { CommandBus, QueryBus } from '@nestjs/cqrs'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { FastifyReply } from 'fastify'
+import type { Page } from '#ledger'
+import { RequireScopes } from '#platform'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { roomEtag } from '../common/etags.js'
+import { RoomIdParam } from '../common/path-parameter.js'
+import { ReconcileRoomCommand, type ReconciledRoom } from './commands/reconcile-room.handler.js'
+import { ListVendorRoomsDto } from './dto/list-vendor-rooms.dto.js'
+import { ListVendorRoomsQuery, type PresentedVendorRoom } from './queries/list-vendor-rooms.handler.js'
+
+@ApiTags('operating')
+@RequireScopes('admin')
+@Controller('v1')
+export class ReconciliationController {
+  constructor(
+    private readonly commandBus: CommandBus,
+    private readonly queryBus: QueryBus,
+  ) {}
+
+  @Get('vendor/rooms')
+  @ApiOperation({ summary: "List the vendor's public rooms", description: 'The pages come directly from the vendor. Nothing is recorded.' })
+  async listVendorRooms(@Query() { limit, cursor }: ListVendorRoomsDto): Promise<Page<PresentedVendorRoom>> {
+    return unwrapOrThrow(await this.queryBus.execute(new ListVendorRoomsQuery(limit, cursor)))
+  }
+
+  @Post('rooms/:roomId/reconcile')
+  @HttpCode(200)
+  @ApiOperation({
+    summary: 'Check a room with the vendor now',
+    description:
+      'Records any difference, and adopts the room if the ledger does not know it. Returns the room after the check. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and the new facts.',
+  })
+  async reconcileRoom(@RoomIdParam() roomId: string, @Res({ passthrough: true }) reply: FastifyReply): Promise<ReconciledRoom> {
+    const room = unwrapOrThrow(await this.commandBus.execute(new ReconcileRoomCommand(roomId)))
+    void reply.header('ETag', roomEtag(room)).header('Ledger-Position', room.position)
+    return room
+  }
+}

@@ -1,0 +1,27 @@
+import { Module } from '@nestjs/common'
+import { DecideDriftHandler } from './commands/decide-drift.handler.js'
+import { ReconcileRoomHandler } from './commands/reconcile-room.handler.js'
+import { DriftController } from './drift.controller.js'
+import { DriftHealthCheck } from './drift.health.js'
+import { DriftMetrics } from './drift.metrics.js'
+import { GetDriftHandler } from './queries/get-drift.handler.js'
+import { ListVendorRoomsHandler } from './queries/list-vendor-rooms.handler.js'
+import { ReconciliationController } from './reconciliation.controller.js'
+import { reconciliationProviders } from './reconciliation.providers.js'
+import { IMPORT_MARK, RECONCILER } from './tokens.js'
+
+/** Compares the ledger with the vendor, to resolve operations that no callback confirms and to find changes whose callback was lost. */
+@Module({
+  controllers: [ReconciliationController, DriftController],
+  providers: [
+    ...reconciliationProviders,
+    ReconcileRoomHandler,
+    DecideDriftHandler,
+    GetDriftHandler,
+    ListVendorRoomsHandler,
+    DriftHealthCheck,
+    DriftMetrics,
+  ],
+  exports: [RECONCILER, IMPORT_MARK, DriftHealthCheck],
+})
+export class ReconciliationModule {}

@@ -1,0 +1,49 @@
+import type { Provider } from '@nestjs/common'
+import type { KeyedMutex } from '#async'
+import type { Directory } from '#index'
+import { createImportMark, createSettlement, type ImportMark, type RoomLedger } from '#ledger'
+import { maxQueueMs, type LiveEngine } from '#live-engine'
+import { LOGGER, type Logger, type Settings } from '#platform'
+import type { EventStore } from '#store'
+import { Clock } from '../infrastructure/clock.js'
+import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
+import { countDriftCheck } from './drift.metrics.js'
+import { IMPORT_MARK, RECONCILER } from './tokens.js'
+
+export const reconciliationProviders: Provider[] = [
+  {
+    provide: IMPORT_MARK,
+    inject: [EVENT_STORE, Clock],
+    useFactory: (store: EventStore, clock: Clock) => createImportMark(store, clock.now),
+  },
+  {
+    provide: RECONCILER,
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, ROOM_MUTEX, LIVE_ENGINE, IMPORT_MARK, Clock, LOGGER],
+    useFactory: (
+      settings: Settings,
+      store: EventStore,
+      ledger: RoomLedger,
+      roomIndex: Directory,
+      roomMutex: KeyedMutex,
+      live: LiveEngine,
+      importMark: ImportMark,
+      clock: Clock,
+      logger: Logger,
+    ) =>
+      createSettlement({
+        store,
+        ledger,
+        directory: roomIndex,
+        roomMutex,
+        live,
+        now: clock.now,
+        isImporting: importMark.isImporting,
+        confirmationTimeoutMs: settings.confirmationTimeoutMs,
+        // A call waits for the rate limiter, and its last retry may start one timeout after the first attempt.
+        maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
+        reconcileRate: settings.reconcileRate,
+        onLook: countDriftCheck,
+        log: (level, message) => logger[level](message),
+      }),
+  },
+]

@@ -1,0 +1,26 @@
+import { Controller, Get, Param, Query } from '@nestjs/common'
+import { QueryBus } from '@nestjs/cqrs'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { OwnershipAsOf, Page } from '#ledger'
+import { RequireScopes } from '#platform'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import type { IndexLag } from '../infrastructure/read-consistency.service.js'
+import { PageAsOfDto } from './dto/page-as-of.dto.js'
+import { ListOwnershipsQuery } from './queries/list-ownerships.handler.js'
+
+@ApiTags('queries')
+@RequireScopes('rooms:read')
+@Controller('v1/accounts')
+export class AccountsController {
+  constructor(private readonly queryBus: QueryBus) {}
+
+  @Get(':account/ownerships')
+  @ApiOperation({
+    summary: 'List the rooms that an account owns or has owned',
+    description:
+      'Items are sorted by `since`, newest first. With `at`, only the rooms owned at that time are returned. With `at` or `knownAt`, items are sorted by room ID, and a page may be short or empty. Keep reading until `nextCursor` is null.',
+  })
+  async listOwnerships(@Param('account') account: string, @Query() options: PageAsOfDto): Promise<Page<OwnershipAsOf> & IndexLag> {
+    return unwrapOrThrow(await this.queryBus.execute(new ListOwnershipsQuery(account, options)))
+  }
+}

@@ -1,0 +1,68 @@
+import { createParamDecorator, type ExecutionContext } from '@nestjs/common'
+import { invalid, readEntityTags, readPreferences, type Authenticated, type Problem } from '#platform'
+import type { Requester } from '#room'
+import { parseRoomEtag } from '../common/etags.js'
+
+/** What every room command takes from its credential and request headers. */
+export interface CommandContext {
+  readonly requestedBy: Requester
+  readonly idempotencyKey: string | undefined
+  /** The room revisions that `If-Match` accepts. */
+  readonly ifMatch: readonly (number | '*')[] | undefined
+  /** How long the response may wait for the callback that confirms the operation. */
+  readonly waitMs: number
+}
+
+type RequestHeaders = Authenticated['headers']
+
+const maxWaitSeconds = 30
+
+/**
+ * Injects the `CommandContext` of the request.
+ * @throws Problem 400 for an invalid `Idempotency-Key` or `If-Match`. An invalid `Prefer` is ignored, as RFC 7240 requires.
+ */
+export const Context = createParamDecorator((_: unknown, context: ExecutionContext): CommandContext => {
+  const { headers, requester } = context.switchToHttp().getRequest<Authenticated>()
+  const idempotencyKey = headers['idempotency-key'] as string | undefined
+  if (idempotencyKey !== undefined && !/^[\x21-\x7e]{1,255}$/.test(idempotencyKey)) {
+    throw invalidHeader('Idempotency-Key', 'must be 1 to 255 visible ASCII characters')
+  }
+  const ifMatch = headers['if-match'] === undefined ? undefined : parseIfMatch(headers['if-match'])
+  return { requestedBy: requester!, idempotencyKey, ifMatch, waitMs: (preferredWaitSeconds(headers) ?? 0) * 1000 }
+})
+
+/** Returns the `Preference-Applied` header for a response with this status, or undefined if no preference was honored. */
+export const appliedPreferences = (headers: RequestHeaders, status: number): string | undefined => {
+  const applied: string[] = []
+  if (status === 202 && parsePrefer(headers).has('respond-async')) {
+    applied.push('respond-async')
+  }
+  const waitSeconds = preferredWaitSeconds(headers)
+  if (waitSeconds !== undefined) {
+    applied.push(`wait=${waitSeconds}`)
+  }
+  return applied.length > 0 ? applied.join(', ') : undefined
+}
+
+const parseIfMatch = (header: string): readonly (number | '*')[] => {
+  const tags = readEntityTags(header)
+  if (tags === undefined) {
+    throw invalidHeader('If-Match', 'must be * or entity tags in double quotes')
+  }
+  if (tags === '*') {
+    return [tags]
+  }
+  // A tag that we did not issue becomes -1, which matches no room. Weak tags are accepted, because proxies weaken our tags.
+  return tags.map((tag) => parseRoomEtag(tag) ?? -1)
+}
+
+/** Node joins repeated `Prefer` headers into one string. */
+const parsePrefer = ({ prefer }: RequestHeaders) => readPreferences(prefer as string | undefined)
+
+/** `wait` is an upper bound, so a value above our maximum is honored by waiting for the maximum. */
+const preferredWaitSeconds = (headers: RequestHeaders): number | undefined => {
+  const wait = parsePrefer(headers).get('wait') ?? ''
+  return /^\d+$/.test(wait) ? Math.min(Number(wait), maxWaitSeconds) : undefined
+}
+
+const invalidHeader = (header: string, message: string): Problem => invalid(header, message, `${header} ${message}`)

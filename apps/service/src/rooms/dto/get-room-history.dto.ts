@@ -1,0 +1,24 @@
+import { IntersectionType } from '@nestjs/swagger'
+import { eventTypes } from '#room'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { OptionalTime, QueryEnumList } from '../../common/dto/query-fields.js'
+import { AsOfDto, PageDto } from '../../common/dto/read.dto.js'
+
+class HistoryFiltersDto {
+  @OptionalEnum(['asc', 'desc'], 'Ascending or descending recording order. Default: asc.')
+  order?: 'asc' | 'desc'
+
+  @QueryEnumList(eventTypes, 'Only events of these types')
+  types?: string[]
+
+  @OptionalTime('Only events that occurred at or after this time.')
+  from?: string
+
+  @OptionalTime('Only events that occurred before this time.')
+  to?: string
+
+  @OptionalEnum(['operations'], 'Set to `operations` to include requests and their outcomes as well as facts.')
+  include?: 'operations'
+}
+
+export class GetRoomHistoryDto extends IntersectionType(PageDto, AsOfDto, HistoryFiltersDto) {}

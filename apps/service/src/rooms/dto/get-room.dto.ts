@@ -1,0 +1,4 @@
+import { IntersectionType } from '@nestjs/swagger'
+import { AsOfDto, MinPositionDto } from '../../common/dto/read.dto.js'
+
+export class GetRoomDto extends IntersectionType(MinPositionDto, AsOfDto) {}

@@ -1,0 +1,42 @@
+import { IntersectionType } from '@nestjs/swagger'
+import type { RoomSort } from '#index'
+import { int32Range } from '../../common/dto/body-fields.js'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../common/dto/query-fields.js'
+import { PageDto } from '../../common/dto/read.dto.js'
+
+class RoomFiltersDto {
+  @OptionalEnum(['active', 'destroyed'], 'Only rooms with this status. Default: both.')
+  status?: 'active' | 'destroyed'
+
+  @OptionalString(Infinity, 'Only rooms that this account owns.')
+  owner?: string
+
+  @QueryInteger(int32Range.minimum, int32Range.maximum, 'Only rooms with this tag.')
+  category?: number
+
+  @QueryInteger(int32Range.minimum, int32Range.maximum, 'Only rooms with this activity status.')
+  activityStatus?: number
+
+  @QueryBoolean('Only public rooms, or only private rooms.')
+  isPublicVisible?: boolean
+
+  @OptionalTime(
+    "Only rooms that changed at or after this time, by the vendor's clock. To poll, use `recordedSince`, which also finds late callbacks.",
+  )
+  updatedSince?: string
+
+  @OptionalTime('Only rooms with an event recorded at or after this time, regardless of when it occurred.')
+  recordedSince?: string
+
+  @OptionalString(200, "Part of the room's ID, name, or owner.")
+  q?: string
+
+  @OptionalEnum(
+    ['updatedAt', 'createdAt', 'roomId', '-updatedAt', '-createdAt', '-roomId'],
+    'The sort field. Prefix it with `-` for descending order.',
+  )
+  sort?: RoomSort
+}
+
+export class ListRoomsDto extends IntersectionType(PageDto, RoomFiltersDto) {}

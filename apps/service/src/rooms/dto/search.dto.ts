@@ -1,0 +1,10 @@
+import { RequiredString } from '../../common/dto/body-fields.js'
+import { QueryInteger } from '../../common/dto/query-fields.js'
+
+export class SearchDto {
+  @RequiredString(200, "Part of a room's ID, name, or owner, or a full operation ID.")
+  q: string
+
+  @QueryInteger(1, 50, 'Maximum number of rooms, and of accounts, to return, from 1 to 50. Default: 8.')
+  limit?: number
+}

@@ -1,0 +1,46 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Directory } from '#index'
+import type { Refusal, RoomLedger } from '#ledger'
+import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
+import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import { presentOperation, type PresentedOperation } from '../operation.presenter.js'
+
+/** How long to wait for the index if it does not have the operation, which may have been requested a moment ago. */
+const catchUpTimeoutMs = 2000
+
+export class GetOperationQuery extends Query<PresentedOperation | Refusal> {
+  constructor(
+    readonly operationId: string,
+    readonly minPosition: string | undefined,
+  ) {
+    super()
+  }
+}
+
+/** Finds the operation's room in the index, then reads the operation from that room's stream. */
+@QueryHandler(GetOperationQuery)
+export class GetOperationHandler implements IQueryHandler<GetOperationQuery> {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ operationId, minPosition }: GetOperationQuery): Promise<PresentedOperation | Refusal> {
+    const refusal = await this.readConsistency.waitForIndex(minPosition)
+    if (refusal) {
+      return refusal
+    }
+    let indexed = this.roomIndex.findOperation(operationId)
+    if (!indexed) {
+      // An index that is being rebuilt cannot tell that an operation does not exist.
+      if (!(await this.roomIndex.catchUp(catchUpTimeoutMs))) {
+        return { refused: 'not-caught-up' }
+      }
+      indexed = this.roomIndex.findOperation(operationId)
+    }
+    const operation = indexed && (await this.ledger.findOperation(indexed.roomId, operationId))
+    return operation ? presentOperation(operation) : { refused: 'unknown-operation', operationId }
+  }
+}

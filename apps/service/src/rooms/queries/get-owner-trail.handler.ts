@@ -1,0 +1,47 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { JsonText } from '#formats'
+import type { Directory } from '#index'
+import { isRefusal, openRoom, readOwnerPage, type OwnersPage, type PageMemory, type Refusal, type RoomLedger } from '#ledger'
+import type { OwnerTrailEntry } from '#room'
+import type { Projections } from '#store/projections'
+import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
+import { PROJECTIONS, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import type { PageAsOfDto } from '../dto/page-as-of.dto.js'
+import { PAGE_CACHE } from '../tokens.js'
+
+export class GetOwnerTrailQuery extends Query<JsonText<OwnersPage> | Refusal> {
+  constructor(
+    readonly roomId: string,
+    readonly options: PageAsOfDto,
+  ) {
+    super()
+  }
+}
+
+/** Builds the owner trail from the entries that the `owner-trail` projection emitted to `ownerTrail-{roomId}`. */
+@QueryHandler(GetOwnerTrailQuery)
+export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
+  constructor(
+    @Inject(PROJECTIONS) private readonly projections: Projections,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(PAGE_CACHE) private readonly pageCache: PageMemory,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ roomId, options: { minPosition, ...options } }: GetOwnerTrailQuery): Promise<JsonText<OwnersPage> | Refusal> {
+    const refusal = await this.readConsistency.waitForLedger(minPosition)
+    if (refusal) {
+      return refusal
+    }
+    const revision = await this.ledger.revisionOf(roomId)
+    return this.pageCache.getOrLoad(['owners', roomId, options], revision, () => this.readPage(roomId, options))
+  }
+
+  private async readPage(roomId: string, options: PageAsOfDto): Promise<OwnersPage | Refusal> {
+    const sources = { projections: this.projections, ledger: this.ledger, directory: this.roomIndex }
+    const room = await openRoom<OwnerTrailEntry>(sources, { emitted: 'ownerTrail', roomId }, options)
+    return isRefusal(room) ? room : readOwnerPage(room, roomId, options)
+  }
+}

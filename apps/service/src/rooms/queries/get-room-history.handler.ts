@@ -1,0 +1,56 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { JsonText } from '#formats'
+import type { Directory } from '#index'
+import { isRefusal, openRoom, readHistoryPage, type PageMemory, type Refusal, type RoomLedger } from '#ledger'
+import type { HistoryFact } from '#room'
+import type { Projections } from '#store/projections'
+import { defaultPageSize } from '../../common/dto/read.dto.js'
+import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
+import { PROJECTIONS, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import type { GetRoomHistoryDto } from '../dto/get-room-history.dto.js'
+import { PAGE_CACHE } from '../tokens.js'
+
+export type HistoryPage = Exclude<Awaited<ReturnType<typeof readHistoryPage>>, Refusal>
+
+export class GetRoomHistoryQuery extends Query<JsonText<HistoryPage> | Refusal> {
+  constructor(
+    readonly roomId: string,
+    readonly options: GetRoomHistoryDto,
+  ) {
+    super()
+  }
+}
+
+/** Builds the history from the entries that the `room-history` projection emitted to `roomHistory-{roomId}`. */
+@QueryHandler(GetRoomHistoryQuery)
+export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery> {
+  constructor(
+    @Inject(PROJECTIONS) private readonly projections: Projections,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(PAGE_CACHE) private readonly pageCache: PageMemory,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ roomId, options: { minPosition, ...options } }: GetRoomHistoryQuery): Promise<JsonText<HistoryPage> | Refusal> {
+    const refusal = await this.readConsistency.waitForLedger(minPosition)
+    if (refusal) {
+      return refusal
+    }
+    const revision = await this.ledger.revisionOf(roomId)
+    return this.pageCache.getOrLoad(['history', roomId, options], revision, () => this.readPage(roomId, options))
+  }
+
+  private async readPage(roomId: string, options: GetRoomHistoryDto): Promise<HistoryPage | Refusal> {
+    const sources = { projections: this.projections, ledger: this.ledger, directory: this.roomIndex }
+    const room = await openRoom<HistoryFact>(sources, { emitted: 'roomHistory', roomId }, options)
+    if (isRefusal(room)) {
+      return room
+    }
+    const { limit = defaultPageSize, order = 'asc', include, ...filter } = options
+    // A client that lists a request or outcome type in `types` wants those events, even without `include`.
+    const includeOperations = include === 'operations' || filter.types !== undefined
+    return readHistoryPage(room, roomId, { limit, order, includeOperations, ...filter })
+  }
+}

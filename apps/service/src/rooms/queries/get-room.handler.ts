@@ -1,0 +1,37 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Refusal, RoomLedger } from '#ledger'
+import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
+import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import type { GetRoomDto } from '../dto/get-room.dto.js'
+import { presentRoom, roomAsOf, type PresentedRoom } from '../../common/room.presenter.js'
+
+export class GetRoomQuery extends Query<PresentedRoom | Refusal> {
+  constructor(
+    readonly roomId: string,
+    readonly options: GetRoomDto,
+  ) {
+    super()
+  }
+}
+
+/** Reads a room from its own stream, so the result is never behind. */
+@QueryHandler(GetRoomQuery)
+export class GetRoomHandler implements IQueryHandler<GetRoomQuery> {
+  constructor(
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ roomId, options }: GetRoomQuery): Promise<PresentedRoom | Refusal> {
+    const refusal = await this.readConsistency.waitForLedger(options.minPosition)
+    if (refusal) {
+      return refusal
+    }
+    if (options.at === undefined && options.knownAt === undefined) {
+      return presentRoom(roomId, await this.ledger.loadNewest(roomId)) ?? this.ledger.unknown(roomId)
+    }
+    const state = await this.ledger.load(roomId)
+    return state.life ? roomAsOf(roomId, state, options) : this.ledger.unknown(roomId)
+  }
+}

@@ -1,0 +1,64 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { JsonText } from '#formats'
+import type { Directory, IndexedRoom } from '#index'
+import { isRefusal, positionIn, type Page, type PageMemory, type Refusal } from '#ledger'
+import { defaultPageSize } from '../../common/dto/read.dto.js'
+import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+import type { ListRoomsDto } from '../dto/list-rooms.dto.js'
+import { PAGE_CACHE } from '../tokens.js'
+
+interface ListedRoom extends IndexedRoom {
+  readonly position: string
+}
+
+export type RoomsPage = Page<ListedRoom> & IndexLag & RecordedUntil
+
+export class ListRoomsQuery extends Query<JsonText<RoomsPage> | Refusal> {
+  constructor(readonly options: ListRoomsDto) {
+    super()
+  }
+}
+
+@QueryHandler(ListRoomsQuery)
+export class ListRoomsHandler implements IQueryHandler<ListRoomsQuery> {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(PAGE_CACHE) private readonly pageCache: PageMemory,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ options }: ListRoomsQuery): Promise<JsonText<RoomsPage> | Refusal> {
+    const { minPosition, limit = defaultPageSize, ...filter } = options
+    const refusal = await this.readConsistency.waitForIndex(minPosition)
+    if (refusal) {
+      return refusal
+    }
+    const recordedUntil = await this.readConsistency.recordedUntil(filter.recordedSince)
+    if (isRefusal(recordedUntil)) {
+      return recordedUntil
+    }
+
+    const indexVersion = `${this.roomIndex.fileId()} ${this.roomIndex.status().position}`
+    const page = await this.pageCache.getOrLoad(['rooms', limit, filter, recordedUntil], indexVersion, async () =>
+      this.readPage({ limit, ...filter }, recordedUntil),
+    )
+    if (isRefusal(page)) {
+      return page
+    }
+
+    // The lag changes while the page stays the same, so it is added after caching.
+    const lag = await this.readConsistency.indexLag()
+    return lag.indexLag === undefined ? page : new JsonText({ ...page.parse(), ...lag })
+  }
+
+  private readPage(filter: Parameters<Directory['listRooms']>[0], recordedUntil: RecordedUntil): RoomsPage | Refusal {
+    const page = this.roomIndex.listRooms(filter)
+    if (isRefusal(page)) {
+      return page
+    }
+    const items = page.items.map((room) => ({ ...room, position: positionIn(room.roomId, room.revision) }))
+    return { ...page, items, ...recordedUntil }
+  }
+}

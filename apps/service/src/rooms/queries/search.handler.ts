@@ -1,0 +1,34 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Directory, Found } from '#index'
+import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
+
+/** @schemaName SearchAnswer */
+export interface SearchResult extends Found, IndexLag {
+  readonly operations: readonly { readonly operationId: string; readonly roomId: string }[]
+}
+
+export class SearchQuery extends Query<SearchResult> {
+  constructor(
+    readonly searchText: string,
+    readonly limit: number,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(SearchQuery)
+export class SearchHandler implements IQueryHandler<SearchQuery> {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ searchText, limit }: SearchQuery): Promise<SearchResult> {
+    const roomsAndAccounts = searchText === '' ? { rooms: [], accounts: [] } : this.roomIndex.search(searchText, limit)
+    const operation = this.roomIndex.findOperation(searchText)
+    const operations = operation ? [{ operationId: searchText, ...operation }] : []
+    return { ...roomsAndAccounts, operations, ...(await this.readConsistency.indexLag()) }
+  }
+}

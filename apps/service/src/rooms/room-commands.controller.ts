@@ -1,0 +1,108 @@
+import { Body, Controller, Delete, Patch, Post, Put, Query, Res } from '@nestjs/common'
+import { CommandBus } from '@nestjs/cqrs'
+import { ApiHeader, ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { FastifyReply } from 'fastify'
+import { RequireScopes } from '#platform'
+import type { Operation } from '#room'
+import { unwrapOrThrow, type ApiRefusal } from '../common/errors/refusals.js'
+import { RoomIdParam } from '../common/path-parameter.js'
+import { appliedPreferences, Context, type CommandContext } from './command-context.js'
+import { ChangeOwnerCommand } from './commands/change-owner.handler.js'
+import { CreateRoomCommand } from './commands/create-room.handler.js'
+import { DestroyRoomCommand } from './commands/destroy-room.handler.js'
+import { UpdateRoomCommand } from './commands/update-room.handler.js'
+import { ChangeOwnerDto } from './dto/change-owner.dto.js'
+import { CreateRoomDto } from './dto/create-room.dto.js'
+import { DestroyRoomDto } from './dto/destroy-room.dto.js'
+import { UpdateRoomDto } from './dto/update-room.dto.js'
+import { presentOperation, rejectedOperationProblem, type PresentedOperation } from './operation.presenter.js'
+
+/** Each command is recorded as an operation and sent to the vendor. The response is that operation. */
+@ApiTags('commands')
+@ApiHeader({
+  name: 'Idempotency-Key',
+  required: false,
+  description: 'A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire.',
+})
+@ApiHeader({
+  name: 'If-Match',
+  required: false,
+  description: 'One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room.',
+})
+@ApiHeader({
+  name: 'Prefer',
+  required: false,
+  description:
+    '`wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored.',
+})
+@RequireScopes('rooms:command')
+@Controller('v1/rooms')
+export class RoomCommandsController {
+  constructor(private readonly commandBus: CommandBus) {}
+
+  @Post()
+  @ApiOperation({ summary: 'Create a room' })
+  async createRoom(
+    @Body() { roomId, reason, ...settings }: CreateRoomDto,
+    @Context() context: CommandContext,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<PresentedOperation> {
+    const result = await this.commandBus.execute(new CreateRoomCommand(roomId, settings, reason, context))
+    return respondWithOperation(reply, result)
+  }
+
+  @Patch(':roomId')
+  @ApiOperation({ summary: 'Update a room' })
+  async updateRoom(
+    @RoomIdParam() roomId: string,
+    @Body() { reason, ...info }: UpdateRoomDto,
+    @Context() context: CommandContext,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<PresentedOperation> {
+    const result = await this.commandBus.execute(new UpdateRoomCommand(roomId, info, reason, context))
+    return respondWithOperation(reply, result)
+  }
+
+  @Put(':roomId/owner')
+  @ApiOperation({ summary: "Change a room's owner" })
+  async changeOwner(
+    @RoomIdParam() roomId: string,
+    @Body() { newOwner, reason }: ChangeOwnerDto,
+    @Context() context: CommandContext,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<PresentedOperation> {
+    const result = await this.commandBus.execute(new ChangeOwnerCommand(roomId, newOwner, reason, context))
+    return respondWithOperation(reply, result)
+  }
+
+  @Delete(':roomId')
+  @ApiOperation({ summary: 'Destroy a room' })
+  async destroyRoom(
+    @RoomIdParam() roomId: string,
+    @Query() { reason }: DestroyRoomDto,
+    @Context() context: CommandContext,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<PresentedOperation> {
+    const result = await this.commandBus.execute(new DestroyRoomCommand(roomId, reason, context))
+    return respondWithOperation(reply, result)
+  }
+}
+
+/**
+ * Sets the status and headers for an operation: 200 if it is confirmed, and 202 while it is open.
+ * @throws Problem if the service or the vendor rejected the command.
+ */
+const respondWithOperation = (reply: FastifyReply, result: Operation | ApiRefusal): PresentedOperation => {
+  const operation: Operation = unwrapOrThrow(result)
+  if (operation.status === 'rejected') {
+    throw rejectedOperationProblem(operation)
+  }
+  const body = presentOperation(operation)
+  const status = operation.status === 'confirmed' ? 200 : 202
+  const preferences = appliedPreferences(reply.request.headers, status)
+  if (preferences !== undefined) {
+    void reply.header('Preference-Applied', preferences)
+  }
+  void reply.status(status).header('Location', `/v1/operations/${operation.operationId}`).header('Ledger-Position', body.position)
+  return body
+}

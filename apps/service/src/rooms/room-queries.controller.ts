@@ -1,0 +1,88 @@
+import { Controller, Get, Headers, Query, Res } from '@nestjs/common'
+import { QueryBus } from '@nestjs/cqrs'
+import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { FastifyReply } from 'fastify'
+import type { JsonText } from '#formats'
+import type { OwnersPage } from '#ledger'
+import { isKnown, RequireScopes } from '#platform'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { RoomIdParam } from '../common/path-parameter.js'
+import { GetRoomHistoryDto } from './dto/get-room-history.dto.js'
+import { GetRoomDto } from './dto/get-room.dto.js'
+import { ListOperationsDto } from './dto/list-operations.dto.js'
+import { ListRoomsDto } from './dto/list-rooms.dto.js'
+import { PageAsOfDto } from './dto/page-as-of.dto.js'
+import { listEtag, roomEtag } from '../common/etags.js'
+import { GetOwnerTrailQuery } from './queries/get-owner-trail.handler.js'
+import { GetRoomHistoryQuery, type HistoryPage } from './queries/get-room-history.handler.js'
+import { GetRoomQuery } from './queries/get-room.handler.js'
+import { ListOperationsQuery, type OperationsPage } from './queries/list-operations.handler.js'
+import { ListRoomsQuery, type RoomsPage } from './queries/list-rooms.handler.js'
+import { serializeRoom, type PresentedRoom } from '../common/room.presenter.js'
+
+@ApiTags('queries')
+@RequireScopes('rooms:read')
+@Controller('v1/rooms')
+export class RoomQueriesController {
+  constructor(private readonly queryBus: QueryBus) {}
+
+  @Get()
+  @ApiOperation({ summary: 'List and search rooms' })
+  async listRooms(
+    @Query() options: ListRoomsDto,
+    @Headers('if-none-match') ifNoneMatch: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<JsonText<RoomsPage> | undefined> {
+    const page = unwrapOrThrow(await this.queryBus.execute(new ListRoomsQuery(options)))
+    return respondIfModified(reply, ifNoneMatch, listEtag(page), page)
+  }
+
+  @Get(':roomId')
+  @ApiOperation({
+    summary: 'Get a room, now or at a point in time',
+    description:
+      'With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first fact returns 404 `/problems/room-not-known-at`, as it does for the history and the owner trail.',
+  })
+  async getRoom(
+    @RoomIdParam() roomId: string,
+    @Query() options: GetRoomDto,
+    @Headers('if-none-match') ifNoneMatch: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<JsonText<PresentedRoom> | undefined> {
+    const room = unwrapOrThrow(await this.queryBus.execute(new GetRoomQuery(roomId, options)))
+    void reply.header('Ledger-Position', room.position)
+    // A past view can have the current revision. Used in If-Match, its ETag would let a command pass that should fail.
+    if (options.at !== undefined || options.knownAt !== undefined) {
+      return serializeRoom(room)
+    }
+    return respondIfModified(reply, ifNoneMatch, roomEtag(room), serializeRoom(room))
+  }
+
+  @Get(':roomId/history')
+  @ApiOperation({ summary: "Get a room's history, field by field, in recording order" })
+  async getRoomHistory(@RoomIdParam() roomId: string, @Query() options: GetRoomHistoryDto): Promise<JsonText<HistoryPage>> {
+    return unwrapOrThrow(await this.queryBus.execute(new GetRoomHistoryQuery(roomId, options)))
+  }
+
+  @Get(':roomId/owners')
+  @ApiOperation({ summary: "Get a room's owner trail, in chronological order" })
+  async getRoomOwners(@RoomIdParam() roomId: string, @Query() options: PageAsOfDto): Promise<JsonText<OwnersPage>> {
+    return unwrapOrThrow(await this.queryBus.execute(new GetOwnerTrailQuery(roomId, options)))
+  }
+
+  @Get(':roomId/operations')
+  @ApiOperation({ summary: "List a room's operations, newest first" })
+  async listRoomOperations(@RoomIdParam() roomId: string, @Query() options: ListOperationsDto): Promise<OperationsPage> {
+    return unwrapOrThrow(await this.queryBus.execute(new ListOperationsQuery({ ...options, roomId })))
+  }
+}
+
+/** Sets the `ETag` and returns the body. If the client already has this version, it sets the status 304 and returns no body. */
+const respondIfModified = <Body>(reply: FastifyReply, ifNoneMatch: string | undefined, etag: string, body: Body): Body | undefined => {
+  void reply.header('ETag', etag)
+  if (ifNoneMatch !== undefined && isKnown(ifNoneMatch, etag)) {
+    void reply.status(304)
+    return undefined
+  }
+  return body
+}

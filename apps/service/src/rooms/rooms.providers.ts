@@ -1,0 +1,61 @@
+import type { Provider } from '@nestjs/common'
+import type { KeyedMutex } from '#async'
+import { createOperationRunner, createPageMemory, type OperationRunner, type PageMemory, type RoomLedger, type Settlement } from '#ledger'
+import type { LiveEngine } from '#live-engine'
+import { counter, LOGGER, type Logger, type Settings } from '#platform'
+import type { EventStore } from '#store'
+import { CacheRegistry } from '../infrastructure/cache-registry.js'
+import { Clock } from '../infrastructure/clock.js'
+import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
+import { EVENT_STORE, LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
+import { RECONCILER } from '../reconciliation/tokens.js'
+import { OPERATION_RUNNER, PAGE_CACHE } from './tokens.js'
+
+const unrecordedOutcomes = counter(
+  'room_ledger_operation_outcomes_unrecorded_total',
+  'Vendor responses to commands that could not be recorded because the store was unavailable, by kind of operation',
+  ['kind'],
+)
+
+export const operationRunnerProvider: Provider<OperationRunner> = {
+  provide: OPERATION_RUNNER,
+  inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_MUTEX, LIVE_ENGINE, RECONCILER, Clock, ShutdownSignal, LOGGER],
+  useFactory: (
+    settings: Settings,
+    store: EventStore,
+    ledger: RoomLedger,
+    roomMutex: KeyedMutex,
+    live: LiveEngine,
+    reconciler: Settlement,
+    clock: Clock,
+    shutdown: ShutdownSignal,
+    logger: Logger,
+  ) =>
+    createOperationRunner({
+      store,
+      ledger,
+      roomMutex,
+      live,
+      now: clock.now,
+      requireReason: settings.requireReason,
+      askAbout: reconciler.askAbout,
+      stopping: shutdown.signal,
+      onOutcomeNotRecorded: ({ operationId, kind }, error) => {
+        unrecordedOutcomes.inc({ kind })
+        logger.error(
+          { context: 'operations', operationId, kind, err: error },
+          "Could not record the vendor's response. The service will resolve the operation when the store is available again.",
+        )
+      },
+    }),
+}
+
+export const pageCacheProvider: Provider<PageMemory> = {
+  provide: PAGE_CACHE,
+  inject: [CacheRegistry],
+  useFactory: (caches: CacheRegistry) => {
+    const pageCache = createPageMemory()
+    caches.register(() => pageCache.clear())
+    return pageCache
+  },
+}

@@ -1,0 +1,116 @@
+import 'reflect-metadata'
+import { NestFactory } from '@nestjs/core'
+import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify'
+import {
+  basePathOf,
+  checkRequests,
+  createAuthenticator,
+  createConnections,
+  createRequestsInWork,
+  fastifyOptions,
+  guardRoutes,
+  isWithin,
+  nameWholeLocations,
+  NestLoggerAdapter,
+  observeRequests,
+  registerStrictJson,
+  serveOpenApi,
+  type Connections,
+  type Identify,
+  type Sessions,
+  type Settings,
+} from '#platform'
+import { AppModule } from '../app.module.js'
+import { AccessRecorder } from '../audit/access-recorder.service.js'
+import { IDENTIFY, SESSIONS } from '../auth/tokens.js'
+import { CallbackAuth } from '../callbacks/callback-auth.js'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { consoleDirectory, readApiDocument } from '../common/package-files.js'
+import { consolePages, showUnknownPages } from '../console/pages.plugin.js'
+import { ErasureSync } from '../erasure/erasure-sync.service.js'
+import type { InfrastructureOptions } from '../infrastructure/infrastructure.module.js'
+import { PublicUrl } from '../infrastructure/public-url.js'
+import { TRACING } from '../infrastructure/tokens.js'
+import type { Tracing } from '../infrastructure/tracing/tracing.js'
+import { LifecycleService, type HttpServer } from '../lifecycle.service.js'
+import { corsOptions } from './cors.js'
+import { listen } from './listen.js'
+
+export interface App {
+  readonly lifecycle: LifecycleService
+  readonly http: HttpServer
+}
+
+/** Creates the Nest application on Fastify and installs the hooks that run before the controllers. It does not listen yet. */
+export const createApp = async (options: InfrastructureOptions): Promise<App> => {
+  const { settings, logger } = options
+  const basePath = basePathOf(settings.publicUrl)
+  const connections = createConnections()
+  const app = await NestFactory.create<NestFastifyApplication>(AppModule.forRoot(options), createAdapter(settings, connections), {
+    logger: new NestLoggerAdapter(logger),
+    // `registerStrictJson` parses the bodies.
+    bodyParser: false,
+    abortOnError: false,
+  })
+
+  const fastify = app.getHttpAdapter().getInstance()
+  checkRequests(fastify, showUnknownPages(consoleDirectory, basePath))
+  if (basePath !== '') {
+    nameWholeLocations(fastify, settings.publicUrl!)
+  }
+  installAuthentication(app, settings)
+  registerStrictJson(fastify)
+  observeRequests(fastify, logger)
+  app.get<Tracing | undefined>(TRACING)?.traceRequests(fastify)
+  if (settings.corsOrigins.length > 0) {
+    app.enableCors(corsOptions(settings.corsOrigins))
+  }
+  serveOpenApi(app, () => ({ ...JSON.parse(readApiDocument('openapi.json')), servers: [{ url: app.get(PublicUrl).value }] }))
+
+  let closeExtraListeners: (() => Promise<void>) | undefined
+  const http: HttpServer = {
+    listen: async () => {
+      await app.init()
+      await fastify.register(consolePages(consoleDirectory, basePath))
+      closeExtraListeners = await listen(app, settings.port, settings.host)
+      return app.getUrl()
+    },
+    close: async (timeoutMs) => {
+      const finishClosing = connections.close(timeoutMs)
+      await Promise.all([app.close(), closeExtraListeners?.()]).finally(finishClosing)
+    },
+  }
+  return { lifecycle: app.get(LifecycleService), http }
+}
+
+const createAdapter = ({ trustedProxies }: Settings, connections: Connections): FastifyAdapter =>
+  new FastifyAdapter({
+    ...fastifyOptions,
+    serverFactory: connections.serverFactory,
+    // Vendor accounts have no length limit, so a path parameter is limited only by the size of the request head.
+    routerOptions: { maxParamLength: fastifyOptions.http.maxHeaderSize },
+    forceCloseConnections: 'idle',
+    // The service has no Nest middleware.
+    skipMiddie: true,
+    trustProxy: trustedProxies ? (ip: string) => isWithin(trustedProxies, ip) : false,
+  })
+
+/** Authentication uses Fastify hooks instead of Nest guards, so that a request is rejected before its body is read. */
+const installAuthentication = (app: NestFastifyApplication, settings: Settings): void => {
+  const fastify = app.getHttpAdapter().getInstance()
+  const erasureSync = app.get(ErasureSync)
+  const waitForErasures = async (): Promise<void> => {
+    if (!(await erasureSync.waitUntilCurrent())) {
+      unwrapOrThrow({ refused: 'not-caught-up' } as const)
+    }
+  }
+  guardRoutes(fastify, createAuthenticator(app.get<Identify>(IDENTIFY)), {
+    session: app.get<Sessions>(SESSIONS).authenticate,
+    metrics: settings.metricsScope,
+    docs: settings.docsScope,
+    admit: createRequestsInWork(),
+    onKnown: erasureSync.isEnabled ? waitForErasures : undefined,
+    accessLog: app.get(AccessRecorder),
+  })
+  app.get(CallbackAuth).install(fastify)
+}

@@ -1,0 +1,52 @@
+import { pino, stdSerializers, type DestinationStream, type Logger } from 'pino'
+import { plainText } from '../observability/plain-text.js'
+
+/** The injection token of the root logger. */
+export const LOGGER = Symbol('LOGGER')
+
+/** Fields of a logged object that may hold secrets. */
+const secretNames = [
+  'authorization',
+  'Authorization',
+  'cookie',
+  'set-cookie',
+  'usersig',
+  'UserSig',
+  'userSig',
+  'Sign',
+  'sign',
+  'token',
+  'Token',
+  'secretKey',
+  'callbackTokens',
+  'callbackPathSecret',
+] as const
+
+const secretParameter = /\b(usersig|sign|token|access_token|secret|password)=[^&\s"'\\]+/gi
+const bearerToken = /\bBearer\s+[\w.~+/=-]+/gi
+
+/** Redacts secrets inside strings, such as a URL in an error message, and escapes control characters. */
+const sanitizeLine = (line: string): string =>
+  plainText(line.replace(secretParameter, '$1=[redacted]').replace(bearerToken, 'Bearer [redacted]'))
+
+/** Pino's paths need brackets around a name that contains a dash. */
+const toPinoPath = (path: string): string => path.replace(/\.?([\w]*-[\w-]*)$/, '["$1"]')
+
+/** Keeps only these fields of an error, because libraries attach whole requests to their errors. */
+const serializeError = stdSerializers.wrapErrorSerializer(({ type, message, stack, code }) => ({ type, message, stack, code }))
+
+/**
+ * Creates the root logger, which writes JSON lines. Log an error as `{ err }` to include its stack. Never log bodies, queries, or headers.
+ * As a second line of defense, known secrets are redacted.
+ * @param destination Pino's own default would bypass `makeOutputNonBlocking` and block on a full disk.
+ */
+export const createLogger = (level: string, destination: DestinationStream = process.stdout): Logger =>
+  pino(
+    {
+      level,
+      serializers: { err: serializeError },
+      hooks: { streamWrite: sanitizeLine },
+      redact: { paths: secretNames.flatMap((name) => [name, `*.${name}`, `*.*.${name}`].map(toPinoPath)), censor: '[redacted]' },
+    },
+    destination,
+  )
