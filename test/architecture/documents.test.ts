@@ -56,7 +56,7 @@ it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])(
 )
 
 it('given a lib, then the architecture says what it is', async () => {
-  const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libs')
+  const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libraries')
   const named = [...table!.matchAll(/^\| (`.+?`) \|/gm)].flatMap(([, names]) => names!.replaceAll('`', '').split(', '))
   const libs = (await readdir('libs')).filter((name) => existsSync(join('libs', name, 'src')))
   expect(named.toSorted()).toEqual(libs.toSorted())
