@@ -16,7 +16,7 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
   const isNonBlocking = commands.includes(nonBlockingSwitch)
   if (isForwarded && isNonBlocking) {
     const risk = `${nonBlockingSwitch} is on. If your backend charges for gifts, they go through unpaid while it or the ledger is down or slow.`
-    return [note(topic, `${risk} Turn the switch off in the vendor's console.`)]
+    return [note(topic, `${risk} Use the vendor's console to turn the switch off.`)]
   }
 
   const hooks = listBeforeHooks(commands)

@@ -42,7 +42,7 @@ class StrictValidationPipe extends ValidationPipe {
   private async checkQuery(query: object, metadata: ArgumentMetadata): Promise<unknown> {
     const validated = await this.check(query, metadata)
     const parameters = Object.entries(query)
-    const nonBlankParameters = parameters.filter(([, value]) => !isBlank(value))
+    const nonBlankParameters = parameters.filter(([name, value]) => !isBlank(value) || positionParameters.has(name))
     if (nonBlankParameters.length === parameters.length || keepsBlankValues(metadata.metatype)) {
       return validated
     }
@@ -73,6 +73,9 @@ class StrictValidationPipe extends ValidationPipe {
 
 /** A body of which nothing is required says so, and need not be sent: `static readonly isOptional = true`. */
 const isOptional = (type: ArgumentMetadata['metatype']): boolean => (type as { readonly isOptional?: boolean }).isOptional === true
+
+/** A blank position is a client's bug, not a cleared filter. Dropping it would silently restart the read from the beginning. */
+const positionParameters = new Set(['after', 'cursor', 'lastEventId', 'minPosition'])
 
 const isBlank = (value: unknown): boolean => typeof value === 'string' && value.trim() === ''
 
