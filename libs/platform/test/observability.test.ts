@@ -1,16 +1,18 @@
-import { Controller, Get, Logger, Param, Query } from '@nestjs/common'
+import { Controller, Get, Inject, Param, Query } from '@nestjs/common'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { counter, gauge, gauges, Public, publicPath, type HealthCheck } from '../src/index.js'
+import { counter, gauge, gauges, LOGGER, Public, publicPath, type HealthCheck, type Logger } from '../src/index.js'
 import { startApp, type RunningApp } from './support/app.js'
 
 const secret = 'hunter2'
-const logger = new Logger('test')
 
 @Controller('callbacks/live')
 @Public()
 class CallbackLikeController {
+  constructor(@Inject(LOGGER) private readonly logger: Logger) {}
+
   @Get(':pathSecret') receive(@Param('pathSecret') given: string, @Query() _query: object) {
-    logger.log('plain words')
+    const { logger } = this
+    logger.info('plain words')
     logger.warn({
       authorization: secret,
       headers: { authorization: secret, cookie: secret, 'set-cookie': secret },
@@ -96,7 +98,8 @@ describe('a line of the log', () => {
   ])('given %s in every field, then it is one line of plain text, and nothing of it is lost', (_, char) => {
     const evil = `a${char}{"level":60,"msg":"evil"}`
     const before = running.logged().length
-    logger.log(evil)
+    const logger = running.app.get<Logger>(LOGGER)
+    logger.info(evil)
     logger.warn({ [evil]: evil, list: [evil], deep: { [evil]: { evil } } }, evil)
     logger.error({ err: Object.assign(new Error(evil), { name: evil, code: evil, stack: evil }) }, evil)
     const added = running.logged().slice(before)

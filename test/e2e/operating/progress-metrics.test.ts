@@ -26,7 +26,7 @@ describe('how far the projections and the search index are, in the metrics', () 
       'room_ledger_projection_running{projection="room-history"} 1',
     ])
     expect(text).toMatch(/^# HELP room_ledger_projection_lag Events/m)
-    expect(text).toMatch(/^# HELP room_ledger_directory_lag .*(in events|in bytes of the log);/m)
+    expect(text).toMatch(/^# HELP room_ledger_directory_lag .*(in events|in bytes of the log)\./m)
   })
 })
 

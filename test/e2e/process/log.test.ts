@@ -56,6 +56,13 @@ describe('the log of a process', () => {
     await rm(folder, { recursive: true, force: true })
   })
 
+  it('logs only a few lines at startup, and the routes only at debug level', () => {
+    const entries = lines().map((line) => JSON.parse(line) as { level: number; msg: string })
+    const infoAndAbove = entries.filter(({ level }) => level >= 30)
+    expect(infoAndAbove.length).toBeLessThan(10)
+    expect(entries.filter(({ msg }) => msg.startsWith('Mapped')).length).toBeGreaterThan(50)
+  })
+
   const signed = () => {
     const RequestTime = String(Math.floor(Date.now() / 1000))
     return `SdkAppid=${sdkAppId}&RequestTime=${RequestTime}&Sign=${signCallback(token, RequestTime)}`
@@ -101,8 +108,10 @@ describe('the log of a process', () => {
     for (const secret of [apiKey, secretKey, token, pathSecret, ...wrong])
       expect([secret, program.output().includes(secret)]).toEqual([secret, false])
     // Why it was refused is there all the same.
-    expect(program.output()).toMatch(/credential refused: The API key is not known\. From 127\.0\.0\.1; 1 since/)
-    expect(program.output()).toMatch(/callback refused: Callbacks are not accepted at this path\. From 127\.0\.0\.1; 1 since/)
+    expect(program.output()).toMatch(/"client":"127\.0\.0\.1","count":1,"msg":"Credential rejected: The API key is not known\./)
+    expect(program.output()).toMatch(
+      /"sender":"127\.0\.0\.1","count":1,"msg":"Callback rejected: Callbacks are not accepted at this path\./,
+    )
     expect(program.output()).not.toMatch(/usersig=(?!\[redacted\])/i)
     expect(program.output()).not.toMatch(/Sign=(?!\[redacted\])/i)
   })
@@ -143,11 +152,11 @@ describe('the log of a process', () => {
     const status = (key: string) => get('/v1/rooms', { Authorization: `Bearer ${key}` })
     await writeKeys('hidden-second-key')
     program.kill('SIGHUP')
-    await program.shows(/API keys read again/)
+    await program.shows(/API keys reloaded/)
     expect([await status(apiKey), await status('hidden-second-key')]).toEqual([401, 200])
     await writeFile(keysFile(), '[{"id":"eve","sha256":"hidden-hash","scopes":["admin"],"__proto__":{"scopes":["admin"]}}]')
     program.kill('SIGHUP')
-    await program.shows(/API keys left as they were/)
+    await program.shows(/API keys not reloaded/)
     expect(await status('hidden-second-key')).toBe(200)
     expect(program.output()).not.toMatch(/hidden-(second|hash)/)
     expect(program.hasEnded()).toBe(false)

@@ -143,7 +143,7 @@ describe.runIf(process.platform !== 'win32')('files', () => {
     expect((await modesIn(data))['letter.txt']).toBe('644')
     await rm(letter)
     await closed(data)
-    expect(again.stdout()).toMatch(/room-ledger\.db was open to others \(mode 644\): it is 600 now/)
+    expect(again.stdout()).toMatch(/room-ledger\.db was accessible to other users \(mode 644\)\. Its mode is now 600/)
   })
 
   it('given a folder that holds folders of others, then it stays open to them, and the ledger is closed', async () => {
