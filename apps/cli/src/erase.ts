@@ -2,7 +2,8 @@ import { remainingAfterErasure, webhookStreams } from '#feed/deliveries'
 import { createConsumers, createFeed } from '#feed'
 import { createErasures, isRefusal } from '#ledger'
 import { removeDerivedFile } from '#index/derived'
-import { complain, print, Refused } from './run-command.js'
+import { logger } from './logger.js'
+import { print, Refused } from './run-command.js'
 import { loadAsServed } from './settings.js'
 import { openLedgerHere, checkStoreSettings } from './stores.js'
 
@@ -30,7 +31,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       onRewritten: () => undefined,
       // The command exits instead of retrying. Running it again, or starting the service, continues a failed erasure.
       stopping: exiting.signal,
-      log: complain,
+      logger,
     })
     const consumers = (streams?: typeof webhookStreams) => createConsumers({ store, locate: feed.locate, now, ...(streams && { streams }) })
     const remaining = () =>

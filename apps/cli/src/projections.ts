@@ -2,7 +2,8 @@ import { openStore } from '#ledger/open'
 import { readSettings } from '#platform/settings'
 import type { EventStore } from '#store'
 import { projectionDefinitions, type Projections, type ProjectionStatus } from '#store/projections'
-import { complain, print, Refused, tableOf } from './run-command.js'
+import { logger } from './logger.js'
+import { print, Refused, tableOf } from './run-command.js'
 import { readEnv } from './settings.js'
 import { refuseStore, checkStoreSettings } from './stores.js'
 
@@ -63,13 +64,9 @@ const withProjections = async <Result>(work: (projections: Projections, store: E
   const flaw = checkStoreSettings(eventStore)
   if (flaw !== undefined) throw new Refused(`EVENT_STORE_URL: ${flaw}`)
 
-  const log = (_level: string, message: string): void => complain(message)
-  const { store, projections: at } = await openStore(eventStore, { log }).catch(refuseStore(instead, 'EVENT_STORE_URL'))
+  const { store, projections: at } = await openStore(eventStore, { logger }).catch(refuseStore(instead, 'EVENT_STORE_URL'))
   try {
-    const projections = at(({ level, projection, message }) => {
-      // Details for a search for causes are not for the user.
-      if (level === 'info' || level === 'warn') complain(projection === undefined ? message : `${projection} ${message}`)
-    })
+    const projections = at(logger)
     if (store.engine === 'sqlite') await projections.start().catch(refuseStore(instead, 'DATA_DIR'))
     return await work(projections, store).finally(() => projections.stop())
   } finally {

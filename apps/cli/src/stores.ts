@@ -3,7 +3,8 @@ import { createClock } from '#store'
 import { createRoomLedger } from '#ledger'
 import { nameOfStore, type EventStoreSettings, type Settings } from '#platform/settings'
 import { openLedger } from '#ledger/open'
-import { complain, Refused } from './run-command.js'
+import { logger } from './logger.js'
+import { Refused } from './run-command.js'
 
 /**
  * Opens the ledger that the settings name in this process: while no service has it, or beside services where it is on EventStoreDB.
@@ -11,7 +12,7 @@ import { complain, Refused } from './run-command.js'
  * @throws Refused
  */
 export const openLedgerHere = async (settings: Settings, instead: string) => {
-  const { store } = await openLedger(settings, (_level, message) => complain(message)).catch(refuseStore(instead))
+  const { store } = await openLedger(settings, logger).catch(refuseStore(instead))
   const { timestamp: now } = createClock()
   return { store, now, ledger: createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now }) }
 }

@@ -12,6 +12,7 @@ import { openAuditLog } from '../../../libs/audit/test/support/open-audit-log.js
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { anEvent, silent } from './migrate-fixture.js'
+import { silentLogger } from '../../../test/support/test-logger.js'
 
 const origin = 'ledger.test/1'
 const now = () => new Date().toISOString()
@@ -39,7 +40,7 @@ const auditOf = async (store: EventStore, name: string) => {
   opened.push(auditLog)
   await auditLog.start()
   expect(await auditLog.catchUp(10_000)).toBe(true)
-  const auditor = createAuditor({ auditLog, store, privateKey, verifier, intervalMs: 60_000, now, log: () => undefined })
+  const auditor = createAuditor({ auditLog, store, privateKey, verifier, intervalMs: 60_000, now, logger: silentLogger })
   return { auditLog, auditor }
 }
 const rootsOf = (auditLog: AuditLog): string[] =>

@@ -5,6 +5,7 @@ import { isPlausible } from '#room'
 import { StoreUnavailable, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { BeforeHookService } from '../src/callbacks/before-hook.service.js'
+import { collectMessages } from '../../../test/support/test-logger.js'
 
 const command = 'Live.CallbackBeforeSendGift'
 const body = JSON.stringify({ CallbackCommand: command, RoomId: 'gifts' })
@@ -17,7 +18,7 @@ const setUp = (wrapAppend: (append: () => ReturnType<EventStore['append']>) => R
   const store: EventStore = { ...memory, append: (...args) => wrapAppend(() => memory.append(...args)) }
   const now = (): string => new Date().toISOString()
   const errors: string[] = []
-  const recorder = new BeforeHookRecorder(store, { sdkAppId: 1, now }, (message) => errors.push(message))
+  const recorder = new BeforeHookRecorder(store, { sdkAppId: 1, now }, collectMessages(errors))
   const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep: [command], isPlausible })
   const service = new BeforeHookService(read, { send: async () => decline, close: async () => undefined }, recorder, now)
   return { service, errors, readEvents: () => Array.fromAsync(memory.readAll()) }

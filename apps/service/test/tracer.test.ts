@@ -1,7 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { levels } from 'pino'
 import { openCollector, type Collector } from '../../../test/support/collector.js'
 import { eventually } from '../../../test/support/eventually.js'
 import { openTracer } from '../src/infrastructure/tracing/tracer.js'
+import { createTestLogger } from '../../../test/support/test-logger.js'
 
 /** So many spans are sent at once. */
 const batch = 512
@@ -13,7 +15,10 @@ describe('given a collector that takes no traces', () => {
   beforeEach(async () => {
     collector = await openCollector()
     log = []
-    opened = openTracer(collector.url, (level, message) => log.push(`${level}: ${message}`))
+    opened = openTracer(
+      collector.url,
+      createTestLogger(({ level, msg }) => log.push(`${levels.labels[level]}: ${msg}`)),
+    )
   })
   afterEach(() => collector.close())
   const send = (spans: number): void => {

@@ -51,7 +51,7 @@ describe('the sink', () => {
     const { id, type, data, metadata } = missing!
     await store.append('room-z', [{ id, type, data, metadata }], 'any')
     expect(await auditor.checkpointNow()).toMatchObject({ size: 4 })
-    expect([auditor.status().refused, auditor.messages.at(-1)]).toEqual([undefined, 'checkpoints are signed again'])
+    expect([auditor.status().refused, auditor.messages.at(-1)]).toEqual([undefined, 'Checkpoint signing has resumed'])
   })
 
   it('given another root for the same events, then nothing is signed, not even at the end', async () => {
@@ -126,7 +126,7 @@ describe('the sink', () => {
     await auditor.checkpointNow()
     await auditor.checkpointNow()
     expect([await sizesIn(store), auditor.status().sinkFailure]).toEqual([[3], 'disk full'])
-    expect(auditor.messages).toEqual(['checkpoints do not reach the sink: disk full'])
+    expect(auditor.messages).toEqual(['Could not use the checkpoint sink: disk full'])
   })
 
   it('given a reason to sign nothing, when it is met again, then it is reported once', async () => {
@@ -136,7 +136,7 @@ describe('the sink', () => {
     const auditor = await auditorOf(store, key, { sink })
     for (let n = 0; n < 2; n += 1) {
       expect(await refusalOf(auditor)).toMatchObject({ kind: 'inconsistent' })
-      expect(auditor.messages.filter((message) => message.startsWith('no checkpoint is signed: '))).toHaveLength(1)
+      expect(auditor.messages.filter((message) => message.startsWith('Checkpoint signing is suspended: '))).toHaveLength(1)
     }
   })
 })

@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import type { EventStore, RecordedEvent } from '#store'
 import { createCollecting } from './collector.js'
 import { createCursors, type Place } from './cursor.js'
@@ -11,7 +12,7 @@ interface FeedOptions {
   readonly store: EventStore
   /** Of the service, without a slash at the end: where events say that their schema is. */
   readonly address?: () => string
-  readonly log?: (message: string) => void
+  readonly logger?: Logger
   /** A stream that is written to regularly, by which places are found by time. */
   readonly marks?: string
   /** Milliseconds between signs of life on a silent stream; default 15,000. */
@@ -22,10 +23,10 @@ interface FeedOptions {
 
 /** The events of all rooms in recorded order, out of a store; nothing is read before the first call. */
 export const createFeed = (options: FeedOptions) => {
-  const { store, address = () => '', log = () => undefined, heartbeatMs = 15_000, maxEntries = 10_000 } = options
+  const { store, address = () => '', logger, heartbeatMs = 15_000, maxEntries = 10_000 } = options
   const stopping = new AbortController()
   const cursors = createCursors(store, options.marks)
-  const tail = createTail(store, cursors, maxEntries, log, stopping.signal)
+  const tail = createTail(store, cursors, maxEntries, logger, stopping.signal)
   const collect = createCollecting(store, cursors, address)
   const follow = createFollowing(tail, collect, heartbeatMs)
   const until = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, stopping.signal])

@@ -1,4 +1,5 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
+import type { Logger } from 'pino'
 import { pauseFor, type EventStore } from '#store'
 import { roomPrefix } from '#room'
 import { beginning, type Cursors } from './cursor.js'
@@ -14,13 +15,7 @@ const weightOfMetadata = 1_000
  * The one reading of the log that all live followers share, begun by the first of them. Followers are woken, and take what
  * they want out of the ring; nothing is kept for any of them.
  */
-export const createTail = (
-  store: EventStore,
-  cursors: Cursors,
-  maxEntries: number,
-  log: (message: string) => void,
-  stopping: AbortSignal,
-) => {
+export const createTail = (store: EventStore, cursors: Cursors, maxEntries: number, logger: Logger | undefined, stopping: AbortSignal) => {
   /** Ends the reading that fills the ring. */
   let following = new AbortController()
   let ring: Promise<Ring> | undefined
@@ -82,7 +77,7 @@ export const createTail = (
           if (signal.aborted) return
           // The next follower starts over; those that are woken read the store themselves, and get its error.
           ring = undefined
-          log(`following the log failed: ${(error as Error).message}`)
+          logger?.error({ err: error }, 'The feed lost its subscription to the event log')
           hasGrown()
         })
       return ring

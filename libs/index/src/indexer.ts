@@ -13,7 +13,7 @@ const factsAtOnce = 5_000
 
 /** Writes what events of the log make of their rooms. */
 export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOptions): DerivedWriter => {
-  const { store, log } = options
+  const { store, logger } = options
   const writer = createWriter(db)
   const states = createRoomStates(db)
   const folder = createRoomFolder(store, options, states.read)
@@ -88,7 +88,7 @@ export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOpt
   return {
     remove: (streams) => {
       remove(streams)
-      log?.(`the store reports streams as deleted; their rooms are gone: ${streams.join(', ')}`)
+      logger?.warn({ streams }, `Removing the rooms of streams that were deleted from the store: ${streams.join(', ')}`)
     },
     /** Forgets rooms whose events are others now, and writes anew those that are still there. */
     rewrite: async ({ streams }) => {

@@ -6,6 +6,7 @@ import { createIndexer } from './indexer.js'
 import { createReader, type Reader } from './reader.js'
 import type { PartRequest, RoomPart } from './room-cuts.js'
 import { directoryTables } from './schema.js'
+import { markPersonalData } from '#store'
 
 export type DirectoryOptions = KeepOptions & FolderOptions
 
@@ -27,7 +28,7 @@ export const openIndexWriter = (options: DirectoryOptions): Promise<FollowsLog> 
 
 /** The half that answers. @param keeper the other half, which ends with this one */
 export const openIndexReader = (keeper: FollowsLog, options: DerivedFileOptions) => {
-  const { log } = options
+  const { logger } = options
   const { ask, ...following } = readDerivedFile(keeper, options, createReader)
   /** A query of whichever file is there when it is asked. */
   const query = <Name extends keyof Reader>(name: Name) =>
@@ -44,10 +45,11 @@ export const openIndexReader = (keeper: FollowsLog, options: DerivedFileOptions)
   const repairRoom = (roomId: string): void => {
     if (repairing.has(roomId)) return
     repairing.add(roomId)
-    log?.('the summary of a room does not agree with its events; it is rebuilt from the log')
+    // The room ID is not logged: an erasure can cause the mismatch, and the ID may contain the erased account.
+    logger?.warn('The summary of a room does not match its events. Rebuilding it from the event log')
     void keeper
       .rewrite({ streams: [roomStreamOf(roomId)], ids: [] })
-      .catch((error: Error) => log?.(`rebuilding the summary failed (${error.message})`))
+      .catch((error: unknown) => logger?.warn({ err: markPersonalData(error) }, 'Could not rebuild the summary of a room'))
       .finally(() => repairing.delete(roomId))
   }
   return {

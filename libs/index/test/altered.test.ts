@@ -29,7 +29,7 @@ it('given an index of which a bit was altered between two starts, anywhere, then
     const directory = await following(store, { file })
     await caughtUp(directory)
     expect(itemsOf(directory.listRooms({ limit: 10 }))).toEqual(answer)
-    expect(directory.messages).toEqual([expect.stringMatching(/directory\.db .*it is rebuilt from the log/)])
+    expect(directory.messages).toEqual([expect.stringMatching(/directory\.db .*Rebuilding it from the event log/)])
     await directory.stop()
   }
 })

@@ -28,6 +28,7 @@ import { openDirectory, type Directory } from '../src/index.js'
 import { caughtUp, everyPage, folderForTest, itemsOf } from './support/open.js'
 import * as tell from './support/room-events.js'
 import { casesOf } from '../../../test/support/random-cases.js'
+import { collectMessages } from '../../../test/support/test-logger.js'
 
 const rooms = ['r1', 'r2', 'r3']
 const accounts = ['anna', 'berta', 'carla']
@@ -212,10 +213,10 @@ describe('the index of any log', () => {
         async (steps, batchSize, cacheSize, held) => {
           const store = createMemoryStore()
           const problems: string[] = []
-          const log = (message: string): void => void problems.push(message)
+          const logger = collectMessages(problems)
           let file = join(folder, `${(files += 1)}.db`)
           const open = async (): Promise<Directory> => {
-            const opened = await openDirectory({ file, store, batchSize, cacheSize, log, ...(held && { held }) })
+            const opened = await openDirectory({ file, store, batchSize, cacheSize, logger, ...(held && { held }) })
             await opened.start()
             return opened
           }

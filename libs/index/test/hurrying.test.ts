@@ -6,6 +6,7 @@ import { createGrowthSignal, followLog, type EventLog } from '#store'
 import { openIndexWriter } from '../src/index.js'
 import { folderForTest, storeForTest } from './support/open.js'
 import { created, record, roomEvent } from './support/room-events.js'
+import { silentLogger } from '../../../test/support/test-logger.js'
 
 /** A log whose followers hear of nothing new until they are hurried. */
 const gatheringForEver = (store: EventLog): EventLog => {
@@ -23,10 +24,7 @@ const behindAPort = async (store: EventLog) => {
   const { port1, port2 } = new MessageChannel()
   serveFollowers(port2, async (_log, changed) => ({ store, followers: { index: await inThisThread(store, () => changed('index')) } }))
   const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
-  const { follower, stop } = await startFollowers(
-    () => thread,
-    () => undefined,
-  )
+  const { follower, stop } = await startFollowers(() => thread, silentLogger)
   return { ...follower('index'), stop }
 }
 

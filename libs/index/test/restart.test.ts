@@ -7,6 +7,7 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openDirectory, type Directory } from '../src/index.js'
 import { caughtUp, folderForTest, following, itemsOf, storeForTest } from './support/open.js'
 import { created, record, roomEvent, updated } from './support/room-events.js'
+import { collectMessages } from '../../../test/support/test-logger.js'
 
 const idsOf = (directory: Directory): string[] => itemsOf(directory.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
 
@@ -51,7 +52,7 @@ describe('an index that is opened again', () => {
     const asked: (bigint | undefined)[] = []
     const watched: EventStore = { ...store, follow: (options) => (asked.push(options?.after), store.follow(options)) }
     const messages: string[] = []
-    const directory = await openDirectory({ file, store: watched, log: (message) => void messages.push(message) })
+    const directory = await openDirectory({ file, store: watched, logger: collectMessages(messages) })
     expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
 
     await recordRooms(store, 'r4')

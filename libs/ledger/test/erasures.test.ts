@@ -8,6 +8,7 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { leafOf } from '#audit'
 import { createErasures } from '../src/index.js'
 import { createRoomLedger } from '../src/room-ledger.js'
+import { silentLogger } from '../../../test/support/test-logger.js'
 
 const { timestamp: now } = createClock()
 const stamp = { sdkAppId: 1, now }
@@ -49,7 +50,7 @@ const erasuresOf = (store: EventStore, derived: Parameters<typeof createErasures
     derived,
     cursors: async () => (event) => `${event.revision}`,
     onRewritten: () => undefined,
-    log: () => undefined,
+    logger: silentLogger,
   })
 
 /** The store as a process leaves it that ends before the so-manieth change of it. */

@@ -22,3 +22,4 @@ export {
   withoutIds,
   type Seal,
 } from './opaque.js'
+export { markPersonalData } from './personal-data.js'

@@ -52,7 +52,7 @@ it('given callbacks, when the thread that follows the log crashes again and agai
     await writeFile(crash, '')
     // Only a thread that runs removes it.
     await eventually(() => !existsSync(crash))
-    await eventually(() => program.output().split('the thread that reads the log ended (planted)').length > round + 1)
+    await eventually(() => program.output().split(/"message":"planted".*The read-side thread stopped unexpectedly/).length > round + 1)
     expect((await call(`${url}/health/ready`, 'GET')).status).toBe(200)
     await send()
     await eventually(async () => (await call(`${url}/health/ready`, 'GET')).body.info.directory.caughtUp)

@@ -12,6 +12,7 @@ import { deriveId } from '../../../libs/ledger/src/envelope.js'
 import { withWriteFault, type WriteFault } from '../../support/faulty-store.js'
 import { filesWith } from '../../support/files-with.js'
 import { engineUnderTest, openTestStore } from '../../support/test-store.js'
+import { silentLogger } from '../../support/test-logger.js'
 
 const now = (): string => new Date().toISOString()
 const stamp = { sdkAppId: 1, now }
@@ -71,7 +72,7 @@ const openFixture = async () => {
     rebuild: async () => void (forgotten.isRebuilt = true),
     compact: async () => void (forgotten.isCompacted = true),
   }
-  const parts = { stamp, derived: [derivedFile], onRewritten: () => undefined, stopping: stopping.signal, log: () => undefined }
+  const parts = { stamp, derived: [derivedFile], onRewritten: () => undefined, stopping: stopping.signal, logger: silentLogger }
   return { folder, store, unique, account: `xyzzy${unique}`, parts, forgotten, recordFact, recordLife, append, events, close }
 }
 type Fixture = Awaited<ReturnType<typeof openFixture>>

@@ -128,7 +128,7 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
     expect(await restored.signing()).toMatchObject({ signing: 'inconsistent' })
     const program = service!
     await stop()
-    expect(program.output!()).toMatch(/no checkpoint is signed: the sink has a checkpoint of/)
+    expect(program.output!()).toMatch(/Checkpoint signing is suspended: the sink has a checkpoint of/)
     expect(program.output!()).not.toMatch(/p%40ss|p@ss|token=t/)
     expect(await sink.read('latest.txt')).toBe(last)
   })

@@ -33,7 +33,7 @@ export const checkStore = async (settings: Place): Promise<readonly Finding[]> =
       return [
         ok('store', `${path ?? 'EventStoreDB'} opens and can be written; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`),
         ...(problem ? [fix('store', `${problem.variable} ${problem.message}`)] : []),
-        ...(path === undefined ? await checkProjections(projections(() => undefined)) : []),
+        ...(path === undefined ? await checkProjections(projections()) : []),
         ...(await checkSigning(settings, store)),
       ]
     } finally {

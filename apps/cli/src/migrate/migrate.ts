@@ -4,7 +4,8 @@ import type { EventStore } from '#store'
 import { nameOfStore, readEventStore, storeForms, type EventStoreSettings } from '#platform/settings'
 import { openStore } from '#ledger/open'
 import { createProgress } from '../progress.js'
-import { complain, print, Refused, resumable } from '../run-command.js'
+import { logger } from '../logger.js'
+import { print, Refused, resumable } from '../run-command.js'
 import { checkStoreSettings } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
 
@@ -59,10 +60,9 @@ const patienceUnderWayMs = 60_000
 
 const open = async (option: StoreOption, settings: EventStoreSettings): Promise<EventStore> => {
   try {
-    const options = { log: (_level: string, message: string) => complain(message) }
     // A fault at the beginning is reported soon. Once the copy runs, perhaps alone at night, it waits for a restart of the server.
-    if (settings.kind === 'eventstoredb') await (await openStore(settings, options)).store.close()
-    return (await openStore(settings, { ...options, patience: patienceUnderWayMs })).store
+    if (settings.kind === 'eventstoredb') await (await openStore(settings, { logger })).store.close()
+    return (await openStore(settings, { logger, patience: patienceUnderWayMs })).store
   } catch (error) {
     throw new Refused(`${option} ${nameOfStore(settings)}: ${(error as Error).message}`, { cause: error })
   }

@@ -32,7 +32,7 @@ export const auditProviders: readonly Provider[] = [
         sink: checkpointSink === undefined ? undefined : openSink(checkpointSink),
         intervalMs: checkpointIntervalMs,
         now: clock.now,
-        log: (level, message) => logger[level](message),
+        logger,
       })
     },
   },

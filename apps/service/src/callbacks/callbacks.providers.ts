@@ -49,7 +49,7 @@ export const callbackProviders: Provider[] = [
     provide: BeforeHookService,
     inject: [SETTINGS, EVENT_STORE, CALLBACK_READER, BeforeHookRelay, Clock, LOGGER],
     useFactory: ({ live }: Settings, store: EventStore, read: CallbackReader, relay: BeforeHookRelay, { now }: Clock, logger: Logger) => {
-      const recorder = new BeforeHookRecorder(store, { sdkAppId: live.sdkAppId, now }, (message) => logger.error(message))
+      const recorder = new BeforeHookRecorder(store, { sdkAppId: live.sdkAppId, now }, logger.child({ context: 'callbacks' }))
       return new BeforeHookService(read, relay, recorder, now)
     },
   },

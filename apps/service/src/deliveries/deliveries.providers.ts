@@ -60,14 +60,13 @@ export const deliveriesProviders: Provider[] = [
       instanceId: string | undefined,
       logger: Logger,
     ): Webhooks => {
-      const webhooksLogger = logger.child({ context: 'webhooks' })
       return createWebhooks({
         consumers,
         feed,
         post: httpClient.post,
         sdkAppId: settings.live.sdkAppId,
         me: instanceId,
-        log: (message) => webhooksLogger.warn(message),
+        logger: logger.child({ context: 'webhooks' }),
         onAttempt: countWebhookAttempt,
       })
     },
@@ -83,7 +82,6 @@ export const deliveriesProviders: Provider[] = [
       instanceId: string | undefined,
       logger: Logger,
     ): Forwarding => {
-      const forwardingLogger = logger.child({ context: 'forwarding' })
       return createForwarding({
         store,
         consumers: createConsumers({ store, locate: feed.locate, now: clock.now, streams: forwardStreams }),
@@ -91,7 +89,7 @@ export const deliveriesProviders: Provider[] = [
         since: feed.since,
         urls: settings.live.callbackForwardUrls,
         me: instanceId,
-        log: (message) => forwardingLogger.warn(message),
+        logger: logger.child({ context: 'forwarding' }),
         onAttempt: countForwardAttempt,
       })
     },

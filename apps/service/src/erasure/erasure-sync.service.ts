@@ -5,7 +5,7 @@ import type { AuditLog } from '#audit'
 import type { Directory } from '#index'
 import type { FollowsLog } from '#index/derived'
 import { LOGGER, type Logger } from '#platform'
-import type { EventStore } from '#store'
+import { markPersonalData, type EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
@@ -56,7 +56,8 @@ export class ErasureSync {
     this.pollTask = new PeriodicTask({
       intervalMs: pollIntervalMs,
       run: (signal) => this.pollAndCompact(signal),
-      onError: (err) => logger.error({ context: 'erasure', err }, 'Could not remove erased data from the derived files. Retrying.'),
+      onError: (err) =>
+        logger.error({ context: 'erasure', err: markPersonalData(err) }, 'Could not remove erased data from the derived files. Retrying.'),
     })
   }
 

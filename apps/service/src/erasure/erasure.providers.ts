@@ -3,7 +3,7 @@ import type { Feed } from '#feed'
 import type { Directory } from '#index'
 import { createErasures, createRetention } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
-import type { EventStore } from '#store'
+import { markPersonalData, type EventStore } from '#store'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { FEED } from '../feed/tokens.js'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
@@ -37,7 +37,7 @@ export const erasureProviders: Provider[] = [
         onRewritten: () => caches.clearAll(),
         onErased: (account) => eraseFromSandbox(settings, account, logger),
         stopping: shutdown.signal,
-        log: (message) => logger.error(message),
+        logger: logger.child({ context: 'erasure' }),
       }),
   },
   {
@@ -59,7 +59,7 @@ export const erasureProviders: Provider[] = [
         directory: roomIndex,
         derived: erasureSync.readModelsToRewrite,
         onRewritten: () => caches.clearAll(),
-        log: (message) => logger.error(message),
+        logger: logger.child({ context: 'retention' }),
       }),
   },
 ]
@@ -72,6 +72,6 @@ const eraseFromSandbox = async (settings: Settings, account: string, logger: Log
   try {
     await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' })
   } catch (err) {
-    logger.warn({ context: 'erasure', err }, 'Could not remove the erased account from the sandbox')
+    logger.warn({ context: 'erasure', err: markPersonalData(err) }, 'Could not remove the erased account from the sandbox')
   }
 }

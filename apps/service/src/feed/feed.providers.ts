@@ -15,12 +15,11 @@ export const feedProviders: Provider[] = [
     provide: FEED,
     inject: [EVENT_STORE, PublicUrl, CacheRegistry, LOGGER],
     useFactory: (store: EventStore, publicUrl: PublicUrl, caches: CacheRegistry, logger: Logger): Feed => {
-      const feedLogger = logger.child({ context: 'feed' })
       const feed = createFeed({
         store,
         marks: checkpointStream,
         address: () => publicUrl.value,
-        log: (message) => feedLogger.error(message),
+        logger: logger.child({ context: 'feed' }),
       })
       caches.register(feed.forget)
       return feed

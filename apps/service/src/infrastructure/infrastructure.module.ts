@@ -60,7 +60,7 @@ const sharedProviders: Provider[] = [
       }
       // OpenTelemetry is slow to load, so it is imported only when tracing is on.
       const { createTracing } = await import('./tracing/tracing.js')
-      return createTracing(tracesEndpoint, live.baseUrl, (level, message) => logger[level](message))
+      return createTracing(tracesEndpoint, live.baseUrl, logger.child({ context: 'tracing' }))
     },
   },
   {

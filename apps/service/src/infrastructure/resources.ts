@@ -26,18 +26,20 @@ export interface Resources {
 /** @param whileWaiting Work for the main thread while the read-side thread starts. */
 export const openResources = async (settings: Settings, logger: Logger, whileWaiting: () => Promise<unknown>): Promise<Resources> => {
   const { dataDir, eventStore } = settings
-  const log = (level: 'debug' | 'info' | 'warn' | 'error', message: string): void => logger[level](message)
   // This goes to stderr, like other startup failures, so that it is visible at any log level.
   const reportWaiting = (message: string): void => void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for it\n`)
-  const { store, projections: openProjections } = await openLedger(settings, log, reportWaiting)
+  const { store, projections: openProjections } = await openLedger(settings, logger.child({ context: 'store' }), reportWaiting)
   try {
-    const signingKey = await openSigningKey(settings, store, log)
+    const signingKey = await openSigningKey(settings, store, logger.child({ context: 'audit' }))
     // Earlier releases kept these files directly in DATA_DIR.
     moveDerivedFiles(dataDir, ['directory', 'audit'])
     removeDerivedFile(dataDir, 'projections')
-    const [readSide] = await Promise.all([startReadSide({ eventStore, dataDir }, store, log), whileWaiting()])
+    const [readSide] = await Promise.all([
+      startReadSide({ eventStore, dataDir }, store, logger.child({ context: 'read-side' })),
+      whileWaiting(),
+    ])
     const { directory: roomIndex, auditLog } = readSide
-    const projections = openProjections(({ level, projection, message }) => log(level, `projection ${projection}: ${message}`))
+    const projections = openProjections(logger.child({ context: 'projections' }))
     const close = async (): Promise<void> => {
       await Promise.all([projections.stop(), roomIndex.stop(), auditLog.stop()])
       await readSide.stop()

@@ -1,5 +1,6 @@
 import { createPublicKey, type KeyObject } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
+import type { Logger } from 'pino'
 import { adoptKey, makeKeyFile, readAdoptedKeys, readKeyFile, rotationFileOf, verifierOf, type Verifier } from '#audit'
 import type { EventStore } from '#store'
 import { SettingsError, type Settings } from '#platform/settings'
@@ -10,21 +11,20 @@ export interface SigningKey {
 }
 
 type Parts = Pick<Settings, 'audit' | 'eventStore' | 'ledgerOrigin' | 'sandbox'>
-type Log = (level: 'info' | 'warn', message: string) => void
 
 /**
  * Reads the key that signs checkpoints, makes one where a ledger begins, and checks that it is the ledger's own.
  * @throws SettingsError naming the setting, and never the content of the file
  * @throws StoreUnavailable
  */
-export const openSigningKey = async (settings: Parts, store: EventStore, log: Log): Promise<SigningKey> => {
+export const openSigningKey = async (settings: Parts, store: EventStore, logger: Logger): Promise<SigningKey> => {
   const file = settings.audit.signingKeyFile
   const read = readKeyFile(file)
   if (!read.ok && read.problem !== 'missing') throw refuse(`${file} ${read.why}`)
-  const privateKey = read.ok ? read.privateKey : await makeKey(settings, store, log)
+  const privateKey = read.ok ? read.privateKey : await makeKey(settings, store, logger)
   const verifier = verifierOf(settings.ledgerOrigin, createPublicKey(privateKey))
   if (process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0)
-    log('warn', `${keySetting}: others than its owner can use ${file}: chmod 600 ${file}`)
+    logger.warn({ file }, `${keySetting}: other users can access the signing key ${file}. Run: chmod 600 ${file}`)
   const adopted = await adoptKey({ store, verifier, statements: readStatements(file), now: () => new Date().toISOString() })
   if (adopted.ok) return { privateKey, verifier }
   const { current, problem } = adopted
@@ -42,7 +42,7 @@ const keySetting = 'AUDIT_SIGNING_KEY_FILE'
 const refuse = (message: string, variable = keySetting): SettingsError => new SettingsError([{ variable, message }])
 
 /** Only where a ledger begins: a key that was lost is not to be replaced by another without a word. */
-const makeKey = async ({ audit, eventStore, sandbox }: Parts, store: EventStore, log: Log): Promise<KeyObject> => {
+const makeKey = async ({ audit, eventStore, sandbox }: Parts, store: EventStore, logger: Logger): Promise<KeyObject> => {
   const file = audit.signingKeyFile
   const current = (await readAdoptedKeys(store)).at(-1)?.verifier
   if (current)
@@ -54,7 +54,7 @@ const makeKey = async ({ audit, eventStore, sandbox }: Parts, store: EventStore,
     )
   try {
     const key = makeKeyFile(file)
-    log('info', `made the key that signs checkpoints: ${file}. Keep a copy of it in a safe place`)
+    logger.info({ file }, `Created the checkpoint signing key ${file}. Keep a copy of it in a safe place`)
     return key
   } catch (error) {
     throw refuse(`${file} cannot be made (${(error as NodeJS.ErrnoException).code ?? (error as Error).message})`)

@@ -43,7 +43,7 @@ export const reconciliationProviders: Provider[] = [
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
         reconcileRate: settings.reconcileRate,
         onLook: countDriftCheck,
-        log: (level, message) => logger[level](message),
+        logger: logger.child({ context: 'reconciliation' }),
       }),
   },
 ]

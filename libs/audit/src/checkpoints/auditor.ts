@@ -1,8 +1,8 @@
 import type { KeyObject } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
+import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import { type EventStore } from '#store'
-import { messageOf } from '#index/derived'
 import { readAdoptedKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
 import { checkpointBody } from '../notes/checkpoint.js'
@@ -23,7 +23,7 @@ export interface AuditorOptions {
   readonly intervalMs: number
   /** RFC 3339; never falls within one process. */
   readonly now: () => string
-  readonly log: (level: 'info' | 'warn' | 'error', message: string) => void
+  readonly logger: Logger
 }
 
 const minPauseMs = 50
@@ -36,12 +36,11 @@ export type Auditor = ReturnType<typeof createAuditor>
 
 /** Makes the auditor; it does nothing before `start` or the first question. */
 export const createAuditor = (options: AuditorOptions) => {
-  const { auditLog, store, privateKey, verifier, intervalMs, now, log } = options
+  const { auditLog, store, privateKey, verifier, intervalMs, now, logger } = options
   const { name: origin } = verifier
-  const warn = (message: string): void => log('warn', message)
   const checkpoints = openCheckpointStream(store)
-  const sink = options.sink && createSinkMemory(options.sink, checkpoints, origin, warn)
-  const assertContinues = createContinuityCheck(auditLog, warn)
+  const sink = options.sink && createSinkMemory(options.sink, checkpoints, origin, logger)
+  const assertContinues = createContinuityCheck(auditLog, logger)
   let last: SignedCheckpoint | undefined
   /** The largest that this process has seen: the store may be replaced by an older copy while it runs. */
   let largest: SignedCheckpoint | undefined
@@ -70,8 +69,13 @@ export const createAuditor = (options: AuditorOptions) => {
     return true
   }
   const noteRefusal = (next: typeof refused): void => {
-    if (next && next.reason !== refused?.reason) log(next.kind === 'behind' ? 'warn' : 'error', `no checkpoint is signed: ${next.reason}`)
-    if (!next && refused) log('info', 'checkpoints are signed again')
+    if (next && next.reason !== refused?.reason) {
+      const level = next.kind === 'behind' ? 'warn' : 'error'
+      logger[level]({ kind: next.kind }, `Checkpoint signing is suspended: ${next.reason}`)
+    }
+    if (!next && refused) {
+      logger.info('Checkpoint signing has resumed')
+    }
     refused = next
   }
   const mutex = new KeyedMutex()
@@ -100,7 +104,7 @@ export const createAuditor = (options: AuditorOptions) => {
     onError: (error) => {
       // `sign` has already logged a refusal.
       if (!(error instanceof CheckpointRefused)) {
-        warn(`no checkpoint could be signed (${messageOf(error)})`)
+        logger.warn({ err: error }, 'Could not sign a checkpoint')
       }
     },
   })
@@ -109,7 +113,7 @@ export const createAuditor = (options: AuditorOptions) => {
     if (refused?.kind === 'inconsistent' || refused?.kind === 'key-replaced') {
       return
     }
-    await sign('now').catch((error: unknown) => warn(`no last checkpoint (${messageOf(error)})`))
+    await sign('now').catch((err: unknown) => logger.warn({ err }, 'Could not sign the final checkpoint at shutdown'))
   }
   let isStarted = false
   let stopped: Promise<void> | undefined

@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import type { AuditLog } from '../log/audit-log.js'
 import type { Checkpoint } from '../notes/checkpoint.js'
 
@@ -30,7 +31,7 @@ const timeoutMs = 10_000
  * Checks that the log continues what was signed before: all of it is still there, and in its place. Should it not, the tree
  * is rebuilt once, since the fault may be in its file.
  */
-export const createContinuityCheck = (auditLog: AuditLog, warn: (message: string) => void) => {
+export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
   let isRebuilt = false
 
   const findFlaw = async (memories: Readonly<Record<string, Remembered | undefined>>): Promise<string | undefined> => {
@@ -51,7 +52,7 @@ export const createContinuityCheck = (auditLog: AuditLog, warn: (message: string
   return async (memories: Readonly<Record<string, Remembered | undefined>>): Promise<void> => {
     let flaw = await findFlaw(memories)
     if (flaw !== undefined && !isRebuilt) {
-      warn(`${flaw}: the tree is rebuilt from the log, to be sure`)
+      logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${flaw}`)
       isRebuilt = true
       await auditLog.rebuild()
       flaw = await findFlaw(memories)

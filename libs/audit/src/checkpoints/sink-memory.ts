@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import { messageOf } from '#index/derived'
 import { openCheckpoint } from '../notes/checkpoint.js'
 import type { Verifier } from '../notes/verifier.js'
@@ -9,14 +10,16 @@ import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 const maxAtOnce = 500
 
 /** Remembers the content of the sink, as far as this process has seen it. */
-export const createSinkMemory = (sink: CheckpointSink, checkpoints: CheckpointStream, origin: string, warn: (message: string) => void) => {
+export const createSinkMemory = (sink: CheckpointSink, checkpoints: CheckpointStream, origin: string, logger: Logger) => {
   let hasAnswered = false
   let remembered: Remembered | undefined
   let failure: string | undefined
 
   const fail = (error: unknown): void => {
     const message = messageOf(error)
-    if (message !== failure) warn(`checkpoints do not reach the sink: ${message}`)
+    if (message !== failure) {
+      logger.warn({ err: error }, 'Could not use the checkpoint sink')
+    }
     failure = message
   }
   const read = (note: string, verifiers: readonly Verifier[]): Remembered => {

@@ -3,6 +3,7 @@ import type { EventStore } from '#store'
 import { createAuditor, openCheckpointStream, type Auditor } from '../../src/index.js'
 import type { AuditorOptions } from '../../src/checkpoints/auditor.js'
 import { following, type adoptedKey } from './ledger.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 
 export type Key = Awaited<ReturnType<typeof adoptedKey>>
 
@@ -16,7 +17,7 @@ export const auditorOf = async (store: EventStore, key: Key, options: Partial<Au
     ...key,
     intervalMs: 60_000,
     now: () => new Date().toISOString(),
-    log: (_, message) => void messages.push(message),
+    logger: collectMessages(messages),
     ...options,
   })
   onTestFinished(() => auditor.stop())

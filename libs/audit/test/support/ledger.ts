@@ -9,6 +9,7 @@ import { adoptKey, hashLeaf, isCovered, leafOf, verifierOf, type AuditLog } from
 import type { AuditLogOptions } from '../../src/log/audit-log.js'
 import { grown } from '../given.js'
 import { openAuditLog } from './open-audit-log.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 
 export const origin = 'ledger.test/1'
 
@@ -61,7 +62,7 @@ export const following = async (
 ): Promise<AuditLog & { readonly messages: readonly string[] }> => {
   const messages: string[] = []
   const file = options.file ?? join(folderForTest(), 'audit.db')
-  const auditLog = await openAuditLog({ store, file, streams, log: (message) => void messages.push(message), ...options })
+  const auditLog = await openAuditLog({ store, file, streams, logger: collectMessages(messages), ...options })
   onTestFinished(() => auditLog.stop())
   await auditLog.start()
   return { ...auditLog, messages }

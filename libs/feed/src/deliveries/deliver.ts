@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import { Backoff, PeriodicTask } from '#async'
 import type { Consumers, Found, Registration } from '#feed'
 import { ConcurrencyExhausted, pauseFor, type JsonObject } from '#store'
@@ -41,7 +42,7 @@ interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'keep' |
   /** Attempts that are stored with one write: the last ones. */
   readonly maxAttempts: number
   readonly onAttempt: (isTaken: boolean) => void
-  readonly log: (message: string) => void
+  readonly logger: Logger
 }
 
 /** Milliseconds between checks whether the consumer was changed, by this instance or another. */
@@ -87,7 +88,7 @@ export const amend = async <Reason extends string = never>(
 
 /** Delivers to one consumer while it is this instance's turn, until the signal aborts. */
 export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOptions<Payload>): Promise<void> => {
-  const { consumers, registration, me, source, idOf, maxAttempts, onAttempt, log } = options
+  const { consumers, registration, me, source, idOf, maxAttempts, onAttempt, logger } = options
   const backoff = new Backoff({ initialMs: 250, maxMs: 10_000 })
   /** Since the last write. They are stored with the place. */
   let attempts: Attempt[] = []
@@ -162,7 +163,7 @@ export const deliver = async <Payload>(signal: AbortSignal, options: DeliveryOpt
     try {
       await work()
     } catch (error) {
-      log((error as Error).message)
+      logger.warn({ err: error }, 'The delivery loop failed and will restart')
     }
     await pauseFor(backoff.next(), signal)
   }

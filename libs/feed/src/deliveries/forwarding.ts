@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import type { Consumers, Registration } from '#feed'
 import { callbackSource, cursorOf, eventAt, first, locateCallback, shown, type RecordedCallbacks, type SentOn } from './callback-source.js'
 import { amend, deliver, standingOf } from './deliver.js'
@@ -16,14 +17,14 @@ interface ForwardingOptions extends RecordedCallbacks {
   /** The consumers of `forwardStreams`. */
   readonly consumers: Consumers
   readonly me: string | undefined
-  readonly log: (message: string) => void
+  readonly logger: Logger
   readonly onAttempt?: (target: string, result: ForwardResult) => void
 }
 
 const retryDelays = { first: 1_000, max: 60_000 }
 
 /** Forwards callbacks to the backends that received them before the ledger did. */
-export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callbacks }: ForwardingOptions) => {
+export const createForwarding = ({ urls, consumers, me, logger, onAttempt, ...callbacks }: ForwardingOptions) => {
   const { store, prefixes } = callbacks
   const stopping = new AbortController()
   // Each backend has its own connections, so that one that hangs does not delay the others.
@@ -57,7 +58,7 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
         idOf: ({ cursor }) => cursor,
         send: ([item]) => send(item!.payload),
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
-        log: (message) => log(`forwarding to ${name}: ${message}`),
+        logger: logger.child({ target: name }),
       })
     })
   }
@@ -95,8 +96,14 @@ export const createForwarding = ({ urls, consumers, me, log, onAttempt, ...callb
       for (const { name } of targets) {
         await consumers.register({ name, from: 'now', cursor: last ? cursorOf(last) : first, types: undefined, createdBy: null })
         const found = await consumers.find(name)
-        if (found) registrations.set(name, found.registration)
-        else log(`forwarding to ${name}: there have been too many other addresses; only what is not recorded goes there`)
+        if (found) {
+          registrations.set(name, found.registration)
+        } else {
+          logger.warn(
+            { target: name },
+            `Too many forwarding targets have been registered, so ${name} receives only the callbacks that are not recorded`,
+          )
+        }
       }
     },
     start: (): void => {

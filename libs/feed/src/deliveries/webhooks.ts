@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
+import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import type { Consumers, Feed, Registration } from '#feed'
 import { attemptOf, deliver, type Attempt } from './deliver.js'
@@ -37,7 +38,7 @@ interface WebhooksOptions {
   readonly post: Post['post']
   readonly sdkAppId: number
   readonly me: string | undefined
-  readonly log: (message: string) => void
+  readonly logger: Logger
   readonly onAttempt?: (name: string, result: 'taken' | 'failed') => void
   /** Gaps between attempts. Default: 5 s to 1 h. */
   readonly retryDelays?: RetryDelays
@@ -55,7 +56,17 @@ const endingOf = {
 } as const
 
 export const createWebhooks = (options: WebhooksOptions) => {
-  const { consumers, feed, post, sdkAppId, me, log, onAttempt, retryDelays = { first: 5_000, max: hour }, giveUpMs = 72 * hour } = options
+  const {
+    consumers,
+    feed,
+    post,
+    sdkAppId,
+    me,
+    logger,
+    onAttempt,
+    retryDelays = { first: 5_000, max: hour },
+    giveUpMs = 72 * hour,
+  } = options
   const running = new Map<string, { readonly settings: string; readonly stopping: AbortController; readonly done: Promise<void> }>()
   const allEnded = () => Promise.all([...running.values()].map(({ done }) => done))
 
@@ -82,7 +93,7 @@ export const createWebhooks = (options: WebhooksOptions) => {
         stopping.abort()
       } catch (error) {
         // The next attempt fails again, and this is tried again.
-        log(`webhook ${name}: ${(error as Error).message}`)
+        logger.warn({ webhook: name, err: error }, `Could not disable the webhook ${name}`)
       }
     }
     const start = () =>
@@ -97,7 +108,7 @@ export const createWebhooks = (options: WebhooksOptions) => {
         batch: settings.batch,
         idOf: ({ payload }) => payload.id,
         onEnd: end,
-        log: (message) => log(`webhook ${name}: ${message}`),
+        logger: logger.child({ webhook: name }),
         send: (items) =>
           send(
             settings,
@@ -147,7 +158,7 @@ export const createWebhooks = (options: WebhooksOptions) => {
   const syncMutex = new KeyedMutex()
   const reportSyncError = (error: Error): void => {
     if (state !== 'stopped') {
-      log(`webhooks: ${error.message}`)
+      logger.warn({ err: error }, 'Could not reload the list of webhooks')
     }
   }
   const sync = (): Promise<void> => syncMutex.runExclusive('sync', syncLoops).catch(reportSyncError)

@@ -7,6 +7,7 @@ import { createConsumers, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { recorded, write } from '../given.js'
 import { createForwarding, forwardStreams } from '../../src/deliveries/index.js'
+import { silentLogger } from '../../../../test/support/test-logger.js'
 
 const closing: (() => Promise<unknown>)[] = []
 afterEach(async () => {
@@ -36,7 +37,7 @@ const given = async (answer: (body: string) => number, { isStarted = true } = {}
   const consumers = createConsumers({ store, locate, now, streams: forwardStreams })
   const parts = { store, consumers, prefixes: ['room-'], since }
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/im?app=ours`
-  const forwarding = createForwarding({ ...parts, urls: [url], me: undefined, log: () => undefined })
+  const forwarding = createForwarding({ ...parts, urls: [url], me: undefined, logger: silentLogger })
   await forwarding.register()
   if (isStarted) {
     forwarding.start()

@@ -3,6 +3,7 @@ import { createConsumers, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { deliver } from '../../src/deliveries/deliver.js'
 import { growingLog } from './simulation.js'
+import { silentLogger } from '../../../../test/support/test-logger.js'
 
 it('given another instance that is silent for lack of work, when work comes, then it has its time to deliver first', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'], fakeNodeBuiltins: true })
@@ -16,7 +17,7 @@ it('given another instance that is silent for lack of work, when work comes, the
   const send = vi.fn<() => Promise<{ status: number }>>(async () => ({ status: 204 }))
   const stopping = new AbortController()
   onTestFinished(() => stopping.abort())
-  const unused = { idOf: () => '', maxAttempts: 1, onAttempt: () => undefined, log: () => undefined, retryDelays: { first: 1, max: 1 } }
+  const unused = { idOf: () => '', maxAttempts: 1, onAttempt: () => undefined, logger: silentLogger, retryDelays: { first: 1, max: 1 } }
   void deliver(stopping.signal, { ...unused, consumers, registration, me: 'this one', source, send })
 
   await vi.advanceTimersByTimeAsync(24_000)

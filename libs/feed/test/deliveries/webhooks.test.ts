@@ -5,6 +5,7 @@ import { createConsumers, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { recorded, write } from '../given.js'
 import { amend, createWebhooks, newSecret, resumed, settingsOf, webhookStreams } from '../../src/deliveries/index.js'
+import { silentLogger } from '../../../../test/support/test-logger.js'
 
 /** A webhook for all events of a store, with short retry delays. */
 const given = async (store: EventStore, answer: (eventId: string) => number, retryAfter?: number) => {
@@ -23,7 +24,7 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
     },
     sdkAppId: 1400000000,
     me: undefined,
-    log: () => undefined,
+    logger: silentLogger,
     retryDelays: { first: 5, max: 20 },
     giveUpMs: 200,
   })

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import type { Logger } from 'pino'
 import type { EventLog } from '#store'
 import { inTransaction, isBusy, isSqliteError, lockFile, lockFileNames, takeCleanMark, writeCleanMark } from '#store/sqlite-file'
 import { isComputedFrom, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
@@ -17,7 +18,7 @@ export interface DerivedFileOptions {
   /** It and its directory are made when missing. One process alone can have it open. */
   readonly file: string
   readonly store: EventLog
-  readonly log?: (message: string) => void
+  readonly logger?: Logger
 }
 
 /**
@@ -67,7 +68,7 @@ const lock = (file: string): Disposable => {
 }
 
 /** @returns undefined where there is none that can be used */
-const openTrusted = async ({ file, store, log }: DerivedFileOptions, tables: DerivedTables): Promise<DatabaseSync | undefined> => {
+const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: DerivedTables): Promise<DatabaseSync | undefined> => {
   if (!existsSync(file)) return undefined
   let db: DatabaseSync | undefined
   try {
@@ -78,12 +79,14 @@ const openTrusted = async ({ file, store, log }: DerivedFileOptions, tables: Der
       db.exec(settings)
       return db
     }
-    if (flaw !== undefined) log?.(`${file} ${flaw}; it is rebuilt from the log`)
+    if (flaw !== undefined) {
+      logger?.warn({ file }, `${file} ${flaw}. Rebuilding it from the event log`)
+    }
     db.close()
   } catch (error) {
     if (db?.isOpen) db.close()
     if (!isSqliteError(error)) throw error
-    log?.(`${file} cannot be read (${error.message}); it is rebuilt from the log`)
+    logger?.warn({ file, err: error }, `${file} cannot be read. Rebuilding it from the event log`)
   }
   return undefined
 }

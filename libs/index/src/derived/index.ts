@@ -6,5 +6,5 @@ export { keepDerivedFile, type DerivedWriter, type KeepOptions } from './keep-fi
 export { logCheckpointWriter, readLogCheckpoint } from './log-checkpoint.js'
 export { messageOf } from './message-of.js'
 export { readDerivedFile } from './read-file.js'
-export { serveFollowers, type Log, type OpenFollowers } from './serve-followers.js'
+export { serveFollowers, type OpenFollowers } from './serve-followers.js'
 export { startFollowers, type Thread } from './start-followers.js'

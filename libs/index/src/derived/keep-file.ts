@@ -2,12 +2,11 @@ import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Backoff, KeyedMutex } from '#async'
-import { LogReplaced, pauseFor, type RecordedEvent, type Rewriting } from '#store'
+import { markPersonalData, LogReplaced, pauseFor, type RecordedEvent, type Rewriting } from '#store'
 import { isDamage } from '#store/sqlite-file'
 import { openDerivedFile, type DerivedFileOptions, type DerivedTables } from './derived-file.js'
 import type { FollowerStatus, FollowsLog } from './follows-log.js'
 import { readLogCheckpoint } from './log-checkpoint.js'
-import { messageOf } from './message-of.js'
 import { createProgress } from './progress.js'
 
 /** Milliseconds that the removal of old content waits for the end of the log. */
@@ -50,7 +49,7 @@ export const keepDerivedFile = async (
   prefixes: readonly string[],
   open: (db: DatabaseSync) => DerivedWriter,
 ): Promise<FollowsLog> => {
-  const { store, batchSize = 2_000, changed, log } = options
+  const { store, batchSize = 2_000, changed, logger } = options
   const file = await openDerivedFile(options, tables)
   let writer = open(file.db)
   let status: FollowerStatus = { position: readLogCheckpoint(file.db)?.position ?? -1n, caughtUp: false, fileId: randomUUID() }
@@ -128,7 +127,10 @@ export const keepDerivedFile = async (
         report({ caughtUp: false })
         if (status.position !== before) pauses.reset()
         const waitMs = pauses.next()
-        log?.(`reading the log failed (${messageOf(error)}); it is read on from ${status.position} in ${waitMs} ms`)
+        logger?.warn(
+          { file: options.file, position: String(status.position), err: error },
+          `Could not update ${options.file} from the event log. Retrying in ${waitMs} ms`,
+        )
         await pauseFor(waitMs, stopped)
       }
     }
@@ -174,7 +176,10 @@ export const keepDerivedFile = async (
         if (isUnusable || !readLogCheckpoint(file.db)) return replace()
         await rewrite(change).catch((error: unknown) => {
           replace()
-          log?.(`${options.file}: what was rewritten in the log could not be worked out (${messageOf(error)}); it is rebuilt from the log`)
+          logger?.warn(
+            { file: options.file, err: markPersonalData(error) },
+            `Could not apply rewritten events to ${options.file}. Rebuilding it from the event log`,
+          )
         })
       }),
     compact: async () => {

@@ -3,7 +3,6 @@ import { StoreUnavailable } from '#store'
 import { isDamage, lockFileNames } from '#store/sqlite-file'
 import type { DerivedFileOptions } from './derived-file.js'
 import type { FollowsLog } from './follows-log.js'
-import { messageOf } from './message-of.js'
 
 /**
  * Reads a derived file over a connection of its own, beside the one that keeps it, perhaps in another thread.
@@ -12,7 +11,7 @@ import { messageOf } from './message-of.js'
  */
 export const readDerivedFile = <Reader>(
   keeper: FollowsLog,
-  { file, store, log }: DerivedFileOptions,
+  { file, store, logger }: DerivedFileOptions,
   open: (db: DatabaseSync) => Reader,
 ) => {
   let opened: { readonly db: DatabaseSync; readonly reader: Reader; readonly fileId: string } | undefined
@@ -35,11 +34,11 @@ export const readDerivedFile = <Reader>(
     opened = { db, reader: open(db), fileId }
     return opened.reader
   }
-  const rebuild = async (why: string): Promise<void> => {
+  const rebuild = async (damage: unknown): Promise<void> => {
     if (isRebuilding) return
     isRebuilding = true
-    log?.(`${file} is damaged (${why}); it is rebuilt from the log`)
-    await keeper.rebuild().catch((error: unknown) => log?.(`rebuilding ${file} failed (${messageOf(error)})`))
+    logger?.warn({ file, err: damage }, `${file} is damaged. Rebuilding it from the event log`)
+    await keeper.rebuild().catch((err: unknown) => logger?.warn({ file, err }, `Could not rebuild ${file}`))
     isRebuilding = false
   }
 
@@ -64,7 +63,7 @@ export const readDerivedFile = <Reader>(
       try {
         return question(currentReader())
       } catch (error) {
-        if (isDamage(error)) void rebuild(messageOf(error))
+        if (isDamage(error)) void rebuild(error)
         throw error
       }
     },

@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { MessagePort, Worker } from 'node:worker_threads'
+import type { Level, Logger } from 'pino'
 import { Backoff } from '#async'
 import { createThrottle, StoreUnavailable } from '#store'
 import type { FollowerStatus, FollowsLog } from './follows-log.js'
-import { messageOf } from './message-of.js'
 import { createProgress } from './progress.js'
-import type { Call, FromThread, Log } from './serve-followers.js'
+import type { Call, FromThread } from './serve-followers.js'
 
 /** Milliseconds: however many wait for the followers, their transactions are no smaller than what comes in this time. */
 const hurryEveryMs = 20
@@ -18,13 +18,32 @@ export interface Thread {
   end(): Promise<unknown>
 }
 
+/** Logs a line from the thread's logger again, so that the main logger's level, bindings, and destination apply. */
+const relayLogLine = (line: string, logger: Logger): void => {
+  const {
+    level,
+    msg,
+    time: _time,
+    pid: _pid,
+    hostname: _hostname,
+    ...fields
+  } = JSON.parse(line) as { level: number; msg: string } & Record<string, unknown>
+  logger[logger.levels.labels[level] as Level](fields, msg)
+}
+
+/** Recreates an error that was thrown in the thread, with its original stack. */
+const restoreError = ({ name, message, stack }: Pick<Error, 'name' | 'message' | 'stack'>): Error => {
+  const error = name === 'StoreUnavailable' ? new StoreUnavailable(message) : new Error(message)
+  return stack ? Object.assign(error, { stack }) : error
+}
+
 /**
  * Starts the thread that follows the log. When it ends by itself, that is logged, it is started again, and its followers go on from their
  * checkpoints; meanwhile they have not caught up.
  *
  * @throws what the thread could not open at first
  */
-export const startFollowers = async (spawn: () => Thread, log: Log) => {
+export const startFollowers = async (spawn: () => Thread, logger: Logger) => {
   const known = new Map<string, { status: FollowerStatus; readonly progress: ReturnType<typeof createProgress> }>()
   const started = new Set<string>()
   const pending = new Map<number, PromiseWithResolvers<void>>()
@@ -46,7 +65,9 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
     new Backoff({ initialMs: hurryEveryMs, maxMs: hurryEveryMs }),
   )
   const hear = (message: FromThread): void => {
-    if ('log' in message) return log(...message.log)
+    if ('logLine' in message) {
+      return relayLogLine(message.logLine, logger)
+    }
     if ('status' in message) {
       const { name, status } = message
       const progress = known.get(name)?.progress ?? createProgress(-1n, hurry)
@@ -54,7 +75,7 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
       return progress.set(status.position)
     }
     const { id, error } = message
-    if (error) pending.get(id)?.reject(new (error.name === 'StoreUnavailable' ? StoreUnavailable : Error)(error.message))
+    if (error) pending.get(id)?.reject(restoreError(error))
     else pending.get(id)?.resolve()
     pending.delete(id)
   }
@@ -73,13 +94,13 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
     void ended.then((error) => (isStopping ? undefined : openAgain(error)))
   }
   const openAgain = async (cause: Error | undefined): Promise<void> => {
+    logger.error({ err: cause }, 'The read-side thread stopped unexpectedly and will restart')
     const why = `the thread that reads the log ended (${cause?.message ?? 'no reason given'}); it is started again`
-    log('error', why)
     isOpen = false
     for (const { reject } of pending.values()) reject(new Error(why))
     pending.clear()
     for (const one of known.values()) one.status = { ...one.status, caughtUp: false }
-    const report = (error: unknown) => log('error', `the thread that reads the log could not be started again: ${messageOf(error)}`)
+    const report = (err: unknown) => logger.error({ err }, 'Could not restart the read-side thread')
     for (const pauses = new Backoff({ initialMs: 200, maxMs: 10_000 }); ;) {
       await pause(pauses.next())
       if (isStopping) return
@@ -87,7 +108,9 @@ export const startFollowers = async (spawn: () => Thread, log: Log) => {
       if (isOpen) break
     }
     // Should it end meanwhile, it is started again from there.
-    await Promise.all([...started].map((name) => ask({ name, method: 'start' }))).catch((error: unknown) => log('error', messageOf(error)))
+    await Promise.all([...started].map((name) => ask({ name, method: 'start' }))).catch((err: unknown) =>
+      logger.error({ err }, 'Could not resume the read models after the read-side thread restarted'),
+    )
   }
 
   await open()

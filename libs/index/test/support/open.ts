@@ -6,6 +6,7 @@ import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { openDirectory, type Directory, type Listed } from '../../src/index.js'
 import type { DirectoryOptions } from '../../src/open-directory.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 
 /** A folder that goes when the test is over. */
 export const folderForTest = (): string => {
@@ -27,7 +28,7 @@ export const following = async (
 ): Promise<Directory & { readonly messages: readonly string[] }> => {
   const messages: string[] = []
   const file = options.file ?? join(folderForTest(), 'directory.db')
-  const directory = await openDirectory({ store, file, log: (message) => void messages.push(message), ...options })
+  const directory = await openDirectory({ store, file, logger: collectMessages(messages), ...options })
   onTestFinished(() => directory.stop())
   await directory.start()
   return { ...directory, messages }

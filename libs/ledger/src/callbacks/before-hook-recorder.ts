@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import type { Logger } from 'pino'
 import { createAppendOnce, pauseFor, StoreUnavailable, type AppendOnce, type EventStore, type EventToAppend } from '#store'
 import type { Stamp } from '../envelope.js'
 import { setAside, streamAsideOf, type CallbackSetAside, type StoredResponse } from './set-aside.js'
@@ -32,7 +33,7 @@ export class BeforeHookRecorder {
   constructor(
     store: EventStore,
     private readonly stamp: Stamp,
-    private readonly logError: (message: string) => void,
+    private readonly logger: Logger,
   ) {
     this.appendNew = createAppendOnce(store, { repeats: false })
     this.appendAgain = createAppendOnce(store)
@@ -94,7 +95,7 @@ export class BeforeHookRecorder {
         }
         return 'unavailable'
       }
-      this.logLoss(hooks.length, (error as Error).message)
+      this.logLoss(hooks.length, 'the append failed', error)
     }
     for (const hook of hooks) {
       this.queue.delete(hook)
@@ -103,7 +104,7 @@ export class BeforeHookRecorder {
     return 'done'
   }
 
-  private logLoss(count: number, reason: string): void {
-    this.logError(`${count} before-hooks got a response but were not stored: ${reason}`)
+  private logLoss(count: number, reason: string, err?: unknown): void {
+    this.logger.error({ count, err }, `${count} before-hooks got a response but were not stored: ${reason}`)
   }
 }

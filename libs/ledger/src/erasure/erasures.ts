@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
+import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import type { FollowsLog } from '#index/derived'
 import { roomPrefix, type Requester } from '#room'
-import { createAppendOnce, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
+import { markPersonalData, createAppendOnce, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
 import { deriveId, metadataOfAction, type Stamp } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
 import { createEraser } from './eraser.js'
@@ -37,7 +38,7 @@ export interface ErasuresParts {
   readonly retryPolicy?: BackoffPolicy
   /** Milliseconds between checks for erasures that another instance has abandoned. Default: 30,000. */
   readonly takeoverCheckMs?: number
-  readonly log: (message: string) => void
+  readonly logger: Logger
 }
 
 /** An erasure as clients see it. It names nobody. Its counts are 0 until all events are rewritten. */
@@ -61,7 +62,7 @@ type ErasureResult =
  * disk. Every step is safe to repeat, and the steps that remain after a failure are retried in the background.
  */
 export const createErasures = (parts: ErasuresParts) => {
-  const { store, stamp, derived, cursors, onRewritten, onErased, stopping, log } = parts
+  const { store, stamp, derived, cursors, onRewritten, onErased, stopping, logger } = parts
   const { undisturbed = (task) => task(), retryPolicy = defaultRetryPolicy, takeoverCheckMs = 30_000 } = parts
   const journal = new ErasureJournal(store, stamp.now)
   const record = createErasureRecord(store, stamp, cursors)
@@ -221,7 +222,10 @@ export const createErasures = (parts: ErasuresParts) => {
       }
       if ('refused' in (await beginErasure(request, request.erasureId))) {
         unconfirmed.delete(request.account)
-        log(`Erasure ${request.erasureId} did not begin, because the account is in use again. Repeat the request when it is not.`)
+        logger.error(
+          { erasureId: request.erasureId },
+          `Erasure ${request.erasureId} did not begin, because the account is in use again. Repeat the request when it is not.`,
+        )
       }
     }
   }
@@ -255,7 +259,7 @@ export const createErasures = (parts: ErasuresParts) => {
       return
     }
     const delayMs = backoff.next()
-    log(`An erasure could not be completed (${(failure as Error).message}). Retrying in ${delayMs / 1000} s.`)
+    logger.error({ err: markPersonalData(failure) }, `Could not complete an erasure. Retrying in ${delayMs / 1000} s`)
     retryTimer = setTimeout(() => {
       retryTimer = undefined
       if (!stopping?.aborted) {
@@ -279,7 +283,7 @@ export const createErasures = (parts: ErasuresParts) => {
     onError: (error) => {
       // The health checks report an unavailable store, and the next check tries again.
       if (!(error instanceof StoreUnavailable)) {
-        log(`The check for abandoned erasures failed: ${error.message}`)
+        logger.error({ err: markPersonalData(error) }, 'Could not check for abandoned erasures')
       }
     },
   })
@@ -310,7 +314,7 @@ export const createErasures = (parts: ErasuresParts) => {
         return result
       } catch (error) {
         scheduleRetry(error)
-        throw error
+        throw markPersonalData(error)
       }
     },
     /** Finishes the erasures that a crash has interrupted. Call this once, before serving requests. @throws StoreUnavailable */

@@ -44,7 +44,7 @@ const emptied = (erasureId: string, stream: string, event: RecordedEvent): Recor
 
 /** Empties rooms that ended long ago, and keeps their leaves: each proof stays valid. */
 export const createRetention = (parts: RetentionParts) => {
-  const { store, stamp, derived, onRewritten, log, days, directory, retryPolicy = defaultRetryPolicy } = parts
+  const { store, stamp, derived, onRewritten, logger, days, directory, retryPolicy = defaultRetryPolicy } = parts
   const record = createErasureRecord(store, stamp)
   const cutOff = (): string => new Date(Date.parse(stamp.now()) - days * dayMs).toISOString()
   const stopping = new AbortController()
@@ -206,7 +206,7 @@ export const createRetention = (parts: RetentionParts) => {
     },
     onError: (error) => {
       nextRunInMs = backoff.next()
-      log(`RETENTION_DAYS: not all old rooms were emptied (${error.message}). Retrying in ${nextRunInMs / 1000} s.`)
+      logger.error({ err: error }, `Could not empty all rooms older than RETENTION_DAYS. Retrying in ${nextRunInMs / 1000} s`)
     },
   })
   return {

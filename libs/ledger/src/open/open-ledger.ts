@@ -1,10 +1,11 @@
 import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
+import type { Logger } from 'pino'
 import { openSeal, StoreUnavailable } from '#store'
 import { beginLedger, readBeginning } from '#ledger'
 import { SettingsError, checkOwnLedger, type EventStoreSettings, type Settings } from '#platform/settings'
 import { findOtherLedger } from './find-other-ledger.js'
-import { openStore, type OpenedStore, type OpenOptions, type StoreLog } from './open-store.js'
+import { openStore, type OpenedStore, type OpenOptions } from './open-store.js'
 
 /**
  * Opens the ledger that the settings name, and begins it where there is none yet.
@@ -12,11 +13,11 @@ import { openStore, type OpenedStore, type OpenOptions, type StoreLog } from './
  * @throws SettingsError when it records the rooms of another vendor, which an empty one would end, or when the settings may mean another ledger
  * @throws Error naming the setting when the store cannot be opened
  */
-export const openLedger = async (settings: Settings, log: StoreLog, waiting?: OpenOptions['waiting']): Promise<OpenedStore> => {
+export const openLedger = async (settings: Settings, logger: Logger, waiting?: OpenOptions['waiting']): Promise<OpenedStore> => {
   const { eventStore } = settings
   // A file is made when it is opened. The store itself reports the remains of a lost one.
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !existsSync(`${eventStore.path}-head`)) await assertNoOther(settings)
-  const opened = await openStore(eventStore, { log, waiting }).catch(async (error: Error) => {
+  const opened = await openStore(eventStore, { logger, waiting }).catch(async (error: Error) => {
     throw (await isWrongAddress(settings.eventStore, error))
       ? new SettingsError([{ variable: 'EVENT_STORE_URL', message: error.message }])
       : namingStore(error)

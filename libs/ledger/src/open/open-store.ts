@@ -1,13 +1,8 @@
+import type { Logger } from 'pino'
 import type { EventLog, EventStore } from '#store'
 import { openSqliteEventLog, openSqliteEventStore } from '#store/sqlite'
 import type { EventStoreSettings } from '#platform/settings'
-import {
-  checkDefinition,
-  createEmbeddedProjections,
-  projectionDefinitions,
-  type ProjectionLogLine,
-  type Projections,
-} from '#store/projections'
+import { checkDefinition, createEmbeddedProjections, projectionDefinitions, type Projections } from '#store/projections'
 
 export interface OpenedStore {
   readonly store: EventStore
@@ -15,14 +10,12 @@ export interface OpenedStore {
    * The ledger's projections: run by EventStoreDB where it is the store, by this process otherwise. They end before the store is
    * closed.
    */
-  readonly projections: (log: (line: ProjectionLogLine) => void) => Projections
+  readonly projections: (logger?: Logger) => Projections
 }
-
-export type StoreLog = (level: 'warn' | 'error', message: string) => void
 
 export interface OpenOptions {
   /** Messages for an operator: for information (warn), or to act on (error); no events, no passwords. */
-  readonly log?: StoreLog
+  readonly logger?: Logger
   /** Milliseconds for which a server that does not answer is asked again. Default 10,000. */
   readonly patience?: number
   /** A server that is not up yet is waited for; called with the reason, now and then. Default: it is refused. */
@@ -35,22 +28,19 @@ export interface OpenOptions {
  * @throws ConnectionStringRefused
  * @throws StoreUnavailable
  */
-export const openStore = async (
-  settings: EventStoreSettings,
-  { log = () => undefined, patience, waiting }: OpenOptions = {},
-): Promise<OpenedStore> => {
+export const openStore = async (settings: EventStoreSettings, { logger, patience, waiting }: OpenOptions = {}): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
-    const store = await openSqliteEventStore({ path: settings.path, log: (message) => log('error', message) })
+    const store = await openSqliteEventStore({ path: settings.path, logger })
     return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
   }
   // The driver takes a while to load: only where it is needed.
   const { openEventStoreDb } = await import('#store/eventstoredb')
   const options = { ...settings, ...(patience !== undefined && { patience }), waiting }
-  const { store, projections, rewritten } = await openEventStoreDb({ ...options, log: (message) => log('warn', message) })
+  const { store, projections, rewritten } = await openEventStoreDb({ ...options, logger })
   return {
     store,
-    projections: (logLine) => {
-      const atServer = projections(projectionDefinitions, { check: checkDefinition, log: logLine })
+    projections: (projectionsLogger) => {
+      const atServer = projections(projectionDefinitions, { check: checkDefinition, logger: projectionsLogger })
       let [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
       // A server's projections show rewritten events as they were: for rooms with such events the texts run here.
       const readEmitted: Projections['readEmitted'] = (stream, options) => {
@@ -68,5 +58,5 @@ export const openStore = async (
  * Opens the log of a store that this process has open already, for another of its threads.
  * @throws as `openStore`
  */
-export const openEventLog = async (settings: EventStoreSettings, log: StoreLog): Promise<EventLog> =>
-  settings.kind === 'sqlite' ? openSqliteEventLog(settings.path) : (await openStore(settings, { log })).store
+export const openEventLog = async (settings: EventStoreSettings, logger: Logger): Promise<EventLog> =>
+  settings.kind === 'sqlite' ? openSqliteEventLog(settings.path) : (await openStore(settings, { logger })).store

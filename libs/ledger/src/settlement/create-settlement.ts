@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import type { Directory } from '#index'
 import type { EventStore } from '#store'
 import { createDoubts } from '../drift/doubts.js'
@@ -25,17 +26,17 @@ export interface SettlementParts extends ReconcileParts {
   readonly reconcileRate: number
   /** Called with the result of a turn of the walk, and the types of the facts that it found. */
   readonly onLook: (result: LookResult, found: readonly string[]) => void
-  readonly log: (level: 'info' | 'error', message: string) => void
+  readonly logger: Logger
 }
 
 /** Asks the vendor by itself: to end operations that no callback ends, and to find missed callbacks. */
 export const createSettlement = (parts: SettlementParts) => {
-  const { store, directory, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onLook, log } = parts
+  const { store, directory, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onLook, logger } = parts
   const driftHold = createDriftHold(store, now)
   const doubts = createDoubts(driftHold, ({ missing, looked }) =>
-    log(
-      'error',
-      `drift: ${missing} of ${looked} rooms are missing at the vendor, so none is recorded as gone. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID name the right application, then decide with POST /v1/drift`,
+    logger.error(
+      { missing, checked: looked },
+      `${missing} of ${looked} rooms are missing at the vendor, so none is recorded as gone. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID name the right application, then decide with POST /v1/drift`,
     ),
   )
   // No client waits for these looks, so calls of clients go first.
@@ -47,7 +48,7 @@ export const createSettlement = (parts: SettlementParts) => {
     confirmationMs: confirmationTimeoutMs,
     promptMs,
     callMs: maxCallMs + vendorLimitMs,
-    onError: (error, roomId) => log('error', `settling ${roomId}: ${(error as Error).message}`),
+    onError: (err, roomId) => logger.error({ roomId, err }, `Could not reconcile the operations of room ${roomId}`),
   })
   const drift = createDrift({
     ...background,
@@ -58,9 +59,11 @@ export const createSettlement = (parts: SettlementParts) => {
     onLook: (result, roomId, found) => {
       const types = found.map(({ type }) => type)
       onLook(result, types)
-      if (types.length > 0) log('info', `drift: room ${roomId}: no callback reported ${types.join(', ')}`)
+      if (types.length > 0) {
+        logger.info({ roomId, types }, `The drift scan found changes in room ${roomId} that no callback reported: ${types.join(', ')}`)
+      }
     },
-    onError: (error) => log('error', `drift: ${(error as Error).message}`),
+    onError: (err) => logger.error({ err }, 'The drift scan failed'),
   })
   return {
     driftHold,

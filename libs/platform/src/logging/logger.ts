@@ -1,5 +1,6 @@
-import { pino, stdSerializers, type DestinationStream, type Logger } from 'pino'
+import { pino, type DestinationStream, type Logger } from 'pino'
 import { plainText } from '../observability/plain-text.js'
+import { serializeError } from './serialize-error.js'
 
 /** The injection token of the root logger. */
 export const LOGGER = Symbol('LOGGER')
@@ -24,16 +25,22 @@ const secretNames = [
 
 const secretParameter = /\b(usersig|sign|token|access_token|secret|password)=[^&\s"'\\]+/gi
 const bearerToken = /\bBearer\s+[\w.~+/=-]+/gi
+// These two run on a JSON line, so they consume an escape sequence whole and stop at the closing quote.
+const connectionString = /\b(esdb(?:\+discover)?:\/\/)(?:[^\s"\\]|\\.)+/gi
+const urlCredentials = /:\/\/(?:[^\s"\\/]|\\.)*@/g
 
 /** Redacts secrets inside strings, such as a URL in an error message, and escapes control characters. */
 const sanitizeLine = (line: string): string =>
-  plainText(line.replace(secretParameter, '$1=[redacted]').replace(bearerToken, 'Bearer [redacted]'))
+  plainText(
+    line
+      .replace(secretParameter, '$1=[redacted]')
+      .replace(bearerToken, 'Bearer [redacted]')
+      .replace(connectionString, '$1[redacted]')
+      .replace(urlCredentials, '://[redacted]@'),
+  )
 
 /** Pino's paths need brackets around a name that contains a dash. */
 const toPinoPath = (path: string): string => path.replace(/\.?([\w]*-[\w-]*)$/, '["$1"]')
-
-/** Keeps only these fields of an error, because libraries attach whole requests to their errors. */
-const serializeError = stdSerializers.wrapErrorSerializer(({ type, message, stack, code }) => ({ type, message, stack, code }))
 
 /**
  * Creates the root logger, which writes JSON lines. Log an error as `{ err }` to include its stack. Never log bodies, queries, or headers.

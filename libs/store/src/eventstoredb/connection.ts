@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { EventStoreDBClient } from '@eventstore/db-client'
+import type { Logger } from 'pino'
 
 /** Nothing can be reached with such a connection string; the message says what is wrong with it, without its password. */
 export class ConnectionStringRefused extends Error {
@@ -14,10 +15,10 @@ const renewAtMostEvery = 500
 /** Milliseconds. */
 const maxClosing = 3_000
 
-/** The one client of a store. @param log gets what the client says of the connection string @throws ConnectionStringRefused */
-export const openConnection = (connectionString: string, log: (message: string) => void = () => undefined) => {
+/** The one client of a store. @param logger gets what the client says of the connection string @throws ConnectionStringRefused */
+export const openConnection = (connectionString: string, logger?: Logger) => {
   const closing = new AbortController()
-  let client = openClient(connectionString, log)
+  let client = openClient(connectionString, logger)
   let madeAt = performance.now()
   return {
     /** Ask for it at each use: it may be replaced. */
@@ -44,13 +45,13 @@ export type Connection = ReturnType<typeof openConnection>
  * Runs what warns on the console, as the client does of an option that it does not know: it quotes the whole connection string, with
  * the password in it, and underlines the place.
  */
-const withoutQuotes = <T>(connectionString: string, log: (message: string) => void, work: () => T): T => {
+const withoutQuotes = <T>(connectionString: string, logger: Logger | undefined, work: () => T): T => {
   const shown = globalThis.console
   const { warn } = shown
   const isQuote = (line: string) => line.includes(connectionString.trim().replace(/\/+$/, '')) || /^\s*\^+$/.test(line)
   shown.warn = (text: unknown) => {
     const lines = String(text).split('\n')
-    log(`EventStoreDB connection string: ${lines.filter((line) => !isQuote(line)).join(' ')}`)
+    logger?.warn(`EventStoreDB connection string: ${lines.filter((line) => !isQuote(line)).join(' ')}`)
   }
   try {
     return work()
@@ -59,7 +60,7 @@ const withoutQuotes = <T>(connectionString: string, log: (message: string) => vo
   }
 }
 
-const openClient = (connectionString: string, log: (message: string) => void = () => undefined): EventStoreDBClient => {
+const openClient = (connectionString: string, logger?: Logger): EventStoreDBClient => {
   const refuse = (why: string): never => {
     throw new ConnectionStringRefused(`EventStoreDB connection string: ${why}. Like esdb://user:password@host:2113?tls=true`)
   }
@@ -69,7 +70,7 @@ const openClient = (connectionString: string, log: (message: string) => void = (
   // Would report conflicts with a wrong revision.
   if (/throwOnAppendFailure=false/i.test(connectionString)) refuse('throwOnAppendFailure=false is not supported')
   try {
-    return withoutQuotes(connectionString, log, () => EventStoreDBClient.connectionString(connectionString))
+    return withoutQuotes(connectionString, logger, () => EventStoreDBClient.connectionString(connectionString))
   } catch (error) {
     // The client's own message may quote the string, and with it the password.
     const aboutFile = error instanceof Error && error.message.includes('certificate')

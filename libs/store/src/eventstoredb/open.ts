@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import { StoreUnavailable, type EventStore } from '#store'
 import type { ProjectionDefinition, Projections } from '#store/projections'
 import { findCertificateFlaw } from './certificate.js'
@@ -11,8 +12,8 @@ import { createRewritable } from './rewriting/rewritable.js'
 export interface EsdbEventStoreOptions {
   /** `esdb://user:password@host:2113?tls=true`, see the vendor's description of connection strings. */
   readonly connectionString: string
-  /** Called with what an operator may want to know: no events and no passwords. */
-  readonly log?: (message: string) => void
+  /** Receives warnings about the connection string, which never include the password. */
+  readonly logger?: Logger | undefined
   /** Milliseconds for which a server that is unavailable is asked again, before a call ends with `StoreUnavailable`. Default 10,000. */
   readonly patience?: number
   /** A server that is not up yet is waited for, without end; called with what is wrong, at once and then every minute. Default: it is refused. */
@@ -37,9 +38,11 @@ const openingPatience = 6_000
  * await running.start()
  */
 export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
-  const { connectionString, log = () => undefined, patience = 10_000, waiting } = options
-  const connection = openConnection(connectionString, log)
-  if (hasUnsentCredentials(connectionString)) log('EventStoreDB: with tls=false, user and password are not sent')
+  const { connectionString, logger, patience = 10_000, waiting } = options
+  const connection = openConnection(connectionString, logger)
+  if (hasUnsentCredentials(connectionString)) {
+    logger?.warn('The EventStoreDB connection string has tls=false, so the user and password are not sent')
+  }
   let head: bigint | undefined
   let saidAt = -Infinity
   while (head === undefined)

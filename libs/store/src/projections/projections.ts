@@ -35,12 +35,6 @@ export interface ProjectionStatus {
   readonly eventsProcessed: number
 }
 
-export interface ProjectionLogLine {
-  readonly level: 'info' | 'warn' | 'error'
-  readonly projection: string
-  readonly message: string
-}
-
 /** Projections that run, here or at the server, and what they emitted. */
 export interface Projections {
   /** Deploys them where a server runs them; resolves before they have caught up. */

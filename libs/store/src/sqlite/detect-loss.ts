@@ -1,5 +1,6 @@
 import { closeSync, constants, existsSync, fsyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
+import type { Logger } from 'pino'
 import { StoreUnavailable } from '#store'
 
 // Two ways in which acknowledged events could be lost unnoticed: a write-ahead log that is cut short, and a file that is deleted while open.
@@ -72,7 +73,7 @@ const lookEveryMs = 200
  * @param log gets the loss once
  * @returns an assertion, cheap enough for each commit, that throws StoreUnavailable when a name leads to no file or to another one
  */
-export const watchPlace = (path: string, wal: string, log: (message: string) => void): (() => void) => {
+export const watchPlace = (path: string, wal: string, logger: Logger | undefined): (() => void) => {
   const opened = [path, wal].map((name) => ({ name, identity: identityOf(name) }))
   let lookedAt = performance.now()
   let isReported = false
@@ -86,7 +87,9 @@ export const watchPlace = (path: string, wal: string, log: (message: string) => 
       return
     }
     const message = `SQLite store: ${lost.name} was deleted, moved or replaced while it was open. ${remedyFor(lost.name === wal)}`
-    if (!isReported) log(message)
+    if (!isReported) {
+      logger?.error({ file: lost.name }, message)
+    }
     isReported = true
     throw new StoreUnavailable(message)
   }

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setImmediate as nextRound, setTimeout as pause } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
+import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
 import { createThrottle, createGrowthSignal, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
 import type { Patience } from './assert-sound.js'
@@ -19,7 +20,7 @@ export interface SqliteEventStoreOptions {
   /** Where the file is, or shall be; its directory is made when it is missing. */
   readonly path: string
   /** Gets damage that is found while the store is in use. */
-  readonly log?: (message: string) => void
+  readonly logger?: Logger | undefined
   readonly patience?: Patience
 }
 
@@ -38,8 +39,8 @@ export interface SqliteEventStoreOptions {
  * const store = await openSqliteEventStore('data/room-ledger.db')
  */
 export const openSqliteEventStore = async (options: string | SqliteEventStoreOptions): Promise<EventStore> => {
-  const { path, patience, log }: SqliteEventStoreOptions = typeof options === 'string' ? { path: options } : options
-  return keepStore(await openFile(path, patience), { path, log })
+  const { path, patience, logger }: SqliteEventStoreOptions = typeof options === 'string' ? { path: options } : options
+  return keepStore(await openFile(path, patience), { path, logger })
 }
 
 /** Milliseconds for which an append that went well says that the next one will. */
@@ -56,10 +57,7 @@ const rewrittenAtOnce = 200
 /** Milliseconds until a copy is tried again in the place of the file. */
 const tryAgainMs = 50
 
-export const keepStore = (
-  file: StoreFile,
-  { path: named = file.path, log = () => undefined }: Partial<SqliteEventStoreOptions> = {},
-): EventStore => {
+export const keepStore = (file: StoreFile, { path: named = file.path, logger }: Partial<SqliteEventStoreOptions> = {}): EventStore => {
   const { head, path, flaw, close } = file
   const closing = new AbortController()
   const growth = createGrowthSignal()
@@ -69,7 +67,7 @@ export const keepStore = (
     new Backoff({ initialMs: gatherMs.first, maxMs: gatherMs.max }),
   )
   const open = () => ({
-    assertInPlace: watchPlace(resolve(named), `${path}-wal`, log),
+    assertInPlace: watchPlace(resolve(named), `${path}-wal`, logger),
     writer: createLogWriter(file.db),
     reader: createLogReader(file.db),
   })
@@ -93,7 +91,9 @@ export const keepStore = (
   })
   let damage: StoreUnavailable | undefined
   const damaged = (error: StoreUnavailable) => {
-    if (!damage) log(`${error.message}. See docs/how-to/repair-a-damaged-store.md`)
+    if (!damage) {
+      logger?.error({ file: path }, `${error.message}. See docs/how-to/repair-a-damaged-store.md`)
+    }
     damage = error
   }
   commits.addEventListener('message', (event) => {
@@ -103,7 +103,7 @@ export const keepStore = (
   flaw.then(
     (found) =>
       found !== undefined && !closing.signal.aborted && damaged(new StoreUnavailable(`SQLite store: the file is damaged: ${found}`)),
-    (error: unknown) => log(`SQLite store: the search for damage in the file failed: ${String(error)}`),
+    (err: unknown) => logger?.error({ file: path, err }, 'Could not check the SQLite store for damage'),
   )
   const assertOpen = () => {
     if (closing.signal.aborted) throw new StoreUnavailable('SQLite store: it was closed')

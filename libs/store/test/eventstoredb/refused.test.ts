@@ -5,6 +5,7 @@ import { makeCertificate } from '../../../../test/double/certificate.js'
 import { startCluster, startDouble } from '../../../../test/double/index.js'
 import { within } from '../store-fixture.js'
 import { ConnectionStringRefused, openEsdbEventStore } from '../../src/eventstoredb/index.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 
 // Each waits for the patience of a whole opening: so they wait together.
 describe.concurrent('a server that does not answer', () => {
@@ -73,7 +74,7 @@ describe('an option that the client does not know', () => {
     const printed = vi.spyOn(console, 'warn').mockImplementation(() => undefined)
     const said: string[] = []
     const connectionString = `${double.urlAs('admin', 'hidden-one')}&connectTimeout=5`
-    const store = await openEsdbEventStore({ connectionString, log: (message) => said.push(message) })
+    const store = await openEsdbEventStore({ connectionString, logger: collectMessages(said) })
     expect(printed).not.toHaveBeenCalled()
     expect(said).toEqual([expect.stringMatching(/Unknown option key "connectTimeout"/)])
     expect(said.join()).not.toContain('hidden-one')

@@ -8,6 +8,7 @@ import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index
 import { keepStore } from '../../src/sqlite/sqlite-event-store.js'
 import { filledStore } from './filled-store.js'
 import { directoryForTest } from './temporary-directory.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 
 const alter = (path: string, sql: string) => {
   using db = new DatabaseSync(path)
@@ -100,7 +101,7 @@ describe('a file that was closed in good order', () => {
     loseABit(path)
     const logged: string[] = []
     const patience = { atOnce: Infinity, waitMs: 0 }
-    const store = await openSqliteEventStore({ path, patience, log: (message) => logged.push(message) })
+    const store = await openSqliteEventStore({ path, patience, logger: collectMessages(logged) })
     await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is not as it was written/)])
     await store.close()
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason: 'damaged' })
@@ -130,7 +131,7 @@ describe('a large file', () => {
     const path = await filledStore()
     alter(path, `UPDATE events SET type = 'Other' WHERE position = 8`)
     const logged: string[] = []
-    const store = await openSqliteEventStore({ path, patience: { atOnce: 0, waitMs: 0 }, log: (message) => logged.push(message) })
+    const store = await openSqliteEventStore({ path, patience: { atOnce: 0, waitMs: 0 }, logger: collectMessages(logged) })
     onTestFinished(() => store.close())
     await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is not as it was written.*docs\/how-to/)])
     const away = { name: 'StoreUnavailable', message: expect.stringMatching(/damaged/) }
@@ -148,7 +149,7 @@ describe('damage that comes while the store is at work', () => {
   ])('%s: no answer rather than a wrong one', async (_, hurt, where) => {
     const path = await filledStore()
     const logged: string[] = []
-    const store = keepStore(await openFile(path), { log: (message) => logged.push(message) })
+    const store = keepStore(await openFile(path), { logger: collectMessages(logged) })
     onTestFinished(() => store.close())
     hurt(path)
     const reading = collect(where === 'log' ? store.readAll() : store.readStream('room-1'))
@@ -162,7 +163,7 @@ describe('damage that another thread finds', () => {
   it('given a log that is read beside the store, when the damage shows there, then the store answers no more either', async () => {
     const path = await filledStore()
     const logged: string[] = []
-    const store = keepStore(await openFile(path), { log: (message) => logged.push(message) })
+    const store = keepStore(await openFile(path), { logger: collectMessages(logged) })
     onTestFinished(() => store.close())
     const log = openSqliteEventLog(path)
     onTestFinished(() => log.close())

@@ -7,6 +7,7 @@ import { StoreUnavailable } from '#store'
 import { appendOk, collect, event } from '../store-fixture.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { directoryForTest } from './temporary-directory.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 
 /** A file that is lost is noticed after 200 ms at the latest. */
 const aMoment = 250
@@ -17,7 +18,7 @@ const openForTest = async (makeLink = false) => {
   const link = join(directory, 'link.db')
   if (makeLink) symlinkSync(path, link)
   const logged: string[] = []
-  const store = await openSqliteEventStore({ path: makeLink ? link : path, log: (message) => logged.push(message) })
+  const store = await openSqliteEventStore({ path: makeLink ? link : path, logger: collectMessages(logged) })
   onTestFinished(() => store.close())
   await appendOk(store, 'room-1', [event(1)])
   return { directory, path, link, logged, store }

@@ -1,7 +1,8 @@
 import { MessageChannel, Worker } from 'node:worker_threads'
+import type { Logger } from 'pino'
 import { readAuditLog } from '#audit'
 import { openIndexReader } from '#index'
-import { serveFollowers, startFollowers, type Log, type Thread } from '#index/derived'
+import { serveFollowers, startFollowers, type Thread } from '#index/derived'
 import { evidenceStreams } from '#ledger'
 import type { EventStore } from '#store'
 import { fileOf, followersOf, type ReadSideSettings } from './thread.js'
@@ -11,11 +12,11 @@ import { fileOf, followersOf, type ReadSideSettings } from './thread.js'
  * @throws StoreUnavailable
  * @throws Error when another process has a file open, or nothing can be written there
  */
-export const startReadSide = async (settings: ReadSideSettings, store: EventStore, log: Log) => {
-  const { follower, stop } = await startFollowers(() => spawn(settings), log)
+export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
+  const { follower, stop } = await startFollowers(() => spawn(settings), logger)
   return {
-    directory: openIndexReader(follower('directory'), fileOf('directory', settings, store, log)),
-    auditLog: readAuditLog(follower('audit'), { ...fileOf('audit', settings, store, log), streams: evidenceStreams }),
+    directory: openIndexReader(follower('directory'), fileOf('directory', settings, store, logger)),
+    auditLog: readAuditLog(follower('audit'), { ...fileOf('audit', settings, store, logger), streams: evidenceStreams }),
     /** To be called when all readers have stopped. */
     stop,
   }

@@ -4,8 +4,7 @@ import { ExportResultCode } from '@opentelemetry/core'
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http'
 import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources'
 import { BatchSpanProcessor, RandomIdGenerator, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace'
-
-export type Log = (level: 'info' | 'warn', message: string) => void
+import type { Logger } from 'pino'
 
 /** The promised end of the service leaves no more for a collector that hangs. */
 const lastFlushMs = 1000
@@ -16,7 +15,7 @@ const timeoutMillis = 5000
  * Sends spans to a collector in batches; spans that it cannot take are dropped.
  * @param endpoint its base address: `/v1/traces` is added, as OpenTelemetry says
  */
-export const openTracer = (endpoint: string, log: Log) => {
+export const openTracer = (endpoint: string, logger: Logger) => {
   const random = new RandomIdGenerator()
   let chosen: SpanContext | undefined
   const exporter = new OTLPTraceExporter({ url: `${endpoint.replace(/\/+$/, '')}/v1/traces`, timeoutMillis })
@@ -29,7 +28,7 @@ export const openTracer = (endpoint: string, log: Log) => {
       generateTraceId: () => chosen?.traceId ?? random.generateTraceId(),
       generateSpanId: () => chosen?.spanId ?? random.generateSpanId(),
     },
-    spanProcessors: [new BatchSpanProcessor({ exporter: warningOnce(exporter, log) })],
+    spanProcessors: [new BatchSpanProcessor({ exporter: warningOnce(exporter, logger) })],
   })
   const tracer = provider.getTracer('room-ledger')
   return {
@@ -59,15 +58,20 @@ export const beginningOf = (operationId: string): SpanContext => {
 }
 
 /** Reports a collector that cannot be reached when that begins and when it ends, not for each batch. */
-const warningOnce = (exporter: SpanExporter, log: Log): SpanExporter => {
+const warningOnce = (exporter: SpanExporter, logger: Logger): SpanExporter => {
   let isAway = false
   return {
     export: (spans, done) =>
       exporter.export(spans, (result) => {
         const failed = result.code !== ExportResultCode.SUCCESS
         const { code } = (result.error ?? {}) as { code?: string | number }
-        if (failed && !isAway) log('warn', `traces do not reach OTEL_EXPORTER_OTLP_ENDPOINT (${code ?? 'no answer'}): they are dropped`)
-        if (!failed && isAway) log('info', 'traces reach OTEL_EXPORTER_OTLP_ENDPOINT again')
+        if (failed && !isAway) {
+          // Only the code is logged, because the error may quote the collector's URL or response.
+          logger.warn({ code }, `Could not send traces to OTEL_EXPORTER_OTLP_ENDPOINT (${code ?? 'no response'}). Dropping them`)
+        }
+        if (!failed && isAway) {
+          logger.info('Sending traces to OTEL_EXPORTER_OTLP_ENDPOINT again')
+        }
         isAway = failed
         done(result)
       }),

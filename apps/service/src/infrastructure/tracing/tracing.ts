@@ -2,9 +2,10 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { defaultTextMapGetter, ROOT_CONTEXT, SpanKind, SpanStatusCode, trace, type Span } from '@opentelemetry/api'
 import { W3CTraceContextPropagator } from '@opentelemetry/core'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Logger } from 'pino'
 import { pathOfCommand, type LiveEngineSettings } from '#live-engine'
 import { publicPath } from '#platform'
-import { beginningOf, openTracer, type Log } from './tracer.js'
+import { beginningOf, openTracer } from './tracer.js'
 
 type Answered = Parameters<NonNullable<LiveEngineSettings['onAnswer']>>
 
@@ -19,8 +20,8 @@ interface InWork {
 export type Tracing = ReturnType<typeof createTracing>
 
 /** Traces of the requests that change something, with the vendor calls that they make; a callback's links to its command's. */
-export const createTracing = (endpoint: string, vendor: string, log: Log) => {
-  const { tracer, startRoot, close } = openTracer(endpoint, log)
+export const createTracing = (endpoint: string, vendor: string, logger: Logger) => {
+  const { tracer, startRoot, close } = openTracer(endpoint, logger)
   const propagator = new W3CTraceContextPropagator()
   const requests = new AsyncLocalStorage<InWork>()
   const { hostname, port, protocol } = new URL(vendor)

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Logger } from 'pino'
 import type { EventStore } from '#store'
 import type { Connection } from '../connection.js'
 import { mayPass } from '../fault.js'
@@ -41,7 +42,7 @@ export const deploy = async (
   connection: Connection,
   name: string,
   wanted: Wanted,
-  log: (message: string) => void,
+  logger: Logger | undefined,
 ): Promise<void> => {
   let refused: Answer | undefined
   const passes = (error: unknown): boolean => {
@@ -53,7 +54,7 @@ export const deploy = async (
       const step = await nextStep(server, name, wanted, refused)
       if (step === 'leave') return
       await server[step](name, wanted.text, wanted.emits)
-      log(`${step} is done`)
+      logger?.info({ projection: name, step }, `Deploying projection ${name}: completed the ${step} step`)
       refused = undefined
     }
   }

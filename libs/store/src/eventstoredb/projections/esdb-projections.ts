@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Logger } from 'pino'
 import type { EventStore } from '#store'
-import type { ProjectionDefinition, ProjectionLogLine, Projections, ProjectionStatus } from '#store/projections'
+import type { ProjectionDefinition, Projections, ProjectionStatus } from '#store/projections'
 import { createCategories } from '../categories.js'
 import type { Connection } from '../connection.js'
 import { mayPass } from '../fault.js'
@@ -24,7 +25,7 @@ export interface EsdbProjectionsOptions {
     readonly category: string
     readonly types: ReadonlySet<string> | undefined
   }
-  readonly log?: (line: ProjectionLogLine) => void
+  readonly logger?: Logger | undefined
 }
 
 /** Milliseconds: a status that comes late is of no use to anybody. */
@@ -39,7 +40,7 @@ export const createEsdbProjections = (
   reader: Reader,
   store: EventStore,
   definitions: readonly ProjectionDefinition[],
-  { check, log = () => undefined }: EsdbProjectionsOptions,
+  { check, logger }: EsdbProjectionsOptions,
 ): Projections => {
   const checked = new Map(definitions.map((one) => [one.name, { wanted: { ...one, text: deployedText(one) }, ...check(one) }]))
   if (checked.size !== definitions.length) throw new Error('two projections of the same name')
@@ -83,15 +84,14 @@ export const createEsdbProjections = (
   }
 
   const deployAll = async (): Promise<void> => {
-    for (const [name, { wanted }] of checked)
-      await deploy(server, connection, name, wanted, (message) => log({ level: 'info', projection: name, message }))
+    for (const [name, { wanted }] of checked) await deploy(server, connection, name, wanted, logger)
   }
 
   /** The cause of the fault may be over. */
   const reviveFaulted = async (name: string): Promise<void> => {
     const { status, stateReason } = await stateOf(quick, name)
     if (status !== 'Faulted') return
-    log({ level: 'warn', projection: name, message: `is enabled again; it was faulted: ${stateReason}` })
+    logger?.warn({ projection: name }, `Restarting the faulted projection ${name}: ${stateReason}`)
     await change('enable', name)
   }
 

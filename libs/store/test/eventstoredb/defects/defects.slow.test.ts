@@ -9,6 +9,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { appendOk, collect, event, eventsUpTo, isCaughtUp, numbersOf, within, eachItem } from '../../store-fixture.js'
 import { openEsdbEventStore } from '../../../src/eventstoredb/index.js'
 import { aDouble } from '../support.js'
+import { collectMessages } from '../../../../../test/support/test-logger.js'
 
 const { start, store: openStore } = aDouble()
 const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
@@ -91,7 +92,7 @@ describe('defect 4: without TLS the client leaves credentials away', () => {
   it('given a user in the connection string and tls=false, then the log says that they are not sent, without the password', async () => {
     const double = await start()
     const said: string[] = []
-    await openStore({ url: double.urlAs('me', 'my-secret') }, { log: (message) => void said.push(message) })
+    await openStore({ url: double.urlAs('me', 'my-secret') }, { logger: collectMessages(said) })
     expect(said.join()).toMatch(/tls=false.*user and password are not sent/)
     expect(said.join()).not.toContain('my-secret')
   })

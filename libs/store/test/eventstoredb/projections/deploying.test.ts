@@ -108,7 +108,7 @@ describe.each(engines)('deploying projections to $name', (engine) => {
       emitEnabled: true,
     })
     const after = await bench.started(it.define(2, 'second'))
-    expect(after.said).toEqual(['reset is done', 'enable is done'])
+    expect(after.said).toEqual(['reset', 'enable'].map((step) => `Deploying projection ${name}: completed the ${step} step`))
     await expect.poll(() => entries(after, it.stream('a')), soon).toMatchObject([{ data: { n: 1, by: 'second' } }, { data: { n: 2 } }])
   })
 

@@ -5,6 +5,7 @@ import type { EventStore } from '#store'
 import { checkDefinition } from '../../../../../test/double/projections/engine/check-definition.js'
 import { type EmittedEvent, type ProjectionDefinition, type Projections } from '#store/projections'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
+import { collectMessages } from '../../../../../test/support/test-logger.js'
 
 export interface Instance {
   readonly store: EventStore
@@ -43,7 +44,7 @@ export const workbench = (server: { readonly url: string }) => {
     const { store, projections } = await openEventStoreDb({ connectionString: server.url })
     open.push(store)
     const said: string[] = []
-    return { store, said, projections: projections([definition], { check: checkDefinition, log: ({ message }) => said.push(message) }) }
+    return { store, said, projections: projections([definition], { check: checkDefinition, logger: collectMessages(said) }) }
   }
   return {
     instance,

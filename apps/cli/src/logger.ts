@@ -1,0 +1,10 @@
+import { createLogger, type Logger } from '#platform/logging'
+import { complain } from './run-command.js'
+
+const printLine = (line: string): void => {
+  const { msg, err } = JSON.parse(line) as { msg: string; err?: { message?: string } }
+  complain(err?.message ? `${msg}: ${err.message}` : msg)
+}
+
+/** The logger that commands pass to the libraries. It prints only the message, and the error's message, to stderr. */
+export const logger: Logger = createLogger('info', { write: printLine })

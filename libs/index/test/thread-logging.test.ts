@@ -1,0 +1,24 @@
+import { MessageChannel } from 'node:worker_threads'
+import { expect, it } from 'vitest'
+import { serveFollowers, startFollowers } from '#index/derived'
+import { createLogger } from '#platform/logging'
+import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
+
+it("passes the level, fields, and error stack of the thread's log lines to the main logger", async () => {
+  const entries: LogEntry[] = []
+  const err = new TypeError('Broken')
+  const { port1, port2 } = new MessageChannel()
+  serveFollowers(port2, async (logDestination) => {
+    createLogger('trace', logDestination).warn({ file: 'index.db', err }, 'Failed')
+    return { followers: {}, store: { close: async () => undefined } }
+  })
+  const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
+  const logger = createTestLogger((entry) => entries.push(entry)).child({ context: 'read-side' })
+
+  const { stop } = await startFollowers(() => thread, logger)
+  await stop()
+
+  expect(entries).toMatchObject([
+    { level: 40, msg: 'Failed', context: 'read-side', file: 'index.db', err: { type: 'TypeError', message: 'Broken', stack: err.stack } },
+  ])
+})

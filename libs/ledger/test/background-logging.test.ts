@@ -1,0 +1,64 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
+import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createErasures } from '../src/erasure/erasures.js'
+import { createSettlement, type SettlementParts } from '../src/settlement/create-settlement.js'
+
+const now = (): string => new Date().toISOString()
+
+it('logs a failure in the operation reconciler with its stack and room ID', async () => {
+  const entries: LogEntry[] = []
+  const failInReconciler = (): never => {
+    throw new TypeError('room is not iterable')
+  }
+  const failing = new Proxy({}, { get: () => failInReconciler })
+  const settlement = createSettlement({
+    store: createMemoryStore(),
+    ledger: failing,
+    live: { inBackground: () => failing },
+    directory: { openOperations: () => [], roomsToAskAbout: () => [] },
+    now,
+    reconcileRate: 0,
+    logger: createTestLogger((entry) => entries.push(entry)),
+  } as unknown as SettlementParts)
+  onTestFinished(settlement.stop)
+
+  settlement.start()
+  settlement.askAbout('live_1')
+
+  await expect
+    .poll(() => entries[0])
+    .toMatchObject({
+      level: 50,
+      msg: 'Could not reconcile the operations of room live_1',
+      roomId: 'live_1',
+      err: { type: 'TypeError', message: 'room is not iterable', stack: expect.stringMatching(/at .*failInReconciler/) },
+    })
+})
+
+it('keeps the account out of the log when an erasure fails', async () => {
+  const entries: LogEntry[] = []
+  const logger = createTestLogger((entry) => entries.push(entry))
+  const failInStore = (): never => {
+    throw new RangeError('Cannot read room-live_wilma', { cause: new Error('No stream room-live_wilma') })
+  }
+  const stopping = new AbortController()
+  onTestFinished(() => stopping.abort())
+  const erasures = createErasures({
+    store: { ...createMemoryStore(), readAll: failInStore, readStream: failInStore },
+    stamp: { sdkAppId: 1, now },
+    derived: [],
+    cursors: async () => () => '',
+    onRewritten: () => undefined,
+    stopping: stopping.signal,
+    logger,
+  })
+
+  await erasures
+    .erase({ account: 'wilma', reason: 'Requested', by: { kind: 'apiKey', id: 'admin' } })
+    .catch((err: unknown) => logger.error({ err }, 'The request failed'))
+
+  const logged = { err: { type: 'RangeError', stack: expect.stringContaining('failInStore') } }
+  expect(entries).toMatchObject([logged, logged])
+  expect(JSON.stringify(entries)).not.toContain('wilma')
+})

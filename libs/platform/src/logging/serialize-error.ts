@@ -1,0 +1,53 @@
+interface SerializedError {
+  readonly type: string
+  readonly message?: string | undefined
+  readonly stack?: string | undefined
+  readonly code?: string | number | undefined
+  readonly cause?: SerializedError | undefined
+}
+
+/** An error, or one that the read-side thread has already serialized. */
+type LoggedError = Partial<Omit<SerializedError, 'cause'>> & {
+  readonly cause?: unknown
+  /** Set by `markPersonalData`. */
+  readonly mayContainPersonalData?: boolean
+}
+
+/** Also ends a circular chain of causes. */
+const maxCauses = 3
+
+/** A stack begins with the message, which can span several lines. */
+const framesOf = ({ stack, message }: LoggedError): string | undefined => {
+  if (typeof stack !== 'string') {
+    return undefined
+  }
+  const lines = (message ? stack.replace(message, '') : stack).split('\n')
+  return lines.filter((line) => line.startsWith('    at ')).join('\n')
+}
+
+const serializeWithoutMessage = (error: LoggedError, depth: number): SerializedError => {
+  const { code, cause } = error
+  const hasCause = typeof cause === 'object' && cause !== null && depth < maxCauses
+  return {
+    type: error instanceof Error ? error.constructor.name : (error.type ?? 'Object'),
+    stack: framesOf(error),
+    code: typeof code === 'string' || typeof code === 'number' ? code : undefined,
+    cause: hasCause ? serializeWithoutMessage(cause, depth + 1) : undefined,
+  }
+}
+
+/**
+ * Keeps only the type, message, stack, and code of an error, because libraries attach whole requests to their errors. A cause loses its
+ * message too: it usually comes from a driver or parser that quotes its input, and the outer error has the text that is safe to show.
+ */
+export const serializeError = (thrown: unknown): SerializedError => {
+  if (typeof thrown !== 'object' || thrown === null) {
+    return { type: typeof thrown, message: String(thrown) }
+  }
+  const error: LoggedError = thrown
+  const serialized = serializeWithoutMessage(error, 0)
+  if (error.mayContainPersonalData) {
+    return { ...serialized, message: `${serialized.type} (message omitted because it may contain personal data)` }
+  }
+  return { ...serialized, message: error.message, stack: error.stack }
+}
