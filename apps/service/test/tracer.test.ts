@@ -34,8 +34,8 @@ describe('given a collector that takes no traces', () => {
     await eventually(() => collector.batches() === 4)
     await opened.close()
     expect(log).toEqual([
-      expect.stringMatching(/^warn: traces do not reach .*\(400\)/),
-      expect.stringMatching(/^info: traces reach .* again/),
+      expect.stringMatching(/^warn: Could not send traces to .*\(400\)/),
+      expect.stringMatching(/^info: Sending traces to .* again/),
     ])
   })
 

@@ -11,11 +11,10 @@ it('logs a failure in the operation reconciler with its stack and room ID', asyn
   const failInReconciler = (): never => {
     throw new TypeError('room is not iterable')
   }
-  const failing = new Proxy({}, { get: () => failInReconciler })
   const settlement = createSettlement({
     store: createMemoryStore(),
-    ledger: failing,
-    live: { inBackground: () => failing },
+    roomMutex: { runExclusive: failInReconciler },
+    live: { inBackground: () => ({}) },
     directory: { openOperations: () => [], roomsToAskAbout: () => [] },
     now,
     reconcileRate: 0,

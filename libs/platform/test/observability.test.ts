@@ -206,7 +206,8 @@ describe('health', () => {
     const { answer, log } = await ready({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
     expect([answer.status, Object.keys(answer.body.errors)]).toEqual([503, ['store']])
     expect(answer.text).not.toContain('esdb')
-    expect(log).toContain('esdb://admin@host')
+    expect(log).toContain('"message":"esdb://[redacted]"')
+    expect(log).not.toContain('admin@host')
   })
 
   it('given an informational one that is not well, then ready, and it is told', async () => {

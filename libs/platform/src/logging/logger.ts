@@ -25,9 +25,9 @@ const secretNames = [
 
 const secretParameter = /\b(usersig|sign|token|access_token|secret|password)=[^&\s"'\\]+/gi
 const bearerToken = /\bBearer\s+[\w.~+/=-]+/gi
-// These two run on a JSON line, so they consume an escape sequence whole and stop at the closing quote.
-const connectionString = /\b(esdb(?:\+discover)?:\/\/)(?:[^\s"\\]|\\.)+/gi
-const urlCredentials = /:\/\/(?:[^\s"\\/]|\\.)*@/g
+// These two run on a JSON line, so they consume an escape sequence whole and stop at a line break or the closing quote.
+const connectionString = /(esdb(?:\+discover)?:\/\/)(?:[^\s"\\]|\\[^n])+/gi
+const urlCredentials = /:\/\/(?:[^\s"\\/]|\\[^n])*@/g
 
 /** Redacts secrets inside strings, such as a URL in an error message, and escapes control characters. */
 const sanitizeLine = (line: string): string =>
