@@ -4,7 +4,7 @@ import { freePort } from '../support/free-port.js'
 import { writeKeysFile } from '../support/keys-file.js'
 import { needing } from '../support/needing.js'
 import { stepsIn } from '../support/steps.js'
-import { openConsole, startWithBrowser } from './console.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
 
 const readsRooms = 'a-key-that-reads-rooms'
 const commands = 'a-key-that-commands'
@@ -13,7 +13,7 @@ const successor = 'a-key-that-came-later'
 
 needing(['chromium'], 'what a key may see in a browser', () => {
   describe('what a key may see', () => {
-    const given = startWithBrowser()
+    const given = setUpBrowserAndService()
     const port = freePort()
     /** Restarts at the same address: pages stay open. */
     const restartWith = async (keys: Parameters<typeof writeKeysFile>[1]) =>

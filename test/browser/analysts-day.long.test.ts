@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { pastCallbacks } from '../../apps/cli/src/serve/demo.js'
+import { createDemoCallbacks } from '../../apps/cli/src/serve/demo.js'
 import { codeOf, startForeign } from '../support/how-to.js'
 import { needing } from '../support/needing.js'
-import { openConsole, startWithBrowser } from './console.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
 
 type Line = Readonly<Record<string, string>>
 type By = 'owner' | 'room' | 'day'
@@ -146,7 +146,7 @@ const questions: readonly Question[] = [
 ]
 
 needing(['chromium', 'curl', 'duckdb'], 'the questions of an analyst', () => {
-  const given = startWithBrowser()
+  const given = setUpBrowserAndService()
   let folder: string
   let lines: readonly Line[]
   let page: Page
@@ -164,7 +164,7 @@ needing(['chromium', 'curl', 'duckdb'], 'the questions of an analyst', () => {
     const { world, browser } = given
     await world
       .api('post', '/v1/callbacks/import')
-      .send({ lines: received(pastCallbacks(now)) })
+      .send({ lines: received(createDemoCallbacks(now)) })
       .expect(200)
     const { text } = await world.api('get', '/v1/broadcasts?format=csv').expect(200)
     const [header, ...rows] = text

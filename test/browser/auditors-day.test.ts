@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { eventually } from '../support/eventually.js'
 import { stepsIn } from '../support/steps.js'
-import { expectAccessible, openConsole, startWithBrowser } from './console.js'
+import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 interface Interval {
   readonly since: string | null
@@ -16,7 +16,7 @@ interface Interval {
 
 needing(['chromium'], "an auditor's day in a browser", () => {
   describe("an auditor's day", () => {
-    const given = startWithBrowser({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' })
+    const given = setUpBrowserAndService({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' })
     const roomId = 'audited'
     beforeAll(async () => {
       const { create, act, faults, reconcile } = stepsIn(given.world)

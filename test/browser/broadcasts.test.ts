@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { pastCallbacks } from '../../apps/cli/src/serve/demo.js'
+import { createDemoCallbacks } from '../../apps/cli/src/serve/demo.js'
 import { needing } from '../support/needing.js'
 import { eventually } from '../support/eventually.js'
-import { expectAccessible, openConsole, startWithBrowser } from './console.js'
+import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 const hour = 3_600_000
 
@@ -16,12 +16,12 @@ const numberIn = (text: string): number => Number(text.replace('–', '0').repla
 
 needing(['chromium'], 'the broadcasts in the console', () => {
   describe('the broadcasts in the console', () => {
-    const given = startWithBrowser()
+    const given = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {
       const { world, browser } = given
       const now = Date.now()
-      await world.api('post', '/v1/callbacks/import').send({ lines: pastCallbacks(now) })
+      await world.api('post', '/v1/callbacks/import').send({ lines: createDemoCallbacks(now) })
       // The end of the first was lost: an hour after its begin it was heard of last.
       const create = (daysAgo: number) => ({
         CallbackCommand: 'Live.CallbackAfterCreateRoom',

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium, type Page } from 'playwright-core'
 
-export interface Browser {
+export interface TestBrowser {
   /** A page with nothing on it, at the origin. */
   open(): Promise<Page>
   readonly origin: string
@@ -26,7 +26,7 @@ const flags = [
 const patience = 120_000
 
 /** Starts Chromium without a window, and an address whose pages it opens: an origin that is not the service's. */
-export const startBrowser = async (executablePath: string): Promise<Browser> => {
+export const startBrowser = async (executablePath: string): Promise<TestBrowser> => {
   const profile = await mkdtemp(join(tmpdir(), 'room-ledger-browser-'))
   const server = createServer((_, response) => response.setHeader('Content-Type', 'text/html').end('<!doctype html><title>A page</title>'))
   await once(server.listen(0, '127.0.0.1'), 'listening')

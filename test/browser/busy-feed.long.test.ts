@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { callbackOf, openVendor } from '../support/vendor-load.js'
-import { openConsole, startWithBrowser } from './console.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
 
 const events = 300
 const startedAt = Date.now() - 3_600_000
@@ -9,7 +9,7 @@ const { roomId } = callbackOf(1, 0, startedAt)
 
 needing(['chromium'], 'a busy feed in a browser', () => {
   describe('a page that stands open while much happens', () => {
-    const given = startWithBrowser()
+    const given = setUpBrowserAndService()
 
     it.each([
       ['the list of rooms', '/rooms', '/v1/rooms', 2_000],

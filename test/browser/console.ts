@@ -4,11 +4,13 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect } from 'vitest'
 import { pathOf } from '../support/needing.js'
 import { createWorld, type World } from '../support/world.js'
-import { startBrowser, type Browser } from './browser.js'
+import { startBrowser, type TestBrowser } from './browser.js'
 
 /** Starts Chromium and a service before the tests of a `describe`, and ends both after them. @returns both, once they run */
-export const startWithBrowser = (...settings: Parameters<typeof createWorld>): { readonly browser: Browser; readonly world: World } => {
-  const started = {} as { browser: Browser; world: World }
+export const setUpBrowserAndService = (
+  ...settings: Parameters<typeof createWorld>
+): { readonly browser: TestBrowser; readonly world: World } => {
+  const started = {} as { browser: TestBrowser; world: World }
   beforeAll(async () => {
     started.browser = await startBrowser(pathOf('chromium')!)
     started.world = await createWorld(...settings)
@@ -21,7 +23,7 @@ export const startWithBrowser = (...settings: Parameters<typeof createWorld>): {
 }
 
 /** Opens the console with a key, as the link that `npm start` prints does, in English and with times in UTC. */
-export const openConsole = async (browser: Browser, { url, secret }: Pick<World, 'url' | 'secret'>, path = '/'): Promise<Page> => {
+export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<World, 'url' | 'secret'>, path = '/'): Promise<Page> => {
   const page = await browser.open()
   // Those of earlier tests would go on asking, without a session.
   for (const other of page.context().pages()) if (other !== page) await other.close()

@@ -3,11 +3,11 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { eventually } from '../support/eventually.js'
 import { stepsIn } from '../support/steps.js'
-import { expectAccessible, openConsole, startWithBrowser } from './console.js'
+import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'commands in a browser', () => {
   describe('the dialog of a command', () => {
-    const given = startWithBrowser()
+    const given = setUpBrowserAndService()
     beforeAll(async () => {
       await stepsIn(given.world).create('asked').set('Prefer', 'wait=10').expect(200)
     })

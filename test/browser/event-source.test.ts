@@ -1,23 +1,23 @@
 import type { Request } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import { codeOf } from '../support/how-to.js'
 import { openLine, type Line } from '../support/line.js'
 import { needing, pathOf } from '../support/needing.js'
 import { createWorld, eventually, type World } from '../support/world.js'
-import { startBrowser, type Browser } from './browser.js'
-import { listen, received } from './in-the-page.js'
+import { startBrowser, type TestBrowser } from './browser.js'
+import { openEventSource, readEventSourceState } from './event-source-client.js'
 
 const snippet = () => codeOf('docs/how-to/consume-the-feed.md', 'new EventSource')
 
 it('given the lines for a browser on the page on the feed, then they listen for a type of event that there is', async () => {
   const [, type] = /room-ledger\.(\w+)/.exec(await snippet()) ?? []
-  expect(eventTypes).toContain(type)
+  expect(roomEventTypes).toContain(type)
 })
 
 needing(['chromium'], "a browser's EventSource", () => {
   describe("a browser's EventSource, on a page of another origin", () => {
-    let browser: Browser
+    let browser: TestBrowser
     let world: World
     let line: Line
     beforeAll(async () => {
@@ -47,14 +47,14 @@ needing(['chromium'], "a browser's EventSource", () => {
       const page = await browser.open()
       const requests: Request[] = []
       page.on('request', (request) => void requests.push(request))
-      await listen(page, address('start'))
+      await openEventSource(page, address('start'))
       const heardAll = async () => {
         const all = await ledger()
         await eventually(
-          () => received(page),
+          () => readEventSourceState(page),
           ({ ids }) => ids.length >= all.length,
         )
-        expect((await received(page)).ids).toEqual(all)
+        expect((await readEventSourceState(page)).ids).toEqual(all)
       }
       await heardAll()
       await write(5)
@@ -67,7 +67,7 @@ needing(['chromium'], "a browser's EventSource", () => {
       await world.restart()
       await write(5)
       await heardAll()
-      expect((await received(page)).errors).toBeGreaterThanOrEqual(2)
+      expect((await readEventSourceState(page)).errors).toBeGreaterThanOrEqual(2)
       const resumed = await Promise.all(requests.slice(1).map((request) => request.headerValue('last-event-id')))
       expect(resumed.length).toBeGreaterThanOrEqual(2)
       expect(resumed).not.toContain(null)
@@ -76,9 +76,9 @@ needing(['chromium'], "a browser's EventSource", () => {
 
     it('given that it begins now, and is cut before anything has come, then it misses nothing of what comes meanwhile', async () => {
       const page = await browser.open()
-      await listen(page, address('now'))
+      await openEventSource(page, address('now'))
       await eventually(
-        () => received(page),
+        () => readEventSourceState(page),
         ({ state }) => state === 1,
       )
       const before = await ledger()
@@ -86,10 +86,10 @@ needing(['chromium'], "a browser's EventSource", () => {
       await write(5)
       const meanwhile = (await ledger()).slice(before.length)
       await eventually(
-        () => received(page),
+        () => readEventSourceState(page),
         ({ ids }) => ids.length >= meanwhile.length,
       )
-      expect((await received(page)).ids).toEqual(meanwhile)
+      expect((await readEventSourceState(page)).ids).toEqual(meanwhile)
       await page.close()
     })
 
@@ -123,13 +123,13 @@ needing(['chromium'], "a browser's EventSource", () => {
     it('given a service that was not told to allow it, then it is refused, gives up, and hears nothing', async () => {
       await world.restart({ EVENTS_KEY_IN_QUERY: '' })
       const page = await browser.open()
-      await listen(page, address('start'))
+      await openEventSource(page, address('start'))
       await eventually(
-        () => received(page),
+        () => readEventSourceState(page),
         ({ errors }) => errors > 0,
       )
       await write(1)
-      expect(await received(page)).toEqual({ ids: [], errors: 1, state: 2 })
+      expect(await readEventSourceState(page)).toEqual({ ids: [], errors: 1, state: 2 })
       await page.close()
     })
   })

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { callbackOf, openVendor } from '../support/vendor-load.js'
-import { openConsole, startWithBrowser } from './console.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
 
 /** More than a page of the API. */
 const entries = 600
@@ -11,7 +11,7 @@ const { roomId } = callbackOf(1, 0, startedAt)
 
 needing(['chromium'], 'a long history in a browser', () => {
   describe(`a room with ${entries} owners, one after the other`, () => {
-    const given = startWithBrowser()
+    const given = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {
       const vendor = openVendor(given.world.url, 1)

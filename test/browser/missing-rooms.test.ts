@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { stepsIn } from '../support/steps.js'
 import { eventually } from '../support/world.js'
-import { expectAccessible, openConsole, startWithBrowser } from './console.js'
+import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'the question about missing rooms', () => {
   describe('many rooms that end while every callback is lost', () => {
-    const given = startWithBrowser({ RECONCILE_RATE: '0' })
+    const given = setUpBrowserAndService({ RECONCILE_RATE: '0' })
 
     it('given 60 of them, then the console asks about all, shows how far it is, and says that callbacks are missing', async () => {
       const { world, browser } = given

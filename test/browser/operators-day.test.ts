@@ -3,20 +3,20 @@ import { describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { isAll } from '../support/random-cases.js'
 import { stepsIn } from '../support/steps.js'
-import { openConsole, startWithBrowser } from './console.js'
-import { keyboard, mouse, type Hands } from './hands.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
+import { createKeyboardDriver, mouseDriver, type InputDriver } from './input-drivers.js'
 
 needing(['chromium'], "an operator's day in a browser", () => {
   describe("an operator's day", () => {
-    const given = startWithBrowser({ CONFIRMATION_TIMEOUT_MS: '1000' })
+    const given = setUpBrowserAndService({ CONFIRMATION_TIMEOUT_MS: '1000' })
 
     const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
     const region = (page: Page, name: string) => page.getByRole('region', { name })
     const progress = (page: Page, text: string) => page.getByRole('status').getByText(text).first().waitFor()
 
     const allHands = [
-      ['the keyboard alone', keyboard],
-      ['a mouse', () => mouse],
+      ['the keyboard alone', createKeyboardDriver],
+      ['a mouse', () => mouseDriver],
     ] as const
     it.each(isAll ? allHands : allHands.slice(0, 1))('with %s: from finding a room to destroying it', async (name, handsOn) => {
       const roomId = `day-${name.length}`
@@ -25,7 +25,7 @@ needing(['chromium'], "an operator's day in a browser", () => {
         .set('Prefer', 'wait=10')
         .expect(200)
       const page = await openConsole(given.browser, given.world)
-      const hands: Hands = handsOn(page)
+      const hands: InputDriver = handsOn(page)
       const send = async (action: string, fields: Readonly<Record<string, string>>) => {
         await hands.press(button(page, action))
         for (const [label, text] of Object.entries(fields)) await hands.type(page.getByRole('dialog').getByLabel(label), text)

@@ -2,11 +2,11 @@ import { readFile } from 'node:fs/promises'
 import type { AxeResults } from 'axe-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
-import { startWithBrowser } from './console.js'
+import { setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'the report in a browser', () => {
   describe('the report of a room with three owners, in a browser', () => {
-    const given = startWithBrowser()
+    const given = setUpBrowserAndService()
     beforeAll(async () => {
       const command = (method: 'post' | 'put' | 'delete', path: string, body?: object) =>
         given.world.api(method, path).set('Prefer', 'wait=10').send(body).expect(200)

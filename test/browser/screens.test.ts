@@ -5,7 +5,7 @@ import { needing, pathOf } from '../support/needing.js'
 import { startReceiver } from '../support/receiver.js'
 import { stepsIn } from '../support/steps.js'
 import { createWorld, eventually, type World } from '../support/world.js'
-import { startBrowser, type Browser } from './browser.js'
+import { startBrowser, type TestBrowser } from './browser.js'
 import { expectAccessible, openConsole } from './console.js'
 
 /** Where the pictures are that somebody looks at; `npm run test:all` takes them. */
@@ -41,7 +41,7 @@ const looks = [
 
 needing(['chromium'], 'the screens of the console', () => {
   describe('the screens of the console', () => {
-    let browser: Browser
+    let browser: TestBrowser
     let world: World
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     beforeAll(async () => {

@@ -1,19 +1,19 @@
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { issuersClient, startIssuer } from '../../libs/platform/test/support/issuer.js'
+import { oidcClientEnv, startIssuer } from '../../libs/platform/test/support/issuer.js'
 import { needing, pathOf } from '../support/needing.js'
 import { createWorld, type World } from '../support/world.js'
-import { startBrowser, type Browser } from './browser.js'
+import { startBrowser, type TestBrowser } from './browser.js'
 
 needing(['chromium'], 'sessions in a browser', () => {
   describe('a session, as a browser keeps it', () => {
-    let browser: Browser
+    let browser: TestBrowser
     let world: World
     let issuer: Awaited<ReturnType<typeof startIssuer>>
     beforeAll(async () => {
       issuer = await startIssuer()
       browser = await startBrowser(pathOf('chromium')!)
-      world = await createWorld({ OIDC_ISSUER: issuer.url, OIDC_AUDIENCE: 'room-ledger', ...issuersClient })
+      world = await createWorld({ OIDC_ISSUER: issuer.url, OIDC_AUDIENCE: 'room-ledger', ...oidcClientEnv })
     })
     afterAll(async () => {
       await browser.close()

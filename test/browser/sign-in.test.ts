@@ -1,10 +1,10 @@
 import { describe, it } from 'vitest'
 import { needing } from '../support/needing.js'
-import { openConsole, startWithBrowser } from './console.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'signing in to the console', () => {
   describe('signing in to the console', () => {
-    const given = startWithBrowser()
+    const given = setUpBrowserAndService()
 
     it('given somebody who signs out, then the form is there, and with the key they are in again', async () => {
       const page = await openConsole(given.browser, given.world, '/operations')

@@ -2,13 +2,13 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { pastCallbacks } from '../../apps/cli/src/serve/demo.js'
+import { createDemoCallbacks } from '../../apps/cli/src/serve/demo.js'
 import { eventually } from '../support/eventually.js'
 import { needing } from '../support/needing.js'
 import { startReceiver } from '../support/receiver.js'
 import { stepsIn } from '../support/steps.js'
-import { openConsole, startWithBrowser } from './console.js'
-import { paced, type Paced } from './hands.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
+import { createTimedDriver, type TimedDriver } from './input-drivers.js'
 
 const dayMs = 86_400_000
 const now = Date.now()
@@ -25,7 +25,7 @@ const broadcast = (roomId: string, owner: string, begin: number, isLive = false)
 
 needing(['chromium'], 'ten tasks in a browser', () => {
   describe('given the list of rooms', () => {
-    const given = startWithBrowser({ DELIVERY_ALLOW: '127.0.0.1' })
+    const given = setUpBrowserAndService({ DELIVERY_ALLOW: '127.0.0.1' })
     let page: Page
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     const report: string[] = []
@@ -35,7 +35,7 @@ needing(['chromium'], 'ten tasks in a browser', () => {
       const { world, browser } = given
       receiver = await startReceiver()
       const lines = [
-        ...pastCallbacks(now),
+        ...createDemoCallbacks(now),
         ...Array.from({ length: 41 }, (_, index) => broadcast(`stage-${index}`, 'lena', lastTuesday + index * 1_000)).flat(),
         ...Array.from({ length: 260 }, (_, index) => broadcast(`room-${index}`, `host-${index}`, now - dayMs + index * 1_000, true)).flat(),
       ]
@@ -67,14 +67,14 @@ needing(['chromium'], 'ten tasks in a browser', () => {
     const button = (name: string) => page.getByRole('button', { name, exact: true })
     const status = (text: string | RegExp): Locator => page.getByRole('status').getByText(text).first()
 
-    const openRoomOfMaya = async ({ type, see }: Paced) => {
+    const openRoomOfMaya = async ({ type, see }: TimedDriver) => {
       await type('/maya')
       // Below the account.
       await see(page.getByRole('list', { name: 'Suggestions' }).getByRole('listitem').nth(1).getByRole('link', { name: 'Maya tonight' }))
       await type('↓↓\n')
     }
 
-    const tasks: Readonly<Record<string, readonly [clicks: number, keys: number, (hands: Paced) => Promise<unknown>]>> = {
+    const tasks: Readonly<Record<string, readonly [clicks: number, keys: number, (hands: TimedDriver) => Promise<unknown>]>> = {
       "find a streamer's room": [
         0,
         8,
@@ -178,7 +178,7 @@ needing(['chromium'], 'ten tasks in a browser', () => {
       async (name, [clicks, keys, perform]) => {
         await page.goto(`${given.world.url}/rooms`)
         await page.getByRole('table', { name: 'Rooms' }).getByRole('link').first().waitFor()
-        const hands = paced(page)
+        const hands = createTimedDriver(page)
         await perform(hands)
         const { seconds, waited } = hands.spent()
         sum += seconds + waited

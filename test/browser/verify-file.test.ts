@@ -6,15 +6,22 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { build, preview, type PreviewServer } from 'vite'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { eventsOf, ledgerOf, newKey, signerOf, vkeyOfSigner, withErasure } from '../../libs/audit/test/export/support/export-fixture.js'
-import { chinese } from '../../apps/console/src/verifying/chinese.js'
-import { english, reportOf, say, writeNdjson } from '#audit/export'
+import {
+  buildEvents,
+  createFakeLedger,
+  generateKey,
+  createSigner,
+  getVerifierString,
+  withErasure,
+} from '../../libs/audit/test/export/support/export-fixture.js'
+import { chineseMessages } from '../../apps/console/src/verifying/chinese.js'
+import { englishMessages, describeVerdict, formatVerifierMessage, writeNdjson } from '#audit/export'
 import { needing, pathOf } from '../support/needing.js'
-import { startBrowser, type Browser } from './browser.js'
+import { startBrowser, type TestBrowser } from './browser.js'
 
 const root = 'apps/console/test/verifying-page'
-const ledger = ledgerOf(eventsOf(30))
-const keys = [vkeyOfSigner(ledger.signer)]
+const ledger = createFakeLedger(buildEvents(30))
+const keys = [getVerifierString(ledger.signer)]
 
 /** What the page says of a file: see `main.ts` there. */
 interface Said {
@@ -34,8 +41,8 @@ const alter = (text: string, change: (lines: string[]) => void): string => {
 }
 
 it('given each sentence of the verifier, then the Chinese one names no value that the English one lacks', () => {
-  const unknown = Object.entries(chinese).flatMap(([code, text]) =>
-    (text.match(/\{\w+\}/g) ?? []).filter((value) => !english[code as keyof typeof english].includes(value)),
+  const unknown = Object.entries(chineseMessages).flatMap(([code, text]) =>
+    (text.match(/\{\w+\}/g) ?? []).filter((value) => !englishMessages[code as keyof typeof englishMessages].includes(value)),
   )
   expect(unknown).toEqual([])
 })
@@ -44,7 +51,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
   describe('an export in the browser of an auditor', () => {
     let folder: string
     let server: PreviewServer
-    let browser: Browser
+    let browser: TestBrowser
     let page: Page
     const verify = async (file: string, trusted: object = {}, abortAt?: number): Promise<Said> => {
       await page.setInputFiles('input', file)
@@ -102,12 +109,12 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       const { is, english } = await verifyText(text)
       expect(is).toBe('not-verified')
       expect(english).toContainEqual(expect.stringMatching(sentence))
-      expect(english).toEqual(reportOf(await ledger.verify(text)).map((said) => say(said)))
+      expect(english).toEqual(describeVerdict(await ledger.verify(text)).map((said) => formatVerifierMessage(said)))
     })
 
     it('given erased events, then it says how many, and when', async () => {
-      const erased = ledgerOf(
-        withErasure(eventsOf(30), ({ revision }) => revision < 2),
+      const erased = createFakeLedger(
+        withErasure(buildEvents(30), ({ revision }) => revision < 2),
         ledger.signer,
       )
       const { is, english, chinese } = await verifyText(await erased.export())
@@ -132,7 +139,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
 
     it('given the key of another ledger, or none, then it says so', async () => {
       const text = await ledger.export()
-      const other = vkeyOfSigner(signerOf(newKey()))
+      const other = getVerifierString(createSigner(generateKey()))
       expect((await verifyText(text, { keys: [other] })).english[1]).toMatch(/checkpoint in line 32 is not signed by the key given/)
       expect(await verifyText(text, { keys: [other, ...keys] })).toMatchObject({ is: 'verified' })
       expect(await verifyText(text, { keys: ['nonsense'] })).toMatchObject({
@@ -171,8 +178,8 @@ needing(['chromium'], 'verifying an export in a browser', () => {
 
     describe('of 20 MB', () => {
       const file = (): string => join(folder, 'large.ndjson')
-      const large = ledgerOf(eventsOf(35_000, 100))
-      const trusted = { keys: [vkeyOfSigner(large.signer)] }
+      const large = createFakeLedger(buildEvents(35_000, 100))
+      const trusted = { keys: [getVerifierString(large.signer)] }
       beforeAll(async () => {
         const out = createWriteStream(file())
         const checkpoint = { size: large.size, origin: large.signer.name, note: large.checkpoint() }

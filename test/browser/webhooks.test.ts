@@ -3,12 +3,12 @@ import { needing, pathOf } from '../support/needing.js'
 import { startReceiver } from '../support/receiver.js'
 import { stepsIn } from '../support/steps.js'
 import { createWorld, eventually, type World } from '../support/world.js'
-import { startBrowser, type Browser } from './browser.js'
+import { startBrowser, type TestBrowser } from './browser.js'
 import { expectAccessible, openConsole } from './console.js'
 
 needing(['chromium'], 'webhooks in a browser', () => {
   describe('the page of the webhooks', () => {
-    let browser: Browser
+    let browser: TestBrowser
     let world: World
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     beforeAll(async () => {

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { registry } from '../../libs/platform/src/observability/instruments.js'
+import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
 import { needing } from '../support/needing.js'
 import { stepsIn } from '../support/steps.js'
 import { createWorld, eventually, type World } from '../support/world.js'
@@ -55,7 +55,7 @@ describe('metrics, alert rules and dashboard', () => {
   it('given a panel, then the metrics that it shows have the labels that it groups by and names', () => {
     // Of the instance that Prometheus asks.
     const ofTarget = ['instance', 'job']
-    const labelsOf = (name: string) => (registry.getSingleMetric(name) as unknown as { labelNames: string[] }).labelNames
+    const labelsOf = (name: string) => (metricsRegistry.getSingleMetric(name) as unknown as { labelNames: string[] }).labelNames
     const unknown = panels
       .flatMap(({ targets }) => targets)
       .filter(({ expr }) => namesIn(expr).length > 0)

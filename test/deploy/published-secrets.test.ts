@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { isWeakHash, weaknessOf } from '#platform'
+import { isWeakHash, findSecretWeakness } from '#platform'
 import { root } from './support/compose-model.js'
 
 /** Everything that people read and copy from. Tests make secrets of their own. */
@@ -25,7 +25,7 @@ describe('secrets that the documentation and the examples print', () => {
   })
 
   it.each(secrets)('%s is refused outside of a sandbox', (secret) => {
-    expect(weaknessOf(secret)).toBeDefined()
+    expect(findSecretWeakness(secret)).toBeDefined()
     expect(isWeakHash(createHash('sha256').update(secret).digest('hex'))).toBe(true)
   })
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { loadSettings } from '#platform'
-import { readSettings } from '../../apps/sandbox/src/settings.js'
+import { readSandboxSettings } from '../../apps/sandbox/src/settings.js'
 import { resolve } from './support/compose.js'
 import { root, type ComposeService } from './support/compose-model.js'
 
@@ -64,7 +64,7 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
 
   it('and its sandbox mean the same vendor, and find each other', () => {
     const vendor = services[new URL(settings.live.baseUrl).hostname]!
-    const read = readSettings(vendor.environment)
+    const read = readSandboxSettings(vendor.environment)
     expect(read).toMatchObject({
       settings: {
         port: Number(new URL(settings.live.baseUrl).port),
@@ -97,7 +97,7 @@ it.each(sandboxes)(
   (_, { environment, mounts }) => {
     const asked = new Set<string>()
     const env = new Proxy(environment, { get: (target, name) => (asked.add(String(name)), Reflect.get(target, name)) })
-    expect(readSettings(env)).not.toHaveProperty('problems')
+    expect(readSandboxSettings(env)).not.toHaveProperty('problems')
     expect(Object.keys(environment).filter((name) => !asked.has(name))).toEqual([])
     expect(mounts).toEqual([expect.objectContaining({ type: 'volume', target: '/data', readOnly: false })])
     expect(environment['SANDBOX_STATE_FILE']).toMatch(/^\/data\//)

@@ -1,12 +1,12 @@
 import type { EventStore, EventToAppend } from '#store'
 import type { ProjectionDefinition } from '#store/projections'
-import { apart } from '../../libs/store/test/eventstoredb/projections/apart.js'
+import { isolateProjection } from '../../libs/store/test/eventstoredb/projections/isolate-projection.js'
 import type { Question, Remove } from './answer.js'
 import type { Room } from './corpus.js'
 
 /** Asks what one of the ledger's projections makes of these rooms. */
 export const aboutRooms = (ledgers: ProjectionDefinition, rooms: readonly Room[]) => {
-  const { definition, streamOf, outputOf } = apart(ledgers)
+  const { definition, streamOf, outputOf } = isolateProjection(ledgers)
   const seenLater = (room: Room): boolean => room.removed?.seen === false
   const untilRemoved = ({ events, removed }: Room): readonly EventToAppend[] => events.slice(0, removed?.after)
 

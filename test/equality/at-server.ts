@@ -2,14 +2,14 @@ import type { EventStoreDBClient, ResolvedEvent } from '@eventstore/db-client'
 import { ErrorType, isCommandError } from '@eventstore/db-client'
 import { expect } from 'vitest'
 import type { Json, JsonObject } from '#store'
-import type { workbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
+import type { useProjectionWorkbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
 import type { Answer, Entry, Question, Remove } from './answer.js'
 
 /** The answer of a server: the protocol double, or a real one. */
-export const atServer = async (bench: ReturnType<typeof workbench>, question: Question): Promise<Answer> => {
+export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>, question: Question): Promise<Answer> => {
   const { definition, before, steps, outputs, partitions } = question
-  const { store, projections } = await bench.instance(definition)
-  const client = bench.meddler()
+  const { store, projections } = await bench.openInstance(definition)
+  const client = bench.openRawClient()
   const remove: Remove = async (stream, how) => {
     await (how === 'deleted' ? client.deleteStream(stream) : client.tombstoneStream(stream))
   }

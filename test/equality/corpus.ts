@@ -1,8 +1,15 @@
 import * as fc from 'fast-check'
 import { v5 } from 'uuid'
 import type { EventToAppend, JsonObject } from '#store'
-import { created, destroyed, fact, looselyCreated, missed, seen } from '../../libs/store/test/projections/history.js'
-import type { Fed } from '../../libs/store/test/projections/run.js'
+import {
+  createdFact,
+  destroyedFact,
+  createHistoryFact,
+  createdFactWithCoarseTime,
+  observedMissingFact,
+  observedFact,
+} from '../../libs/store/test/projections/history.js'
+import type { ProjectionInputEvent } from '../../libs/store/test/projections/projection-runner.js'
 import { oddRooms, type OddRoom } from './odd-rooms.js'
 
 /** What one room's stream holds, and what else happens to it. */
@@ -34,31 +41,37 @@ const info: fc.Arbitrary<JsonObject> = fc.record(
   { requiredKeys: [] },
 )
 
-const factAt = (ms: number, metadata: JsonObject): fc.Arbitrary<Fed> =>
+const factAt = (ms: number, metadata: JsonObject): fc.Arbitrary<ProjectionInputEvent> =>
   fc.oneof(
-    { weight: 4, arbitrary: info.map((changed) => fact(ms, 'RoomUpdated', { info: changed }, metadata)) },
-    { weight: 4, arbitrary: fc.tuple(person, person).map(([from, to]) => fact(ms, 'OwnerChanged', { from, to }, metadata)) },
-    { weight: 2, arbitrary: fc.dictionary(key, text, { maxKeys: 4 }).map((entries) => fact(ms, 'RoomMetadataSet', { entries }, metadata)) },
-    { weight: 1, arbitrary: fc.array(key, { maxLength: 3 }).map((keys) => fact(ms, 'RoomMetadataDeleted', { keys }, metadata)) },
+    { weight: 4, arbitrary: info.map((changed) => createHistoryFact(ms, 'RoomUpdated', { info: changed }, metadata)) },
+    { weight: 4, arbitrary: fc.tuple(person, person).map(([from, to]) => createHistoryFact(ms, 'OwnerChanged', { from, to }, metadata)) },
+    {
+      weight: 2,
+      arbitrary: fc.dictionary(key, text, { maxKeys: 4 }).map((entries) => createHistoryFact(ms, 'RoomMetadataSet', { entries }, metadata)),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.array(key, { maxLength: 3 }).map((keys) => createHistoryFact(ms, 'RoomMetadataDeleted', { keys }, metadata)),
+    },
     {
       weight: 2,
       arbitrary: fc
         .tuple(fc.constantFrom('add', 'delete'), fc.array(person, { maxLength: 3 }))
-        .map(([change, admins]) => fact(ms, 'RoomAdminsChanged', { change, admins }, metadata)),
+        .map(([change, admins]) => createHistoryFact(ms, 'RoomAdminsChanged', { change, admins }, metadata)),
     },
-    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, shown]) => created(ms, shown, owner)) },
-    { weight: 1, arbitrary: info.map((shown) => looselyCreated(ms, shown)) },
+    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, shown]) => createdFact(ms, shown, owner)) },
+    { weight: 1, arbitrary: info.map((shown) => createdFactWithCoarseTime(ms, shown)) },
     {
       weight: 1,
-      arbitrary: fc.constantFrom('DestroyByUser', 'DestroyBySystem', null).map((cause) => destroyed(ms, cause, { roomName: 'Last' })),
+      arbitrary: fc.constantFrom('DestroyByUser', 'DestroyBySystem', null).map((cause) => destroyedFact(ms, cause, { roomName: 'Last' })),
     },
-    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, shown]) => seen(ms, owner, shown)) },
-    { weight: 1, arbitrary: fc.constant(missed(ms)) },
+    { weight: 1, arbitrary: fc.tuple(person, info).map(([owner, shown]) => observedFact(ms, owner, shown)) },
+    { weight: 1, arbitrary: fc.constant(observedMissingFact(ms)) },
   )
 const request = fc
   .tuple(moment, fc.constantFrom(...requested), operation, fc.option(text, { nil: undefined }))
   .map(([ms, type, operationId, reason]) =>
-    fact(ms, type, {
+    createHistoryFact(ms, type, {
       operationId,
       parameters: {},
       requestedBy: { kind: 'apiKey', id: 'dashboard' },
@@ -67,7 +80,7 @@ const request = fc
   )
 const outcome = fc
   .tuple(moment, fc.constantFrom(...outcomes), operation)
-  .map(([ms, type, operationId]) => fact(ms, type, { operationId, vendor: { requestId: 'r', errorCode: 0 } }))
+  .map(([ms, type, operationId]) => createHistoryFact(ms, type, { operationId, vendor: { requestId: 'r', errorCode: 0 } }))
 const metadata: fc.Arbitrary<JsonObject> = fc.oneof(
   { weight: 3, arbitrary: actor.map((by) => ({ actor: by })) },
   { weight: 1, arbitrary: fc.tuple(actor, operation).map(([by, operationId]) => ({ actor: by, operationId, attribution: 'unique' })) },

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
-import { engines, sayWhoTookPart } from '../../libs/store/test/eventstoredb/engines.js'
-import { workbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
+import { esdbTestServers, logTestedServers } from '../../libs/store/test/eventstoredb/test-servers.js'
+import { useProjectionWorkbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
 import { aboutRooms } from './about-rooms.js'
 import type { Answer } from './answer.js'
 import { atServer } from './at-server.js'
@@ -25,9 +25,9 @@ it('the corpus is as large as it is said to be, and the same each time', () => {
   expect(new Set(rooms.flatMap((room) => room.events.map(({ id }) => id))).size).toBe(events)
 })
 
-describe.each(engines)('on $name and on the embedded engine', (engine) => {
-  const bench = workbench(engine.use())
-  afterAll(() => sayWhoTookPart('equality of the projections'))
+describe.each(esdbTestServers)('on $name and on the embedded engine', (engine) => {
+  const bench = useProjectionWorkbench(engine.use())
+  afterAll(() => logTestedServers('equality of the projections'))
 
   it.each(cases)(
     'given one corpus, then %s emits the same and is left with the same state',

@@ -1,13 +1,20 @@
 import type { JsonObject } from '#store'
-import { created, destroyed, fact, looselyCreated, named, seen } from '../../libs/store/test/projections/history.js'
-import type { Fed } from '../../libs/store/test/projections/run.js'
+import {
+  createdFact,
+  destroyedFact,
+  createHistoryFact,
+  createdFactWithCoarseTime,
+  renamedFact,
+  observedFact,
+} from '../../libs/store/test/projections/history.js'
+import type { ProjectionInputEvent } from '../../libs/store/test/projections/projection-runner.js'
 
 /** A room that chance would not make. */
 export interface OddRoom {
   readonly what: string
   /** Default: one that is given. */
   readonly id?: string
-  readonly events: readonly Fed[]
+  readonly events: readonly ProjectionInputEvent[]
   /** Every append is made twice, as after a lost answer: same ids, same expectation. */
   readonly appendedTwice?: boolean
   /**
@@ -18,20 +25,20 @@ export interface OddRoom {
 }
 
 /** A life with all kinds of facts, and the requests that asked for them. */
-const life = (metadata: JsonObject = {}): Fed[] => [
-  fact(
+const life = (metadata: JsonObject = {}): ProjectionInputEvent[] => [
+  createHistoryFact(
     0,
     'RoomCreationRequested',
     { operationId: 'o1', parameters: {}, requestedBy: { kind: 'apiKey', id: 'k' }, reason: 'why' },
     metadata,
   ),
-  fact(100, 'RoomCreated', { owner: 'ann', info: { roomName: 'First' } }, { operationId: 'o1', ...metadata }),
-  fact(200, 'RoomMetadataSet', { entries: { level: '1', theme: 'dark' } }, metadata),
-  fact(150, 'RoomUpdated', { info: { roomName: 'late', notice: 'n' } }, metadata),
-  fact(300, 'RoomAdminsChanged', { change: 'add', admins: ['ben', 'carla'] }, metadata),
-  fact(400, 'OwnerChanged', { from: 'ann', to: 'ben' }, metadata),
-  fact(500, 'RoomDestroyed', { cause: 'DestroyByUser', lastInfo: { roomName: 'Last' } }, metadata),
-  fact(600, 'RoomUpdated', { info: { roomName: 'too late' } }, metadata),
+  createHistoryFact(100, 'RoomCreated', { owner: 'ann', info: { roomName: 'First' } }, { operationId: 'o1', ...metadata }),
+  createHistoryFact(200, 'RoomMetadataSet', { entries: { level: '1', theme: 'dark' } }, metadata),
+  createHistoryFact(150, 'RoomUpdated', { info: { roomName: 'late', notice: 'n' } }, metadata),
+  createHistoryFact(300, 'RoomAdminsChanged', { change: 'add', admins: ['ben', 'carla'] }, metadata),
+  createHistoryFact(400, 'OwnerChanged', { from: 'ann', to: 'ben' }, metadata),
+  createHistoryFact(500, 'RoomDestroyed', { cause: 'DestroyByUser', lastInfo: { roomName: 'Last' } }, metadata),
+  createHistoryFact(600, 'RoomUpdated', { info: { roomName: 'too late' } }, metadata),
 ]
 
 /** The vendor's limit is 48 bytes; control characters are refused, all else is taken. */
@@ -67,62 +74,70 @@ const callback = (bodySha256: string): JsonObject => ({
     body: `{"CallbackCommand":"${bodySha256}"}`,
   },
 })
-const repeated = named(200, 'same')
-const carried = fact(300, 'RoomUpdated', { info: { notice: 'said twice' } }, callback('ab'))
+const repeated = renamedFact(200, 'same')
+const carried = createHistoryFact(300, 'RoomUpdated', { info: { notice: 'said twice' } }, callback('ab'))
 
 export const oddRooms: readonly OddRoom[] = [
   {
     what: 'more lives than are remembered, each with a fact that comes late',
     events: Array.from({ length: 12 }, (_, n) => [
-      created(n * 100, { roomName: `life ${n}` }),
-      destroyed(n * 100 + 50),
-      named(n * 100 + 20, 'late'),
+      createdFact(n * 100, { roomName: `life ${n}` }),
+      destroyedFact(n * 100 + 50),
+      renamedFact(n * 100 + 20, 'late'),
     ]).flat(),
   },
   {
     what: 'lives whose destroy was lost',
-    events: Array.from({ length: 12 }, (_, n) => created(n * 100, { roomName: `superseded ${n}` })),
+    events: Array.from({ length: 12 }, (_, n) => createdFact(n * 100, { roomName: `superseded ${n}` })),
   },
   {
     what: 'more open requests than are kept',
     events: [
       ...Array.from({ length: 80 }, (_, n) =>
-        fact(n, 'OwnerChangeRequested', { operationId: `o${n}`, parameters: {}, requestedBy: { kind: 'oidc', id: 'x' } }),
+        createHistoryFact(n, 'OwnerChangeRequested', { operationId: `o${n}`, parameters: {}, requestedBy: { kind: 'oidc', id: 'x' } }),
       ),
-      ...Array.from({ length: 80 }, (_, n) => fact(100 + n, 'OwnerChanged', { from: 'a', to: `p${n}` }, { operationId: `o${n}` })),
+      ...Array.from({ length: 80 }, (_, n) =>
+        createHistoryFact(100 + n, 'OwnerChanged', { from: 'a', to: `p${n}` }, { operationId: `o${n}` }),
+      ),
     ],
   },
   {
     what: 'more keys than are kept',
     events: Array.from({ length: 20 }, (_, n) =>
-      fact(n, 'RoomMetadataSet', { entries: Object.fromEntries(Array.from({ length: 30 }, (_x, k) => [`k${n}-${k}`, `${k}`])) }),
+      createHistoryFact(n, 'RoomMetadataSet', {
+        entries: Object.fromEntries(Array.from({ length: 30 }, (_x, k) => [`k${n}-${k}`, `${k}`])),
+      }),
     ),
   },
   {
     what: 'keys deleted that never were',
     events: Array.from({ length: 20 }, (_, n) =>
-      fact(n, 'RoomMetadataDeleted', { keys: Array.from({ length: 10 }, (_x, k) => `k${n}-${k}`) }),
+      createHistoryFact(n, 'RoomMetadataDeleted', { keys: Array.from({ length: 10 }, (_x, k) => `k${n}-${k}`) }),
     ),
   },
   {
     what: 'a room id used again within a second',
     events: [
-      created(0),
-      looselyCreated(1_000),
-      destroyed(1_400),
-      looselyCreated(1_000, { roomName: 'again' }),
-      destroyed(1_900),
-      seen(1_950, 'ben'),
+      createdFact(0),
+      createdFactWithCoarseTime(1_000),
+      destroyedFact(1_400),
+      createdFactWithCoarseTime(1_000, { roomName: 'again' }),
+      destroyedFact(1_900),
+      observedFact(1_950, 'ben'),
     ],
   },
   ...ids.map((id) => ({ what: `the room id ${JSON.stringify(id)}`, id, events: life() })),
   {
     what: 'a fact under a second id',
-    events: [created(0), repeated, repeated, named(250, 'other'), repeated, destroyed(300), destroyed(300)],
+    events: [createdFact(0), repeated, repeated, renamedFact(250, 'other'), repeated, destroyedFact(300), destroyedFact(300)],
   },
   { what: 'all facts of a life under a second id', events: [...life(), ...life()] },
-  { what: 'a callback under a second id', events: [created(0), carried, carried, named(400, 'next'), carried] },
-  { what: 'a callback delivered again, under the id that it had', events: [created(0), carried, named(400, 'next')], appendedTwice: true },
+  { what: 'a callback under a second id', events: [createdFact(0), carried, carried, renamedFact(400, 'next'), carried] },
+  {
+    what: 'a callback delivered again, under the id that it had',
+    events: [createdFact(0), carried, renamedFact(400, 'next')],
+    appendedTwice: true,
+  },
   {
     what: 'correlation and causation',
     events: life({ $correlationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0001', $causationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0002' }),

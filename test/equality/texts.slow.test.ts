@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
-import { engines } from '../../libs/store/test/eventstoredb/engines.js'
-import { workbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
+import { esdbTestServers } from '../../libs/store/test/eventstoredb/test-servers.js'
+import { useProjectionWorkbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
 import type { Question, Step } from './answer.js'
 import { atServer } from './at-server.js'
 import { onWholeEngine } from './on-whole-engine.js'
@@ -38,8 +38,8 @@ const aboutText = ({ source, events, partitions }: Text): Question => {
 const withoutIds = (answer: unknown): unknown =>
   JSON.parse(JSON.stringify(answer, (key, value: unknown) => (key === '$causedBy' ? 'id' : Object.is(value, -0) ? 'minus zero' : value)))
 
-describe.each(engines)('a text of any kind, on $name and on the engine for the whole language', (engine) => {
-  const bench = workbench(engine.use())
+describe.each(esdbTestServers)('a text of any kind, on $name and on the engine for the whole language', (engine) => {
+  const bench = useProjectionWorkbench(engine.use())
   afterAll(() =>
     console.log(
       engine.name.includes('double')

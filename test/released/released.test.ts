@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import type { Command as Program } from 'commander'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createProgram } from '../../apps/cli/src/program.js'
-import { createSandbox, readSettings as readSandboxSettings, type Sandbox } from '../../apps/sandbox/src/index.js'
+import { createSandbox, readSandboxSettings as readSandboxSettings, type Sandbox } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
-import { linesOf, readTrust, verifyExport } from '#audit/export/verify'
+import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { readSettings, SettingsError } from '#platform/settings'
 import { eventually } from '../support/eventually.js'
 import { filesWith } from '../support/files-with.js'
@@ -237,10 +237,10 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
 
   it('given its exports and its last checkpoint, then they verify, and today’s log continues it', async () => {
     const text = (name: string): string => readFileSync(join(home, name), 'utf8')
-    const key = readTrust(text('key.pem'), [], undefined)
+    const key = createTrustedKeyLookup(text('key.pem'), [], undefined)
     const old = text('checkpoint.txt')
     for (const name of ['export.ndjson', 'export-of-show.ndjson']) {
-      const lines = linesOf(createReadStream(join(home, name)))
+      const lines = readExportLines(createReadStream(join(home, name)))
       expect(key.ok && (await verifyExport(lines, { trust: key.trust }))).toMatchObject({ ok: true })
     }
     const size = old.split('\n')[1]

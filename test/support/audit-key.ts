@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { makeKeyFile } from '#audit'
+import { createKeyFile } from '#audit'
 
 /** One ledger for all tests, whatever application each of them is for: the name is part of the key. */
 export const originForTests = 'room-ledger.local/tests'
@@ -13,7 +13,7 @@ export const originForTests = 'room-ledger.local/tests'
 export const keyForTests = (): string => {
   const file = join(tmpdir(), 'room-ledger-tests-audit-key.pem')
   try {
-    if (!existsSync(file)) makeKeyFile(file)
+    if (!existsSync(file)) createKeyFile(file)
   } catch (error) {
     // Another test was faster.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error

@@ -13,7 +13,7 @@ export const startedPrograms = () => {
     for (const program of programs) program.kill('SIGKILL')
     await Promise.all(programs.map(({ ended }) => ended))
     programs = []
-    await rm(folder, { recursive: true, force: true })
+    await rm(folder, { recursive: true, force: true, maxRetries: 10 })
   })
   return {
     folder: (): string => folder,

@@ -6,7 +6,7 @@ import request from 'supertest'
 import { createSandbox, type Sandbox, type SandboxOptions } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
 import { signCallback } from '#live-engine/wire'
-import { registry } from '../../libs/platform/src/observability/instruments.js'
+import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
 import { requestAsDescribed } from './as-described.js'
 import { allScopes, keyEntry } from './keys-file.js'
 import { adminAccount, sdkAppId, secretKey, settingsFor, token } from './settings-for.js'
@@ -52,7 +52,7 @@ export const createWorld = async (
   engine = engineUnderTest,
 ): Promise<World> => {
   // Files of tests share a process, and its counters.
-  registry.resetMetrics()
+  metricsRegistry.resetMetrics()
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const secret = randomBytes(12).toString('hex')
   const weak = randomBytes(12).toString('hex')

@@ -1,11 +1,11 @@
-import { remainingAfterErasure, webhookStreams } from '#feed/deliveries'
-import { createConsumers, createFeed } from '#feed'
+import { listUnerasedCopies, webhookStreams } from '#feed/deliveries'
+import { createConsumerStore, createFeed } from '#feed'
 import { createErasures, isRefusal } from '#ledger'
 import { removeDerivedFile } from '#index/derived'
 import { logger } from './logger.js'
-import { print, Refused } from './run-command.js'
-import { loadAsServed } from './settings.js'
-import { openLedgerHere, checkStoreSettings } from './stores.js'
+import { print, UserError } from './run-command.js'
+import { loadServeSettings } from './settings.js'
+import { openLocalLedger, checkStoreExists } from './stores.js'
 
 interface EraseOptions {
   readonly reason: string
@@ -14,10 +14,10 @@ interface EraseOptions {
 
 /** The command: does what `POST /v1/erasures` does, while no service runs. @throws Refused */
 export const eraseAccount = async (account: string, { reason, dryRun = false }: EraseOptions): Promise<void> => {
-  const settings = loadAsServed()
-  const missing = checkStoreSettings(settings.eventStore)
-  if (missing) throw new Refused(missing)
-  const { store, now } = await openLedgerHere(settings, 'can erase it: POST /v1/erasures.')
+  const settings = loadServeSettings()
+  const missing = checkStoreExists(settings.eventStore)
+  if (missing) throw new UserError(missing)
+  const { store, now } = await openLocalLedger(settings, 'can erase it: POST /v1/erasures.')
   const exiting = new AbortController()
   try {
     const feed = createFeed({ store })
@@ -26,16 +26,17 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
     const erasures = createErasures({
       store,
       stamp: { sdkAppId: settings.live.sdkAppId, now },
-      derived: [{ rewrite: forget, rebuild: forget, compact: async () => undefined }],
-      cursors: feed.cursors,
+      derivedFiles: [{ rewrite: forget, rebuild: forget, compact: async () => undefined }],
+      loadCursorEncoder: feed.getCursorEncoder,
       onRewritten: () => undefined,
       // The command exits instead of retrying. Running it again, or starting the service, continues a failed erasure.
-      stopping: exiting.signal,
+      shutdownSignal: exiting.signal,
       logger,
     })
-    const consumers = (streams?: typeof webhookStreams) => createConsumers({ store, locate: feed.locate, now, ...(streams && { streams }) })
+    const consumers = (streams?: typeof webhookStreams) =>
+      createConsumerStore({ store, locate: feed.locate, now, ...(streams && { streams }) })
     const remaining = () =>
-      remainingAfterErasure({
+      listUnerasedCopies({
         consumers: consumers(),
         webhooks: consumers(webhookStreams),
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
@@ -44,8 +45,8 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
     if (dryRun) return await show(await erasures.count(account))
     const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
     // Even a rejected request first finishes interrupted erasures.
-    await erasures.settled()
-    if (isRefusal(erasure)) throw new Refused(explain(erasure))
+    await erasures.waitForCompaction()
+    if (isRefusal(erasure)) throw new UserError(explain(erasure))
     await show((await erasures.list()).find(({ erasureId }) => erasureId === erasure.erasureId)!)
   } finally {
     exiting.abort()

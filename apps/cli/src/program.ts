@@ -29,7 +29,7 @@ export const createProgram = (): Command => {
     .command('doctor')
     .description('Check settings, store, keys, vendor and clock, and say what to fix. Changes nothing')
     .option('--callback [url]', 'send a signed test callback to the public address of the service: docs/how-to/find-a-missing-callback.md')
-    .action(lazy(async () => (await import('./doctor/doctor.js')).doctor))
+    .action(lazy(async () => (await import('./doctor/doctor.js')).runDoctor))
 
   program
     .command('connect')
@@ -47,7 +47,7 @@ export const createProgram = (): Command => {
     .description('Copy every event to another store, and verify the copy. Resumable: docs/how-to/migrate-to-eventstoredb.md')
     .requiredOption('--from <store>', `the store to copy, not in use by a service: ${store}`)
     .addOption(new Option('--to <store>', `the store to copy to: ${store}`).env('EVENT_STORE_URL').makeOptionMandatory())
-    .action(lazy(async () => (await import('./migrate/migrate.js')).migrate))
+    .action(lazy(async () => (await import('./migrate/migrate.js')).migrateStore))
 
   program
     .command('adopt')
@@ -56,7 +56,7 @@ export const createProgram = (): Command => {
     .option('--public', "adopt the vendor's public rooms instead of a list")
     .option('--service <url>', 'let the service that runs there do it')
     .option('--key-file <file>', 'holds the secret of an API key of that service with the scope admin')
-    .action(lazy(async () => (await import('./adopt/adopt.js')).adopt))
+    .action(lazy(async () => (await import('./adopt/adopt.js')).adoptRooms))
 
   program
     .command('import')
@@ -102,7 +102,7 @@ export const createProgram = (): Command => {
     .option('--types <names>', 'types of event, comma separated')
     .option('--max-size <size>', 'stop at this size, such as 500M or 2G')
     .exitOverride(({ exitCode }) => process.exit(exitCode && unusable))
-    .action(lazy(async () => (await import('./export/export.js')).exportRecord, unusable))
+    .action(lazy(async () => (await import('./export/export.js')).exportEvents, unusable))
 
   program
     .command('verify')
@@ -116,8 +116,8 @@ export const createProgram = (): Command => {
     .exitOverride(({ exitCode }) => process.exit(exitCode && unusable))
     .action(
       lazy(async () => {
-        const [{ verify }, { createProgress }] = await Promise.all([import('./verify.js'), import('./progress.js')])
-        return (file: string, options: VerifyOptions) => verify(file, options, createProgress(process.stderr, 'kB', 1024))
+        const [{ verifyExportFile }, { createProgressReporter }] = await Promise.all([import('./verify.js'), import('./progress.js')])
+        return (file: string, options: VerifyOptions) => verifyExportFile(file, options, createProgressReporter(process.stderr, 'kB', 1024))
       }, unusable),
     )
 
@@ -132,7 +132,7 @@ export const createProgram = (): Command => {
     .command('status')
     .description('Show status and position of each. Exit code 1 if one is faulted or stopped')
     .option('--json', 'print JSON')
-    .action(lazy(async () => (await import('./projections.js')).showStatus))
+    .action(lazy(async () => (await import('./projections.js')).showProjectionStatus))
   projections
     .command('rebuild')
     .argument('<name>', 'a name that list prints')
@@ -164,10 +164,10 @@ export const createProgram = (): Command => {
   onWebhooks('resume <name>', 'Resume deliveries, and retry at once what failed').action(call('resumeWebhook'))
   onWebhooks('seek <name> <place>', 'Continue from another place: start, now, a cursor or a time').action(call('seekWebhook'))
   onWebhooks('skip <name> [room]', 'Skip the event that a room waits for. Default: the room that has waited longest').action(
-    call('skipEvent'),
+    call('skipWebhookEvent'),
   )
-  onWebhooks('secret <name>', 'Create a new secret. The old one stays valid for 24 hours').action(call('renewSecret'))
-  onWebhooks('attempts <name>', 'Show the last attempts, newest first').action(call('listAttempts'))
+  onWebhooks('secret <name>', 'Create a new secret. The old one stays valid for 24 hours').action(call('rotateWebhookSecret'))
+  onWebhooks('attempts <name>', 'Show the last attempts, newest first').action(call('listWebhookAttempts'))
   onWebhooks('delete <name>', 'Delete a webhook').action(call('deleteWebhook'))
 
   return program

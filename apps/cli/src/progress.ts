@@ -1,10 +1,14 @@
 import { SingleBar } from 'cli-progress'
 
 /** Counts what is done; default 1. */
-export type Advance = (count?: number) => void
+export type AdvanceProgress = (count?: number) => void
 
 /** Does a part of the work and shows how far it is, from the first thing that is done. @param total undefined when it is not known */
-export type InStep = <Result>(name: string, total: number | undefined, work: (advance: Advance) => Promise<Result>) => Promise<Result>
+export type RunWithProgress = <Result>(
+  name: string,
+  total: number | undefined,
+  work: (advance: AdvanceProgress) => Promise<Result>,
+) => Promise<Result>
 
 const linesEveryMs = 5_000
 
@@ -12,8 +16,8 @@ const linesEveryMs = 5_000
  * A bar on a terminal, a line now and then anywhere else. It is for standard error: standard output holds the result alone.
  * @param what is shown, and how many of what is counted make one of it
  */
-export const createProgress =
-  (stream: NodeJS.WriteStream, what = 'events', size = 1): InStep =>
+export const createProgressReporter =
+  (stream: NodeJS.WriteStream, what = 'events', size = 1): RunWithProgress =>
   async (name, total, work) => {
     const began = performance.now()
     const inAll = total === undefined ? undefined : Math.ceil(total / size)

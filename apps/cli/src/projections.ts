@@ -3,9 +3,9 @@ import { readSettings } from '#platform/settings'
 import type { EventStore } from '#store'
 import { projectionDefinitions, type Projections, type ProjectionStatus } from '#store/projections'
 import { logger } from './logger.js'
-import { print, Refused, tableOf } from './run-command.js'
+import { print, UserError, formatTable } from './run-command.js'
 import { readEnv } from './settings.js'
-import { refuseStore, checkStoreSettings } from './stores.js'
+import { createStoreErrorHandler, checkStoreExists } from './stores.js'
 
 const names = projectionDefinitions.map(({ name }) => name)
 
@@ -13,15 +13,15 @@ const names = projectionDefinitions.map(({ name }) => name)
 export const listProjections = (): void => print(`${names.join('\n')}\n`)
 
 /** Exit code 0 when all run, 1 when one is faulted or stopped. */
-export const showStatus = async ({ json = false }: { readonly json?: boolean }): Promise<number> => {
+export const showProjectionStatus = async ({ json = false }: { readonly json?: boolean }): Promise<number> => {
   const states = await withProjections((projections) => projections.status())
-  print(json ? jsonOf(states) : tableOf(headings, states.map(cellsOf)))
+  print(json ? jsonOf(states) : formatTable(headings, states.map(cellsOf)))
   return states.every(({ status }) => status === 'Running') ? 0 : 1
 }
 
 /** Resolves when the projection has read the log from the beginning, however long that takes. */
 export const rebuildProjection = async (name: string): Promise<void> => {
-  if (!names.includes(name)) throw new Refused(`There is no projection "${name}". There are: ${names.join(', ')}`)
+  if (!names.includes(name)) throw new UserError(`There is no projection "${name}". There are: ${names.join(', ')}`)
   await withProjections(async (projections, { engine }) => {
     const where = engine === 'sqlite' ? 'here' : 'at the server'
     print(`Rebuilding ${name} ${where}: its old output is discarded, and the log is read from the beginning.\n`)
@@ -59,15 +59,15 @@ const instead = 'runs the projections itself: ask it with GET /v1/projections, o
 const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {
   const { settings, problems } = readSettings(readEnv())
   const problem = problems.find(({ variable }) => variable === 'EVENT_STORE_URL')
-  if (problem) throw new Refused(`${problem.variable} ${problem.message}`)
+  if (problem) throw new UserError(`${problem.variable} ${problem.message}`)
   const { eventStore } = settings
-  const flaw = checkStoreSettings(eventStore)
-  if (flaw !== undefined) throw new Refused(`EVENT_STORE_URL: ${flaw}`)
+  const flaw = checkStoreExists(eventStore)
+  if (flaw !== undefined) throw new UserError(`EVENT_STORE_URL: ${flaw}`)
 
-  const { store, projections: at } = await openStore(eventStore, { logger }).catch(refuseStore(instead, 'EVENT_STORE_URL'))
+  const { store, projections: at } = await openStore(eventStore, { logger }).catch(createStoreErrorHandler(instead, 'EVENT_STORE_URL'))
   try {
     const projections = at(logger)
-    if (store.engine === 'sqlite') await projections.start().catch(refuseStore(instead, 'DATA_DIR'))
+    if (store.engine === 'sqlite') await projections.start().catch(createStoreErrorHandler(instead, 'DATA_DIR'))
     return await work(projections, store).finally(() => projections.stop())
   } finally {
     await store.close()

@@ -8,7 +8,7 @@ const maxWaitMs = 60_000
  * Asks again while another attempt may help, after a longer wait each time, or the one that the answer asks for.
  * @param retryAfter milliseconds that the answer asks for, 0 where it says nothing; undefined: the answer is final
  */
-export const retry = async <Answer>(
+export const retryRequest = async <Answer>(
   ask: () => Promise<Answer>,
   retryAfter: (answer: Answer) => number | undefined,
   tries: number,

@@ -1,13 +1,13 @@
 import { rotateKeyFile } from '#audit'
-import { print, Refused } from './run-command.js'
-import { loadAsServed } from './settings.js'
+import { print, UserError } from './run-command.js'
+import { loadServeSettings } from './settings.js'
 
 /** The command. It uses no store, so it can run beside the service, which keeps the old key until it is restarted. */
 export const rotateKey = async ({ key, removeOld = false }: { readonly key?: string; readonly removeOld?: boolean }): Promise<void> => {
-  const { audit, ledgerOrigin } = loadAsServed()
+  const { audit, ledgerOrigin } = loadServeSettings()
   const file = key ?? audit.signingKeyFile
   const rotated = await rotateKeyFile({ file, origin: ledgerOrigin, at: new Date().toISOString(), removeOld })
-  if (!rotated.ok) throw new Refused(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)
+  if (!rotated.ok) throw new UserError(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)
   const { from, to, rotationFile, oldPublicFile, oldPrivateFile } = rotated
   const oldPrivate = oldPrivateFile && `old private  ${oldPrivateFile}: remove it once every instance runs with the new key`
   print(`new key      ${file}  ${to.vkey}

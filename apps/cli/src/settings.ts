@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
-import { loadSettings, namesVendor, withEnvFile, type Environment, type Settings } from '#platform/settings'
+import { loadSettings, isVendorConfigured, withEnvFile, type Environment, type Settings } from '#platform/settings'
 
 /** The environment of the process, with `.env` beneath it. @throws SettingsError */
 export const readEnv = (): Environment => withEnvFile(process.env, '.env')
@@ -21,4 +21,4 @@ export const withSandboxDefaults = (env: Environment) => ({
 })
 
 /** Reads the settings as `serve` would: where they name no vendor, those of sandbox mode. @throws SettingsError */
-export const loadAsServed = (env = readEnv()): Settings => loadSettings(namesVendor(env) ? env : withSandboxDefaults(env))
+export const loadServeSettings = (env = readEnv()): Settings => loadSettings(isVendorConfigured(env) ? env : withSandboxDefaults(env))

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util'
-import { Refused, runCommand } from './run-command.js'
-import { verify } from './verify.js'
+import { UserError, runCommand } from './run-command.js'
+import { verifyExportFile } from './verify.js'
 
 // `room-ledger verify` as a program of its own: `npm run verifier` makes one file of it, which needs nothing but Node.
 
@@ -22,7 +22,7 @@ const read = () => {
       options: { key: text, checkpoint: text, rotations: text, origin: text, 'allow-unsealed': { type: 'boolean' } },
     })
   } catch (error) {
-    throw new Refused(`${(error as Error).message}\n${usage}`, { cause: error })
+    throw new UserError(`${(error as Error).message}\n${usage}`, { cause: error })
   }
 }
 
@@ -31,6 +31,6 @@ await runCommand(() => {
     positionals: [file, ...more],
     values: { key, 'allow-unsealed': allowUnsealed, ...options },
   } = read()
-  if (file === undefined || more.length > 0 || key === undefined) throw new Refused(usage)
-  return verify(file, { key, allowUnsealed, ...options })
+  if (file === undefined || more.length > 0 || key === undefined) throw new UserError(usage)
+  return verifyExportFile(file, { key, allowUnsealed, ...options })
 }, 2)

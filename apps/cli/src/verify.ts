@@ -1,8 +1,17 @@
 import { createReadStream, existsSync, statSync } from 'node:fs'
-import { linesOf, readTrust, reportOf, say, statementsIn, verifyExport, type Trust, type Verdict } from '#audit/export/verify'
-import type { Advance, InStep } from './progress.js'
-import { oneLine, print, reasonOf, Refused } from './run-command.js'
-import { readNamed } from './service.js'
+import {
+  readExportLines,
+  createTrustedKeyLookup,
+  describeVerdict,
+  formatVerifierMessage,
+  parseRotationStatements,
+  verifyExport,
+  type TrustedKeyLookup,
+  type ExportVerdict,
+} from '#audit/export/verify'
+import type { AdvanceProgress, RunWithProgress } from './progress.js'
+import { toSingleLine, print, getErrorCode, UserError } from './run-command.js'
+import { readFileOption } from './service-client.js'
 
 export interface VerifyOptions {
   readonly key: string
@@ -12,39 +21,46 @@ export interface VerifyOptions {
   readonly allowUnsealed?: boolean | undefined
 }
 
-const silently: InStep = (_name, _total, work) => work(() => {})
+const silently: RunWithProgress = (_name, _total, work) => work(() => {})
 
 /**
  * The command. Exit code 0: the export is what the ledger wrote; 1: it is not. @throws Refused when nothing can be verified
  * @param inStep shows the progress in kB. Default: not at all
  */
-export const verify = async (file: string, options: VerifyOptions, inStep = silently): Promise<number> => {
+export const verifyExportFile = async (file: string, options: VerifyOptions, inStep = silently): Promise<number> => {
   const { checkpoint, allowUnsealed } = options
-  const old = checkpoint === undefined ? undefined : readNamed(['--checkpoint', checkpoint])
+  const old = checkpoint === undefined ? undefined : readFileOption(['--checkpoint', checkpoint])
   const trust = trustIn(options)
   const size = file === '-' ? undefined : statSync(file, { throwIfNoEntry: false })?.size
-  const verdict = await inStep('Verifying', size, (advance) => verifyExport(linesOf(bytesOf(file, advance)), { trust, old, allowUnsealed }))
-  if (!verdict.isExport) throw new Refused(say({ code: 'not-an-export', values: { file: file === '-' ? 'Standard input' : file } }))
+  const verdict = await inStep('Verifying', size, (advance) =>
+    verifyExport(readExportLines(bytesOf(file, advance)), { trust, old, allowUnsealed }),
+  )
+  if (!verdict.isExport)
+    throw new UserError(formatVerifierMessage({ code: 'not-an-export', values: { file: file === '-' ? 'Standard input' : file } }))
   print(textOf(verdict))
   return verdict.ok ? 0 : 1
 }
 
-const trustIn = ({ key, rotations, origin }: VerifyOptions): Trust => {
+const trustIn = ({ key, rotations, origin }: VerifyOptions): TrustedKeyLookup => {
   // A verifier string may stand on the command line itself.
   const isText = /^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key)
-  const read = readTrust(isText ? key : readNamed(['--key', key]), rotations === undefined ? [] : rotationsIn(rotations), origin)
-  if (!read.ok) throw new Refused(`--key: ${read.why}`)
+  const read = createTrustedKeyLookup(
+    isText ? key : readFileOption(['--key', key]),
+    rotations === undefined ? [] : rotationsIn(rotations),
+    origin,
+  )
+  if (!read.ok) throw new UserError(`--key: ${read.why}`)
   return read.trust
 }
 
 const rotationsIn = (file: string): readonly string[] => {
-  const statements = statementsIn(readNamed(['--rotations', file]))
-  if (!statements) throw new Refused(`--rotations: ${file} is not what GET /v1/audit/public-keys answers`)
+  const statements = parseRotationStatements(readFileOption(['--rotations', file]))
+  if (!statements) throw new UserError(`--rotations: ${file} is not what GET /v1/audit/public-keys answers`)
   return statements
 }
 
 /** @param file `-` is standard input */
-async function* bytesOf(file: string, advance: Advance): AsyncGenerator<Buffer> {
+async function* bytesOf(file: string, advance: AdvanceProgress): AsyncGenerator<Buffer> {
   const pieces: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file)
   try {
     for await (const piece of pieces) {
@@ -52,14 +68,14 @@ async function* bytesOf(file: string, advance: Advance): AsyncGenerator<Buffer> 
       advance(piece.length)
     }
   } catch (error) {
-    throw new Refused(`${file} cannot be read (${reasonOf(error)})`, { cause: error })
+    throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   }
 }
 
-const textOf = (verdict: Verdict): string => {
-  const sentences = reportOf(verdict).map(
-    (sentence, n) => `${n === 0 || verdict.ok || sentence.code === 'more' ? '' : '- '}${say(sentence)}`,
+const textOf = (verdict: ExportVerdict): string => {
+  const sentences = describeVerdict(verdict).map(
+    (sentence, n) => `${n === 0 || verdict.ok || sentence.code === 'more' ? '' : '- '}${formatVerifierMessage(sentence)}`,
   )
   // The file may hold anything.
-  return `${sentences.map(oneLine).join('\n')}\n`
+  return `${sentences.map(toSingleLine).join('\n')}\n`
 }

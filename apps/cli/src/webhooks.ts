@@ -1,6 +1,6 @@
-import type { Attempt } from '#feed/deliveries'
-import { oneLine, tableOf, print, Refused } from './run-command.js'
-import { connect } from './service.js'
+import type { DeliveryAttempt } from '#feed/deliveries'
+import { toSingleLine, formatTable, print, UserError } from './run-command.js'
+import { createServiceClient } from './service-client.js'
 
 /** Of `GET /v1/webhooks`, as far as it is shown. */
 interface Webhook {
@@ -14,7 +14,7 @@ interface Webhook {
   readonly position: string
   readonly lag: number | null
   readonly waitingRooms: readonly Readonly<Record<'roomId' | 'position' | 'since' | 'retryAt' | 'answer', string>>[]
-  readonly lastAnswers: readonly Attempt[]
+  readonly lastAnswers: readonly DeliveryAttempt[]
 }
 
 const behind = ({ lag }: Webhook): string => (lag === null ? 'unknown' : lag >= 10_000 ? '10000 or more' : String(lag))
@@ -24,11 +24,11 @@ const listText = (webhooks: readonly Webhook[]): string => {
     const { name, state, waitingRooms, url } = webhook
     return [name, state, behind(webhook), String(waitingRooms.length), waitingRooms[0]?.answer ?? '-', url]
   })
-  return tableOf(['name', 'state', 'behind', 'rooms waiting', 'failing', 'url'], rows)
+  return formatTable(['name', 'state', 'behind', 'rooms waiting', 'failing', 'url'], rows)
 }
 
-const attemptsText = (attempts: readonly Attempt[]): string =>
-  tableOf(
+const attemptsText = (attempts: readonly DeliveryAttempt[]): string =>
+  formatTable(
     ['at', 'taken', 'events', 'ms', 'first event', 'answer'],
     attempts.map(({ at, ok, events, ms, eventId, answer }) => [at, ok ? 'yes' : 'no', String(events), String(ms), eventId, answer]),
   )
@@ -45,7 +45,7 @@ const webhookText = (webhook: Webhook): string => {
     ['behind', behind(webhook)],
     ...waitingRooms.map((room) => ['waits', `${room.roomId}: ${room.answer} since ${room.since}, next attempt ${room.retryAt}`]),
   ]
-  const text = lines.map(([field, value]) => `${field!.padEnd(7)}  ${oneLine(value!)}\n`).join('')
+  const text = lines.map(([field, value]) => `${field!.padEnd(7)}  ${toSingleLine(value!)}\n`).join('')
   return lastAnswers.length === 0 ? text : `${text}\n${attemptsText(lastAnswers)}`
 }
 
@@ -64,9 +64,9 @@ interface SetOptions extends Options {
 
 /** @returns the answer; undefined if it is empty @throws Refused with the reason that the service gives */
 const ask = async <Answer>({ service, keyFile }: Options, method: string, path: string, body?: object): Promise<Answer> => {
-  const { call } = connect(['--service', service], ['--key-file', keyFile], 'events:read')
+  const { call } = createServiceClient(['--service', service], ['--key-file', keyFile], 'events:read')
   const answer = await call(path, { method, ...(body && { body: JSON.stringify(body) }) })
-  if (!(answer instanceof Response)) throw new Refused(answer.why)
+  if (!(answer instanceof Response)) throw new UserError(answer.why)
   return (answer.status === 204 ? undefined : await answer.json()) as Answer
 }
 const show = (options: Options, answer: unknown, text: string): void =>
@@ -99,29 +99,29 @@ export const setWebhook = async (name: string, options: SetOptions): Promise<voi
 const bodyText = `The body is application/cloudevents+json: Express reads it with express.raw({ type: '*/*' }), and not with express.json().\n`
 const secretText = (secret: string): string => `secret   ${secret}\nThe receiver checks signatures with it. It is not shown again.\n`
 
-export const renewSecret = async (name: string, options: Options): Promise<void> => {
+export const rotateWebhookSecret = async (name: string, options: Options): Promise<void> => {
   const answer = await ask<{ secret: string }>(options, 'POST', at(name, '/secret'), {})
   show(options, answer, `${secretText(answer.secret)}The old one stays valid for 24 hours.\n`)
 }
 
 /** @returns exit code 1 if the event was not taken */
 export const testWebhook = async (name: string, options: Options): Promise<number> => {
-  const attempt = await ask<Attempt>(options, 'POST', at(name, '/test'))
+  const attempt = await ask<DeliveryAttempt>(options, 'POST', at(name, '/test'))
   show(options, attempt, `${attempt.ok ? 'Taken' : 'Not taken'}: ${attempt.answer}, after ${attempt.ms} ms\n`)
   return attempt.ok ? 0 : 1
 }
 
-export const listAttempts = async (name: string, options: Options): Promise<void> => {
-  const { items } = await ask<{ items: Attempt[] }>(options, 'GET', at(name, '/attempts'))
+export const listWebhookAttempts = async (name: string, options: Options): Promise<void> => {
+  const { items } = await ask<{ items: DeliveryAttempt[] }>(options, 'GET', at(name, '/attempts'))
   show(options, items, attemptsText(items))
 }
 
 /** Skips the event that a room waits for. Default: the room that has waited longest. */
-export const skipEvent = async (name: string, roomId: string | undefined, options: Options): Promise<void> => {
+export const skipWebhookEvent = async (name: string, roomId: string | undefined, options: Options): Promise<void> => {
   const webhook = await ask<Webhook>(options, 'GET', at(name))
   const waiting = webhook.waitingRooms.find((room) => roomId === undefined || room.roomId === roomId)
   const where = roomId === undefined ? '' : ` in ${roomId}`
-  if (!waiting) throw new Refused(`No event is waiting${where}: 'webhooks show ${name}' lists the rooms that wait`)
+  if (!waiting) throw new UserError(`No event is waiting${where}: 'webhooks show ${name}' lists the rooms that wait`)
   const query = new URLSearchParams({ after: waiting.position, limit: '1', roomId: waiting.roomId })
   if (webhook.types) query.set('types', webhook.types.join(','))
   const { events } = await ask<{ events: readonly { cursor: string }[] }>(options, 'GET', `/v1/events?${query}`)

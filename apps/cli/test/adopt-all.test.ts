@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { adoptAll, listPublic } from '../src/adopt/adopt.js'
-import type { Adopter, Adoption, ListedRooms } from '../src/adopt/adopters.js'
+import { adoptAllRooms, listPublicRooms } from '../src/adopt/adopt.js'
+import type { Adopter, AdoptionResult, RoomListResult } from '../src/adopt/adopters.js'
 
 const unclear = { outcome: 'unclear', reason: 'the vendor gave no clear answer' } as const
 
 /** A ledger that answers by the room, or by the page, and by how often it was asked for it. */
-const given = (adopt: (roomId: string, time: number) => Adoption, list: (next: string, time: number) => ListedRooms = () => unclear) => {
+const given = (
+  adopt: (roomId: string, time: number) => AdoptionResult,
+  list: (next: string, time: number) => RoomListResult = () => unclear,
+) => {
   const asked = new Map<string, number>()
   const time = (key: string): number => {
     asked.set(key, (asked.get(key) ?? 0) + 1)
@@ -29,7 +32,7 @@ describe('adopting room by room', () => {
       const outcome = outcomes[Number(roomId.slice(5)) % 4]!
       return outcome === 'failed' ? { outcome, reason: 'refused' } : { outcome }
     })
-    const tally = await adoptAll(adopter, names(40), advance)
+    const tally = await adoptAllRooms(adopter, names(40), advance)
     expect(tally).toMatchObject({ adopted: 10, known: 10, untried: 0 })
     expect([tally.absent.length, tally.failed.length, advanced()]).toEqual([10, 10, 40])
     expect(new Set(asked.values())).toEqual(new Set([1]))
@@ -37,35 +40,35 @@ describe('adopting room by room', () => {
 
   it('given no clear answer at first, then it is asked again, and that counts', async () => {
     const { adopter, advance } = given((_, time) => (time === 1 ? unclear : { outcome: 'adopted' }))
-    expect(await adoptAll(adopter, names(3), advance)).toMatchObject({ adopted: 3, failed: [], untried: 0 })
+    expect(await adoptAllRooms(adopter, names(3), advance)).toMatchObject({ adopted: 3, failed: [], untried: 0 })
   })
 
   it('given a vendor that never answers, then it stops, and says how many it did not try', async () => {
     const { adopter, advance } = given(() => unclear)
-    const { failed, untried } = await adoptAll(adopter, names(1000), advance)
+    const { failed, untried } = await adoptAllRooms(adopter, names(1000), advance)
     expect(failed.length + untried).toBe(1000)
     expect(failed.length).toBeLessThan(20)
   })
 
   it('given an answer that leaves no hope, then nothing further is begun', async () => {
     const { adopter, asked, advance } = given(() => ({ outcome: 'hopeless', reason: '70009' }))
-    const { untried } = await adoptAll(adopter, names(100), advance)
+    const { untried } = await adoptAllRooms(adopter, names(100), advance)
     expect(untried).toBe(100 - asked.size)
     expect(asked.size).toBeLessThan(10)
   })
 })
 
 describe('listing public rooms', () => {
-  const nothing = (): Adoption => ({ outcome: 'known' })
+  const nothing = (): AdoptionResult => ({ outcome: 'known' })
 
   it('given pages that overlap, then each room comes once', async () => {
-    const pages: Record<string, ListedRooms> = {
+    const pages: Record<string, RoomListResult> = {
       '': { roomIds: ['a', 'b'], next: '2' },
       '2': { roomIds: ['b', 'c'], next: '4' },
       '4': { roomIds: [], next: '' },
     }
     const { adopter, advance, advanced } = given(nothing, (next) => pages[next]!)
-    expect([await listPublic(adopter, advance), advanced()]).toEqual([['a', 'b', 'c'], 3])
+    expect([await listPublicRooms(adopter, advance), advanced()]).toEqual([['a', 'b', 'c'], 3])
   })
 
   it('given pages that lead back to an earlier one, then it ends', async () => {
@@ -73,12 +76,12 @@ describe('listing public rooms', () => {
       if (time > 3) throw new Error('it goes on for ever')
       return { roomIds: [`of ${next}`], next: next === '1' ? '2' : '1' }
     })
-    expect(await listPublic(adopter, advance)).toEqual(['of ', 'of 1', 'of 2'])
+    expect(await listPublicRooms(adopter, advance)).toEqual(['of ', 'of 1', 'of 2'])
   })
 
   it('given a page that cannot be read, then it says why, and asks again only where that can help', async () => {
     const { adopter, asked, advance } = given(nothing, () => ({ outcome: 'hopeless', reason: 'the vendor says 60020' }))
-    await expect(listPublic(adopter, advance)).rejects.toThrow(/cannot be read: the vendor says 60020/)
+    await expect(listPublicRooms(adopter, advance)).rejects.toThrow(/cannot be read: the vendor says 60020/)
     expect(asked.get('page ')).toBe(1)
   })
 })

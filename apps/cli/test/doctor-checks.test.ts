@@ -11,13 +11,13 @@ import { freePort } from '../../../test/support/free-port.js'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { loadSettings } from '#platform'
-import { checkDefinition, projectionDefinitions } from '#store/projections'
+import { validateProjection, projectionDefinitions } from '#store/projections'
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { checkApiKeys, checkAuditKey, checkDataDir } from '../src/doctor/check-files.js'
-import { checkStore } from '../src/doctor/check-store.js'
+import { checkEventStore } from '../src/doctor/check-store.js'
 import { checkClock, checkVendor, compareClocks } from '../src/doctor/check-vendor.js'
-import { lineOf } from '../src/doctor/finding.js'
+import { formatFinding } from '../src/doctor/finding.js'
 
 const secretKey = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
 let folder: string
@@ -50,7 +50,7 @@ describe('the vendor, to the doctor', () => {
   const faults = (given: object) => fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(given) })
   const look = async (more: Record<string, string> = {}) => {
     const finding = await checkVendor(settings({ LIVE_BASE_URL: sandbox.url, ...more }))
-    expect(finding.says).not.toContain(secretKey)
+    expect(finding.message).not.toContain(secretKey)
     return finding
   }
 
@@ -65,7 +65,7 @@ describe('the vendor, to the doctor', () => {
     [{ LIVE_SDK_APP_ID: '1400000001' }, '60006', 'LIVE_SDK_APP_ID'],
     [{ LIVE_ADMIN_ACCOUNT: 'somebody' }, '60010', 'LIVE_ADMIN_ACCOUNT'],
   ])('given %j, then the code is named and what to fix', async (wrong, code, variable) => {
-    const { verdict, says } = await look(wrong as unknown as Record<string, string>)
+    const { verdict, message: says } = await look(wrong as unknown as Record<string, string>)
     expect([verdict, says]).toEqual(['fix', expect.stringMatching(new RegExp(`^${code} .*${variable}`))])
   })
 
@@ -157,14 +157,14 @@ describe('files, to the doctor', () => {
       says: expect.stringMatching(/another kind/),
     })
     const broken = write('-----BEGIN PRIVATE KEY-----\nhidden\n', 0o600)
-    expect([broken.verdict, broken.says.includes('hidden')]).toEqual(['fix', false])
+    expect([broken.verdict, broken.message.includes('hidden')]).toEqual(['fix', false])
     rmSync(file)
     const shared = checkAuditKey(settings({ EVENT_STORE_URL: 'esdb://127.0.0.1:2113?tls=false' }))
     expect(shared).toMatchObject({ verdict: 'fix', says: expect.stringMatching(/openssl genpkey/) })
   })
 
   it('given what others said, then it stays on its line', () => {
-    expect(lineOf({ verdict: 'fix', what: 'vendor', says: 'one\n\x1b[2Jtwo' })).toBe('fix   vendor        one [2Jtwo\n')
+    expect(formatFinding({ verdict: 'fix', topic: 'vendor', message: 'one\n\x1b[2Jtwo' })).toBe('fix   vendor        one [2Jtwo\n')
   })
 })
 
@@ -172,10 +172,10 @@ describe('a SQLite store, to the doctor', () => {
   const path = () => join(folder, 'ledger.db')
 
   it('given none yet, then that is no trouble; given one, then it opens, and is let go again', async () => {
-    expect(await checkStore(settings())).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/when it first starts/) }])
+    expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/when it first starts/) }])
     await (await openSqliteEventStore(path())).close()
     for (let time = 0; time < 2; time += 1)
-      expect(await checkStore(settings())).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/opens.*empty/) }])
+      expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/opens.*empty/) }])
   })
 
   it('given another process that has it, then it matters whether that is the service', async () => {
@@ -184,22 +184,26 @@ describe('a SQLite store, to the doctor', () => {
     const service = createServer((_, response) => void response.end('{}')).listen(await freePort(), '127.0.0.1')
     await once(service, 'listening')
     const running = settings({ PORT: String((service.address() as AddressInfo).port) })
-    expect(await checkStore(running)).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/in use by the service/) }])
+    expect(await checkEventStore(running)).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/in use by the service/) }])
     await new Promise((closed) => service.close(closed))
-    expect(await checkStore(running)).toMatchObject([{ verdict: 'fix', says: expect.stringMatching(/another process.*stop that process/) }])
+    expect(await checkEventStore(running)).toMatchObject([
+      { verdict: 'fix', says: expect.stringMatching(/another process.*stop that process/) },
+    ])
   })
 
   it('given a file of something else, damage, or an impossible place, then it says so and leaves it as it is', async () => {
     writeFileSync(path(), 'a letter to my aunt, which is longer than the header of a database'.repeat(10))
-    expect(await checkStore(settings())).toMatchObject([
+    expect(await checkEventStore(settings())).toMatchObject([
       { verdict: 'fix', says: expect.stringMatching(/not a SQLite database.*another file/) },
     ])
     rmSync(path())
     new DatabaseSync(path()).exec('CREATE TABLE t (x)')
-    expect(await checkStore(settings())).toMatchObject([{ verdict: 'fix', says: expect.stringMatching(/not one of Room Ledger/) }])
+    expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'fix', says: expect.stringMatching(/not one of Room Ledger/) }])
     writeFileSync(join(folder, 'file'), '')
     const impossible = settings({ EVENT_STORE_URL: `sqlite:${join(folder, 'file', 'ledger.db')}` })
-    expect(await checkStore(impossible)).toMatchObject([{ verdict: 'fix', says: expect.stringMatching(/^EVENT_STORE_URL.*no folder/) }])
+    expect(await checkEventStore(impossible)).toMatchObject([
+      { verdict: 'fix', says: expect.stringMatching(/^EVENT_STORE_URL.*no folder/) },
+    ])
   })
 })
 
@@ -207,10 +211,10 @@ describe('EventStoreDB, to the doctor', () => {
   let double: Double
   beforeEach(async () => void (double = await startDouble()))
   afterEach(() => double.close())
-  const look = () => checkStore(settings({ EVENT_STORE_URL: double.url }))
+  const look = () => checkEventStore(settings({ EVENT_STORE_URL: double.url }))
   const deploy = async () => {
     const { store, projections } = await openEventStoreDb({ connectionString: double.url })
-    await projections(projectionDefinitions, { check: checkDefinition }).start()
+    await projections(projectionDefinitions, { check: validateProjection }).start()
     await store.close()
   }
 
@@ -228,7 +232,7 @@ describe('EventStoreDB, to the doctor', () => {
   it('given that it denies the projections, or does not answer, then it says so, without a password', async () => {
     double.faults.always({ on: 'projections', kind: 'denied' })
     expect((await look()).at(-1)).toMatchObject({ verdict: 'fix', says: expect.stringMatching(/^EVENT_STORE_URL: (?!EVENT).*\$admins/) })
-    const away = await checkStore(settings({ EVENT_STORE_URL: 'esdb://admin:hidden@127.0.0.1:9?tls=false' }))
+    const away = await checkEventStore(settings({ EVENT_STORE_URL: 'esdb://admin:hidden@127.0.0.1:9?tls=false' }))
     expect(away).toMatchObject([{ verdict: 'fix', says: expect.stringMatching(/^EVENT_STORE_URL/) }, { verdict: 'skip' }])
     expect(JSON.stringify(away)).not.toContain('hidden')
   })

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { adoptKey, checkpointBody, emptyRoot, makeKeyFile, openCheckpointStream, signNote, verifierOf } from '#audit'
+import { adoptKey, formatCheckpoint, emptyRoot, createKeyFile, openCheckpointStream, signNote, createNoteVerifier } from '#audit'
 import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { checkSigning } from '../src/doctor/check-signing.js'
@@ -25,12 +25,12 @@ const look = (signingKeyFile: string, checkpointSink?: string, ledgerOrigin = or
   checkSigning({ ledgerOrigin, audit: { signingKeyFile, checkpointSink, checkpointIntervalMs: 1000 } }, store)
 const adopted = async (): Promise<{ file: string; key: KeyObject }> => {
   const file = join(folder, 'key.pem')
-  const key = makeKeyFile(file)
-  await adoptKey({ store, verifier: verifierOf(origin, createPublicKey(key)), statements: undefined, now })
+  const key = createKeyFile(file)
+  await adoptKey({ store, verifier: createNoteVerifier(origin, createPublicKey(key)), statements: undefined, now })
   return { file, key }
 }
 const noteOf = (key: KeyObject, size: number): string =>
-  signNote(checkpointBody({ origin, size, root: emptyRoot }), { name: origin, privateKey: key })
+  signNote(formatCheckpoint({ origin, size, root: emptyRoot }), { name: origin, privateKey: key })
 
 describe('signing, to the doctor', () => {
   it('given a ledger without a key yet, then there is no finding', async () => {
@@ -39,7 +39,7 @@ describe('signing, to the doctor', () => {
 
   it('given the key of the ledger, another one, none, or another name, then only the first is well', async () => {
     const { file } = await adopted()
-    makeKeyFile(join(folder, 'other.pem'))
+    createKeyFile(join(folder, 'other.pem'))
     expect(await look(file)).toMatchObject([{ verdict: 'ok' }])
     expect(await look(join(folder, 'other.pem'))).toMatchObject([
       { verdict: 'fix', says: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE.*statement/) },
@@ -62,7 +62,7 @@ describe('signing, to the doctor', () => {
     expect(await found()).toMatchObject({ verdict: 'ok', says: expect.stringMatching(/of 2 events, the store one of 3/) })
     writeFileSync(join(sink, 'latest.txt'), noteOf(key, 4))
     expect(await found()).toMatchObject({ verdict: 'fix', says: expect.stringMatching(/restored backup/) })
-    writeFileSync(join(sink, 'latest.txt'), noteOf(makeKeyFile(join(folder, 'foreign.pem')), 1))
+    writeFileSync(join(sink, 'latest.txt'), noteOf(createKeyFile(join(folder, 'foreign.pem')), 1))
     expect(await found()).toMatchObject({ verdict: 'fix', says: expect.stringMatching(/not of this ledger/) })
     expect((await look(file, 'https://127.0.0.1:9/x'))[1]).toMatchObject({ verdict: 'fix', says: expect.stringMatching(/no answer/) })
   })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { readSettings, withEnvFile } from '#platform/settings'
 import { codeOf } from '../../../test/support/how-to.js'
-import { checkProduction } from '../src/doctor/doctor.js'
+import { checkProductionReadiness } from '../src/doctor/doctor.js'
 
 /** What the settings on these pages come to, filled in, in one `.env`. */
 const settingsOf = async (...pages: readonly (readonly [page: string, text: string])[]) => {
@@ -20,7 +20,10 @@ const settingsOf = async (...pages: readonly (readonly [page: string, text: stri
 it('given the settings on the page about production, then two decisions are left', async () => {
   const { settings, problems } = await settingsOf(['go-to-production', 'LEDGER_ORIGIN='])
   expect(problems).toEqual([])
-  expect(checkProduction(settings).map(({ says }) => says.split(' ')[0])).toEqual(['AUDIT_SIGNING_KEY_FILE:', 'LIVE_CALLBACK_ALLOWED_IPS'])
+  expect(checkProductionReadiness(settings).map(({ message: says }) => says.split(' ')[0])).toEqual([
+    'AUDIT_SIGNING_KEY_FILE:',
+    'LIVE_CALLBACK_ALLOWED_IPS',
+  ])
 })
 
 it('given those on the page about the vendor, then the service can be started with them', async () => {

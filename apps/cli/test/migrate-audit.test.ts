@@ -4,20 +4,20 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { evidenceStreams } from '#ledger'
-import { adoptKey, createAuditor, openCheckpointStream, verifierOf, type AuditLog } from '#audit'
+import { adoptKey, createCheckpointSigner, openCheckpointStream, createNoteVerifier, type AuditLog } from '#audit'
 import type { EventStore } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { openAuditLog } from '../../../libs/audit/test/support/open-audit-log.js'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
-import { anEvent, silent } from './migrate-fixture.js'
+import { createTestEvent, withoutProgress } from './migrate-fixture.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
 
 const origin = 'ledger.test/1'
 const now = () => new Date().toISOString()
 const { privateKey } = generateKeyPairSync('ed25519')
-const verifier = verifierOf(origin, createPublicKey(privateKey))
+const verifier = createNoteVerifier(origin, createPublicKey(privateKey))
 
 let folder: string
 let double: Double
@@ -40,7 +40,7 @@ const auditOf = async (store: EventStore, name: string) => {
   opened.push(auditLog)
   await auditLog.start()
   expect(await auditLog.catchUp(10_000)).toBe(true)
-  const auditor = createAuditor({ auditLog, store, privateKey, verifier, intervalMs: 60_000, now, logger: silentLogger })
+  const auditor = createCheckpointSigner({ auditLog, store, privateKey, verifier, intervalMs: 60_000, now, logger: silentLogger })
   return { auditLog, auditor }
 }
 const rootsOf = (auditLog: AuditLog): string[] =>
@@ -53,20 +53,20 @@ it('given a log with checkpoints, when it is taken to EventStoreDB and back, the
   const kinds = ['room-a', 'room-b', 'callbackKept-x', 'auditAccess', 'consumers-1', 'callbackQuarantine-y']
   const odd = { text: 'lone \ud800, \u0000, "quotes", 名', big: 9_007_199_254_740_991, small: 1e-7, deep: [{ b: [], a: {} }], '': null }
   for (let n = 0; n < 60; n += 1) {
-    await source.append(kinds[(n * 5) % kinds.length]!, [anEvent(n, n % 7 === 0 ? { data: odd } : {})], 'any')
+    await source.append(kinds[(n * 5) % kinds.length]!, [createTestEvent(n, n % 7 === 0 ? { data: odd } : {})], 'any')
     if (n % 20 === 10) await before.auditor.checkpointNow()
   }
   const last = await before.auditor.checkpointNow()
 
-  expect(await migrateLog(source, server, silent)).toMatchObject({ difference: undefined })
+  expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ difference: undefined })
   const back = await openSqliteEventStore(join(folder, 'back.db'))
-  expect(await migrateLog(server, back, silent)).toMatchObject({ difference: undefined })
+  expect(await migrateLog(server, back, withoutProgress)).toMatchObject({ difference: undefined })
   const roots = rootsOf(before.auditLog)
   for (const [name, store] of Object.entries({ server, back })) {
     const after = await auditOf(store, name)
     expect(rootsOf(after.auditLog)).toEqual(roots)
     expect((await after.auditor.checkpointNow()).note).toBe(last.note)
-    await store.append('room-a', [anEvent(100)], 'any')
+    await store.append('room-a', [createTestEvent(100)], 'any')
     expect((await after.auditor.checkpointNow()).size).toBe(last.size + 1)
     expect(await openCheckpointStream(store).page(10)).toHaveLength(5)
   }

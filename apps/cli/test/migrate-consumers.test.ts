@@ -2,18 +2,18 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { beginningStream, type EventStore } from '#store'
+import { ledgerStream, type EventStore } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
-import { createConsumers, createFeed } from '#feed'
-import { recorded, write } from '../../../libs/feed/test/given.js'
+import { createConsumerStore, createFeed } from '#feed'
+import { buildEvent, appendEvents } from '../../../libs/feed/test/fixtures.js'
 import { startDouble } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
-import { silent } from './migrate-fixture.js'
+import { withoutProgress } from './migrate-fixture.js'
 
 const on = (store: EventStore) => {
   const feed = createFeed({ store })
-  const consumers = createConsumers({ store, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' })
+  const consumers = createConsumerStore({ store, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' })
   return {
     feed,
     consumers,
@@ -23,8 +23,8 @@ const on = (store: EventStore) => {
       const from = await feed.locate(progress.acked)
       if (!from.ok) throw new Error(from.problem)
       const { types } = registration
-      const page = await feed.page({ from: from.place, filter: { types }, limit: 100, waitMs: 0, signal: new AbortController().signal })
-      await consumers.delivering(name, page.place)
+      const page = await feed.readPage({ from: from.place, filter: { types }, limit: 100, waitMs: 0, signal: new AbortController().signal })
+      await consumers.markDelivered(name, page.place)
       const events = page.events.map((text) => JSON.parse(text) as { id: string; cursor: string })
       const upTo = await feed.locate(events[acknowledged - 1]?.cursor ?? progress.acked)
       if (upTo.ok) await consumers.acknowledge(name, upTo.place)
@@ -39,8 +39,8 @@ it('given consumers of a file, when it is migrated to a server, then they are th
   const file = await openSqliteEventStore(join(folder, 'ledger.db'))
   const server = await openEsdbEventStore({ connectionString: double.url })
   const before = on(file)
-  await write(file, beginningStream, recorded('LedgerBegun'))
-  for (const n of [1, 2, 3, 4, 5, 6]) await write(file, `room-${n % 2}`, recorded(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
+  await appendEvents(file, ledgerStream, buildEvent('LedgerBegun'))
+  for (const n of [1, 2, 3, 4, 5, 6]) await appendEvents(file, `room-${n % 2}`, buildEvent(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
   const wanted = { from: 'start', cursor: 'start', types: undefined, createdBy: 'me' }
   await before.consumers.register({ ...wanted, name: 'removed' })
   await before.consumers.register({ ...wanted, name: 'all' })
@@ -48,9 +48,9 @@ it('given consumers of a file, when it is migrated to a server, then they are th
   await before.consumers.remove('removed', 'me')
   const all = await before.read('all', 4)
   const some = await before.read('some', 1)
-  await write(server, 'unrelated', recorded('Noted'))
+  await appendEvents(server, 'unrelated', buildEvent('Noted'))
 
-  expect(await migrateLog(file, server, silent)).toMatchObject({ difference: undefined })
+  expect(await migrateLog(file, server, withoutProgress)).toMatchObject({ difference: undefined })
   const after = on(server)
   expect(await after.consumers.list()).toEqual(await before.consumers.list())
   for (const name of ['all', 'some']) expect(await after.consumers.find(name)).toEqual(await before.consumers.find(name))

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import type { EventStore, EventToAppend, RecordedEvent } from '#store'
-import type { InStep } from '../src/progress.js'
+import type { RunWithProgress } from '../src/progress.js'
 
-export const silent: InStep = (_name, _total, work) => work(() => undefined)
+export const withoutProgress: RunWithProgress = (_name, _total, work) => work(() => undefined)
 
-export const anEvent = (n: number, extra: Partial<EventToAppend> = {}): EventToAppend => ({
+export const createTestEvent = (n: number, extra: Partial<EventToAppend> = {}): EventToAppend => ({
   id: randomUUID(),
   type: 'RoomUpdated',
   data: { n },
@@ -13,14 +13,14 @@ export const anEvent = (n: number, extra: Partial<EventToAppend> = {}): EventToA
 })
 
 /** Writes one event for each name, in this order. */
-export const write = async (store: EventStore, streams: readonly string[]): Promise<readonly EventToAppend[]> => {
-  const events = streams.map((_, n) => anEvent(n))
+export const appendToStreams = async (store: EventStore, streams: readonly string[]): Promise<readonly EventToAppend[]> => {
+  const events = streams.map((_, n) => createTestEvent(n))
   for (const [n, stream] of streams.entries()) await store.append(stream, [events[n]!], 'any')
   return events
 }
 
 /** The log without what each store counts in its own way. */
-export const contentOf = async (store: EventStore): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
+export const readLogContent = async (store: EventStore): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
   const content: Omit<RecordedEvent, 'position'>[] = []
   for await (const { position: _, ...event } of store.readAll()) content.push(event)
   return content

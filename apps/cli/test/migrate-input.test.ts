@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openSqliteEventStore } from '#store/sqlite'
-import { nameOfStore } from '#platform/settings'
-import { storeIn, withStores } from '../src/migrate/migrate.js'
+import { describeEventStore } from '#platform/settings'
+import { parseStoreOption, withStores } from '../src/migrate/migrate.js'
 
 describe('where a store is', () => {
   it.each([
@@ -16,14 +16,14 @@ describe('where a store is', () => {
     ['esdb://admin:hid/den?pass@word@one:2113?tls=true', 'eventstoredb', 'esdb://one:2113'],
     ['esdb://admin:hidden@one?tlsCAFile=/etc/a@b/ca.crt', 'eventstoredb', 'esdb://b'],
   ])('given %s, then it is %s, shown as %s', (text, kind, label) => {
-    const store = storeIn('--to', text)
-    expect([store.kind, nameOfStore(store)]).toEqual([kind, label])
+    const store = parseStoreOption('--to', text)
+    expect([store.kind, describeEventStore(store)]).toEqual([kind, label])
   })
 
   it.each(['', 'data/room-ledger.db', 'sqlite:', 'sqlite::memory:', 'esdb://', 'postgres://admin:hidden@host/db', 'kurrentdb://hidden'])(
     'given "%s", then the option is named and the text not repeated',
     (text) => {
-      const read = () => storeIn('--from', text)
+      const read = () => parseStoreOption('--from', text)
       expect(read).toThrow(/^--from must be sqlite:PATH, or an EventStoreDB connection string/)
       expect(read).not.toThrow(/hidden/)
     },
@@ -36,7 +36,8 @@ describe('stores that cannot be opened', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   const file = (name: string) => join(folder, name)
-  const open = (from: string, to: string) => withStores(storeIn('--from', from), storeIn('--to', to), async () => undefined)
+  const open = (from: string, to: string) =>
+    withStores(parseStoreOption('--from', from), parseStoreOption('--to', to), async () => undefined)
   const makeStore = async (name: string) => (await openSqliteEventStore(file(name))).close()
   const exists = (name: string) => open(`sqlite:${file(name)}`, `sqlite:${file('another.db')}`)
 

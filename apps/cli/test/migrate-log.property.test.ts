@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { StoreUnavailable, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
-import { contentOf, silent } from './migrate-fixture.js'
+import { readLogContent, withoutProgress } from './migrate-fixture.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 /** Any log: appends of one or several events, to streams of several kinds that take turns in any way. */
@@ -52,15 +52,15 @@ it('given any log and a target with other streams, when it is killed again and a
       await target.append('unrelated-stream', [foreign], 'noStream')
 
       for (const { appends, written } of kills) {
-        await migrateLog(source, killedAt(target, appends, written), silent).catch((error: Error) => {
+        await migrateLog(source, killedAt(target, appends, written), withoutProgress).catch((error: Error) => {
           if (error.message !== 'killed') throw error
         })
         await target.append('unrelated-stream', [{ ...foreign, id: crypto.randomUUID() }], 'any')
       }
-      const migrated = await migrateLog(source, target, silent)
+      const migrated = await migrateLog(source, target, withoutProgress)
 
-      const expected = await contentOf(source)
-      expect((await contentOf(target)).filter(({ stream }) => stream !== 'unrelated-stream')).toEqual(expected)
+      const expected = await readLogContent(source)
+      expect((await readLogContent(target)).filter(({ stream }) => stream !== 'unrelated-stream')).toEqual(expected)
       expect(migrated).toMatchObject({ difference: undefined, source: { count: expected.length }, target: migrated.source })
       expect(migrated.found + migrated.copied).toBe(expected.length)
     }),

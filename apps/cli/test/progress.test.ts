@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
-import { createProgress } from '../src/progress.js'
+import { createProgressReporter } from '../src/progress.js'
 
 /** Standard error, with or without a terminal behind it. */
 const output = (isTTY: boolean) => {
@@ -18,7 +18,7 @@ const output = (isTTY: boolean) => {
 describe('progress', () => {
   it('given a terminal, then it shows a bar that ends full', async () => {
     const { stream, text } = output(true)
-    await createProgress(stream)('Copying', 2_000, async (advance) => {
+    await createProgressReporter(stream)('Copying', 2_000, async (advance) => {
       for (let n = 0; n < 2_000; n += 500) advance(500)
     })
     expect(text()).toMatch(/Copying\s+\[.*\] 0% \| 0 of 2000 events/)
@@ -27,14 +27,14 @@ describe('progress', () => {
 
   it('given a terminal and no known total, then it counts', async () => {
     const { stream, text } = output(true)
-    await createProgress(stream)('Counting', undefined, async (advance) => advance(3))
+    await createProgressReporter(stream)('Counting', undefined, async (advance) => advance(3))
     expect(text()).toMatch(/Counting\s+3 events/)
     expect(text()).not.toMatch(/NaN|%/)
   })
 
   it('given no terminal, then each step ends in one plain line', async () => {
     const { stream, text } = output(false)
-    const inStep = createProgress(stream)
+    const inStep = createProgressReporter(stream)
     await inStep('Counting', undefined, async (advance) => advance())
     await inStep('Copying', 3, async (advance) => advance(2))
     expect(text()).toMatch(/^Counting: 1 events, \d+\/s\nCopying: 2 of 3 events, \d+\/s\n$/)

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { EventStore, JsonObject } from '#store'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
-import { checkDefinition, projectionDefinitions } from '#store/projections'
+import { validateProjection, projectionDefinitions } from '#store/projections'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { callProgram } from '../../../test/support/call-program.js'
 
@@ -119,7 +119,7 @@ describe('on EventStoreDB', () => {
   /** As a service leaves it behind. */
   const ledger = async (how?: { poisoned: boolean }) => {
     const { store, projections } = await openEventStoreDb({ connectionString: double.url })
-    await projections(projectionDefinitions, { check: checkDefinition }).start()
+    await projections(projectionDefinitions, { check: validateProjection }).start()
     await write(store, how)
     await store.close()
   }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readLines, readRecords, type Line } from '../src/import/read-records.js'
+import { readLines, readRecords, type InputRecord } from '../src/import/read-records.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 let folder: string
@@ -14,9 +14,9 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-const linesOf = async (content: Buffer | string, from = { bytes: 0, lines: 0 }): Promise<Line[]> => {
+const linesOf = async (content: Buffer | string, from = { bytes: 0, lines: 0 }): Promise<InputRecord[]> => {
   writeFileSync(file, content)
-  const lines: Line[] = []
+  const lines: InputRecord[] = []
   for await (const line of readLines(file, from)) lines.push(line)
   return lines
 }

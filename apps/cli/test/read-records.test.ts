@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readRecords } from '../src/import/read-records.js'
-import { identityOf } from '../src/import/read-text.js'
+import { fingerprintFile } from '../src/import/read-text.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 let folder: string
@@ -57,7 +57,7 @@ describe('a file of JSON objects, however it is written', () => {
     const all = await read(content)
     for (const [index, { end: bytes, number: lines }] of all.entries())
       expect(await read(content, { bytes, lines })).toEqual(all.slice(index + 1))
-    expect((await identityOf(file)).bytes).toBeGreaterThanOrEqual(all.at(-1)!.end)
+    expect((await fingerprintFile(file)).bytes).toBeGreaterThanOrEqual(all.at(-1)!.end)
   })
 
   it('given any objects, then an array of them is read as its elements, however it is printed', async () => {
@@ -100,10 +100,10 @@ it.each([
   ['28b52ffd', 'zstd -dc'],
 ])('given a file that begins with %s, then it is refused with the command that unpacks it', async (beginning, command) => {
   writeFileSync(file, Buffer.from(beginning, 'hex'))
-  await expect(identityOf(file)).rejects.toThrow(`${command} ${file} > ${file}.ndjson`)
+  await expect(fingerprintFile(file)).rejects.toThrow(`${command} ${file} > ${file}.ndjson`)
 })
 
 it('given a gzip file that is cut off, then it is refused', async () => {
   writeFileSync(file, gzipSync(inLines.join('\n')).subarray(0, -12))
-  await expect(identityOf(file)).rejects.toThrow('cannot be read')
+  await expect(fingerprintFile(file)).rejects.toThrow('cannot be read')
 })

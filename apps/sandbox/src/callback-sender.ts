@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent, request } from 'undici'
-import { callbackAddress, callbackCommands, memberStateChanged } from '#live-engine/wire'
-import type { Faults } from './control/faults.js'
-import type { Actor } from './rooms/room.js'
+import { addCallbackQuery, callbackCommands, memberStateChangedCommand } from '#live-engine/wire'
+import type { FaultInjector } from './control/faults.js'
+import type { SandboxActor } from './rooms/room.js'
 import type { SandboxSettings } from './settings.js'
 
-export const sentCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChanged]
+export const supportedCallbackCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChangedCommand]
 
 /** The target of callbacks: one address per application, with the commands chosen for it. Changes take effect at once (vendor: 2 minutes). */
 export interface CallbackTarget {
@@ -19,7 +19,7 @@ export interface CallbackTarget {
 const withoutOrigin: ReadonlySet<string> = new Set([callbackCommands.ownerChanged, callbackCommands.adminsChanged])
 
 /** The outcome of one callback; kept for `GET /_sandbox/callbacks`. */
-export interface Delivery {
+export interface CallbackDelivery {
   readonly command: string
   readonly roomId: string
   readonly eventTime: number
@@ -36,9 +36,9 @@ const SHUFFLE_WINDOW_MS = 500
 const RETRY_PAUSE_MS = 500
 
 interface Callback {
-  readonly delivery: Delivery
+  readonly delivery: CallbackDelivery
   readonly json: string
-  readonly actor: Actor
+  readonly actor: SandboxActor
   readonly notBefore: number
 }
 
@@ -46,11 +46,11 @@ interface Callback {
  * Sends callbacks the way the vendor does: after the REST answer, over kept connections, with a time limit and without a second
  * try. One room's callbacks follow one another in the order of what happened, unless a fault is set; rooms do not wait for each other.
  */
-export function createCallbackSender(settings: SandboxSettings, target: CallbackTarget, faults: Faults, now: () => number) {
+export function createCallbackSender(settings: SandboxSettings, target: CallbackTarget, faults: FaultInjector, now: () => number) {
   const agent = new Agent({ connections: 64, pipelining: 1 })
   const lanes = new Map<string, Promise<void>>()
   const held = new Map<string, Callback[]>()
-  const log: Delivery[] = []
+  const log: CallbackDelivery[] = []
   const inFlight = new Set<Promise<void>>()
   let stop = new AbortController()
 
@@ -75,12 +75,12 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
     await sleep(SHUFFLE_WINDOW_MS, undefined, { signal, ref: false }).catch(() => undefined)
     if (signal.aborted) return
     held.delete(roomId)
-    faults.mix(callbacks, roomId).forEach(enqueue)
+    faults.shuffle(callbacks, roomId).forEach(enqueue)
   }
 
   const deliver = async ({ delivery, json, actor, notBefore }: Callback, signal: AbortSignal): Promise<void> => {
     try {
-      await actor.answered
+      await actor.responseSent
       const wait = notBefore - now()
       if (wait > 0) await sleep(wait, undefined, { signal, ref: false })
       for (let left = faults.settings().callbacks.retry; !signal.aborted; left -= 1) {
@@ -102,9 +102,9 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
   }
 
   /** @returns the HTTP status, undefined when there was none in time. The body is of no interest: After-hooks ignore it. */
-  const post = async (command: string, json: string, actor: Actor, signal: AbortSignal): Promise<number | undefined> => {
+  const post = async (command: string, json: string, actor: SandboxActor, signal: AbortSignal): Promise<number | undefined> => {
     if (target.url === undefined) return undefined
-    const address = callbackAddress(target.url, {
+    const address = addCallbackQuery(target.url, {
       sdkAppId: settings.sdkAppId,
       command,
       requestTime: Math.floor(now() / 1000),
@@ -136,11 +136,11 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
 
   return {
     /** Returns at once. */
-    send(body: CallbackBody, roomId: string, actor: Actor): void {
+    send(body: CallbackBody, roomId: string, actor: SandboxActor): void {
       const { CallbackCommand: command, EventTime: eventTime } = body
       if (target.url === undefined || !target.commands.includes(command)) return
       const fault = faults.forCallback(roomId)
-      const delivery: Delivery = { command, roomId, eventTime, status: fault.drop ? 'dropped' : 'pending', attempts: 0 }
+      const delivery: CallbackDelivery = { command, roomId, eventTime, status: fault.drop ? 'dropped' : 'pending', attempts: 0 }
       log.push(delivery)
       if (log.length > LOG_LENGTH) log.shift()
       if (fault.drop) return
@@ -150,7 +150,7 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
       else callbacks.forEach(enqueue)
     },
     /** The latest deliveries, oldest first. */
-    deliveries: (): readonly Delivery[] => log,
+    deliveries: (): readonly CallbackDelivery[] => log,
     /** Resolves when nothing is on its way any more. */
     async idle(): Promise<void> {
       while (inFlight.size > 0) await Promise.all(inFlight)

@@ -1,3 +1,3 @@
-export type { Delivery } from './callback-sender.js'
+export type { CallbackDelivery } from './callback-sender.js'
 export { createSandbox, type Sandbox, type SandboxOptions } from './sandbox.js'
-export { defaultSettings, readSettings, SANDBOX_SECRET_KEY, type SandboxSettings } from './settings.js'
+export { defaultSandboxSettings, readSandboxSettings, SANDBOX_SECRET_KEY, type SandboxSettings } from './settings.js'

@@ -1,5 +1,5 @@
 import { createSandbox } from './sandbox.js'
-import { readSettings } from './settings.js'
+import { readSandboxSettings } from './settings.js'
 
 /** sysexits' EX_CONFIG: the settings are at fault. */
 const BAD_SETTINGS = 78
@@ -7,7 +7,7 @@ const BAD_SETTINGS = 78
 // The state holds the callback token.
 process.umask(0o077)
 
-const read = readSettings(process.env)
+const read = readSandboxSettings(process.env)
 if ('problems' in read) {
   console.error(`The sandbox cannot start: ${read.problems.join('; ')}.`)
   process.exit(BAD_SETTINGS)

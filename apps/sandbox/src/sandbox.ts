@@ -1,14 +1,14 @@
 import Fastify from 'fastify'
-import { createCallbackSender, sentCommands, type CallbackTarget } from './callback-sender.js'
-import { controlRoutes } from './control/routes.js'
-import { createFaults } from './control/faults.js'
-import { defaultTimers, createAutoDestroy, type Timers } from './rooms/auto-destroy.js'
-import { refuseForeign } from './refuse-foreign.js'
+import { createCallbackSender, supportedCallbackCommands, type CallbackTarget } from './callback-sender.js'
+import { registerControlRoutes } from './control/routes.js'
+import { createFaultInjector } from './control/faults.js'
+import { defaultTimers, createAutoDestroy, type AutoDestroyTimers } from './rooms/auto-destroy.js'
+import { rejectCrossOriginRequests } from './reject-cross-origin.js'
 import { createRoomStore } from './rooms/room-store.js'
-import type { World } from './rooms/world.js'
-import { defaultSettings, type SandboxSettings } from './settings.js'
-import { createStateFile, readState } from './state-file.js'
-import { vendorRoutes } from './vendor-routes.js'
+import type { SandboxContext } from './rooms/context.js'
+import { defaultSandboxSettings, type SandboxSettings } from './settings.js'
+import { createStateFile, readStateFile } from './state-file.js'
+import { registerVendorRoutes } from './vendor-routes.js'
 
 /** `now` is the clock, Unix ms. */
 export type SandboxOptions = Partial<SandboxSettings> & { readonly now?: () => number }
@@ -18,34 +18,34 @@ export type Sandbox = ReturnType<typeof createSandbox>
 /** Builds a sandbox; nothing listens before `listen`. */
 export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {}) {
   const given = Object.entries(options).filter(([, value]) => value !== undefined)
-  const settings: SandboxSettings = { ...defaultSettings, ...Object.fromEntries(given) }
-  const kept = settings.stateFile === undefined ? undefined : readState(settings.stateFile)
+  const settings: SandboxSettings = { ...defaultSandboxSettings, ...Object.fromEntries(given) }
+  const kept = settings.stateFile === undefined ? undefined : readStateFile(settings.stateFile)
 
-  const target: CallbackTarget = kept ? { ...kept.callbacks } : { commands: sentCommands, tokenEnabled: false }
+  const target: CallbackTarget = kept ? { ...kept.callbacks } : { commands: supportedCallbackCommands, tokenEnabled: false }
   const setCallback = (url: string, token?: string) =>
-    void Object.assign(target, { url, commands: sentCommands, token, tokenEnabled: token !== undefined })
+    void Object.assign(target, { url, commands: supportedCallbackCommands, token, tokenEnabled: token !== undefined })
   // An address from outside wins over the kept one: after a restart the service may listen elsewhere.
   if (settings.callbackUrl !== undefined) setCallback(settings.callbackUrl, settings.callbackToken)
 
-  const timers: Timers = { ...(kept?.timers ?? defaultTimers) }
-  const faults = createFaults()
+  const timers: AutoDestroyTimers = { ...(kept?.timers ?? defaultTimers) }
+  const faults = createFaultInjector()
   const sender = createCallbackSender(settings, target, faults, now)
   const rooms = createRoomStore(now, kept?.rooms)
-  const state = () => ({ version: 1, rooms: [...rooms.destroyed(), ...rooms.living()], timers, callbacks: target }) as const
+  const state = () => ({ version: 1, rooms: [...rooms.destroyed(), ...rooms.active()], timers, callbacks: target }) as const
   const file = settings.stateFile === undefined ? undefined : createStateFile(settings.stateFile, state)
   const changed = () => {
-    file?.changed()
-    autoDestroy.look()
+    file?.scheduleWrite()
+    autoDestroy.scheduleSweep()
   }
-  const world: World = { settings, rooms, target, faults, sender, now, changed }
-  const autoDestroy = createAutoDestroy(world, timers, () => file?.changed())
+  const world: SandboxContext = { settings, rooms, target, faults, sender, now, markChanged: changed }
+  const autoDestroy = createAutoDestroy(world, timers, () => file?.scheduleWrite())
 
   // Calls that a fault left hanging must not hold up the end.
   const app = Fastify({ forceCloseConnections: true })
-  refuseForeign(app)
-  vendorRoutes(app, world)
-  controlRoutes(app, world, timers)
-  autoDestroy.look()
+  rejectCrossOriginRequests(app)
+  registerVendorRoutes(app, world)
+  registerControlRoutes(app, world, timers)
+  autoDestroy.scheduleSweep()
 
   return {
     /** Starts to listen; port 0 = any free one. @returns the address, such as `http://127.0.0.1:3001` */

@@ -1,7 +1,7 @@
 /** Not a secret: printed in the documentation, so that anyone can sign calls to a sandbox. */
 export const SANDBOX_SECRET_KEY = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
 
-export const defaultSettings = {
+export const defaultSandboxSettings = {
   port: 3001,
   host: '127.0.0.1',
   sdkAppId: 1400000000,
@@ -19,7 +19,7 @@ export const defaultSettings = {
 }
 
 /** The sandbox's settings. Only main.ts reads the environment. */
-export interface SandboxSettings extends Readonly<typeof defaultSettings> {
+export interface SandboxSettings extends Readonly<typeof defaultSandboxSettings> {
   readonly callbackUrl?: string
   readonly callbackToken?: string
   readonly stateFile?: string
@@ -31,7 +31,7 @@ export interface SandboxSettings extends Readonly<typeof defaultSettings> {
  * Reads the settings; an empty variable counts as unset.
  * @returns the settings, or one line for each variable that cannot be used. Values are not repeated: one of them is a key.
  */
-export function readSettings(env: NodeJS.ProcessEnv): { settings: SandboxSettings } | { problems: string[] } {
+export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: SandboxSettings } | { problems: string[] } {
   const problems: string[] = []
   const text = (name: string) => env[name]?.trim() || undefined
   const list = (name: string) =>
@@ -49,14 +49,14 @@ export function readSettings(env: NodeJS.ProcessEnv): { settings: SandboxSetting
   const callbackUrl = text('SANDBOX_CALLBACK_URL')
   if (callbackUrl !== undefined && !isHttpUrl(callbackUrl)) problems.push('SANDBOX_CALLBACK_URL must be an http or https address')
   const settings: SandboxSettings = {
-    ...defaultSettings,
+    ...defaultSandboxSettings,
     // PORT is for platforms that hand every program its port; a service that forks us has a PORT of its own in the environment.
-    port: integer(text('SANDBOX_PORT') === undefined ? 'PORT' : 'SANDBOX_PORT', defaultSettings.port, 65535),
+    port: integer(text('SANDBOX_PORT') === undefined ? 'PORT' : 'SANDBOX_PORT', defaultSandboxSettings.port, 65535),
     // Not HOST, which says where a service is open to others: here nobody is asked for a credential.
-    host: text('SANDBOX_HOST') ?? defaultSettings.host,
-    sdkAppId: integer('SANDBOX_SDK_APP_ID', defaultSettings.sdkAppId, 4294967295),
-    adminAccounts: list('SANDBOX_ADMIN_ACCOUNTS') ?? defaultSettings.adminAccounts,
-    secretKey: text('SANDBOX_SECRET_KEY') ?? defaultSettings.secretKey,
+    host: text('SANDBOX_HOST') ?? defaultSandboxSettings.host,
+    sdkAppId: integer('SANDBOX_SDK_APP_ID', defaultSandboxSettings.sdkAppId, 4294967295),
+    adminAccounts: list('SANDBOX_ADMIN_ACCOUNTS') ?? defaultSandboxSettings.adminAccounts,
+    secretKey: text('SANDBOX_SECRET_KEY') ?? defaultSandboxSettings.secretKey,
     callbackUrl,
     callbackToken: text('SANDBOX_CALLBACK_TOKEN'),
     stateFile: text('SANDBOX_STATE_FILE'),

@@ -1,21 +1,21 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { CallbackTarget } from './callback-sender.js'
-import type { Timers } from './rooms/auto-destroy.js'
-import type { Room } from './rooms/room.js'
+import type { AutoDestroyTimers } from './rooms/auto-destroy.js'
+import type { SandboxRoom } from './rooms/room.js'
 
 /** State that survives a restart. */
 interface KeptState {
   readonly version: 1
-  readonly rooms: readonly Room[]
-  readonly timers: Timers
+  readonly rooms: readonly SandboxRoom[]
+  readonly timers: AutoDestroyTimers
   readonly callbacks: CallbackTarget
 }
 
 const WRITE_AFTER_MS = 200
 
 /** @throws if the file is there and is not one of ours: better no sandbox than one that overwrites something else */
-export function readState(path: string): KeptState | undefined {
+export function readStateFile(path: string): KeptState | undefined {
   if (!existsSync(path)) return undefined
   const state = JSON.parse(readFileSync(path, 'utf8')) as Partial<KeptState> | null
   if (state?.version !== 1 || !Array.isArray(state.rooms)) throw new Error(`${path} is not a state file of the sandbox`)
@@ -35,7 +35,7 @@ export function createStateFile(path: string, state: () => KeptState) {
   }
   return {
     /** Something changed: writes soon. */
-    changed: () => void (timer ??= setTimeout(write, WRITE_AFTER_MS).unref()),
+    scheduleWrite: () => void (timer ??= setTimeout(write, WRITE_AFTER_MS).unref()),
     flush: () => timer && write(),
   }
 }

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Sandbox } from '../src/index.js'
-import { eventually, startReceiver, type Receiver } from './support/receiver.js'
-import { startSandbox, type Vendor } from './support/vendor.js'
+import { eventually, startReceiver, type TestReceiver } from './support/receiver.js'
+import { startSandbox, type VendorClient } from './support/vendor.js'
 
 describe('what clients do', () => {
   let sandbox: Sandbox
-  let vendor: Vendor
-  let receiver: Receiver
+  let vendor: VendorClient
+  let receiver: TestReceiver
   beforeEach(async () => {
     receiver = await startReceiver()
     ;({ sandbox, vendor } = await startSandbox({ callbackUrl: receiver.url }))

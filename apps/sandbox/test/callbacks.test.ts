@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createCallbackSender } from '../src/callback-sender.js'
-import { createFaults } from '../src/control/faults.js'
-import { defaultSettings, type Sandbox } from '../src/index.js'
-import { eventually, startReceiver, type Receiver } from './support/receiver.js'
-import { startSandbox, type Vendor } from './support/vendor.js'
+import { createFaultInjector } from '../src/control/faults.js'
+import { defaultSandboxSettings, type Sandbox } from '../src/index.js'
+import { eventually, startReceiver, type TestReceiver } from './support/receiver.js'
+import { startSandbox, type VendorClient } from './support/vendor.js'
 
 const ok = () => 200
 
 describe('callbacks', () => {
   let sandbox: Sandbox
-  let vendor: Vendor
-  let receiver: Receiver
+  let vendor: VendorClient
+  let receiver: TestReceiver
   let answer: () => number | Promise<number>
   beforeEach(async () => {
     answer = ok
@@ -222,13 +222,13 @@ describe('callbacks', () => {
 
   it('holds a callback back until the caller has its answer', async () => {
     const target = { url: receiver.url, commands: ['x'], tokenEnabled: false }
-    const sender = createCallbackSender({ ...defaultSettings, callbackTimeoutMs: 60_000 }, target, createFaults(), Date.now)
+    const sender = createCallbackSender({ ...defaultSandboxSettings, callbackTimeoutMs: 60_000 }, target, createFaultInjector(), Date.now)
     const { promise, resolve } = Promise.withResolvers<void>()
     sender.send({ CallbackCommand: 'x', EventTime: 1 }, 'r', {
       account: 'a',
       platform: 'RESTAPI',
       clientIp: '127.0.0.1',
-      answered: promise,
+      responseSent: promise,
     })
     await new Promise((wake) => setTimeout(wake, 100))
     expect(receiver.received).toHaveLength(0)

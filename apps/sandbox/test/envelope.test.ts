@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Sandbox } from '../src/index.js'
-import { startSandbox, userSig, type Vendor } from './support/vendor.js'
+import { startSandbox, createUserSig, type VendorClient } from './support/vendor.js'
 
-const as = (identifier: string) => ({ query: { identifier, usersig: userSig({ identifier }) } })
+const as = (identifier: string) => ({ query: { identifier, usersig: createUserSig({ identifier }) } })
 
 describe('the query envelope and the UserSig', () => {
   let sandbox: Sandbox
-  let vendor: Vendor
+  let vendor: VendorClient
   beforeAll(async () => void ({ sandbox, vendor } = await startSandbox({ adminAccounts: ['administrator', 'ledger'] })))
   afterAll(() => sandbox.close())
   const list = { Next: '', Count: 20 }
@@ -34,10 +34,10 @@ describe('the query envelope and the UserSig', () => {
     ['a random beyond 32 bits', { random: '4294967296' }, 60002],
     ['another contenttype', { contenttype: 'xml' }, 60025],
     ['a signature that is not one', { usersig: 'rubbish' }, 70003],
-    ['a signature by another key', { usersig: userSig({ key: 'f'.repeat(64) }) }, 70009],
-    ['a signature that has expired', { usersig: userSig({ issuedAt: hourAgo, lifetime: 3599 }) }, 70001],
-    ["somebody else's signature", { usersig: userSig({ identifier: 'ledger' }) }, 70013],
-    ['a signature for another application', { usersig: userSig({ sdkAppId: 1400000001 }) }, 70014],
+    ['a signature by another key', { usersig: createUserSig({ key: 'f'.repeat(64) }) }, 70009],
+    ['a signature that has expired', { usersig: createUserSig({ issuedAt: hourAgo, lifetime: 3599 }) }, 70001],
+    ["somebody else's signature", { usersig: createUserSig({ identifier: 'ledger' }) }, 70013],
+    ['a signature for another application', { usersig: createUserSig({ sdkAppId: 1400000001 }) }, 70014],
     ['names in another case', { SdkAppId: '1400000000', sdkappid: null }, 60012],
   ])('refuses a call with %s', async (_what, query, code) => {
     const answer = await vendor.call('get_room_info', { RoomId: 'r' }, { query })
@@ -57,7 +57,7 @@ describe('the query envelope and the UserSig', () => {
   })
 
   it('reads the body as JSON whatever its type is called', async () => {
-    const usersig = encodeURIComponent(userSig())
+    const usersig = encodeURIComponent(createUserSig())
     const url = `${sandbox.url}/v4/live_engine_http_srv/get_room_list?sdkappid=1400000000&identifier=administrator&usersig=${usersig}&random=1&contenttype=json`
     const response = await fetch(url, {
       method: 'POST',
@@ -84,7 +84,7 @@ describe('the rate limits', () => {
   it('lets 10 lists a second through, and 200 calls of any other API, each API for itself', async () => {
     let at = 1_700_000_000_000
     const { sandbox, vendor } = await startSandbox({ now: () => at })
-    const query = { usersig: userSig({ issuedAt: at / 1000 }) }
+    const query = { usersig: createUserSig({ issuedAt: at / 1000 }) }
     const burst = async (command: string, body: unknown, count: number) => {
       const codes = await Promise.all(Array.from({ length: count }, () => vendor.code(command, body, { query })))
       return codes.filter((code) => code === 60007).length

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox } from '../src/index.js'
 import { eventually, startReceiver } from './support/receiver.js'
-import { startSandbox, vendorAt } from './support/vendor.js'
+import { startSandbox, createVendorClient } from './support/vendor.js'
 
 let folder: string
 let stateFile: string
@@ -104,7 +104,7 @@ describe('the program', () => {
   it('prints and sends its address, and ends on SIGTERM with its rooms kept', async () => {
     const { child, output } = start({})
     const url = await address(child)
-    await vendorAt(url).create('r')
+    await createVendorClient(url).create('r')
     child.kill('SIGTERM')
     expect(await exit(child)).toBe(0)
     expect(output.text).toBe(`Sandbox of the vendor listens at ${url}\n`)

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Sandbox } from '../src/index.js'
-import { startSandbox, type Vendor } from './support/vendor.js'
+import { startSandbox, type VendorClient } from './support/vendor.js'
 
 describe('the room commands', () => {
   let sandbox: Sandbox
-  let vendor: Vendor
+  let vendor: VendorClient
   beforeAll(async () => void ({ sandbox, vendor } = await startSandbox({ rateLimit: 10_000 })))
   afterAll(() => sandbox.close())
 
@@ -185,7 +185,7 @@ describe('the room commands', () => {
 
 describe('metadata and admins', () => {
   let sandbox: Sandbox
-  let vendor: Vendor
+  let vendor: VendorClient
   beforeAll(async () => {
     ;({ sandbox, vendor } = await startSandbox())
     await Promise.all(['m', 'full', 'admins'].map((roomId) => vendor.create(roomId)))

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { readSettings } from '../src/index.js'
+import { readSandboxSettings } from '../src/index.js'
 
 it('has defaults for everything', () => {
-  expect(readSettings({})).toMatchObject({
+  expect(readSandboxSettings({})).toMatchObject({
     settings: {
       port: 3001,
       host: '127.0.0.1',
@@ -22,15 +22,15 @@ it('reads what is set; an empty variable is none, and SANDBOX_PORT goes before P
     SANDBOX_CALLBACK_TOKEN: '',
     SANDBOX_SDK_APP_ID: '7',
   }
-  expect(readSettings(env)).toMatchObject({
+  expect(readSandboxSettings(env)).toMatchObject({
     settings: { port: 0, adminAccounts: ['a', 'b'], callbackUrl: 'http://x/y', callbackToken: undefined, sdkAppId: 7 },
   })
-  expect(readSettings({ PORT: '3005' })).toMatchObject({ settings: { port: 3005 } })
+  expect(readSandboxSettings({ PORT: '3005' })).toMatchObject({ settings: { port: 3005 } })
 })
 
 it('names every variable that it cannot use, and repeats no value', () => {
   const env = { PORT: '99999', SANDBOX_SDK_APP_ID: 'x', SANDBOX_CALLBACK_URL: 'ftp://hidden', SANDBOX_ADMIN_ACCOUNTS: ',' }
-  const read = readSettings(env)
+  const read = readSandboxSettings(env)
   const problems = 'problems' in read ? read.problems.join('\n') : ''
   for (const name of Object.keys(env)) expect(problems).toContain(name)
   expect(problems).not.toContain('hidden')

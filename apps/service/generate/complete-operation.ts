@@ -1,17 +1,22 @@
 import type { OpenAPIObject } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
-import type { JsonSchema } from './answers.js'
-import { exampleOf } from './examples.js'
-import { operations, requestHeaders } from './operations.js'
+import type { JsonSchema } from './response-schemas.js'
+import { buildExample } from './examples.js'
+import { operationDetails, requestHeaders } from './operations.js'
 
-export type Operation = NonNullable<OpenAPIObject['paths'][string]['get']>
+/** @schemaName Operation */
+export type OpenApiOperation = NonNullable<OpenAPIObject['paths'][string]['get']>
 type Named = Readonly<Record<string, JsonSchema>>
 const none = {}
 
 /** Adds what Nest does not know. @returns the problems that may come, by status: each a response that operations share */
-export const complete = (operation: Operation, answer: JsonSchema | undefined, named: Named): (readonly ProblemType[])[] => {
+export const completeOperation = (
+  operation: OpenApiOperation,
+  answer: JsonSchema | undefined,
+  named: Named,
+): (readonly ProblemType[])[] => {
   const id = operation.operationId!
-  const { kind, answers, problems = [], mediaType = 'application/json', texts = none, takes = [] } = operations[id] ?? {}
+  const { kind, answers, problems = [], mediaType = 'application/json', texts = none, takes = [] } = operationDetails[id] ?? {}
   const { parameters = [], requestBody } = operation
   const isOpen = operation.security === undefined
   const asksFor = new Set(parameters.map((parameter) => 'name' in parameter && parameter.name))
@@ -29,11 +34,11 @@ export const complete = (operation: Operation, answer: JsonSchema | undefined, n
     })),
   ]
   const asked = requestBody && 'content' in requestBody ? requestBody.content['application/json'] : undefined
-  if (asked) asked.example = exampleOf(asked.schema as JsonSchema, named)
+  if (asked) asked.example = buildExample(asked.schema as JsonSchema, named)
   const schema = withoutText(answer)
   const contentOf = (status: number) => ({
     ...(schema && {
-      [mediaType]: { schema, example: { ...(exampleOf(schema, named, '', id) as object), ...ofCommand(kind, status, asked?.example) } },
+      [mediaType]: { schema, example: { ...(buildExample(schema, named, '', id) as object), ...ofCommand(kind, status, asked?.example) } },
     }),
     ...Object.fromEntries(Object.entries(texts).map(([type, example]) => [type, { schema: { type: 'string' }, example }])),
   })

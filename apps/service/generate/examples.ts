@@ -1,12 +1,12 @@
-import type { JsonSchema } from './answers.js'
+import type { JsonSchema } from './response-schemas.js'
 
 const time = '2026-03-26T17:29:16.000Z'
 const sha256 = '8d1f2f1f0a3c5bb0…'
 const hash = 'PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ='
 const origin = 'room-ledger.local/1400000001'
-export const checkpoint = `${origin}\n5\n${hash}\n\n— ${origin} 7pR0…\n`
-export const pem = '-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA…\n-----END PUBLIC KEY-----\n'
-export const vkey = `${origin}+ee947434+AQ…`
+export const exampleCheckpoint = `${origin}\n5\n${hash}\n\n— ${origin} 7pR0…\n`
+export const examplePem = '-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA…\n-----END PUBLIC KEY-----\n'
+export const exampleVerifierKey = `${origin}+ee947434+AQ…`
 const eventId = '0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55'
 
 /** Values of one story, by field or by type and field: the room `live-42` is handed from alice to bob. The first that fits is taken. */
@@ -57,7 +57,7 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   bodySha256: [sha256],
   category: [[7]],
   cause: [null],
-  checkpoint: [checkpoint],
+  checkpoint: [exampleCheckpoint],
   command: ['Live.CallbackAfterChangeOwner'],
   cursor: ['AAAAAAAAAAQ'],
   cut: [false],
@@ -89,14 +89,14 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   neverReceived: [[]],
   newOwner: ['bob'],
   nextCursor: [null],
-  note: [checkpoint],
+  note: [exampleCheckpoint],
   oldestWaiting: [null],
   operationId: ['5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11'],
   origin: ['created', 'callback'],
   owner: ['bob'],
   partitionkey: ['live-42'],
   path: ['/v1/audit/anomalies'],
-  pem: [pem],
+  pem: [examplePem],
   pendingOperations: [[]],
   publicUrl: ['https://ledger.example.org'],
   position: ['cm9vbS1saXZlLTQyQDQ'],
@@ -128,32 +128,32 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   types: [['OwnerChanged']],
   until: [null],
   url: ['https://example.com/events'],
-  vkey: [vkey],
+  vkey: [exampleVerifierKey],
   waiting: [[]],
   waitingRooms: [[]],
   why: ['the command is not known'],
 }
 
 /** An example that a schema takes. Of what may be absent it has what the story names. */
-export const exampleOf = (schema: JsonSchema, named: Readonly<Record<string, JsonSchema>>, name = '', owner = ''): unknown => {
+export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, JsonSchema>>, name = '', owner = ''): unknown => {
   const own = [...(values[`${owner}.${name}`] ?? []), ...(values[name] ?? [])].find((value) => fits(value, schema))
   if (own !== undefined) return own
   const { $ref, anyOf, type, items, properties = {}, required = [], enum: some, format } = schema
   if (typeof $ref === 'string') {
     const target = $ref.split('/').at(-1)!
-    return exampleOf(named[target]!, named, name, target)
+    return buildExample(named[target]!, named, name, target)
   }
-  if (Array.isArray(anyOf)) return exampleOf(anyOf.find((one: JsonSchema) => one['type'] !== 'null') as JsonSchema, named, name, owner)
+  if (Array.isArray(anyOf)) return buildExample(anyOf.find((one: JsonSchema) => one['type'] !== 'null') as JsonSchema, named, name, owner)
   if (Array.isArray(some)) return some[0]
   switch ([type].flat()[0]) {
     case 'object':
       return Object.fromEntries(
         Object.entries(properties as Record<string, JsonSchema>)
           .filter(([key]) => (required as string[]).includes(key) || key in values)
-          .map(([key, property]) => [key, exampleOf(property, named, key, owner)]),
+          .map(([key, property]) => [key, buildExample(property, named, key, owner)]),
       )
     case 'array':
-      return Object.keys(items as object).length === 0 ? [] : [exampleOf(items as JsonSchema, named, name, owner)]
+      return Object.keys(items as object).length === 0 ? [] : [buildExample(items as JsonSchema, named, name, owner)]
     case 'integer':
     case 'number':
       return 1

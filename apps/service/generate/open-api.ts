@@ -5,10 +5,10 @@ import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
 import { AppModule } from '../src/app.module.js'
 import type { InfrastructureOptions } from '../src/infrastructure/infrastructure.module.js'
-import { readAnswers, type JsonSchema } from './answers.js'
-import { complete, describeProblems, type Operation } from './complete-operation.js'
-import { headers, tags } from './operations.js'
-import { callbackAnswer, callbackBody, vendorCallback } from './vendor-callback.js'
+import { readResponseSchemas, type JsonSchema } from './response-schemas.js'
+import { completeOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
+import { responseHeaders, tagDescriptions } from './operations.js'
+import { callbackResponseSchema, callbackRequestBody, describeVendorCallback } from './vendor-callback.js'
 
 const controllers = [
   ...globSync('{apps/service,libs/platform}/src/**/*.controller.ts'),
@@ -19,7 +19,7 @@ const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as con
 
 /** The description of the API (OpenAPI 3.1), put together from the code: its requests by Nest, its answers from their types. */
 export const describeApi = async (): Promise<object> => {
-  const answers = readAnswers(controllers.toSorted(), {
+  const answers = readResponseSchemas(controllers.toSorted(), {
     listEvents: eventsPage,
     readConsumerEvents: eventsPage,
     listAccesses: ['libs/ledger/src/access-log.ts', 'AccessPage'],
@@ -36,7 +36,7 @@ export const describeApi = async (): Promise<object> => {
     .setLicense('Apache-2.0', 'https://www.apache.org/licenses/LICENSE-2.0')
     .addServer('/')
     .addBearerAuth({ type: 'http', description: 'An API key, or an access token of the issuer that the service trusts.' })
-  for (const [name, description] of Object.entries(tags)) config.addTag(name, description)
+  for (const [name, description] of Object.entries(tagDescriptions)) config.addTag(name, description)
   const { paths, components, ...document } = SwaggerModule.createDocument(app, config.build(), {
     operationIdFactory: (_, method) => method,
   })
@@ -49,13 +49,13 @@ export const describeApi = async (): Promise<object> => {
     ]),
   )
   const named = { ...bodies, ...answers.named, Problem: problem }
-  const callback = vendorCallback()
+  const callback = describeVendorCallback()
   paths['/callbacks/live'] = { post: callback }
-  answers.byMethod.set(callback.operationId!, callbackAnswer)
+  answers.byMethod.set(callback.operationId!, callbackResponseSchema)
   const refusals = Object.values(paths)
-    .flatMap((path) => Object.values(path) as Operation[])
-    .flatMap((one) => complete(one, answers.byMethod.get(one.operationId!), named))
-  callback.requestBody = callbackBody
+    .flatMap((path) => Object.values(path) as OpenApiOperation[])
+    .flatMap((one) => completeOperation(one, answers.byMethod.get(one.operationId!), named))
+  callback.requestBody = callbackRequestBody
   return {
     ...document,
     paths,
@@ -63,7 +63,7 @@ export const describeApi = async (): Promise<object> => {
       ...components,
       schemas: named,
       responses: Object.fromEntries(refusals.map((types) => [types.join('.'), describeProblems(types)])),
-      headers,
+      headers: responseHeaders,
       examples: Object.fromEntries(refusals.flat().map((type) => [type, { value: exampleOfProblem(type) }])),
     },
   }

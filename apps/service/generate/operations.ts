@@ -1,8 +1,8 @@
 import type { ProblemType } from '#platform'
 import type { OperationKind } from '#room'
-import { checkpoint, pem, vkey } from './examples.js'
+import { exampleCheckpoint, examplePem, exampleVerifierKey } from './examples.js'
 
-type HeaderName = keyof typeof headers
+type HeaderName = keyof typeof responseHeaders
 interface Details {
   /** Of the operation that a command records. */
   readonly kind?: OperationKind
@@ -18,7 +18,7 @@ interface Details {
 }
 
 const text = { type: 'string' }
-export const headers = {
+export const responseHeaders = {
   ETag: {
     description: "The revision of the room's newest fact, with a suffix while operations are open; of a list, a hash of it.",
     schema: text,
@@ -55,7 +55,7 @@ export const requestHeaders = {
   },
 }
 
-export const tags = {
+export const tagDescriptions = {
   commands: 'Change rooms. Each command becomes an operation, is sent to the vendor, and answers with that operation.',
   queries: 'What the ledger knows of rooms, their owners and operations: today, at a time, or as it was known at a time.',
   feed: 'Events for other programs, as CloudEvents.',
@@ -103,7 +103,7 @@ const closable: readonly ProblemType[] = ['unauthorized', 'forbidden', 'too-many
 const tree: readonly ProblemType[] = ['ledger-inconsistent', 'not-caught-up']
 
 /** What the code does not say by its types, by operation. The end-to-end tests hold every answer against it. */
-export const operations: { readonly [operationId: string]: Details } = {
+export const operationDetails: { readonly [operationId: string]: Details } = {
   createRoom: { ...command, kind: 'create-room' },
   updateRoom: { ...command, kind: 'update-room' },
   changeOwner: { ...command, kind: 'change-owner' },
@@ -138,13 +138,13 @@ export const operations: { readonly [operationId: string]: Details } = {
   listBroadcasts: { texts: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },
   listAccesses: { texts: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
   getRecordedEvent: { problems: ['not-found', 'not-caught-up'] },
-  getLatestCheckpoint: { problems: tree, texts: { 'text/plain': checkpoint } },
+  getLatestCheckpoint: { problems: tree, texts: { 'text/plain': exampleCheckpoint } },
   proveInclusion: { problems: ['not-found', ...tree] },
   proveConsistency: { problems: tree },
   getPublicKey: {
     texts: {
-      'application/x-pem-file': pem,
-      'text/plain': `${vkey}\n`,
+      'application/x-pem-file': examplePem,
+      'text/plain': `${exampleVerifierKey}\n`,
     },
   },
   exportEvents: {

@@ -1,5 +1,5 @@
-import type { Operation } from './complete-operation.js'
-import type { JsonSchema } from './answers.js'
+import type { OpenApiOperation } from './complete-operation.js'
+import type { JsonSchema } from './response-schemas.js'
 
 const text = { type: 'string' }
 const parameters = {
@@ -13,7 +13,7 @@ const parameters = {
 }
 
 /** Where the vendor's callbacks arrive: a route beside Nest, which does not find it. */
-export const vendorCallback = (): Operation => ({
+export const describeVendorCallback = (): OpenApiOperation => ({
   operationId: 'receiveCallback',
   summary: 'For the vendor: takes a callback, and answers when the fact is on disk',
   description:
@@ -23,7 +23,7 @@ export const vendorCallback = (): Operation => ({
   responses: { 200: { description: '' } },
 })
 
-export const callbackBody: Operation['requestBody'] = {
+export const callbackRequestBody: OpenApiOperation['requestBody'] = {
   required: true,
   description: "As the vendor's pages describe it for each command.",
   content: {
@@ -40,7 +40,7 @@ export const callbackBody: Operation['requestBody'] = {
   },
 }
 
-export const callbackAnswer: JsonSchema = {
+export const callbackResponseSchema: JsonSchema = {
   type: 'object',
   description: 'For a before-hook, the service relays the status and body of the first target in LIVE_CALLBACK_FORWARD_URL instead.',
   properties: { ActionStatus: text, ErrorInfo: text, ErrorCode: { type: 'integer' } },

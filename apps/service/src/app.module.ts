@@ -1,7 +1,7 @@
 import { Module, type DynamicModule } from '@nestjs/common'
 import { APP_FILTER, APP_GUARD, APP_PIPE } from '@nestjs/core'
 import { CqrsModule } from '@nestjs/cqrs'
-import { ProblemFilter, ProblemsController, RouteGuard, validation } from '#platform'
+import { ProblemFilter, ProblemsController, RouteGuard, validationPipe } from '#platform'
 import { AdminModule } from './admin/admin.module.js'
 import { AuditModule } from './audit/audit.module.js'
 import { AuthModule } from './auth/auth.module.js'
@@ -35,7 +35,7 @@ import { RoomsModule } from './rooms/rooms.module.js'
   providers: [
     LifecycleService,
     { provide: APP_GUARD, useClass: RouteGuard },
-    { provide: APP_PIPE, useValue: validation },
+    { provide: APP_PIPE, useValue: validationPipe },
     { provide: APP_FILTER, useClass: ProblemFilter },
   ],
 })

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Auditor } from '#audit'
+import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
-import type { Retention, Settlement } from '#ledger'
+import type { Retention, Reconciler } from '#ledger'
 import type { LiveEngine } from '#live-engine'
-import { inTime, LOGGER, type Logger } from '#platform'
+import { withTimeout, LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
 import { ArrivalLog } from './callbacks/arrival-log.js'
 import { BeforeHookService } from './callbacks/before-hook.service.js'
@@ -39,9 +39,9 @@ export class LifecycleService {
     @Inject(RESOURCES) private readonly resources: Resources,
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
     @Inject(TRACING) private readonly tracing: Tracing | undefined,
-    @Inject(RECONCILER) private readonly reconciler: Settlement,
+    @Inject(RECONCILER) private readonly reconciler: Reconciler,
     @Inject(RETENTION) private readonly retention: Retention,
-    @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: Auditor,
+    @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: CheckpointSigner,
     @Inject(FEED) private readonly feed: Feed,
     @Inject(LOGGER) private readonly logger: Logger,
     private readonly erasureService: ErasureService,
@@ -110,7 +110,7 @@ export class LifecycleService {
     this.erasureSync.stop()
     this.arrivalLog.stop()
     // Deliveries save their progress when they stop. An unavailable store must not keep the service from exiting.
-    const deliveriesStopped = inTime(outboundTimeoutMs, () => this.deliveries.stop()).catch(() => undefined)
+    const deliveriesStopped = withTimeout(outboundTimeoutMs, () => this.deliveries.stop()).catch(() => undefined)
     this.feed.stop()
     setTimeout(() => this.liveEngine.cutOff(), outboundTimeoutMs).unref()
     await Promise.all([this.reconciler.stop(), this.projectionWatchdog.stop(), this.retention.stop(), deliveriesStopped])

@@ -2,14 +2,14 @@ import { createConfig, lintFromString } from '@redocly/openapi-core'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import openapiTS, { astToString, COMMENT_HEADER } from 'openapi-typescript'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { formatted } from '../../../libs/feed/generate/files.js'
+import { formatGeneratedFile } from '../../../libs/feed/generate/files.js'
 import { describeApi } from '../generate/open-api.js'
 
 const file = 'docs/openapi.json'
 
 describe('the description of the API', () => {
   let text: string
-  beforeAll(async () => void (text = await formatted(file, JSON.stringify(await describeApi()))))
+  beforeAll(async () => void (text = await formatGeneratedFile(file, JSON.stringify(await describeApi()))))
 
   it('given the code, then the file made of it says the same (else: npm run schemas)', () =>
     expect(text).toMatchFileSnapshot(`../../../${file}`))
@@ -17,7 +17,7 @@ describe('the description of the API', () => {
   it('given the file, then the types that the console calls the API by are made of it (else: npm run schemas)', async () => {
     const types = 'apps/console/src/api/schema.d.ts'
     const written = COMMENT_HEADER + astToString(await openapiTS(text))
-    await expect(await formatted(types, written)).toMatchFileSnapshot(`../../../${types}`)
+    await expect(await formatGeneratedFile(types, written)).toMatchFileSnapshot(`../../../${types}`)
   })
 
   it.each([

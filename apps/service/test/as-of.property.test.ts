@@ -5,33 +5,33 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { referenceHistory } from '../../../libs/room/test/reference/history.js'
 import { referenceOwned, referenceTrail } from '../../../libs/room/test/reference/owners.js'
 import { referenceRoom } from '../../../libs/room/test/reference/room.js'
-import { openDirectory, type Directory } from '#index'
+import { openRoomIndex, type RoomIndex } from '#index'
 import type { EventStore, JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { createEmbeddedProjections, projectionDefinitions, type Projections } from '#store/projections'
-import { isFact, type RecordedFact, type Standpoint } from '#room'
-import { JsonText } from '#formats'
-import { createPageMemory, createRoomLedger, isRefusal, type Refusal, type RoomLedger } from '#ledger'
+import { isFact, type RecordedFact, type AsOf } from '#room'
+import { SerializedJson } from '#formats'
+import { createPageCache, createRoomLedger, isRefusal, type Refusal, type RoomLedger } from '#ledger'
 import { GetOwnerTrailHandler, GetOwnerTrailQuery } from '../src/rooms/queries/get-owner-trail.handler.js'
 import { GetRoomHistoryHandler, GetRoomHistoryQuery } from '../src/rooms/queries/get-room-history.handler.js'
 import { GetRoomHandler, GetRoomQuery } from '../src/rooms/queries/get-room.handler.js'
 import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries/list-ownerships.handler.js'
 import { alwaysConsistent } from './always-consistent.js'
-import { randomLedgers, type Ledger } from './random-ledgers.js'
+import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 
 describe('what is seen from another time', () => {
   const seed = Date.now() % 2 ** 31
-  const all = randomLedgers(1000, seed)
+  const all = generateRandomLedgers(1000, seed)
   let folder: string
   let store: EventStore
-  let directory: Directory
+  let directory: RoomIndex
   let projections: Projections
   let ledger: RoomLedger
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-as-of-'))
     store = await openSqliteEventStore(join(folder, 'store.db'))
-    const append = ({ roomId, events }: Ledger) =>
+    const append = ({ roomId, events }: RandomLedger) =>
       store.append(
         `room-${roomId}`,
         events.map(({ id, type, data, metadata }) => ({
@@ -44,7 +44,7 @@ describe('what is seen from another time', () => {
       )
     const results = await Promise.all(all.filter(({ events }) => events.length > 0).map(append))
     if (results.some(({ ok }) => !ok)) throw new Error('the ledgers could not be written')
-    directory = await openDirectory({ store, file: join(folder, 'directory.db') })
+    directory = await openRoomIndex({ store, file: join(folder, 'directory.db') })
     projections = createEmbeddedProjections(store, projectionDefinitions)
     ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
     await directory.start()
@@ -61,16 +61,16 @@ describe('what is seen from another time', () => {
     const given = await answer
     return isRefusal(given) ? given.refused : (given as Exclude<T, Refusal>)
   }
-  const parsed = <T>(answer: JsonText<T> | Refusal): T | Refusal => (answer instanceof JsonText ? answer.parse() : answer)
+  const parsed = <T>(answer: SerializedJson<T> | Refusal): T | Refusal => (answer instanceof SerializedJson ? answer.parse() : answer)
   /** The facts known from there. */
-  const known = ({ events, standpoint: { knownAt } }: Ledger): RecordedFact[] =>
+  const known = ({ events, standpoint: { knownAt } }: RandomLedger): RecordedFact[] =>
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
   /** What is answered where nothing had happened, as far as it was known; undefined: something had. A room that never was there is not known at all. */
-  const nothing = (one: Ledger): string | undefined => {
+  const nothing = (one: RandomLedger): string | undefined => {
     if (!referenceRoom(one.events.filter(isFact))) return 'unknown-room'
     return referenceHistory(known(one), one.standpoint.at).length === 0 ? 'room-not-known-at' : undefined
   }
-  const check = async (expectOf: (one: Ledger) => Promise<void>) => {
+  const check = async (expectOf: (one: RandomLedger) => Promise<void>) => {
     for (const one of all)
       await expectOf(one).catch((error: unknown) => {
         throw new Error(`seed ${seed}, ${one.roomId} from ${JSON.stringify(one.standpoint)}:\n${JSON.stringify(one.events)}`, {
@@ -92,7 +92,7 @@ describe('what is seen from another time', () => {
   })
 
   it('given 1,000 ledgers, when the owners are asked for, then the trail is what the contract says of what was known', async () => {
-    const owners = new GetOwnerTrailHandler(projections, ledger, directory, createPageMemory(), alwaysConsistent)
+    const owners = new GetOwnerTrailHandler(projections, ledger, directory, createPageCache(), alwaysConsistent)
     await check(async (one) => {
       const answer = await asked(owners.execute(new GetOwnerTrailQuery(one.roomId, one.standpoint)).then(parsed))
       const { items, gaps } = referenceTrail(known(one), one.standpoint.at)
@@ -101,7 +101,7 @@ describe('what is seen from another time', () => {
   })
 
   it('given 1,000 ledgers, when a history is asked for, then its entries stand among the others as the contract says', async () => {
-    const histories = new GetRoomHistoryHandler(projections, ledger, directory, createPageMemory(), alwaysConsistent)
+    const histories = new GetRoomHistoryHandler(projections, ledger, directory, createPageCache(), alwaysConsistent)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
       let cursor: string | null = null
@@ -129,7 +129,7 @@ describe('what is seen from another time', () => {
 
   it('given 1,000 ledgers, when ownerships are asked for, then they are those of what was known, and with a time those that hold then, or may', async () => {
     const ownerships = new ListOwnershipsHandler(directory, ledger, alwaysConsistent)
-    const readAll = async (account: string, params: Standpoint) => {
+    const readAll = async (account: string, params: AsOf) => {
       const items: object[] = []
       let cursor: string | null = null
       do {

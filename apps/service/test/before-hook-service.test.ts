@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { BeforeHookRecorder } from '#ledger'
 import { createCallbackReader } from '#live-engine'
-import { isPlausible } from '#room'
+import { isPlausibleTime } from '#room'
 import { StoreUnavailable, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { BeforeHookService } from '../src/callbacks/before-hook.service.js'
@@ -19,7 +19,7 @@ const setUp = (wrapAppend: (append: () => ReturnType<EventStore['append']>) => R
   const now = (): string => new Date().toISOString()
   const errors: string[] = []
   const recorder = new BeforeHookRecorder(store, { sdkAppId: 1, now }, collectMessages(errors))
-  const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep: [command], isPlausible })
+  const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep: [command], isPlausible: isPlausibleTime })
   const service = new BeforeHookService(read, { send: async () => decline, close: async () => undefined }, recorder, now)
   return { service, errors, readEvents: () => Array.fromAsync(memory.readAll()) }
 }

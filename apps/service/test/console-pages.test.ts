@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { brotliCompressSync } from 'node:zlib'
 import Fastify, { type FastifyInstance } from 'fastify'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { consolePages, showUnknownPages } from '../src/console/pages.plugin.js'
+import { createConsolePlugin, createConsoleNotFoundHook } from '../src/console/console.plugin.js'
 
 const page = '<!doctype html><title>Room Ledger</title>'
 const script = 'console.log("rooms")'
@@ -14,8 +14,8 @@ describe('the files of the console', () => {
   let fastify: FastifyInstance
   const start = async (): Promise<void> => {
     fastify = Fastify()
-    fastify.addHook('onRequest', showUnknownPages(folder))
-    await fastify.register(consolePages(folder))
+    fastify.addHook('onRequest', createConsoleNotFoundHook(folder))
+    await fastify.register(createConsolePlugin(folder))
   }
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'room-ledger-console-'))

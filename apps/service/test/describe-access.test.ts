@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Authenticated } from '#platform'
+import type { AuthenticatedRequest } from '#platform'
 import { describeAccess } from '../src/audit/describe-access.js'
 
 const createRequest = (query: Readonly<Record<string, string>>, overrides: object = {}) =>
@@ -11,7 +11,7 @@ const createRequest = (query: Readonly<Record<string, string>>, overrides: objec
     query,
     headers: { authorization: 'Bearer s3cr3t-of-the-key' },
     ...overrides,
-  }) as unknown as Authenticated
+  }) as unknown as AuthenticatedRequest
 
 describe('describeAccess', () => {
   it('returns the method, route, path, and query', () => {

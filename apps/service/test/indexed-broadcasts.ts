@@ -1,16 +1,16 @@
-import type { BroadcastSum } from '#index'
+import type { BroadcastTotals } from '#index'
 import { createDerivedFile } from '#index/derived'
 import { foldRoom, type Broadcast, type RoomEvent } from '#room'
 import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
-import { directoryTables } from '../../../libs/index/src/schema.js'
+import { roomIndexSchema } from '../../../libs/index/src/schema.js'
 import { broadcastsToCsv } from '../src/broadcasts/broadcasts-csv.js'
 
 interface IndexedBroadcasts {
   readonly broadcasts: readonly Broadcast[]
   /** The cells of each CSV row, by column name. */
   readonly csvRows: readonly Readonly<Record<string, string>>[]
-  readonly totalsByOwner: readonly BroadcastSum[]
+  readonly totalsByOwner: readonly BroadcastTotals[]
 }
 
 /**
@@ -21,7 +21,7 @@ export const indexBroadcasts = async (
   rooms: readonly { readonly roomId: string; readonly events: readonly RoomEvent[] }[],
   now: number,
 ): Promise<IndexedBroadcasts> => {
-  using db = createDerivedFile(':memory:', directoryTables)
+  using db = createDerivedFile(':memory:', roomIndexSchema)
   const writer = createBroadcastsWriter(db)
   for (const { roomId, events } of rooms) {
     writer.write({ roomId, state: foldRoom(events), previous: undefined })
@@ -33,11 +33,11 @@ export const indexBroadcasts = async (
     throw new Error('The index rejected the request for all broadcasts.')
   }
   const totals = reader.sumBroadcasts('owner', [{ key: '', from: -Infinity, to: now + 1 }], now)
-  while (totals.addSome());
+  while (totals.addNextBatch());
 
   // No value in the random ledgers contains a comma.
   const lines = await Array.fromAsync(broadcastsToCsv([page.items]))
   const [header, ...rows] = lines.map((line) => line.trimEnd().split(','))
   const csvRows = rows.map((cells) => Object.fromEntries(header!.map((column, index) => [column, cells[index]!])))
-  return { broadcasts: page.items, csvRows, totalsByOwner: totals.end() }
+  return { broadcasts: page.items, csvRows, totalsByOwner: totals.finish() }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { lagOf } from '../src/common/lag.js'
+import { calculateLag } from '../src/common/lag.js'
 import { ReadConsistencyService } from '../src/infrastructure/read-consistency.service.js'
 
 describe('lag', () => {
@@ -10,7 +10,7 @@ describe('lag', () => {
     // What is last in the log may be none of its business.
     [{ position: 3n, head: 7n, caughtUp: true }, 0],
     [{ position: 9n, head: 7n, caughtUp: false }, 0],
-  ])('of %o is %i', (state, lag) => expect(lagOf(state)).toBe(lag))
+  ])('of %o is %i', (state, lag) => expect(calculateLag(state)).toBe(lag))
 })
 
 describe('the lag that answers out of the search index tell of', () => {

@@ -1,7 +1,7 @@
 import Fastify from 'fastify'
 import request from 'supertest'
 import { describe, expect, it } from 'vitest'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import type { EventStore } from '#store'
 import { MetricsController } from '#platform'
 import type { Projections, ProjectionStatus } from '#store/projections'
@@ -25,7 +25,7 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
   let asked = 0
   new ReadModelMetrics(
     { engine: 'sqlite', head } as unknown as EventStore,
-    { status: () => ({ position: 7n, caughtUp: true }) } as unknown as Directory,
+    { status: () => ({ position: 7n, caughtUp: true }) } as unknown as RoomIndex,
     {
       status: () => {
         asked += 1

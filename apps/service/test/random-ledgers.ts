@@ -1,17 +1,17 @@
 import fc from 'fast-check'
-import { at } from '../../../libs/room/test/given.js'
-import { ledgers } from '../../../libs/room/test/ledgers.js'
-import { isFact, operationIdOf, type Outcome, type RecordedFact, type Request, type RoomEvent, type Standpoint } from '#room'
+import { at } from '../../../libs/room/test/fixtures.js'
+import { arbitraryLedgers } from '../../../libs/room/test/ledgers.js'
+import { isFact, getOperationId, type Outcome, type RecordedFact, type Request, type RoomEvent, type AsOf } from '#room'
 
 /** Ledgers that share their accounts. */
 const groupSize = 20
 
-export interface Ledger {
+export interface RandomLedger {
   /** Ledgers of one group share their accounts. */
   readonly group: number
   readonly roomId: string
   readonly events: readonly RoomEvent[]
-  readonly standpoint: Standpoint
+  readonly standpoint: AsOf
 }
 
 const moment = fc.integer({ min: -1, max: 3501 })
@@ -35,11 +35,11 @@ const recordingOffsetOf = ({ metadata: { occurredAt } }: RecordedFact): number =
   occurredAt > at(10_000) && occurredAt <= at(200_000) ? Date.parse(occurredAt) - Date.parse(at(0)) : 0
 
 /** Any facts and calls, recorded at any time by clocks that differ; those who look back stand at the times of events, or beside them. */
-const ledgerOf = (n: number): fc.Arbitrary<Ledger> => {
+const ledgerOf = (n: number): fc.Arbitrary<RandomLedger> => {
   const roomId = `room ${String(n).padStart(4, '0')}`
   const group = Math.floor(n / groupSize)
   const calls = fc.array(fc.tuple(call, fc.constantFrom('a', 'b'), moment), { maxLength: 5 })
-  return fc.tuple(ledgers, calls, fc.infiniteStream(fc.tuple(moment, operation))).chain(([all, called, drawn]) => {
+  return fc.tuple(arbitraryLedgers, calls, fc.infiniteStream(fc.tuple(moment, operation))).chain(([all, called, drawn]) => {
     const known = all.map((one): RecordedFact => {
       const [recorded, operationId] = drawn.next().value
       const recordedAt = at(recordingOffsetOf(one) + recorded)
@@ -79,7 +79,7 @@ const metadataOfCalls = {
 const inTurn = (events: readonly RoomEvent[]): RoomEvent[] => {
   const asked = new Set<string>()
   return events.filter((event) => {
-    const operationId = operationIdOf(event)
+    const operationId = getOperationId(event)
     if (operationId === undefined) return true
     const was = asked.has(operationId)
     if (isFact(event) || !('parameters' in event.data)) return was
@@ -99,5 +99,5 @@ const named = (event: RoomEvent, roomId: string, group: number, n: number, revis
 }
 
 /** Ledgers of rooms whose ids stand in their order; the same seed gives the same. */
-export const randomLedgers = (count: number, seed: number): Ledger[] =>
+export const generateRandomLedgers = (count: number, seed: number): RandomLedger[] =>
   Array.from({ length: count }, (_, n) => fc.sample(ledgerOf(n), { numRuns: 1, seed: seed + n })[0]!)

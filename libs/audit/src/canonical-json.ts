@@ -9,18 +9,18 @@ const stringify = configure({ circularValue: Error })
  *
  * @param value JSON as it is parsed, of any depth
  */
-export const canonicalJson = (value: unknown): string => {
+export const toCanonicalJson = (value: unknown): string => {
   try {
     return stringify(value)!
   } catch (error) {
     // Nested too deep for recursion. Our own store refuses such an event, but EventStoreDB takes it from others.
-    if (error instanceof RangeError) return canonicalDeep(value)
+    if (error instanceof RangeError) return toCanonicalJsonIteratively(value)
     throw error
   }
 }
 
 /** The same text without recursion: slower. */
-export const canonicalDeep = (value: unknown): string => {
+export const toCanonicalJsonIteratively = (value: unknown): string => {
   let text = ''
   /** Pieces that are left to write, the next one last: finished text, or a value. */
   const rest: Piece[] = [{ value }]

@@ -1,18 +1,21 @@
-import { bytesOf, joined, sha256, toBase64 } from '#audit/crypto'
+import { encodeUtf8, joinBytes, sha256, toBase64 } from '#audit/crypto'
 import type { RecordedEvent } from '#store/event'
-import { fromBase64 } from './base64.js'
-import { canonicalJson } from './canonical-json.js'
+import { decodeStrictBase64 } from './base64.js'
+import { toCanonicalJson } from './canonical-json.js'
 import { hashSize } from './merkle/tree.js'
 
-/** `metadata.erasure` of an event whose content was erased: what is left of the event before. */
-export interface Erasure {
+/**
+ * `metadata.erasure` of an event whose content was erased: what is left of the event before.
+ * @schemaName Erasure
+ */
+export interface ErasureMarker {
   /** Id of the erasure that emptied it last. */
   readonly id: string
   /** Base64: the commitment in the leaf of the original event. */
   readonly commitment: string
 }
 
-export interface Leaf {
+export interface MerkleLeaf {
   /** Canonical JSON: the text that is hashed. */
   readonly leaf: string
   /** Base64; empty where the event has none. */
@@ -29,26 +32,26 @@ export interface Leaf {
  * base64 stays in the metadata and the salt is empty, and a `recordedAt` that is not text becomes null. An erased event has
  * the leaf that it had before, so that every root and proof stays valid.
  */
-export const leafOf = ({ id, stream, revision, type, data, metadata }: Omit<RecordedEvent, 'position'>): Leaf => {
+export const toMerkleLeaf = ({ id, stream, revision, type, data, metadata }: Omit<RecordedEvent, 'position'>): MerkleLeaf => {
   // By its type it is an object; the metadata that other programs write need not be.
   const { salt: given, ...rest } = typeof metadata === 'object' && metadata !== null ? metadata : {}
-  const saltBytes = typeof given === 'string' ? fromBase64(given) : undefined
+  const saltBytes = typeof given === 'string' ? decodeStrictBase64(given) : undefined
   const salt = saltBytes && (given as string)
-  const content = canonicalJson({ id, stream, revision, type, data, metadata: salt === undefined ? metadata : rest })
+  const content = toCanonicalJson({ id, stream, revision, type, data, metadata: salt === undefined ? metadata : rest })
   const erasure = given === undefined ? readErasure(rest['erasure']) : undefined
-  const commitment = erasure?.commitment ?? toBase64(sha256(joined([saltBytes ?? bytesOf(''), bytesOf(content)])))
+  const commitment = erasure?.commitment ?? toBase64(sha256(joinBytes([saltBytes ?? encodeUtf8(''), encodeUtf8(content)])))
   const recordedAt = typeof rest['recordedAt'] === 'string' ? rest['recordedAt'] : null
   // Canonical as it stands: its names are in order.
   return { leaf: JSON.stringify({ commitment, recordedAt, v: 1 }), salt: salt ?? '', content, ...(erasure && { erasure: erasure.id }) }
 }
 
 /** `metadata.erasure`, when it has the form of one; others may write anything there. */
-const readErasure = (value: unknown): Erasure | undefined => {
-  const { id, commitment } = (value ?? {}) as Partial<Record<keyof Erasure, unknown>>
+const readErasure = (value: unknown): ErasureMarker | undefined => {
+  const { id, commitment } = (value ?? {}) as Partial<Record<keyof ErasureMarker, unknown>>
   if (typeof id !== 'string' || typeof commitment !== 'string') return undefined
-  return fromBase64(commitment)?.length === hashSize ? { id, commitment } : undefined
+  return decodeStrictBase64(commitment)?.length === hashSize ? { id, commitment } : undefined
 }
 
 /** True if a log covers a stream. @param names of the streams that it covers; one that ends in `-` stands for all that begin so */
-export const isCovered = (names: readonly string[], stream: string): boolean =>
+export const isStreamCovered = (names: readonly string[], stream: string): boolean =>
   names.some((name) => (name.endsWith('-') ? stream.startsWith(name) : stream === name))

@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { hashLeaf, inclusionProof, rootAt } from '../src/index.js'
+import { hashLeaf, buildInclusionProof, computeRoot } from '../src/index.js'
 import { hashNode } from '../src/merkle/tree.js'
-import { consistencyProof, isConsistent } from '../src/merkle/proofs.js'
-import { grown } from './given.js'
+import { buildConsistencyProof, verifyConsistencyProof } from '../src/merkle/proofs.js'
+import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 // No two leaves are the same: then no other place, size, root or proof is right too.
 const all = Array.from({ length: 150 }, (_, n) => Buffer.from(`leaf ${n}`))
-const { readNode } = grown(all)
+const { readNode } = buildTree(all)
 const trees = fc.integer({ min: 2, max: all.length }).chain((size) =>
   fc.record({
     size: fc.constant(size),
@@ -59,8 +59,8 @@ describe('an altered proof', () => {
           index,
           size,
           leafHash: hashLeaf(all[index]!),
-          proof: inclusionProof(index, size, readNode),
-          root: rootAt(size, readNode),
+          proof: buildInclusionProof(index, size, readNode),
+          root: computeRoot(size, readNode),
         }
         expect(verifyInclusion(claim)).toBe(true)
         const altered = [
@@ -69,7 +69,7 @@ describe('an altered proof', () => {
           { ...claim, root: claim.root.subarray(1) },
           { ...claim, leafHash: flipped(claim.leafHash, bit) },
           { ...claim, leafHash: hashLeaf('another') },
-          { ...claim, root: rootAt(size - 1, readNode) },
+          { ...claim, root: computeRoot(size - 1, readNode) },
           ...(other === index ? [] : [{ ...claim, index: other }]),
           ...cutElsewhere(claim.leafHash, claim.proof[0]!).map(([leafHash, first]) => ({
             ...claim,
@@ -94,11 +94,11 @@ describe('an altered proof', () => {
         const claim = {
           from,
           to,
-          fromRoot: rootAt(from, readNode),
-          toRoot: rootAt(to, readNode),
-          proof: consistencyProof(from, to, readNode),
+          fromRoot: computeRoot(from, readNode),
+          toRoot: computeRoot(to, readNode),
+          proof: buildConsistencyProof(from, to, readNode),
         }
-        expect(isConsistent(claim)).toBe(true)
+        expect(verifyConsistencyProof(claim)).toBe(true)
         const altered = [
           ...alteredProofs(claim.proof, bit, place).map((proof) => ({ ...claim, proof })),
           { ...claim, fromRoot: flipped(claim.fromRoot, bit) },
@@ -117,7 +117,7 @@ describe('an altered proof', () => {
             }),
           ),
         ]
-        expect(altered.filter(isConsistent)).toEqual([])
+        expect(altered.filter(verifyConsistencyProof)).toEqual([])
       }),
       { numRuns: 500 },
     )
@@ -127,12 +127,12 @@ describe('an altered proof', () => {
     const [a, b, c, d, e] = ['a', 'b', 'c', 'd', 'e'].map((leaf) => hashLeaf(leaf)) as [Buffer, Buffer, Buffer, Buffer, Buffer]
     const ab = hashNode(a, b)
     const [three, four] = [hashNode(ab, c), hashNode(ab, hashNode(c, d))]
-    expect(isConsistent({ from: 3, to: 4, fromRoot: three, toRoot: four, proof: [c, d, ab] })).toBe(true)
+    expect(verifyConsistencyProof({ from: 3, to: 4, fromRoot: three, toRoot: four, proof: [c, d, ab] })).toBe(true)
     const stretched = { from: 3, to: 4, fromRoot: hashNode(e, three), toRoot: hashNode(e, four), proof: [c, d, ab, e] }
-    expect(isConsistent(stretched)).toBe(false)
-    expect(isConsistent({ from: 3, to: 4, fromRoot: c, toRoot: hashNode(c, d), proof: [c, d] })).toBe(false)
-    expect(isConsistent({ from: 3, to: 4, fromRoot: c, toRoot: c, proof: [] })).toBe(false)
-    expect(isConsistent({ from: 3, to: 3, fromRoot: three, toRoot: three, proof: [c] })).toBe(false)
+    expect(verifyConsistencyProof(stretched)).toBe(false)
+    expect(verifyConsistencyProof({ from: 3, to: 4, fromRoot: c, toRoot: hashNode(c, d), proof: [c, d] })).toBe(false)
+    expect(verifyConsistencyProof({ from: 3, to: 4, fromRoot: c, toRoot: c, proof: [] })).toBe(false)
+    expect(verifyConsistencyProof({ from: 3, to: 3, fromRoot: three, toRoot: three, proof: [c] })).toBe(false)
     expect(verifyInclusion({ index: 0, size: 1, leafHash: a, root: hashNode(b, a), proof: [b] })).toBe(false)
     expect(verifyInclusion({ index: 1, size: 2, leafHash: b, root: hashNode(c, ab), proof: [a, c] })).toBe(false)
   })
@@ -141,7 +141,7 @@ describe('an altered proof', () => {
     fc.assert(
       fc.property(trees, ({ size, from, place }) => {
         const leaves = all.slice(0, size)
-        const before = rootAt(from, readNode)
+        const before = computeRoot(from, readNode)
         const at = place % from
         const rewritten = [
           leaves.with(at, Buffer.from('altered')),
@@ -150,9 +150,9 @@ describe('an altered proof', () => {
         ]
         if (from > 1) rewritten.push([leaves[1]!, leaves[0]!, ...leaves.slice(2)])
         for (const other of rewritten.filter(({ length }) => length > from)) {
-          const { readNode, tree } = grown(other)
-          const proof = consistencyProof(from, other.length, readNode)
-          expect(isConsistent({ from, to: other.length, fromRoot: before, toRoot: tree.root(), proof })).toBe(false)
+          const { readNode, tree } = buildTree(other)
+          const proof = buildConsistencyProof(from, other.length, readNode)
+          expect(verifyConsistencyProof({ from, to: other.length, fromRoot: before, toRoot: tree.root(), proof })).toBe(false)
         }
       }),
     )

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { canonicalJson } from '../src/index.js'
-import { canonicalDeep } from '../src/canonical-json.js'
+import { toCanonicalJson } from '../src/index.js'
+import { toCanonicalJsonIteratively } from '../src/canonical-json.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 /** RFC 8785 §3.2 as plainly as it can be put: nothing between tokens, members sorted by UTF-16 code units. */
@@ -54,14 +54,14 @@ describe('canonical JSON', () => {
       "string": "\u20ac$\u000F\u000aA'\u0042\u0022\u005c\\\"\/",
       "literals": [null, true, false]
     }`
-    expect(canonicalJson(parse(given))).toBe(
+    expect(toCanonicalJson(parse(given))).toBe(
       String.raw`{"literals":[null,true,false],"numbers":[333333333.3333333,1e+30,4.5,0.002,1e-27],"string":"€$\u000f\nA'B\"\\\\\"/"}`,
     )
   })
 
   it('given the bytes that RFC 8785 §3.2.4 prints for it, then the same bytes', () => {
     const given = String.raw`{"string": "\u20ac$\u000F\u000aA'\u0042\u0022\u005c\\\"\/"}`
-    expect(Buffer.from(canonicalJson(parse(given))).toString('hex')).toBe(
+    expect(Buffer.from(toCanonicalJson(parse(given))).toString('hex')).toBe(
       '7b22737472696e67223a22e282ac245c75303030665c6e4127425c225c5c5c5c5c222f227d',
     )
   })
@@ -69,8 +69,8 @@ describe('canonical JSON', () => {
   it('given the names of RFC 8785 §3.2.3, then sorted by UTF-16 code units', () => {
     const given = String.raw`{"\u20ac":"Euro Sign","\r":"Carriage Return","\ufb33":"Hebrew Letter Dalet With Dagesh","1":"One",
       "\ud83d\ude00":"Emoji: Grinning Face","\u0080":"Control","\u00f6":"Latin Small Letter O With Diaeresis"}`
-    expect(Object.values(parse(canonicalJson(parse(given))) as object).length).toBe(7)
-    expect([...canonicalJson(parse(given)).matchAll(/:"([^"]+)"/g)].map(([, meaning]) => meaning)).toEqual([
+    expect(Object.values(parse(toCanonicalJson(parse(given))) as object).length).toBe(7)
+    expect([...toCanonicalJson(parse(given)).matchAll(/:"([^"]+)"/g)].map(([, meaning]) => meaning)).toEqual([
       'Carriage Return',
       'One',
       'Control',
@@ -107,22 +107,22 @@ describe('canonical JSON', () => {
     ['becbf647612f3696', '-0.0000033333333333333333'],
     ['43143ff3c1cb0959', '1424953923781206.2'],
   ])('given the number %s of RFC 8785 appendix B, then %s', (bits, text) => {
-    expect(canonicalJson(Buffer.from(bits, 'hex').readDoubleBE())).toBe(text)
+    expect(toCanonicalJson(Buffer.from(bits, 'hex').readDoubleBE())).toBe(text)
   })
 
   it('given a lone surrogate, then it is escaped, so that the text has one form in UTF-8', () => {
-    expect(canonicalJson({ '\udead': '\ud800' })).toBe(String.raw`{"\udead":"\ud800"}`)
+    expect(toCanonicalJson({ '\udead': '\ud800' })).toBe(String.raw`{"\udead":"\ud800"}`)
   })
 
   it('given a number too large for a double, then null, as it is stored', () => {
-    expect(canonicalJson(parse('[1e999]'))).toBe('[null]')
+    expect(toCanonicalJson(parse('[1e999]'))).toBe('[null]')
   })
 
   it('given any JSON, then what the definition says, with and without recursion', () => {
     fc.assert(
       fc.property(json, (value) => {
-        expect(canonicalJson(value)).toBe(definition(value))
-        expect(canonicalDeep(value)).toBe(definition(value))
+        expect(toCanonicalJson(value)).toBe(definition(value))
+        expect(toCanonicalJsonIteratively(value)).toBe(definition(value))
       }),
       { numRuns: casesOf(2000) },
     )
@@ -131,21 +131,21 @@ describe('canonical JSON', () => {
   it('given any JSON, then its canonical text means the same, and is its own canonical text', () => {
     fc.assert(
       fc.property(json, (value) => {
-        const text = canonicalJson(value)
+        const text = toCanonicalJson(value)
         expect(parse(text)).toEqual(parse(JSON.stringify(value)))
-        expect(canonicalJson(parse(text))).toBe(text)
+        expect(toCanonicalJson(parse(text))).toBe(text)
       }),
     )
   })
 
   it('given many members, then they are sorted too', () => {
     const members = Array.from({ length: 5000 }, (_, n) => [String((n * 7919) % 5000), n] as const)
-    expect(canonicalJson(Object.fromEntries(members))).toBe(definition(Object.fromEntries(members)))
+    expect(toCanonicalJson(Object.fromEntries(members))).toBe(definition(Object.fromEntries(members)))
   })
 
   it('given a nesting that is too deep for recursion, then its text', () => {
     const depth = 200_000
     const text = `${'['.repeat(depth)}{"a":1,"b":[2,{}]}${']'.repeat(depth)}`
-    expect(canonicalJson(parse(text)) === text).toBe(true)
+    expect(toCanonicalJson(parse(text)) === text).toBe(true)
   })
 })

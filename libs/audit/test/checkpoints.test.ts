@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { checkpointBody, emptyRoot, hashLeaf, openCheckpoint, parseCheckpoint, signNote, verifierOf } from '../src/index.js'
+import { formatCheckpoint, emptyRoot, hashLeaf, verifyCheckpoint, parseCheckpoint, signNote, createNoteVerifier } from '../src/index.js'
 
 const origin = 'room-ledger.example/1400000001'
 const root = hashLeaf('a')
@@ -10,20 +10,20 @@ describe('the text of a checkpoint', () => {
     const body = 'example.com/behind-the-sofa\n20852163\nCsUYapGGPo4dkMgIAUqom/Xajj7h2fB2MPA3j2jxq2I=\n'
     const checkpoint = parseCheckpoint(body)
     expect(checkpoint).toMatchObject({ origin: 'example.com/behind-the-sofa', size: 20_852_163 })
-    expect(checkpoint && checkpointBody(checkpoint)).toBe(body)
+    expect(checkpoint && formatCheckpoint(checkpoint)).toBe(body)
   })
 
   it('given an empty tree, then size 0 and the root of nothing', () => {
-    const body = checkpointBody({ origin, size: 0, root: emptyRoot })
+    const body = formatCheckpoint({ origin, size: 0, root: emptyRoot })
     expect(body).toBe(`${origin}\n0\n47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=\n`)
     expect(parseCheckpoint(body)).toEqual({ origin, size: 0, root: emptyRoot })
   })
 
   it('given further lines, then they are ignored', () => {
-    expect(parseCheckpoint(`${checkpointBody({ origin, size: 7, root })}more\nand more\n`)).toEqual({ origin, size: 7, root })
+    expect(parseCheckpoint(`${formatCheckpoint({ origin, size: 7, root })}more\nand more\n`)).toEqual({ origin, size: 7, root })
   })
 
-  const body = checkpointBody({ origin, size: 7, root })
+  const body = formatCheckpoint({ origin, size: 7, root })
   it.each([
     ['nothing', ''],
     ['no origin', body.replace(origin, '')],
@@ -46,28 +46,28 @@ describe('the text of a checkpoint', () => {
     ['a size that is negative', { origin, size: -1, root }],
     ['no hash for a root', { origin, size: 7, root: root.subarray(1) }],
   ])('given %s, then none can be made', (_, checkpoint) => {
-    expect(() => checkpointBody(checkpoint)).toThrow(TypeError)
+    expect(() => formatCheckpoint(checkpoint)).toThrow(TypeError)
   })
 })
 
 describe('opening a checkpoint', () => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
-  const verifier = verifierOf(origin, publicKey)
-  const note = signNote(checkpointBody({ origin, size: 7, root }), { name: origin, privateKey })
+  const verifier = createNoteVerifier(origin, publicKey)
+  const note = signNote(formatCheckpoint({ origin, size: 7, root }), { name: origin, privateKey })
 
   it('given a note with the key that signed it, then the checkpoint', () => {
-    expect(openCheckpoint(note, [verifier])).toEqual({ ok: true, checkpoint: { origin, size: 7, root } })
+    expect(verifyCheckpoint(note, [verifier])).toEqual({ ok: true, checkpoint: { origin, size: 7, root } })
   })
 
   it('given another key, a text that was altered or no note, then why not', () => {
-    const stranger = verifierOf(origin, generateKeyPairSync('ed25519').publicKey)
-    expect(openCheckpoint(note, [stranger])).toEqual({ ok: false, problem: 'no-known-key' })
-    expect(openCheckpoint(note.replace('\n7\n', '\n8\n'), [verifier])).toEqual({ ok: false, problem: 'bad-signature' })
-    expect(openCheckpoint('checkpoint', [verifier])).toEqual({ ok: false, problem: 'malformed' })
+    const stranger = createNoteVerifier(origin, generateKeyPairSync('ed25519').publicKey)
+    expect(verifyCheckpoint(note, [stranger])).toEqual({ ok: false, problem: 'no-known-key' })
+    expect(verifyCheckpoint(note.replace('\n7\n', '\n8\n'), [verifier])).toEqual({ ok: false, problem: 'bad-signature' })
+    expect(verifyCheckpoint('checkpoint', [verifier])).toEqual({ ok: false, problem: 'malformed' })
   })
 
   it('given another text that the key signed, then it is not a checkpoint', () => {
     const other = signNote('a letter\n', { name: origin, privateKey })
-    expect(openCheckpoint(other, [verifier])).toEqual({ ok: false, problem: 'no-checkpoint' })
+    expect(verifyCheckpoint(other, [verifier])).toEqual({ ok: false, problem: 'no-checkpoint' })
   })
 })

@@ -2,8 +2,8 @@ import { createPublicKey, generateKeyPairSync } from 'node:crypto'
 import { Verifier, type SignedEntity } from '@sigstore/verify'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { checkpointBody, inclusionProof, rootAt, signNote, verifierOf } from '../src/index.js'
-import { grown } from './given.js'
+import { formatCheckpoint, buildInclusionProof, computeRoot, signNote, createNoteVerifier } from '../src/index.js'
+import { buildTree } from './fixtures.js'
 
 // Sigstore's verifier checks what a transparency log says about an entry: that the checkpoint is a note signed by the log's
 // key, and that the proof leads from the entry to its root. It is given a log of ours. Of the entry itself it wants a form
@@ -12,7 +12,7 @@ import { grown } from './given.js'
 const { privateKey } = generateKeyPairSync('ed25519')
 const origin = 'room-ledger.example/1400000001'
 const publicKey = createPublicKey(privateKey)
-const logId = Buffer.from(verifierOf(origin, publicKey).keyId, 'hex')
+const logId = Buffer.from(createNoteVerifier(origin, publicKey).keyId, 'hex')
 const anyKey = { publicKey, validFor: () => true }
 const sigstore = new Verifier(
   {
@@ -83,9 +83,9 @@ const logs = fc
   )
 
 const claimOf = ({ leaves, index, size }: { leaves: readonly Uint8Array[]; index: number; size: number }): Claim => {
-  const { readNode } = grown(leaves)
-  const note = signNote(checkpointBody({ origin, size, root: rootAt(size, readNode) }), { name: origin, privateKey })
-  return { leaf: entry, index, size, proof: inclusionProof(index, size, readNode), note }
+  const { readNode } = buildTree(leaves)
+  const note = signNote(formatCheckpoint({ origin, size, root: computeRoot(size, readNode) }), { name: origin, privateKey })
+  return { leaf: entry, index, size, proof: buildInclusionProof(index, size, readNode), note }
 }
 
 describe('a verifier of others', () => {

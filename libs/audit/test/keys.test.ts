@@ -6,35 +6,35 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { EventStore } from '#store'
 import {
   adoptKey,
-  makeKeyFile,
+  createKeyFile,
   readAdoptedKeys,
   readKeyFile,
-  readRotation,
+  verifyRotation,
   rotateKeyFile,
-  rotationFileOf,
-  rotationStatement,
-  verifierOf,
-  type Verifier,
+  getRotationFilePath,
+  signRotationStatement,
+  createNoteVerifier,
+  type NoteVerifier,
 } from '../src/index.js'
-import { folderForTest, origin } from './support/ledger.js'
+import { createTestDirectory, origin } from './support/ledger.js'
 
 const at = '2026-01-01T00:00:00.000Z'
 const now = () => at
-const newKey = (): { privateKey: KeyObject; verifier: Verifier } => {
+const newKey = (): { privateKey: KeyObject; verifier: NoteVerifier } => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
-  return { privateKey, verifier: verifierOf(origin, publicKey) }
+  return { privateKey, verifier: createNoteVerifier(origin, publicKey) }
 }
 const stated = (from: ReturnType<typeof newKey>, to: ReturnType<typeof newKey>): string =>
-  rotationStatement({ origin, from: from.verifier.vkey, to: to.verifier.vkey, at }, { name: origin, privateKey: from.privateKey })
-const adopt = (store: EventStore, { verifier }: { verifier: Verifier }, statements?: string) =>
+  signRotationStatement({ origin, from: from.verifier.vkey, to: to.verifier.vkey, at }, { name: origin, privateKey: from.privateKey })
+const adopt = (store: EventStore, { verifier }: { verifier: NoteVerifier }, statements?: string) =>
   adoptKey({ store, verifier, statements, now })
 
 describe('a key file', () => {
   it('given none, when one is made, then only its owner can read it, it can be read back, and no other file is left', () => {
-    const folder = folderForTest()
+    const folder = createTestDirectory()
     const file = join(folder, 'deep', 'key.pem')
     expect(readKeyFile(file)).toMatchObject({ ok: false, problem: 'missing' })
-    const made = makeKeyFile(file)
+    const made = createKeyFile(file)
     expect(statSync(file).mode & 0o777).toBe(0o600)
     const read = readKeyFile(file)
     expect(read.ok && read.privateKey.equals(made)).toBe(true)
@@ -42,11 +42,11 @@ describe('a key file', () => {
   })
 
   it('given a key file, when another is to be made there, then it stays as it is', () => {
-    const folder = folderForTest()
+    const folder = createTestDirectory()
     const file = join(folder, 'key.pem')
-    makeKeyFile(file)
+    createKeyFile(file)
     const before = readFileSync(file, 'utf8')
-    expect(() => makeKeyFile(file)).toThrow(/EEXIST/)
+    expect(() => createKeyFile(file)).toThrow(/EEXIST/)
     expect([readFileSync(file, 'utf8'), readdirSync(folder)]).toEqual([before, ['key.pem']])
   })
 
@@ -61,7 +61,7 @@ describe('a key file', () => {
     ['a key of another kind', generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()],
     ['nothing', ''],
   ])('given %s, then it is refused, and the message repeats nothing of it', (_, text) => {
-    const file = join(folderForTest(), 'key.pem')
+    const file = join(createTestDirectory(), 'key.pem')
     writeFileSync(file, text)
     const read = readKeyFile(file)
     expect(read.ok).toBe(false)
@@ -69,7 +69,7 @@ describe('a key file', () => {
   })
 
   it('given a folder in its place, then it is refused', () => {
-    expect(readKeyFile(folderForTest())).toMatchObject({ ok: false, problem: 'unreadable', why: expect.stringContaining('EISDIR') })
+    expect(readKeyFile(createTestDirectory())).toMatchObject({ ok: false, problem: 'unreadable', why: expect.stringContaining('EISDIR') })
   })
 })
 
@@ -92,7 +92,7 @@ describe('the keys of a ledger', () => {
 
     expect(await adopt(store, next, stated(old, next))).toMatchObject({ ok: true })
     const [, second] = await readAdoptedKeys(store)
-    const read = readRotation(second!.statement!, old.verifier)
+    const read = verifyRotation(second!.statement!, old.verifier)
     expect(read.ok && read.to.vkey).toBe(next.verifier.vkey)
     expect(await adopt(store, old)).toMatchObject({ ok: false, problem: 'other-key' })
   })
@@ -119,18 +119,18 @@ describe('the keys of a ledger', () => {
 
 describe('a rotation in the file', () => {
   const given = () => {
-    const file = join(folderForTest(), 'key.pem')
-    return { file, first: verifierOf(origin, createPublicKey(makeKeyFile(file))) }
+    const file = join(createTestDirectory(), 'key.pem')
+    return { file, first: createNoteVerifier(origin, createPublicKey(createKeyFile(file))) }
   }
   const rotate = async (file: string, removeOld = false) => {
     const rotated = await rotateKeyFile({ file, origin, at, removeOld })
     if (!rotated.ok) throw new Error(rotated.why)
     return rotated
   }
-  const keyIn = (file: string): Verifier => {
+  const keyIn = (file: string): NoteVerifier => {
     const read = readKeyFile(file)
     if (!read.ok) throw new Error(read.why)
-    return verifierOf(origin, createPublicKey(read.privateKey))
+    return createNoteVerifier(origin, createPublicKey(read.privateKey))
   }
 
   it('given a key, then a new one replaces it, with a statement beside it, and the old one is kept', async () => {
@@ -139,7 +139,7 @@ describe('a rotation in the file', () => {
     expect(keyIn(file).vkey).toBe(rotated.to.vkey)
     expect([rotated.from.vkey, keyIn(rotated.oldPrivateFile!).vkey]).toEqual([first.vkey, first.vkey])
     expect([statSync(file), statSync(rotated.oldPrivateFile!)].map(({ mode }) => mode & 0o777)).toEqual([0o600, 0o600])
-    const read = readRotation(readFileSync(rotationFileOf(file), 'utf8'), first)
+    const read = verifyRotation(readFileSync(getRotationFilePath(file), 'utf8'), first)
     expect(read.ok && read.to.vkey).toBe(rotated.to.vkey)
     expect(createPublicKey(readFileSync(rotated.oldPublicFile)).equals(first.publicKey)).toBe(true)
   })
@@ -155,11 +155,13 @@ describe('a rotation in the file', () => {
     const store = createMemoryStore()
     await adopt(store, { verifier: first })
     const keys = [first, (await rotate(file)).to, (await rotate(file)).to]
-    expect(await adopt(store, { verifier: keyIn(file) }, readFileSync(rotationFileOf(file), 'utf8'))).toMatchObject({ ok: true })
+    expect(await adopt(store, { verifier: keyIn(file) }, readFileSync(getRotationFilePath(file), 'utf8'))).toMatchObject({ ok: true })
     expect((await readAdoptedKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual(keys.map(({ vkey }) => vkey))
   })
 
   it('given no key, then it is refused', async () => {
-    expect(await rotateKeyFile({ file: join(folderForTest(), 'none.pem'), origin, at, removeOld: false })).toMatchObject({ ok: false })
+    expect(await rotateKeyFile({ file: join(createTestDirectory(), 'none.pem'), origin, at, removeOld: false })).toMatchObject({
+      ok: false,
+    })
   })
 })

@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import type { RecordedEvent } from '#store'
-import { hashLeaf, leafOf } from '../src/index.js'
+import { hashLeaf, toMerkleLeaf } from '../src/index.js'
 
 const salt = Buffer.from(Array.from({ length: 32 }, (_, n) => n)).toString('base64')
 const erasureId = 'f0a5c1de-7b8f-4c57-9c5e-0f6a4c1b2d3e'
@@ -28,20 +28,20 @@ describe('the leaf of an event', () => {
       '"metadata":{"actor":{"id":"alice","kind":"account"},"recordedAt":"2026-03-26T17:29:16.123Z","schema":1},' +
       '"revision":3,"stream":"room-r1","type":"OwnerChanged"}'
     const commitment = sha256(Buffer.from(salt, 'base64'), canonical).toString('base64')
-    const { leaf } = leafOf(event)
+    const { leaf } = toMerkleLeaf(event)
     expect(leaf).toBe(`{"commitment":"${commitment}","recordedAt":"2026-03-26T17:29:16.123Z","v":1}`)
     expect(hashLeaf(leaf)).toEqual(sha256(Buffer.of(0), leaf))
     expect(hashLeaf(Buffer.from(leaf))).toEqual(hashLeaf(leaf))
   })
 
   it('given a known event, then always the same leaf', () => {
-    expect(leafOf(event).leaf).toBe(
+    expect(toMerkleLeaf(event).leaf).toBe(
       '{"commitment":"rdF8G1kj7W95ji1N1v8q1CMswculXkIFwhjHk03IL6I=","recordedAt":"2026-03-26T17:29:16.123Z","v":1}',
     )
   })
 
   it('given an event, then its content without salt and place in the store, from which the commitment follows', () => {
-    const { leaf, salt, content } = leafOf(event)
+    const { leaf, salt, content } = toMerkleLeaf(event)
     const { position: _, ...rest } = event
     const { metadata, ...others } = JSON.parse(content)
     expect({ ...others, metadata: { ...metadata, salt } }).toEqual(rest)
@@ -52,7 +52,7 @@ describe('the leaf of an event', () => {
   it('given members in another order and another place in the store, then the same leaf', () => {
     const reversed = Object.fromEntries(Object.entries(metadata).toReversed())
     const elsewhere: RecordedEvent = { ...event, position: 9n, metadata: reversed }
-    expect(leafOf(elsewhere)).toEqual(leafOf(event))
+    expect(toMerkleLeaf(elsewhere)).toEqual(toMerkleLeaf(event))
   })
 
   it.each([
@@ -65,7 +65,7 @@ describe('the leaf of an event', () => {
     ['recording time', { metadata: { ...metadata, recordedAt: '2026-03-26T17:29:16.124Z' } }],
     ['salt', { metadata: { ...metadata, salt: Buffer.alloc(32).toString('base64') } }],
   ])('given another %s, then another leaf', (_, change) => {
-    expect(leafOf({ ...event, ...change }).leaf).not.toBe(leafOf(event).leaf)
+    expect(toMerkleLeaf({ ...event, ...change }).leaf).not.toBe(toMerkleLeaf(event).leaf)
   })
 
   it.each([
@@ -75,30 +75,30 @@ describe('the leaf of an event', () => {
     ['base64 with bits left over', { salt: `${salt.slice(0, -2)}9=` }],
     ['base64url', { salt: '-_-_' }],
   ])('given an event of others with %s for a salt, then the salt is empty and what stands there is committed to', (_, other) => {
-    const { leaf, salt, content } = leafOf({ ...event, metadata: other })
+    const { leaf, salt, content } = toMerkleLeaf({ ...event, metadata: other })
     expect(salt).toBe('')
     expect(JSON.parse(content).metadata).toEqual(other)
     expect(JSON.parse(leaf)).toEqual({ v: 1, recordedAt: null, commitment: sha256(canonicalOf(other)).toString('base64') })
   })
 
   it.each([[1_774_545_356_123], [null], [{}]])('given %s for a recording time, then the leaf says null', (recordedAt) => {
-    const { leaf, content } = leafOf({ ...event, metadata: { salt, recordedAt } })
+    const { leaf, content } = toMerkleLeaf({ ...event, metadata: { salt, recordedAt } })
     expect(JSON.parse(leaf)).toMatchObject({ recordedAt: null })
     expect(JSON.parse(content).metadata).toEqual({ recordedAt })
   })
 
   it('given any text as recording time, then the leaf is canonical JSON', () => {
     const recordedAt = '"\\\u0007é\ud800'
-    expect(leafOf({ ...event, metadata: { salt, recordedAt } }).leaf).toContain(String.raw`"recordedAt":"\"\\\u0007é\ud800","v":1}`)
+    expect(toMerkleLeaf({ ...event, metadata: { salt, recordedAt } }).leaf).toContain(String.raw`"recordedAt":"\"\\\u0007é\ud800","v":1}`)
   })
 
   it('given an erased event, then the leaf that it had before, and the content that is left', () => {
-    const { commitment } = JSON.parse(leafOf(event).leaf)
+    const { commitment } = JSON.parse(toMerkleLeaf(event).leaf)
     const { salt: _, actor: __, ...kept } = metadata
     const left = { ...kept, erasure: { id: erasureId, commitment } }
     const erased: RecordedEvent = { ...event, id: randomUUID(), data: { from: 'erased:7' }, metadata: left }
-    const { leaf, salt, content, erasure } = leafOf(erased)
-    expect({ leaf, salt, erasure }).toEqual({ leaf: leafOf(event).leaf, salt: '', erasure: erasureId })
+    const { leaf, salt, content, erasure } = toMerkleLeaf(erased)
+    expect({ leaf, salt, erasure }).toEqual({ leaf: toMerkleLeaf(event).leaf, salt: '', erasure: erasureId })
     expect(JSON.parse(content)).toMatchObject({ id: erased.id, data: { from: 'erased:7' }, metadata: left })
   })
 
@@ -110,7 +110,7 @@ describe('the leaf of an event', () => {
     ['a commitment of another length', { erasure: { id: erasureId, commitment: 'AAAA' } }, ''],
     ['no object', { erasure: null }, ''],
   ])('given what looks like an erased event but has %s, then the leaf commits to its content', (_, odd, expected) => {
-    const found = leafOf({ ...event, metadata: { erasure: { id: erasureId, commitment: salt }, ...odd } })
+    const found = toMerkleLeaf({ ...event, metadata: { erasure: { id: erasureId, commitment: salt }, ...odd } })
     expect(found).toMatchObject({ salt: expected })
     expect(found).not.toHaveProperty('erasure')
     const commitment = sha256(Buffer.from(expected, 'base64'), found.content).toString('base64')
@@ -119,7 +119,7 @@ describe('the leaf of an event', () => {
 
   it('given data and metadata that are not objects, as others may write, then there is a leaf', () => {
     for (const odd of [null, 7, 'text', ['salt']]) {
-      const { salt, content } = leafOf({ ...event, data: odd, metadata: odd } as unknown as RecordedEvent)
+      const { salt, content } = toMerkleLeaf({ ...event, data: odd, metadata: odd } as unknown as RecordedEvent)
       expect([salt, JSON.parse(content).metadata]).toEqual(['', odd])
     }
   })

@@ -1,13 +1,13 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { openNote, readVerifier, signNote, verifierOf, type Verifier } from '../src/index.js'
+import { verifyNote, parseNoteVerifier, signNote, createNoteVerifier, type NoteVerifier } from '../src/index.js'
 
 /** Go's signer keys hold the seed of an Ed25519 key; this is the head of its PKCS#8 form. */
 const privateKeyOf = (seed: Buffer): KeyObject =>
   createPrivateKey({ key: Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), seed]), format: 'der', type: 'pkcs8' })
 
-const known = (text: string): Verifier => {
-  const read = readVerifier(text)
+const known = (text: string): NoteVerifier => {
+  const read = parseNoteVerifier(text)
   if (!read.ok) throw new Error(read.why)
   return read.verifier
 }
@@ -28,26 +28,26 @@ const note = `${peter.text}\n${peter.line}`
 describe('notes as others publish them', () => {
   it('given the key of the example in Go, then its verifier string and its signature to the byte', () => {
     const privateKey = privateKeyOf(peter.seed)
-    expect(verifierOf('PeterNeumann', createPublicKey(privateKey)).vkey).toBe(peter.vkey)
+    expect(createNoteVerifier('PeterNeumann', createPublicKey(privateKey)).vkey).toBe(peter.vkey)
     expect(signNote(peter.text, { name: 'PeterNeumann', privateKey })).toBe(note)
   })
 
   it('given that note, then its verifier opens it', () => {
-    const opened = openNote(note, [known(peter.vkey)])
+    const opened = verifyNote(note, [known(peter.vkey)])
     expect(opened).toEqual({ ok: true, body: peter.text })
   })
 
   it('given a signature of an unknown kind, however short, then it is ignored like any of another key', () => {
     const [key, one] = [Buffer.alloc(4, 7), Buffer.alloc(1)]
     const line = (bytes: Buffer) => `\u2014 Other ${bytes.toString('base64')}\n`
-    expect(openNote(note + line(Buffer.concat([key, one])), [known(peter.vkey)])).toEqual({ ok: true, body: peter.text })
-    expect(openNote(note + line(key), [known(peter.vkey)])).toEqual({ ok: false, problem: 'malformed' })
+    expect(verifyNote(note + line(Buffer.concat([key, one])), [known(peter.vkey)])).toEqual({ ok: true, body: peter.text })
+    expect(verifyNote(note + line(key), [known(peter.vkey)])).toEqual({ ok: false, problem: 'malformed' })
   })
 
   it('given a second signature, then either verifier opens it, and both together', () => {
     const both = note + enoch.line
     for (const verifiers of [[known(enoch.vkey)], [known(peter.vkey)], [known(peter.vkey), known(enoch.vkey)]])
-      expect(openNote(both, verifiers)).toEqual({ ok: true, body: peter.text })
+      expect(verifyNote(both, verifiers)).toEqual({ ok: true, body: peter.text })
   })
 
   it('given the example of the C2SP specification, then its verifier opens it', () => {
@@ -55,7 +55,7 @@ describe('notes as others publish them', () => {
     const example =
       'This is an example message.\n\n' +
       '\u2014 example.com/foo Uw2QOkn8srV1yJGh2VYRlL1Tnagv1YEq6TfXppzi2ONncAlTgK7Ztg1ERYNZXsYjOBH3mFXmRKuwHjG1Yu72IneyaQM=\n'
-    expect(openNote(example, [key])).toMatchObject({ ok: true, body: 'This is an example message.\n' })
+    expect(verifyNote(example, [key])).toMatchObject({ ok: true, body: 'This is an example message.\n' })
   })
 })
 
@@ -67,36 +67,39 @@ describe('opening a note', () => {
     const opened = [...bytes.keys()].filter((place) => {
       const altered = Buffer.from(bytes)
       altered[place]! += 1
-      return openNote(altered.toString(), [verifier]).ok
+      return verifyNote(altered.toString(), [verifier]).ok
     })
     expect(opened).toEqual([])
   })
 
   it('given it cut off anywhere, then it is not opened', () => {
-    const opened = [...note].map((_, end) => openNote([...note].slice(0, end).join(''), [verifier]).ok)
+    const opened = [...note].map((_, end) => verifyNote([...note].slice(0, end).join(''), [verifier]).ok)
     expect(opened).not.toContain(true)
   })
 
   it('given no key that is known, then it is not opened', () => {
-    const other = verifierOf('PeterNeumann', generateKeyPairSync('ed25519').publicKey)
-    expect(openNote(note, [other])).toEqual({ ok: false, problem: 'no-known-key' })
-    expect(openNote(note, [])).toEqual({ ok: false, problem: 'no-known-key' })
+    const other = createNoteVerifier('PeterNeumann', generateKeyPairSync('ed25519').publicKey)
+    expect(verifyNote(note, [other])).toEqual({ ok: false, problem: 'no-known-key' })
+    expect(verifyNote(note, [])).toEqual({ ok: false, problem: 'no-known-key' })
   })
 
   it('given another text under the signature of a known key, then the note is refused, even with another valid signature', () => {
     const privateKey = generateKeyPairSync('ed25519').privateKey
-    const other = verifierOf('other', createPublicKey(privateKey))
+    const other = createNoteVerifier('other', createPublicKey(privateKey))
     const text = 'Something else.\n'
     const spoilt = signNote(text, { name: 'other', privateKey }) + peter.line
-    expect(openNote(spoilt, [other]).ok).toBe(true)
-    expect(openNote(spoilt, [other, verifier])).toMatchObject({ ok: false, problem: 'bad-signature' })
-    expect(openNote(`${note}${peter.line.replace('x08go/ZJ', 'x08go/ZK')}`, [verifier])).toMatchObject({ problem: 'bad-signature' })
+    expect(verifyNote(spoilt, [other]).ok).toBe(true)
+    expect(verifyNote(spoilt, [other, verifier])).toMatchObject({ ok: false, problem: 'bad-signature' })
+    expect(verifyNote(`${note}${peter.line.replace('x08go/ZJ', 'x08go/ZK')}`, [verifier])).toMatchObject({ problem: 'bad-signature' })
   })
 
   it('given empty lines in the text, then the last one divides', () => {
     const { privateKey, publicKey } = generateKeyPairSync('ed25519')
     const text = 'Ognuno\n\n\nsera.\n\n'
-    expect(openNote(signNote(text, { name: 'k', privateKey }), [verifierOf('k', publicKey)])).toMatchObject({ ok: true, body: text })
+    expect(verifyNote(signNote(text, { name: 'k', privateKey }), [createNoteVerifier('k', publicKey)])).toMatchObject({
+      ok: true,
+      body: text,
+    })
   })
 
   it.each([
@@ -117,7 +120,7 @@ describe('opening a note', () => {
     ['too many signatures', note + peter.line.repeat(100)],
     ['too much text', signNote(`${'x'.repeat(1_000_000)}\n`, { name: 'PeterNeumann', privateKey: privateKeyOf(peter.seed) })],
   ])('given %s, then it is not a note', (_, text) => {
-    expect(openNote(text, [verifier])).toEqual({ ok: false, problem: 'malformed' })
+    expect(verifyNote(text, [verifier])).toEqual({ ok: false, problem: 'malformed' })
   })
 
   it.each([

@@ -6,17 +6,17 @@ import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openAuditLog } from './support/open-audit-log.js'
 import {
-  caughtUp,
-  folderForTest,
-  following,
-  leafHashesByHand,
-  record,
-  rootByHand,
-  someEvent,
-  storeForTest,
+  expectCaughtUp,
+  createTestDirectory,
+  startAuditLog,
+  computeExpectedLeafHashes,
+  appendToStreams,
+  computeExpectedRoot,
+  buildEvent,
+  openTestStore,
   streams,
 } from './support/ledger.js'
-import { isConsistent } from '../src/merkle/proofs.js'
+import { verifyConsistencyProof } from '../src/merkle/proofs.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
@@ -25,11 +25,11 @@ const others = ['roomHistory-a', 'ownerTrail-a', 'consumers-1', 'auditCheckpoint
 
 describe('the tree that follows the log', () => {
   it('given events of all kinds, when they are recorded, then the audited ones are its leaves in recorded order', async () => {
-    const store = await storeForTest()
-    const auditLog = await following(store)
-    const ids = await record(store, ...audited, ...others, ...audited.toReversed(), ...others)
-    await caughtUp(auditLog)
-    const { size, root } = await rootByHand(store)
+    const store = await openTestStore()
+    const auditLog = await startAuditLog(store)
+    const ids = await appendToStreams(store, ...audited, ...others, ...audited.toReversed(), ...others)
+    await expectCaughtUp(auditLog)
+    const { size, root } = await computeExpectedRoot(store)
     expect([auditLog.status().size, auditLog.root(size)]).toEqual([size, root])
     expect(size).toBe(12)
     expect(ids.map((id) => auditLog.indexOf(id))).toEqual([
@@ -48,14 +48,14 @@ describe('the tree that follows the log', () => {
       11,
       ...others.map(() => undefined),
     ])
-    expect((await leafHashesByHand(store)).every((hash, index) => hash.equals(auditLog.leafHash(index)))).toBe(true)
+    expect((await computeExpectedLeafHashes(store)).every((hash, index) => hash.equals(auditLog.leafHash(index)))).toBe(true)
   })
 
   it('given every size up to 40, then each leaf and each earlier tree is proven, and sizes beyond are refused', async () => {
     const store = createMemoryStore()
-    const auditLog = await following(store)
-    await record(store, ...Array.from({ length: 40 }, (_, n) => `room-${n % 3}`))
-    await caughtUp(auditLog)
+    const auditLog = await startAuditLog(store)
+    await appendToStreams(store, ...Array.from({ length: 40 }, (_, n) => `room-${n % 3}`))
+    await expectCaughtUp(auditLog)
     for (let size = 1; size <= 40; size += 1) {
       const root = auditLog.root(size)
       for (let index = 0; index < size; index += 1)
@@ -63,9 +63,9 @@ describe('the tree that follows the log', () => {
           true,
         )
       for (let from = 1; from <= size; from += 1)
-        expect(isConsistent({ from, to: size, fromRoot: auditLog.root(from), toRoot: root, proof: auditLog.consistency(from, size) })).toBe(
-          true,
-        )
+        expect(
+          verifyConsistencyProof({ from, to: size, fromRoot: auditLog.root(from), toRoot: root, proof: auditLog.consistency(from, size) }),
+        ).toBe(true)
     }
     expect(() => auditLog.root(41)).toThrow(RangeError)
     expect(() => auditLog.root(1.5)).toThrow(RangeError)
@@ -79,33 +79,33 @@ describe('the tree that follows the log', () => {
 
   it('given ids that are not UUIDs in lower case, then each is found as its own', async () => {
     const store = createMemoryStore()
-    const auditLog = await following(store)
+    const auditLog = await startAuditLog(store)
     const ids = ['0F2C6F0E-6A51-5C0B-9A44-3F0A7F1D5B7E', '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e', 'not a UUID', 'é']
-    for (const [n, id] of ids.entries()) await store.append(`room-${n}`, [someEvent(n, id)], 'noStream')
-    await caughtUp(auditLog)
+    for (const [n, id] of ids.entries()) await store.append(`room-${n}`, [buildEvent(n, id)], 'noStream')
+    await expectCaughtUp(auditLog)
     expect(ids.map((id) => auditLog.indexOf(id))).toEqual([0, 1, 2, 3])
   })
 })
 
 describe('a tree that is opened again', () => {
   const given = async () => {
-    const store = await storeForTest()
-    await record(store, ...Array.from({ length: 300 }, (_, n) => `room-${n % 7}`))
-    const file = join(folderForTest(), 'deep', 'audit.db')
-    const auditLog = await following(store, { file })
-    await caughtUp(auditLog)
+    const store = await openTestStore()
+    await appendToStreams(store, ...Array.from({ length: 300 }, (_, n) => `room-${n % 7}`))
+    const file = join(createTestDirectory(), 'deep', 'audit.db')
+    const auditLog = await startAuditLog(store, { file })
+    await expectCaughtUp(auditLog)
     await auditLog.stop()
     return { store, file }
   }
 
   it('given a file of an earlier run, then it answers before it follows the log, and grows', async () => {
     const { store, file } = await given()
-    const before = await rootByHand(store)
-    const auditLog = await following(store, { file })
+    const before = await computeExpectedRoot(store)
+    const auditLog = await startAuditLog(store, { file })
     expect(auditLog.root(300)).toEqual(before.root)
-    await record(store, 'room-new', 'erasures')
-    await caughtUp(auditLog)
-    expect(auditLog.root(302)).toEqual((await rootByHand(store)).root)
+    await appendToStreams(store, 'room-new', 'erasures')
+    await expectCaughtUp(auditLog)
+    expect(auditLog.root(302)).toEqual((await computeExpectedRoot(store)).root)
     expect(auditLog.root(300)).toEqual(before.root)
     expect(auditLog.messages).toEqual([])
   })
@@ -125,19 +125,19 @@ describe('a tree that is opened again', () => {
   ])('given a file that %s, then it is rebuilt, and the root is the same', async (_, damage) => {
     const { store, file } = await given()
     damage(file)
-    const auditLog = await following(store, { file })
-    await caughtUp(auditLog)
-    expect(auditLog.root(300)).toEqual((await rootByHand(store)).root)
+    const auditLog = await startAuditLog(store, { file })
+    await expectCaughtUp(auditLog)
+    expect(auditLog.root(300)).toEqual((await computeExpectedRoot(store)).root)
   })
 
   it('given the file of another ledger, then it is rebuilt', async () => {
     const { file } = await given()
-    const store = await storeForTest()
-    await record(store, 'room-a', 'room-b')
-    const auditLog = await following(store, { file })
-    await caughtUp(auditLog)
+    const store = await openTestStore()
+    await appendToStreams(store, 'room-a', 'room-b')
+    const auditLog = await startAuditLog(store, { file })
+    await expectCaughtUp(auditLog)
     expect(auditLog.messages.join()).toContain('another log')
-    expect([auditLog.status().size, auditLog.root(2)]).toEqual([2, (await rootByHand(store)).root])
+    expect([auditLog.status().size, auditLog.root(2)]).toEqual([2, (await computeExpectedRoot(store)).root])
   })
 
   it('given any batches, stops, kills and rebuilds, when caught up, then the root is that of the log by hand', async () => {
@@ -154,15 +154,15 @@ describe('a tree that is opened again', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 12 }), fc.integer({ min: 1, max: 40 }), async (steps, batchSize) => {
         const store = createMemoryStore()
-        let file = join(folderForTest(), 'audit.db')
+        let file = join(createTestDirectory(), 'audit.db')
         let auditLog = await openAuditLog({ store, file, streams, batchSize })
         await auditLog.start()
         for (const one of steps) {
-          if (one.kind === 'record') await record(store, ...one.streams)
+          if (one.kind === 'record') await appendToStreams(store, ...one.streams)
           else if (one.kind === 'rebuild') await auditLog.rebuild()
           else {
             // A killed process leaves what is on the disk while the file is open.
-            const left = join(folderForTest(), 'audit.db')
+            const left = join(createTestDirectory(), 'audit.db')
             if (one.kind === 'kill') for (const end of ['', '-wal']) if (existsSync(file + end)) copyFileSync(file + end, left + end)
             await auditLog.stop()
             if (one.kind === 'kill') file = left
@@ -170,8 +170,8 @@ describe('a tree that is opened again', () => {
             await auditLog.start()
           }
         }
-        await caughtUp(auditLog)
-        const { size, root } = await rootByHand(store)
+        await expectCaughtUp(auditLog)
+        const { size, root } = await computeExpectedRoot(store)
         expect([auditLog.status().size, auditLog.root(size)]).toEqual([size, root])
         await auditLog.stop()
       }),

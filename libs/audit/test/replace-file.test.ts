@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { replaceFile } from '../src/replace-file.js'
+import { replaceFileAtomically } from '../src/replace-file.js'
 
 it('given a new text, then it is on the disk before it takes the name: a power cut leaves no empty file', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-replace-'))
@@ -15,7 +15,7 @@ it('given a new text, then it is on the disk before it takes the name: a power c
     vi.restoreAllMocks()
     syncBuiltinESMExports()
   })
-  await replaceFile(join(folder, 'latest'), 'new')
+  await replaceFileAtomically(join(folder, 'latest'), 'new')
   expect(await readFile(join(folder, 'latest'), 'utf8')).toBe('new')
   expect(writeFile).toHaveBeenCalledWith(expect.any(String), 'new', expect.objectContaining({ flush: true }))
   expect(writeFile).toHaveBeenCalledBefore(rename)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { hashLeaf, inclusionProof, rootAt } from '../src/index.js'
-import { consistencyProof, isConsistent } from '../src/merkle/proofs.js'
-import { grown } from './given.js'
+import { hashLeaf, buildInclusionProof, computeRoot } from '../src/index.js'
+import { buildConsistencyProof, verifyConsistencyProof } from '../src/merkle/proofs.js'
+import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 // The reference tree of the certificate-transparency project, which every implementation of RFC 6962 is tried against.
@@ -44,22 +44,22 @@ const hex = (hashes: readonly Buffer[]): string[] => hashes.map((hash) => hash.t
 const root = (size: number): Buffer => Buffer.from(roots[size]!, 'hex')
 
 describe('the reference tree of certificate transparency', () => {
-  const { readNode } = grown(leaves)
+  const { readNode } = buildTree(leaves)
 
   it.each(roots.map((expected, size) => ({ size, expected })))('given size $size, then the published root', ({ size, expected }) => {
-    expect(rootAt(size, readNode).toString('hex')).toBe(expected)
-    expect(grown(leaves.slice(0, size)).tree.root().toString('hex')).toBe(expected)
+    expect(computeRoot(size, readNode).toString('hex')).toBe(expected)
+    expect(buildTree(leaves.slice(0, size)).tree.root().toString('hex')).toBe(expected)
   })
 
   it.each(inclusions)('given leaf $index at size $size, then the published path', ({ index, size, path }) => {
-    const proof = inclusionProof(index, size, readNode)
+    const proof = buildInclusionProof(index, size, readNode)
     expect(hex(proof)).toEqual(path)
     expect(verifyInclusion({ index, size, leafHash: hashLeaf(leaves[index]!), proof, root: root(size) })).toBe(true)
   })
 
   it.each(consistencies)('given sizes $from and $to, then the published path', ({ from, to, path }) => {
-    const proof = consistencyProof(from, to, readNode)
+    const proof = buildConsistencyProof(from, to, readNode)
     expect(hex(proof)).toEqual(path)
-    expect(isConsistent({ from, to, fromRoot: root(from), toRoot: root(to), proof })).toBe(true)
+    expect(verifyConsistencyProof({ from, to, fromRoot: root(from), toRoot: root(to), proof })).toBe(true)
   })
 })

@@ -1,20 +1,20 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { parseCheckpoint, readRotation, rotationStatement, signNote, verifierOf } from '../src/index.js'
+import { parseCheckpoint, verifyRotation, signRotationStatement, signNote, createNoteVerifier } from '../src/index.js'
 
 const origin = 'room-ledger.example/1400000001'
 const newKey = () => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
-  return { signer: { name: origin, privateKey }, verifier: verifierOf(origin, publicKey) }
+  return { signer: { name: origin, privateKey }, verifier: createNoteVerifier(origin, publicKey) }
 }
 const [old, next, stranger] = [newKey(), newKey(), newKey()]
 const rotation = { origin, from: old.verifier.vkey, to: next.verifier.vkey, at: '2026-03-26T17:29:16.000Z' }
-const statement = rotationStatement(rotation, old.signer)
+const statement = signRotationStatement(rotation, old.signer)
 const body = statement.slice(0, statement.indexOf('\n\n') + 1)
 
 describe('a statement of rotation', () => {
   it('given the old key, then it names the new one, which can be used from then on', () => {
-    const read = readRotation(statement, old.verifier)
+    const read = verifyRotation(statement, old.verifier)
     expect(read).toMatchObject({ ok: true, rotation, to: { name: origin, vkey: next.verifier.vkey } })
   })
 
@@ -40,7 +40,7 @@ describe('a statement of rotation', () => {
     ['of another form', signNote(body.replace('v1', 'v2'), old.signer), 'malformed'],
     ['that says something else', signNote('a letter\n', old.signer), 'malformed'],
   ])('given one %s, then it vouches for nothing', (_, note, problem) => {
-    expect(readRotation(note, old.verifier)).toEqual({ ok: false, problem })
+    expect(verifyRotation(note, old.verifier)).toEqual({ ok: false, problem })
   })
 
   it.each([
@@ -49,6 +49,6 @@ describe('a statement of rotation', () => {
     ['a time of another form', { ...rotation, at: '26 March' }, old.signer],
     ['an origin of two lines', { ...rotation, origin: 'a\nb' }, old.signer],
   ])('given %s, then none is made', (_, rotation, signer) => {
-    expect(() => rotationStatement(rotation, signer)).toThrow(TypeError)
+    expect(() => signRotationStatement(rotation, signer)).toThrow(TypeError)
   })
 })

@@ -8,13 +8,13 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { httpsForTest } from '../../../test/support/checkpoint-sinks.js'
 import { makeCertificate, type Certificate } from '../../../test/double/certificate.js'
-import { openSink } from '../src/index.js'
-import { folderForTest } from './support/ledger.js'
+import { openCheckpointSink } from '../src/index.js'
+import { createTestDirectory } from './support/ledger.js'
 
 describe('a directory', () => {
   it('given notes, then each is there under its size, whole, and the last one is the latest', async () => {
-    const folder = join(folderForTest(), 'deep', 'sink')
-    const sink = openSink(folder)
+    const folder = join(createTestDirectory(), 'deep', 'sink')
+    const sink = openCheckpointSink(folder)
     expect(await sink.latest(false)).toBeUndefined()
     await expect(sink.latest(true)).rejects.toThrow(/there is no directory/)
     for (const size of [1, 22]) await sink.put(size, `note ${size}\n`)
@@ -24,13 +24,13 @@ describe('a directory', () => {
   })
 
   it('given a place that cannot be a directory, then the error names it and says why', async () => {
-    const above = folderForTest()
+    const above = createTestDirectory()
     writeFileSync(join(above, 'file'), '')
-    const sink = openSink(join(above, 'file', 'sink'))
+    const sink = openCheckpointSink(join(above, 'file', 'sink'))
     await expect(sink.latest(false)).rejects.toThrow(/file.sink cannot be read \(ENOTDIR\)/)
     await expect(sink.put(1, 'note')).rejects.toThrow(/file.sink cannot be written \((ENOTDIR|EEXIST)\)/)
     mkdirSync(join(above, 'sink', 'latest.txt'), { recursive: true })
-    await expect(openSink(join(above, 'sink')).latest(true)).rejects.toThrow(/EISDIR/)
+    await expect(openCheckpointSink(join(above, 'sink')).latest(true)).rejects.toThrow(/EISDIR/)
   })
 })
 
@@ -54,14 +54,14 @@ describe('an HTTPS address', () => {
   const answering = async (listener: RequestListener) => {
     server = createServer({ cert: certificate.cert, key: certificate.key }, listener).listen(0, '127.0.0.1')
     await once(server, 'listening')
-    return openSink(`https://user:secret@127.0.0.1:${(server.address() as AddressInfo).port}/of/this?token=secret`)
+    return openCheckpointSink(`https://user:secret@127.0.0.1:${(server.address() as AddressInfo).port}/of/this?token=secret`)
   }
 
   it('given a place that keeps what is put, then it returns the latest', async () => {
     const place = await httpsForTest()
     setDefaultCACertificates([...usual, readFileSync(place.env['NODE_EXTRA_CA_CERTS']!, 'utf8')])
     try {
-      const sink = openSink(place.env['AUDIT_CHECKPOINT_SINK']!)
+      const sink = openCheckpointSink(place.env['AUDIT_CHECKPOINT_SINK']!)
       expect(await sink.latest(true)).toBeUndefined()
       await sink.put(3, 'note 3\n')
       expect([await sink.latest(true), [...place.held.keys()]]).toEqual(['note 3\n', ['checkpoint-3.txt', 'latest.txt']])

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createGrowingTree, emptyRoot, hashLeaf, inclusionProof, rootAt } from '../src/index.js'
-import { consistencyProof, isConsistent } from '../src/merkle/proofs.js'
-import { storedCount, storedIndex } from '../src/merkle/tree.js'
-import * as definition from './definition.js'
-import { grown } from './given.js'
+import { createIncrementalTree, emptyRoot, hashLeaf, buildInclusionProof, computeRoot } from '../src/index.js'
+import { buildConsistencyProof, verifyConsistencyProof } from '../src/merkle/proofs.js'
+import { countStoredNodes, getStoredNodeIndex } from '../src/merkle/tree.js'
+import * as definition from './reference-tree.js'
+import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 const leafNames = (count: number): Buffer[] => Array.from({ length: count }, (_, n) => Buffer.from(`leaf ${n}`))
@@ -18,26 +18,26 @@ const trees = leaves.chain((leaves) =>
 describe('a tree that grows', () => {
   it('given every size up to 300, then root and stored nodes are those of the definition', () => {
     const all = leafNames(300)
-    const { readNode, nodes } = grown(all)
-    const again = createGrowingTree()
+    const { readNode, nodes } = buildTree(all)
+    const again = createIncrementalTree()
     expect(again.root()).toEqual(emptyRoot)
     all.forEach((leaf, n) => {
       again.append(hashLeaf(leaf))
-      const root = definition.treeHash(all.slice(0, n + 1))
-      expect([again.root(), rootAt(n + 1, readNode)]).toEqual([root, root])
+      const root = definition.referenceTreeHash(all.slice(0, n + 1))
+      expect([again.root(), computeRoot(n + 1, readNode)]).toEqual([root, root])
     })
-    expect(nodes.length).toBe(storedCount(300))
+    expect(nodes.length).toBe(countStoredNodes(300))
     for (let level = 0; 2 ** level <= 300; level += 1)
       for (let n = 0; (n + 1) * 2 ** level <= 300; n += 1)
-        expect(nodes[storedIndex(level, n)]).toEqual(definition.treeHash(all.slice(n * 2 ** level, (n + 1) * 2 ** level)))
+        expect(nodes[getStoredNodeIndex(level, n)]).toEqual(definition.referenceTreeHash(all.slice(n * 2 ** level, (n + 1) * 2 ** level)))
   })
 
   it('given larger sizes at random, then the root is that of the definition', () => {
     const all = leafNames(6000)
-    const { readNode } = grown(all)
+    const { readNode } = buildTree(all)
     fc.assert(
       fc.property(fc.integer({ min: 301, max: all.length }), (size) => {
-        expect(rootAt(size, readNode)).toEqual(definition.treeHash(all.slice(0, size)))
+        expect(computeRoot(size, readNode)).toEqual(definition.referenceTreeHash(all.slice(0, size)))
       }),
       { numRuns: 10 },
     )
@@ -46,10 +46,10 @@ describe('a tree that grows', () => {
   it('given a restart at any size, then it grows as without the restart', () => {
     fc.assert(
       fc.property(leaves, leaves, (before, after) => {
-        const stored = grown(before)
-        const restarted = createGrowingTree(before.length, stored.readNode)
+        const stored = buildTree(before)
+        const restarted = createIncrementalTree(before.length, stored.readNode)
         const nodes = [...stored.nodes, ...after.flatMap((leaf) => restarted.append(hashLeaf(leaf)))]
-        const whole = grown([...before, ...after])
+        const whole = buildTree([...before, ...after])
         expect(nodes).toEqual(whole.nodes)
         expect([restarted.size(), restarted.root()]).toEqual([whole.tree.size(), whole.tree.root()])
       }),
@@ -57,27 +57,27 @@ describe('a tree that grows', () => {
   })
 
   it('given 2^40 leaves, then places are counted without loss', () => {
-    expect(storedCount(2 ** 40)).toBe(2 ** 41 - 1)
-    expect(storedIndex(40, 0)).toBe(2 ** 41 - 2)
-    expect(storedIndex(0, 2 ** 40)).toBe(2 ** 41 - 1)
+    expect(countStoredNodes(2 ** 40)).toBe(2 ** 41 - 1)
+    expect(getStoredNodeIndex(40, 0)).toBe(2 ** 41 - 2)
+    expect(getStoredNodeIndex(0, 2 ** 40)).toBe(2 ** 41 - 1)
   })
 })
 
 describe('proofs', () => {
   it('given every leaf and beginning of every tree up to 40, then they are those of the definition and verify', () => {
     const all = leafNames(40)
-    const { readNode } = grown(all)
+    const { readNode } = buildTree(all)
     for (let size = 1; size <= all.length; size += 1) {
       const within = all.slice(0, size)
-      const root = definition.treeHash(within)
+      const root = definition.referenceTreeHash(within)
       for (let n = 0; n < size; n += 1) {
-        const path = inclusionProof(n, size, readNode)
-        expect(path).toEqual(definition.path(n, within))
+        const path = buildInclusionProof(n, size, readNode)
+        expect(path).toEqual(definition.referenceInclusionProof(n, within))
         expect(verifyInclusion({ index: n, size, leafHash: hashLeaf(all[n]!), proof: path, root })).toBe(true)
         const from = n + 1
-        const proof = consistencyProof(from, size, readNode)
-        expect(proof).toEqual(from === size ? [] : definition.proof(from, within))
-        expect(isConsistent({ from, to: size, fromRoot: rootAt(from, readNode), toRoot: root, proof })).toBe(true)
+        const proof = buildConsistencyProof(from, size, readNode)
+        expect(proof).toEqual(from === size ? [] : definition.referenceConsistencyProof(from, within))
+        expect(verifyConsistencyProof({ from, to: size, fromRoot: computeRoot(from, readNode), toRoot: root, proof })).toBe(true)
       }
     }
   })
@@ -85,30 +85,30 @@ describe('proofs', () => {
   it('given random trees, then they are those of the definition and verify', () => {
     fc.assert(
       fc.property(trees, ({ leaves, index, from }) => {
-        const { readNode } = grown(leaves)
+        const { readNode } = buildTree(leaves)
         const size = leaves.length
-        const root = definition.treeHash(leaves)
-        const path = inclusionProof(index, size, readNode)
-        expect(path).toEqual(definition.path(index, leaves))
+        const root = definition.referenceTreeHash(leaves)
+        const path = buildInclusionProof(index, size, readNode)
+        expect(path).toEqual(definition.referenceInclusionProof(index, leaves))
         expect(verifyInclusion({ index, size, leafHash: hashLeaf(leaves[index]!), proof: path, root })).toBe(true)
-        const proof = consistencyProof(from, size, readNode)
-        expect(proof).toEqual(from === size ? [] : definition.proof(from, leaves))
-        const fromRoot = definition.treeHash(leaves.slice(0, from))
-        expect(isConsistent({ from, to: size, fromRoot, toRoot: root, proof })).toBe(true)
+        const proof = buildConsistencyProof(from, size, readNode)
+        expect(proof).toEqual(from === size ? [] : definition.referenceConsistencyProof(from, leaves))
+        const fromRoot = definition.referenceTreeHash(leaves.slice(0, from))
+        expect(verifyConsistencyProof({ from, to: size, fromRoot, toRoot: root, proof })).toBe(true)
       }),
       { numRuns: 300 },
     )
   })
 
   it('given an earlier tree without leaves, then any tree continues it without a proof', () => {
-    const { readNode, tree } = grown(leafNames(5))
-    expect(consistencyProof(0, 5, readNode)).toEqual([])
+    const { readNode, tree } = buildTree(leafNames(5))
+    expect(buildConsistencyProof(0, 5, readNode)).toEqual([])
     const claim = { from: 0, to: 5, fromRoot: emptyRoot, toRoot: tree.root(), proof: [] }
-    expect(isConsistent(claim)).toBe(true)
-    expect(isConsistent({ ...claim, to: 0, toRoot: emptyRoot })).toBe(true)
-    expect(isConsistent({ ...claim, to: 0 })).toBe(false)
-    expect(isConsistent({ ...claim, fromRoot: tree.root() })).toBe(false)
-    expect(isConsistent({ ...claim, proof: [emptyRoot] })).toBe(false)
+    expect(verifyConsistencyProof(claim)).toBe(true)
+    expect(verifyConsistencyProof({ ...claim, to: 0, toRoot: emptyRoot })).toBe(true)
+    expect(verifyConsistencyProof({ ...claim, to: 0 })).toBe(false)
+    expect(verifyConsistencyProof({ ...claim, fromRoot: tree.root() })).toBe(false)
+    expect(verifyConsistencyProof({ ...claim, proof: [emptyRoot] })).toBe(false)
   })
 
   it.each([
@@ -119,8 +119,8 @@ describe('proofs', () => {
     [0, Number.NaN],
     [2 ** 53, 2 ** 54],
   ])('given leaf %d of a tree of %d, then there is no proof', (index, size) => {
-    const { readNode } = grown(leafNames(5))
-    expect(() => inclusionProof(index, size, readNode)).toThrow(RangeError)
+    const { readNode } = buildTree(leafNames(5))
+    expect(() => buildInclusionProof(index, size, readNode)).toThrow(RangeError)
     expect(verifyInclusion({ index, size, leafHash: emptyRoot, proof: [], root: emptyRoot })).toBe(false)
   })
 
@@ -130,8 +130,8 @@ describe('proofs', () => {
     [1.5, 5],
     [1, Number.POSITIVE_INFINITY],
   ])('given a tree of %d and a later one of %d, then there is no proof', (from, to) => {
-    const { readNode } = grown(leafNames(5))
-    expect(() => consistencyProof(from, to, readNode)).toThrow(RangeError)
-    expect(isConsistent({ from, to, fromRoot: emptyRoot, toRoot: emptyRoot, proof: [] })).toBe(false)
+    const { readNode } = buildTree(leafNames(5))
+    expect(() => buildConsistencyProof(from, to, readNode)).toThrow(RangeError)
+    expect(verifyConsistencyProof({ from, to, fromRoot: emptyRoot, toRoot: emptyRoot, proof: [] })).toBe(false)
   })
 })

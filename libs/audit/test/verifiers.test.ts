@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { readVerifier, signNote, openNote, verifierOf } from '../src/index.js'
+import { parseNoteVerifier, signNote, verifyNote, createNoteVerifier } from '../src/index.js'
 
 // The example of Go's package golang.org/x/mod/sumdb/note.
 const vkey = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW'
@@ -8,9 +8,9 @@ const pem = (key: KeyObject): string => key.export({ format: 'pem', type: key.ty
 
 describe('a verifier string', () => {
   it('given the published one, then its key and the same string again', () => {
-    const read = readVerifier(`${vkey}\n`)
+    const read = parseNoteVerifier(`${vkey}\n`)
     expect(read).toMatchObject({ ok: true, verifier: { name: 'PeterNeumann', keyId: 'c74f20a3', vkey } })
-    expect(read.ok && verifierOf('PeterNeumann', read.verifier.publicKey).vkey).toBe(vkey)
+    expect(read.ok && createNoteVerifier('PeterNeumann', read.verifier.publicKey).vkey).toBe(vkey)
   })
 
   it('given any byte of it altered, or only a part of it, then it is refused', () => {
@@ -22,7 +22,7 @@ describe('a verifier string', () => {
       altered[place]! += 1
       manglings.push(altered.toString())
     }
-    expect(manglings.filter((text) => readVerifier(text).ok)).toEqual([])
+    expect(manglings.filter((text) => parseNoteVerifier(text).ok)).toEqual([])
   })
 
   it.each([
@@ -32,12 +32,12 @@ describe('a verifier string', () => {
     ['nothing', ''],
     ['a file of some other kind', '{"keys":[]}'],
   ])('given %s, then it says why not', (_, text) => {
-    expect(readVerifier(text)).toEqual({ ok: false, why: expect.stringMatching(/verifier string/) })
+    expect(parseNoteVerifier(text)).toEqual({ ok: false, why: expect.stringMatching(/verifier string/) })
   })
 
   it('given another name than asked for, then it says so', () => {
-    expect(readVerifier(vkey, 'EnochRoot')).toEqual({ ok: false, why: 'the key is named PeterNeumann, not EnochRoot' })
-    expect(readVerifier(vkey, 'PeterNeumann').ok).toBe(true)
+    expect(parseNoteVerifier(vkey, 'EnochRoot')).toEqual({ ok: false, why: 'the key is named PeterNeumann, not EnochRoot' })
+    expect(parseNoteVerifier(vkey, 'PeterNeumann').ok).toBe(true)
   })
 })
 
@@ -46,10 +46,10 @@ describe('a public key as PEM', () => {
 
   it('given a name with it, then the verifier of the string', () => {
     const name = 'room-ledger.example/1'
-    const read = readVerifier(pem(publicKey), name)
-    expect(read).toMatchObject({ ok: true, verifier: { vkey: verifierOf(name, publicKey).vkey } })
+    const read = parseNoteVerifier(pem(publicKey), name)
+    expect(read).toMatchObject({ ok: true, verifier: { vkey: createNoteVerifier(name, publicKey).vkey } })
     const note = signNote('text\n', { name, privateKey: createPrivateKey(pem(privateKey)) })
-    expect(read.ok && openNote(note, [read.verifier]).ok).toBe(true)
+    expect(read.ok && verifyNote(note, [read.verifier]).ok).toBe(true)
   })
 
   it.each([
@@ -59,13 +59,13 @@ describe('a public key as PEM', () => {
     ['a key of another kind', pem(generateKeyPairSync('x25519').publicKey), 'k', /not an Ed25519/],
     ['a damaged file', pem(publicKey).replace('MCow', 'AAAA'), 'k', /not an Ed25519/],
   ])('given %s, then it says why not, without repeating the key', (_, text, name, why) => {
-    const read = readVerifier(text, name)
+    const read = parseNoteVerifier(text, name)
     expect(read).toEqual({ ok: false, why: expect.stringMatching(why) })
     expect(JSON.stringify(read)).not.toContain(text.split('\n')[1])
   })
 
   it('given a private key or one of another kind, then it is refused', () => {
-    expect(() => verifierOf('k', privateKey)).toThrow(TypeError)
-    expect(() => verifierOf('k', createPublicKey(generateKeyPairSync('x25519').privateKey))).toThrow(TypeError)
+    expect(() => createNoteVerifier('k', privateKey)).toThrow(TypeError)
+    expect(() => createNoteVerifier('k', createPublicKey(generateKeyPairSync('x25519').privateKey))).toThrow(TypeError)
   })
 })

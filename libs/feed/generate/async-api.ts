@@ -1,33 +1,33 @@
 import { readFile } from 'node:fs/promises'
 import { parse, stringify } from 'yaml'
-import { cloudEventType } from '../src/cloud-event.js'
-import type { EventType } from './event-types.js'
-import { asSchemas, refersTo, schemaOf, withNamesInlined, type Schema, type Schemas } from './types-to-schema.js'
+import { toCloudEventType } from '../src/cloud-event.js'
+import type { EventTypeDefinition } from './event-types.js'
+import { pickObjectSchemas, rebaseRefs, generateSchema, inlineScalarRefs, type Schema, type SchemasByName } from './types-to-schema.js'
 
 const schemas = '#/components/schemas/'
 
 /** The envelope of every event, with anything for `data`. */
-export const readEnvelope = (): Schema => {
-  const { $schema: _, definitions, ...envelope } = schemaOf('CloudEvent')
+export const readEnvelopeSchema = (): Schema => {
+  const { $schema: _, definitions, ...envelope } = generateSchema('CloudEvent')
   const properties = {
-    ...asSchemas(envelope.properties),
+    ...pickObjectSchemas(envelope.properties),
     data: { type: 'object', description: 'What happened; its shape goes by `type`.' },
   }
-  return withNamesInlined({ ...envelope, properties: properties as Schemas, ...(definitions && { definitions }) })
+  return inlineScalarRefs({ ...envelope, properties: properties as SchemasByName, ...(definitions && { definitions }) })
 }
 
 /** Generators name their models by the title. */
-const titled = (named: Schemas): Schemas =>
+const titled = (named: SchemasByName): SchemasByName =>
   Object.fromEntries(Object.entries(named).map(([title, schema]) => [title, { title, ...schema }]))
 
-const eventOf = ({ type, version, description }: EventType): Schema => ({
+const eventOf = ({ type, version, description }: EventTypeDefinition): Schema => ({
   title: `${type}Event`,
   description,
   allOf: [
     { $ref: `${schemas}CloudEvent` },
     {
       properties: {
-        type: { const: cloudEventType(type) },
+        type: { const: toCloudEventType(type) },
         dataschema: { pattern: `/schemas/${type}/${version}$` },
         data: { $ref: `${schemas}${type}` },
       },
@@ -35,9 +35,9 @@ const eventOf = ({ type, version, description }: EventType): Schema => ({
   ],
 })
 
-const eachEvent = (types: readonly EventType[]): Schema[] => types.map(({ type }) => ({ $ref: `${schemas}${type}Event` }))
+const eachEvent = (types: readonly EventTypeDefinition[]): Schema[] => types.map(({ type }) => ({ $ref: `${schemas}${type}Event` }))
 
-const page = (types: readonly EventType[]): Schema => ({
+const page = (types: readonly EventTypeDefinition[]): Schema => ({
   title: 'EventsPage',
   type: 'object',
   description: 'Some events, and where to read on. Both may be as before: then there was nothing new.',
@@ -49,8 +49,8 @@ const page = (types: readonly EventType[]): Schema => ({
   additionalProperties: false,
 })
 
-const messageOf = ({ type, description }: EventType) => ({
-  name: cloudEventType(type),
+const messageOf = ({ type, description }: EventTypeDefinition) => ({
+  name: toCloudEventType(type),
   title: type,
   summary: description,
   contentType: 'application/cloudevents+json',
@@ -59,17 +59,18 @@ const messageOf = ({ type, description }: EventType) => ({
 })
 
 /** The text of docs/asyncapi.yaml (AsyncAPI 3.0). */
-export const asyncApi = async (types: readonly EventType[], version: string): Promise<string> => {
+export const renderAsyncApi = async (types: readonly EventTypeDefinition[], version: string): Promise<string> => {
   const document = parse(await readFile('libs/feed/generate/async-api.yaml', 'utf8'))
-  const forEach = (name: string, of: (type: EventType) => object) => Object.fromEntries(types.map((one) => [one.type + name, of(one)]))
+  const forEach = (name: string, of: (type: EventTypeDefinition) => object) =>
+    Object.fromEntries(types.map((one) => [one.type + name, of(one)]))
   document.info.version = version
   document.channels.stream.messages = forEach('', ({ type }) => ({ $ref: `#/components/messages/${type}` }))
   document.components.messages = { ...forEach('', messageOf), ...document.components.messages }
   document.components.schemas = {
-    CloudEvent: { title: 'CloudEvent', ...readEnvelope() },
+    CloudEvent: { title: 'CloudEvent', ...readEnvelopeSchema() },
     ...forEach('Event', eventOf),
-    ...forEach('', ({ type, description, data }) => ({ title: type, description, ...refersTo(data, schemas) })),
-    ...titled(Object.assign({}, ...types.map(({ definitions }) => refersTo(definitions, schemas)))),
+    ...forEach('', ({ type, description, data }) => ({ title: type, description, ...rebaseRefs(data, schemas) })),
+    ...titled(Object.assign({}, ...types.map(({ definitions }) => rebaseRefs(definitions, schemas)))),
     Page: page(types),
     DeliveredEvent: { title: 'DeliveredEvent', oneOf: [...eachEvent(types), { $ref: `${schemas}TestEvent` }] },
     ...document.components.schemas,

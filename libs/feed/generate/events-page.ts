@@ -1,6 +1,6 @@
-import { readEnvelope } from './async-api.js'
-import type { EventType } from './event-types.js'
-import { asSchemas, schemaOf, withNamesInlined, type Schema, type Schemas } from './types-to-schema.js'
+import { readEnvelopeSchema } from './async-api.js'
+import type { EventTypeDefinition } from './event-types.js'
+import { pickObjectSchemas, generateSchema, inlineScalarRefs, type Schema, type SchemasByName } from './types-to-schema.js'
 
 const groups = {
   Fact: 'What the vendor said happened: in a callback, or when it was asked. Only facts change a room.',
@@ -37,16 +37,19 @@ const metadataText = `## As it is stored
 [what somebody wrote about an anomaly](audit-http.md#reviews), which the feed leaves out.`
 
 /** The text of docs/reference/events.md. */
-export const eventsPage = (types: readonly EventType[]): string => {
-  const metadata = schemaOf('RoomEventMetadata')
-  const shared = { ...asSchemas(metadata.definitions), ...(Object.assign({}, ...types.map(({ definitions }) => definitions)) as Schemas) }
+export const renderEventsPage = (types: readonly EventTypeDefinition[]): string => {
+  const metadata = generateSchema('RoomEventMetadata')
+  const shared = {
+    ...pickObjectSchemas(metadata.definitions),
+    ...(Object.assign({}, ...types.map(({ definitions }) => definitions)) as SchemasByName),
+  }
   return [
     beginning,
     envelopeText,
-    table(readEnvelope()),
+    table(readEnvelopeSchema()),
     evolutionText,
     metadataText,
-    table(withNamesInlined(metadata), shared),
+    table(inlineScalarRefs(metadata), shared),
     ...Object.entries(groups).flatMap(([group, text]) => [
       `## ${group}s`,
       text,
@@ -65,7 +68,7 @@ export const eventsPage = (types: readonly EventType[]): string => {
 }
 
 /** Types whose data is the same stand together. */
-const grouped = (types: readonly EventType[]) => {
+const grouped = (types: readonly EventTypeDefinition[]) => {
   const alike = Map.groupBy(types, ({ data }) => JSON.stringify(data))
   return [...alike.values()].map((same) => ({
     names: `### ${same.map(({ type }) => type).join(', ')}`,
@@ -74,12 +77,12 @@ const grouped = (types: readonly EventType[]) => {
   }))
 }
 
-const table = (schema: Schema, shared: Schemas = {}): string =>
+const table = (schema: Schema, shared: SchemasByName = {}): string =>
   ['| field | holds | |', '|---|---|---|', ...rowsOf(schema, shared, '')].join('\n')
 
-const rowsOf = ({ properties, required = [] }: Schema, shared: Schemas, path: string): string[] => {
-  const all = asSchemas(properties)
-  const known = Object.keys(asSchemas(shared['RoomInfo']?.properties))
+const rowsOf = ({ properties, required = [] }: Schema, shared: SchemasByName, path: string): string[] => {
+  const all = pickObjectSchemas(properties)
+  const known = Object.keys(pickObjectSchemas(shared['RoomInfo']?.properties))
   const extendsInfo = known.length > 0 && known.every((name) => name in all)
   const own = Object.entries(all).filter(([name]) => !extendsInfo || !known.includes(name))
   return [

@@ -1,5 +1,14 @@
 import type { RecordedEvent } from '#store'
-import { believed, roomIdOf, toRoomEvent, type Actor, type RoomEvent, type RoomEventMetadata, type Source, type TimeSource } from '#room'
+import {
+  withPlausibleTime,
+  parseRoomStreamName,
+  toRoomEvent,
+  type Actor,
+  type RoomEvent,
+  type RoomEventMetadata,
+  type Source,
+  type TimeSource,
+} from '#room'
 
 const authTypes = { account: 'app_user', apiClient: 'api_key', system: 'system' } as const
 
@@ -87,19 +96,19 @@ export interface CloudEvent {
 }
 
 /** `OwnerChanged` → `room-ledger.OwnerChanged`. */
-export const cloudEventType = (type: string): string => `room-ledger.${type}`
+export const toCloudEventType = (type: string): string => `room-ledger.${type}`
 
 /** @param recorded an event of a room stream @param cursor of this very event @param address of the service */
 export const toCloudEvent = (recorded: RecordedEvent, cursor: string, address: string): CloudEvent => {
   const event = toRoomEvent(recorded)
-  const metadata: RoomEventMetadata = believed(event.metadata)
+  const metadata: RoomEventMetadata = withPlausibleTime(event.metadata)
   const operationId = 'operationId' in event.data ? event.data.operationId : metadata.operationId
-  const subject = roomIdOf(recorded.stream)
+  const subject = parseRoomStreamName(recorded.stream)
   return {
     specversion: '1.0',
     id: event.id,
     source: `/sdk-apps/${metadata.sdkAppId}`,
-    type: cloudEventType(event.type),
+    type: toCloudEventType(event.type),
     subject,
     time: metadata.occurredAt,
     ...(metadata.occurredAfter !== undefined && { notbefore: metadata.occurredAfter }),

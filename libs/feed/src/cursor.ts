@@ -1,5 +1,14 @@
-import { bisect, fromOpaque, isSealedPlace, lastingPartOf, openSeal, type EventStore, type RecordedEvent, type Seal } from '#store'
-import { roomIdOf, roomPrefix, roomStreamOf } from '#room'
+import {
+  bisectStream,
+  decryptCursor,
+  isEncryptedStreamCursor,
+  getSaltPrefix,
+  loadCursorCipher,
+  type EventStore,
+  type RecordedEvent,
+  type CursorCipher,
+} from '#store'
+import { parseRoomStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
 
 /**
  * A cursor names an event by what stays wherever the ledger is kept, and when the event is erased: its revision, and when it was
@@ -19,7 +28,7 @@ interface Cursor {
 /** Before the first event; also what `cursor` says while there is none. */
 const start = 'start'
 /** After the last event that there is when it is asked for. */
-export const now = 'now'
+export const nowCursor = 'now'
 
 /** Milliseconds by which the clocks of several instances may differ. */
 const clockDifference = 60_000
@@ -28,8 +37,8 @@ const clockDifference = 60_000
 const timeOf = ({ metadata }: RecordedEvent): number => Date.parse(String(metadata['recordedAt']))
 
 const textOf = (event: RecordedEvent): string => {
-  const random = Buffer.from(lastingPartOf(event), 'base64').readUInt32BE()
-  return `${timeOf(event)}.${String(random).padStart(10, '0')}.${event.revision}@${roomIdOf(event.stream)}`
+  const random = Buffer.from(getSaltPrefix(event), 'base64').readUInt32BE()
+  return `${timeOf(event)}.${String(random).padStart(10, '0')}.${event.revision}@${parseRoomStreamName(event.stream)}`
 }
 
 const parse = (text: string): Cursor | undefined => {
@@ -41,18 +50,18 @@ const parse = (text: string): Cursor | undefined => {
 }
 
 /** Reads a cursor of any ledger that this process has open. @returns undefined for anything else */
-export const decodeCursor = (text: string): Cursor | undefined => parse(fromOpaque(text) ?? '')
+export const decodeFeedCursor = (text: string): Cursor | undefined => parse(decryptCursor(text) ?? '')
 
 /** A place in the log, behind the event that the cursor names. */
-export interface Place {
+export interface FeedLocation {
   readonly position: bigint
   readonly cursor: string
 }
 
-export const beginning: Place = { position: -1n, cursor: start }
+export const feedStart: FeedLocation = { position: -1n, cursor: start }
 
-export type Located =
-  | { readonly ok: true; readonly place: Place }
+export type LocateCursorResult =
+  | { readonly ok: true; readonly place: FeedLocation }
   /**
    * `unreadable`: no cursor at all. `another-ledger`: sealed for, or named after the first event of another one. `not-in-ledger`:
    * this ledger does not hold the event, or holds another in its place, as after a backup was restored.
@@ -72,36 +81,36 @@ const emptiedPrefix = 'emptied-'
  * @param marks the store cannot look events up by time, so this stream, which is written to regularly, serves as an index. Without it each
  *   search reads the log from its beginning
  */
-export const createCursors = (store: EventStore, marks: string | undefined) => {
+export const createCursorResolver = (store: EventStore, marks: string | undefined) => {
   const eventAt = async (stream: string, from: number) => (await Array.fromAsync(store.readStream(stream, { from, limit: 1 })))[0]
   /** @returns revision of the last mark before everything that was recorded then or later; -1 where there is none */
   const markBefore = async (time: number): Promise<number> =>
-    marks === undefined ? -1 : (await bisect(store, marks, (mark) => timeOf(mark) < time - clockDifference)) - 1
+    marks === undefined ? -1 : (await bisectStream(store, marks, (mark) => timeOf(mark) < time - clockDifference)) - 1
   const positionOf = async (mark: number): Promise<bigint> =>
     marks === undefined || mark < 0 ? -1n : ((await eventAt(marks, mark))?.position ?? -1n)
 
-  let seal: Seal | undefined
+  let seal: CursorCipher | undefined
   const writer = async (): Promise<(event: RecordedEvent) => string> => {
-    const { seal: close } = (seal ??= await openSeal(store))
+    const { encrypt: close } = (seal ??= await loadCursorCipher(store))
     return (event) => close(textOf(event))
   }
-  const placeOf = async (event: RecordedEvent): Promise<Place> => ({ position: event.position, cursor: (await writer())(event) })
+  const placeOf = async (event: RecordedEvent): Promise<FeedLocation> => ({ position: event.position, cursor: (await writer())(event) })
 
   const isOfAnother = async ({ ids }: Cursor): Promise<boolean> => {
     if (!ids) return false
-    const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomPrefix, emptiedPrefix], limit: 1 }))
+    const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomStreamPrefix, emptiedPrefix], limit: 1 }))
     return first !== undefined && !fits(ids[0], first)
   }
   const isNamedBy = ({ revision, recordedAt, ids }: Cursor, event: RecordedEvent): boolean =>
     event.revision === revision && (ids ? fits(ids[1], event) : timeOf(event) === recordedAt)
 
   /** An event whose room has another name since it was erased. */
-  const findErased = async (cursor: Cursor): Promise<Place | undefined> => {
+  const findErased = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
     const { recordedAt } = cursor
     // Nothing leads from the former name to the event: at least once, all is given again.
-    if (recordedAt === undefined) return (await eventAt('erasures', 0)) && beginning
+    if (recordedAt === undefined) return (await eventAt('erasures', 0)) && feedStart
     const after = await positionOf(await markBefore(recordedAt))
-    for await (const event of store.readAll({ after, prefixes: [roomPrefix, emptiedPrefix] })) {
+    for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix, emptiedPrefix] })) {
       if (isErased(event) && isNamedBy(cursor, event)) return placeOf(event)
       if (timeOf(event) > recordedAt + clockDifference) return undefined
     }
@@ -110,21 +119,21 @@ export const createCursors = (store: EventStore, marks: string | undefined) => {
 
   return {
     /** @returns what names any event of this ledger. @throws StoreUnavailable */
-    writer,
+    getEncoder: writer,
     /** @throws StoreUnavailable */
-    locate: async (text: string): Promise<Located> => {
-      if (text === start) return { ok: true, place: beginning }
-      seal ??= await openSeal(store)
-      if (text === now) {
-        const last = await store.last([roomPrefix])
-        return { ok: true, place: last ? await placeOf(last) : beginning }
+    locate: async (text: string): Promise<LocateCursorResult> => {
+      if (text === start) return { ok: true, place: feedStart }
+      seal ??= await loadCursorCipher(store)
+      if (text === nowCursor) {
+        const last = await store.last([roomStreamPrefix])
+        return { ok: true, place: last ? await placeOf(last) : feedStart }
       }
-      const cursor = decodeCursor(text)
+      const cursor = decodeFeedCursor(text)
       // Another ledger may be open in this process too.
-      if (isSealedPlace(text) && seal.open(text) === undefined) return { ok: false, problem: 'another-ledger' }
+      if (isEncryptedStreamCursor(text) && seal.decrypt(text) === undefined) return { ok: false, problem: 'another-ledger' }
       if (!cursor) return { ok: false, problem: 'unreadable' }
       if (await isOfAnother(cursor)) return { ok: false, problem: 'another-ledger' }
-      const event = await eventAt(roomStreamOf(cursor.roomId), cursor.revision)
+      const event = await eventAt(toRoomStreamName(cursor.roomId), cursor.revision)
       const place = event && isNamedBy(cursor, event) ? await placeOf(event) : await findErased(cursor)
       return place ? { ok: true, place } : { ok: false, problem: 'not-in-ledger' }
     },
@@ -133,20 +142,20 @@ export const createCursors = (store: EventStore, marks: string | undefined) => {
      * @returns the place directly before the first event that was recorded then or later; the end where there is none
      * @throws StoreUnavailable
      */
-    since: async (time: string): Promise<Place> => {
+    locateTime: async (time: string): Promise<FeedLocation> => {
       const wanted = Date.parse(time)
       // The place is named by the event before it: further back each time until there is one.
       for (let mark = await markBefore(wanted), step = 1; ; mark -= step, step *= 2) {
         const after = await positionOf(mark)
         let last: RecordedEvent | undefined
-        for await (const event of store.readAll({ after, prefixes: [roomPrefix] })) {
+        for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix] })) {
           if (timeOf(event) >= wanted) break
           last = event
         }
         if (last) return placeOf(last)
-        if (after < 0n) return beginning
+        if (after < 0n) return feedStart
       }
     },
   }
 }
-export type Cursors = ReturnType<typeof createCursors>
+export type CursorResolver = ReturnType<typeof createCursorResolver>

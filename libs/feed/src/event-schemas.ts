@@ -8,7 +8,7 @@ export const eventSchemas: readonly { readonly type: string; readonly version: s
 ).map(([name, { title, $id }]) => ({ type: title, version: name.slice(title.length + 1), id: $id }))
 
 /** The schema of a type's `data`; undefined where there is none of that version. */
-export const eventSchema = (type: string, version: string): JsonSchema | undefined => {
+export const findEventSchema = (type: string, version: string): JsonSchema | undefined => {
   const name = `${type}/${version}`
   return Object.hasOwn(schemas, name) ? (schemas as Readonly<Record<string, JsonSchema>>)[name] : undefined
 }

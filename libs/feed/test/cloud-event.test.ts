@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { toCloudEvent } from '../src/cloud-event.js'
-import { recorded } from './given.js'
+import { buildEvent } from './fixtures.js'
 
 // The values of CloudEvents' extension "Auth Context" (cloudevents/spec, extensions/authcontext.md).
 it.each([
@@ -12,7 +12,7 @@ it.each([
   [{ kind: 'system', id: 'unknown' }, 'unknown', 'unknown'],
   [undefined, 'unknown', 'unknown'],
 ])('given the actor %j, then its type is %s', (actor, authtype, authid) => {
-  const event = recorded('OwnerChanged')
+  const event = buildEvent('OwnerChanged')
   const stored = { ...event, stream: 'room-a', revision: 0, position: 0n, metadata: { ...event.metadata, actor } }
   expect(toCloudEvent(stored as unknown as Parameters<typeof toCloudEvent>[0], 'cursor', 'https://ledger.test')).toMatchObject({
     authtype,

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createConsumers, createFeed, type Consumers, type Feed } from '../src/index.js'
-import { placeAt, recorded, write, type Received } from './given.js'
+import { createConsumerStore, createFeed, type ConsumerStore, type Feed } from '../src/index.js'
+import { locateOrThrow, buildEvent, appendEvents, type ReceivedSseEvent } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 const name = 'reader-of-all'
@@ -32,14 +32,14 @@ const slow = (store: EventStore, pauses: readonly number[]): EventStore => {
 
 interface Instance {
   readonly feed: Feed
-  readonly consumers: Consumers
+  readonly consumers: ConsumerStore
 }
 const open = (store: EventStore): Instance => {
   const feed = createFeed({ store, maxEntries: 4 })
-  return { feed, consumers: createConsumers({ store, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' }) }
+  return { feed, consumers: createConsumerStore({ store, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' }) }
 }
 
-type Page = readonly Received['data'][]
+type Page = readonly ReceivedSseEvent['data'][]
 interface Answer {
   readonly events: Page
   readonly cursor: string
@@ -48,9 +48,9 @@ interface Answer {
 /** What one request for events comes to. */
 const read = async ({ feed, consumers }: Instance, limit: number): Promise<Answer> => {
   const found = (await consumers.find(name))!
-  const from = await placeAt(feed, found.progress.acked)
-  const page = await feed.page({ from, filter: { types }, limit, waitMs: 0, signal: new AbortController().signal })
-  expect(await consumers.delivering(name, page.place)).toMatchObject({ ok: true })
+  const from = await locateOrThrow(feed, found.progress.acked)
+  const page = await feed.readPage({ from, filter: { types }, limit, waitMs: 0, signal: new AbortController().signal })
+  expect(await consumers.markDelivered(name, page.place)).toMatchObject({ ok: true })
   return { events: page.events.map((text) => JSON.parse(text) as Page[number]), cursor: page.place.cursor }
 }
 
@@ -89,9 +89,9 @@ describe('a named consumer', () => {
         }
         const happen = async (one: (typeof what)[number][number], seen: readonly (Answer | undefined)[]): Promise<void> => {
           if (one.do === 'write') {
-            const event = recorded(one.type)
+            const event = buildEvent(one.type)
             if (types.includes(one.type)) wanted.push(event.id)
-            await write(store, 'room-a', event)
+            await appendEvents(store, 'room-a', event)
           } else if (one.do === 'read') {
             const answer = await read(instances[one.instance]!, one.limit)
             take(answer)
@@ -106,7 +106,7 @@ describe('a named consumer', () => {
             if (!page) return
             const cursor = page.events[one.which]?.cursor ?? page.cursor
             const { feed, consumers } = instances[one.instance]!
-            const moved = await consumers.acknowledge(name, await placeAt(feed, cursor))
+            const moved = await consumers.acknowledge(name, await locateOrThrow(feed, cursor))
             verdicts.push(moved.ok ? 'done' : moved.problem)
           }
         }
@@ -118,7 +118,7 @@ describe('a named consumer', () => {
         for (const fresh = open(store); ;) {
           const answer = await read(fresh, 3)
           take(answer)
-          expect(await fresh.consumers.acknowledge(name, await placeAt(fresh.feed, answer.cursor))).toMatchObject({ ok: true })
+          expect(await fresh.consumers.acknowledge(name, await locateOrThrow(fresh.feed, answer.cursor))).toMatchObject({ ok: true })
           if (answer.events.length === 0) break
         }
         expect(wanted.filter((id) => !received.has(id))).toEqual([])
@@ -128,8 +128,8 @@ describe('a named consumer', () => {
         let [acked, delivered] = [-1n, -1n]
         for await (const { data } of store.readStream(`feedConsumer-${name}`)) {
           const to = {
-            acked: await placeAt(instances[0]!.feed, String(data['acked'])),
-            delivered: await placeAt(instances[0]!.feed, String(data['delivered'])),
+            acked: await locateOrThrow(instances[0]!.feed, String(data['acked'])),
+            delivered: await locateOrThrow(instances[0]!.feed, String(data['delivered'])),
           }
           expect(to.acked.position >= acked && to.delivered.position >= delivered && to.acked.position <= to.delivered.position).toBe(true)
           ;[acked, delivered] = [to.acked.position, to.delivered.position]

@@ -1,19 +1,19 @@
 import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { bareEvent, beginningStream, type EventStore, type RecordedEvent } from '#store'
+import { createNonRoomEvent, ledgerStream, type EventStore, type RecordedEvent } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createFeed, decodeCursor } from '../src/index.js'
-import { placeAt, recorded, write } from './given.js'
+import { createFeed, decodeFeedCursor } from '../src/index.js'
+import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 
 const minute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
 /** @param rooms the room of each event, and the minute in which it is recorded */
 const ledgerOf = async (...rooms: readonly (readonly [roomId: string, time: number])[]) => {
   const store = createMemoryStore()
-  await write(store, beginningStream, bareEvent('LedgerBegun', {}, minute(0)))
+  await appendEvents(store, ledgerStream, createNonRoomEvent('LedgerBegun', {}, minute(0)))
   for (const [room, time] of rooms) {
-    const event = recorded()
-    await write(store, `room-${room}`, { ...event, metadata: { ...event.metadata, recordedAt: minute(time) } })
+    const event = buildEvent()
+    await appendEvents(store, `room-${room}`, { ...event, metadata: { ...event.metadata, recordedAt: minute(time) } })
   }
   return { store, feed: createFeed({ store }) }
 }
@@ -22,7 +22,7 @@ const copyOf = async (store: EventStore, change: (event: RecordedEvent) => Recor
   const copy = createMemoryStore()
   for await (const event of store.readAll()) {
     const { stream, id, type, data, metadata } = change(event) ?? {}
-    if (stream !== undefined) await write(copy, stream, { id: id!, type: type!, data: data!, metadata: metadata! })
+    if (stream !== undefined) await appendEvents(copy, stream, { id: id!, type: type!, data: data!, metadata: metadata! })
   }
   return { store: copy, feed: createFeed({ store: copy }) }
 }
@@ -35,23 +35,23 @@ const earlierCursor = (first: RecordedEvent, { id, revision, stream }: RecordedE
 describe('a cursor', () => {
   it('given any other text, then it is not a cursor', async () => {
     const { feed } = await ledgerOf(['a', 1])
-    const { cursor } = await placeAt(feed, 'now')
-    expect(decodeCursor(cursor)).toMatchObject({ roomId: 'a', revision: 0 })
-    fc.assert(fc.property(fc.string(), (text) => void expect(decodeCursor(text)).toBeUndefined()))
+    const { cursor } = await locateOrThrow(feed, 'now')
+    expect(decodeFeedCursor(cursor)).toMatchObject({ roomId: 'a', revision: 0 })
+    fc.assert(fc.property(fc.string(), (text) => void expect(decodeFeedCursor(text)).toBeUndefined()))
     for (const altered of [`${cursor}=`, cursor.slice(0, -1), ` ${cursor}`, cursor.toLowerCase()])
-      expect(decodeCursor(altered)).toBeUndefined()
+      expect(decodeFeedCursor(altered)).toBeUndefined()
   })
 
   it('given an event, then its cursor leads behind it, also on another store that holds the same events', async () => {
-    const events = [recorded(), recorded(), recorded()]
+    const events = [buildEvent(), buildEvent(), buildEvent()]
     const stores = [createMemoryStore(), createMemoryStore()] as const
     // Positions differ where something else stands between.
-    await write(stores[1], 'callbackQuarantine-x', recorded('CallbackQuarantined'))
-    for (const store of stores) for (const [n, event] of events.entries()) await write(store, `room-${n % 2}`, event)
+    await appendEvents(stores[1], 'callbackQuarantine-x', buildEvent('CallbackQuarantined'))
+    for (const store of stores) for (const [n, event] of events.entries()) await appendEvents(store, `room-${n % 2}`, event)
     const [a, b] = stores.map((store) => createFeed({ store })) as [ReturnType<typeof createFeed>, ReturnType<typeof createFeed>]
     const signal = new AbortController().signal
-    const page = await a.page({ from: await placeAt(a, 'start'), filter: {}, limit: 2, waitMs: 0, signal })
-    const rest = await b.page({ from: await placeAt(b, page.place.cursor), filter: {}, limit: 2, waitMs: 0, signal })
+    const page = await a.readPage({ from: await locateOrThrow(a, 'start'), filter: {}, limit: 2, waitMs: 0, signal })
+    const rest = await b.readPage({ from: await locateOrThrow(b, page.place.cursor), filter: {}, limit: 2, waitMs: 0, signal })
     expect(rest.events.map((text) => (JSON.parse(text) as { id: string }).id)).toEqual([events[2]!.id])
     expect(rest.place.cursor).toBe((await a.locate('now').then((found) => found.ok && found.place.cursor)) as string)
   })
@@ -71,17 +71,17 @@ describe('a cursor', () => {
         readAll: async function* (options) {
           // What is read was there when the reading began.
           const events = await Array.fromAsync(store.readAll(options))
-          if (read++ === moment) await write(store, 'room-a', recorded())
+          if (read++ === moment) await appendEvents(store, 'room-a', buildEvent())
           yield* events
         },
       }
       const feed = createFeed({ store: meanwhile })
-      const from = await placeAt(feed, 'start')
-      let page = await feed.page({ from, filter: {}, limit: 10, waitMs: 0, signal })
+      const from = await locateOrThrow(feed, 'start')
+      let page = await feed.readPage({ from, filter: {}, limit: 10, waitMs: 0, signal })
       for (let tries = 0; page.events.length === 0 && tries < 10; tries += 1)
-        page = await feed.page({ from, filter: {}, limit: 10, waitMs: 0, signal })
+        page = await feed.readPage({ from, filter: {}, limit: 10, waitMs: 0, signal })
       expect(await feed.locate(page.place.cursor)).toEqual({ ok: true, place: expect.objectContaining({ cursor: page.place.cursor }) })
-      expect(decodeCursor(page.place.cursor)).toMatchObject({ roomId: 'a', revision: 0 })
+      expect(decodeFeedCursor(page.place.cursor)).toMatchObject({ roomId: 'a', revision: 0 })
       feed.stop()
     }
   })
@@ -93,14 +93,14 @@ describe('a cursor', () => {
     expect(await problemOf('yesterday')).toMatchObject({ problem: 'unreadable' })
     expect(await problemOf('')).toMatchObject({ problem: 'unreadable' })
     const events = await eventsOf(store)
-    const cursors = [(await placeAt(feed, 'now')).cursor, earlierCursor(events[0]!, events[1]!)]
+    const cursors = [(await locateOrThrow(feed, 'now')).cursor, earlierCursor(events[0]!, events[1]!)]
     for (const cursor of cursors) {
       expect(await problemOf(cursor, other.feed)).toMatchObject({ problem: 'another-ledger' })
       // A backup was restored, and perhaps the ledger has gone on since.
       const restored = await copyOf(store, (event) => (event.stream === 'room-b' ? undefined : event))
       expect(await problemOf(cursor, restored.feed)).toMatchObject({ problem: 'not-in-ledger' })
-      const event = recorded()
-      await write(restored.store, 'room-b', { ...event, metadata: { ...event.metadata, recordedAt: minute(3) } })
+      const event = buildEvent()
+      await appendEvents(restored.store, 'room-b', { ...event, metadata: { ...event.metadata, recordedAt: minute(3) } })
       expect(await problemOf(cursor, restored.feed)).toMatchObject({ problem: 'not-in-ledger' })
     }
   })
@@ -124,14 +124,14 @@ describe('a cursor from before an erasure', () => {
           const stream = event.stream.replace('room-old', 'emptied-1').replace('ann', 'erased:1')
           return { ...event, id: randomUUID(), stream, data: {}, metadata: { ...metadata, erasure: { id: randomUUID(), commitment } } }
         })
-        await write(erased.store, 'erasures', recorded('ErasureRequested'))
+        await appendEvents(erased.store, 'erasures', buildEvent('ErasureRequested'))
         for (const [index, event] of events.entries()) {
           const isAlone = events.every((other) => other === event || timeOf(other) !== timeOf(event))
-          const { position, cursor } = await placeAt(erased.feed, cursors[index]!)
+          const { position, cursor } = await locateOrThrow(erased.feed, cursors[index]!)
           // Of those of one moment, the first that fits may be another.
           expect(position === event.position || (!isAlone && position < event.position)).toBe(true)
-          expect(await placeAt(erased.feed, cursor)).toEqual({ position, cursor })
-          expect((await placeAt(erased.feed, earlierCursor(events[0]!, event))).position).toBeLessThanOrEqual(event.position)
+          expect(await locateOrThrow(erased.feed, cursor)).toEqual({ position, cursor })
+          expect((await locateOrThrow(erased.feed, earlierCursor(events[0]!, event))).position).toBeLessThanOrEqual(event.position)
         }
       }),
     )
@@ -141,4 +141,4 @@ describe('a cursor from before an erasure', () => {
 const timeOf = ({ metadata }: RecordedEvent) => metadata['recordedAt']
 /** Up to an event of the feed. */
 const pageOf = async (feed: ReturnType<typeof createFeed>, index: number) =>
-  feed.page({ from: await placeAt(feed, 'start'), filter: {}, limit: index + 1, waitMs: 0, signal: new AbortController().signal })
+  feed.readPage({ from: await locateOrThrow(feed, 'start'), filter: {}, limit: index + 1, waitMs: 0, signal: new AbortController().signal })

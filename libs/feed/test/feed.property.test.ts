@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { beginning, createFeed, type FeedFilter } from '../src/index.js'
-import { parseStream, placeAt, readPages, recorded, write } from './given.js'
+import { feedStart, createFeed, type FeedFilter } from '../src/index.js'
+import { parseStream, locateOrThrow, readPages, buildEvent, appendEvents } from './fixtures.js'
 
 const types = ['OwnerChanged', 'RoomUpdated', 'RequestAccepted']
 const filters = fc.record(
@@ -47,7 +47,7 @@ describe('the feed', () => {
           for (const pieces of [...cuts, Infinity]) {
             const gone = new AbortController()
             let count = 0
-            const from = await placeAt(feed, last)
+            const from = await locateOrThrow(feed, last)
             for await (const bytes of feed.follow({ from, filter, signal: AbortSignal.any([gone.signal, over.signal]) })) {
               await rounds(dawdles)
               for (const { data } of parseStream(bytes.toString())) got.push(data.id)
@@ -60,10 +60,10 @@ describe('the feed', () => {
         const reading = who.map(read)
         for (const action of what) {
           if (action === 'rest') await rounds(10)
-          else if (action === 'elsewhere') await write(store, 'callbackQuarantine-x', recorded('CallbackQuarantined'))
+          else if (action === 'elsewhere') await appendEvents(store, 'callbackQuarantine-x', buildEvent('CallbackQuarantined'))
           else {
-            const event = recorded(action.type)
-            await write(store, `room-${action.room}`, event)
+            const event = buildEvent(action.type)
+            await appendEvents(store, `room-${action.room}`, event)
             written.push({ id: event.id, ...action })
           }
         }
@@ -76,7 +76,7 @@ describe('the feed', () => {
         for (const [index, got] of all.entries()) expect(got).toEqual(wantedBy(who[index]!.filter))
         for (const { filter } of who)
           for (const limit of [1, 3, 500])
-            expect((await readPages(feed, beginning, filter, limit)).map(({ id }) => id)).toEqual(wantedBy(filter))
+            expect((await readPages(feed, feedStart, filter, limit)).map(({ id }) => id)).toEqual(wantedBy(filter))
         feed.stop()
       }),
       { numRuns: 60 },

@@ -2,13 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
-import { parseStream, placeAt, recorded, take, write } from './given.js'
+import { parseStream, locateOrThrow, buildEvent, takeStreamedEvents, appendEvents } from './fixtures.js'
 
 const given = async (...types: readonly string[]) => {
   const store = createMemoryStore()
   const feed = createFeed({ store })
   onTestFinished(() => feed.stop())
-  await write(store, 'room-a', ...types.map((type) => recorded(type)))
+  await appendEvents(store, 'room-a', ...types.map((type) => buildEvent(type)))
   return { store, feed }
 }
 const whole = { filter: {}, limit: 10 }
@@ -17,16 +17,16 @@ const never = new AbortController().signal
 describe('live readers', () => {
   it('given a page that waits at the end, when an event is written, then it has that event', async () => {
     const { store, feed } = await given('RoomCreated')
-    const waiting = feed.page({ ...whole, from: await placeAt(feed, 'now'), waitMs: 10_000, signal: never })
+    const waiting = feed.readPage({ ...whole, from: await locateOrThrow(feed, 'now'), waitMs: 10_000, signal: never })
     await delay(20)
-    await write(store, 'room-a', recorded('OwnerChanged'))
+    await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))
     expect((await waiting).events.map((text) => JSON.parse(text))).toMatchObject([{ type: 'room-ledger.OwnerChanged' }])
   })
 
   it('given a page and a stream that wait, when the feed stops, then both end', async () => {
     const { feed } = await given('RoomCreated')
-    const from = await placeAt(feed, 'now')
-    const page = feed.page({ ...whole, from, waitMs: 60_000, signal: never })
+    const from = await locateOrThrow(feed, 'now')
+    const page = feed.readPage({ ...whole, from, waitMs: 60_000, signal: never })
     const stream = Array.fromAsync(feed.follow({ from, filter: {}, signal: never }))
     await delay(20)
     feed.stop()
@@ -36,11 +36,11 @@ describe('live readers', () => {
 
   it('given two streams from one place with one filter, then both send the same bytes, held once', async () => {
     const { store, feed } = await given('RoomCreated')
-    const from = await placeAt(feed, 'now')
-    const waiting = feed.page({ ...whole, from, waitMs: 10_000, signal: never })
+    const from = await locateOrThrow(feed, 'now')
+    const waiting = feed.readPage({ ...whole, from, waitMs: 10_000, signal: never })
     // Memory begins where the log ends when the first reader comes.
     await delay(20)
-    await write(store, 'room-a', recorded('OwnerChanged'))
+    await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))
     await waiting
     const pieces = async () => {
       const stream = feed.follow({ from, filter: {}, signal: never })[Symbol.asyncIterator]()
@@ -54,10 +54,10 @@ describe('live readers', () => {
 
   it('given a fact that answers an operation, then its CloudEvent says so and how certain that is; others say nothing of it', async () => {
     const { store, feed } = await given('RoomCreated')
-    const event = recorded()
+    const event = buildEvent()
     const more = { operationId: 'o1', attribution: 'ambiguous', $correlationId: 'o1', $causationId: 'r1' }
-    await write(store, 'room-a', { ...event, metadata: { ...event.metadata, ...more } })
-    const [plain, caused] = await take(feed, await placeAt(feed, 'start'), {}, 2)
+    await appendEvents(store, 'room-a', { ...event, metadata: { ...event.metadata, ...more } })
+    const [plain, caused] = await takeStreamedEvents(feed, await locateOrThrow(feed, 'start'), {}, 2)
     expect(caused!.data).toMatchObject({ operationid: 'o1', attribution: 'ambiguous', correlationid: 'o1', causationid: 'r1' })
     expect(Object.keys(plain!.data).filter((name) => /operation|attribution|correlation|causation/.test(name))).toEqual([])
   })

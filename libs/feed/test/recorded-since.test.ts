@@ -3,11 +3,11 @@ import { expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
-import { readPages, recorded } from './given.js'
+import { readPages, buildEvent } from './fixtures.js'
 
 const minutes = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
 const write = async (store: EventStore, stream: string, recordedAt: string) => {
-  const event = recorded()
+  const event = buildEvent()
   await store.append(stream, [{ ...event, metadata: { ...event.metadata, recordedAt } }], 'any')
 }
 
@@ -24,8 +24,8 @@ it('given any log and any time, then reading on gives all events that were recor
         await write(store, one.stream, minutes(now))
         if (one.stream.startsWith('room-') && now >= asked) expected.push(minutes(now))
       }
-      const feed = createFeed({ store, ...(marked && { marks: 'marks' }) })
-      const found = await readPages(feed, await feed.since(minutes(asked)), {}, 7)
+      const feed = createFeed({ store, ...(marked && { timeIndexStream: 'marks' }) })
+      const found = await readPages(feed, await feed.locateTime(minutes(asked)), {}, 7)
       expect(found.map(({ recordedtime }) => recordedtime)).toEqual(expected)
     }),
   )
@@ -44,9 +44,9 @@ it('given a mark a minute, then a search reads some minutes of the log, not all 
       }
     },
   }
-  const feed = createFeed({ store: counting, marks: 'marks' })
-  expect(await readPages(feed, await feed.since(minutes(250)), {}, 500)).toHaveLength(250)
+  const feed = createFeed({ store: counting, timeIndexStream: 'marks' })
+  expect(await readPages(feed, await feed.locateTime(minutes(250)), {}, 500)).toHaveLength(250)
   given = 0
-  await feed.since(minutes(400))
+  await feed.locateTime(minutes(400))
   expect(given).toBeLessThan(10)
 })

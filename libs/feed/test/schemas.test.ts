@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { Ajv } from 'ajv'
 import { describe, expect, it } from 'vitest'
-import { eventTypes } from '#room'
-import { generatedFiles } from '../generate/files.js'
-import { eventSchema, eventSchemas } from '../src/index.js'
+import { roomEventTypes } from '#room'
+import { generateSchemaFiles } from '../generate/files.js'
+import { findEventSchema, eventSchemas } from '../src/index.js'
 
 /** Of a diagnostic of AsyncAPI's parser; what is above only informs. */
 const warning = 1
@@ -17,13 +17,14 @@ interface Parsed {
 
 describe('what is published of the types of events', () => {
   it('given the definitions in the code, then the files made of them say the same (else: npm run schemas)', async () => {
-    for (const [path, text] of Object.entries(await generatedFiles())) expect([path, await readFile(path, 'utf8')]).toEqual([path, text])
+    for (const [path, text] of Object.entries(await generateSchemaFiles()))
+      expect([path, await readFile(path, 'utf8')]).toEqual([path, text])
   })
 
   it('given each type of event, then it has a schema that stands for itself and takes nothing beside what it names', () => {
-    expect(eventSchemas.map(({ type }) => type).toSorted()).toEqual(eventTypes.toSorted())
+    expect(eventSchemas.map(({ type }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
     for (const { type, version, id } of eventSchemas) {
-      const schema = eventSchema(type, version)!
+      const schema = findEventSchema(type, version)!
       expect(schema).toMatchObject({ $id: id, title: type, additionalProperties: false, description: expect.stringMatching(/\S/) })
       expect(new Ajv({ strict: true, allowUnionTypes: true }).compile(schema)({ stranger: 1 })).toBe(false)
     }
@@ -37,7 +38,7 @@ describe('what is published of the types of events', () => {
       ['constructor', '1'],
       ['', ''],
     ] as const)
-      expect(eventSchema(type, version)).toBeUndefined()
+      expect(findEventSchema(type, version)).toBeUndefined()
   })
 
   it('given the description of the feed, when the parser of AsyncAPI reads it, then it has nothing to object to', async () => {
@@ -47,6 +48,6 @@ describe('what is published of the types of events', () => {
     expect(diagnostics.filter(({ severity }) => severity <= warning)).toEqual([])
     expect(version).toBe('3.0.0')
     expect(Object.keys(messages)).toEqual(['/v1/events', '/v1/events/stream', '/v1/consumers/{name}/events', 'null'])
-    expect(messages['/v1/events/stream']!.toSorted()).toEqual(eventTypes.map((type) => `room-ledger.${type}`).toSorted())
+    expect(messages['/v1/events/stream']!.toSorted()).toEqual(roomEventTypes.map((type) => `room-ledger.${type}`).toSorted())
   })
 })

@@ -18,7 +18,7 @@ const contentOf = (text: string): string => {
 }
 
 /** The text that a cell was written for, by the content of the cell. */
-export const textOfCell = (content: string): string => {
+export const decodeCsvCell = (content: string): string => {
   if (/^="[^]*"$/.test(content)) return content.slice(2, -1)
   return content.startsWith("'") && contentOf(content.slice(1)) === content ? content.slice(1) : content
 }
@@ -30,7 +30,7 @@ const quote = (cell: string): string => (/[",\r\n]|^\s|\s$/.test(cell) ? `"${cel
  * A line of CSV with its end, for programs and spreadsheets: docs/reference/export-format.md says how a program reads it.
  * @param cells texts are protected; numbers and truth values stay what they are, objects are written as JSON, and nothing as nothing
  */
-export const csvRow = (cells: readonly unknown[]): string => `${cells.map((cell) => quote(textOf(cell))).join(',')}\r\n`
+export const formatCsvRow = (cells: readonly unknown[]): string => `${cells.map((cell) => quote(textOf(cell))).join(',')}\r\n`
 
 const textOf = (cell: unknown): string => {
   if (cell === null || cell === undefined) return ''

@@ -1,6 +1,6 @@
 /** JSON beyond `JSON.parse`, and CSV for programs and spreadsheets. Runs in a browser too. */
-export { csvRow, textOfCell } from './csv.js'
-export { JsonText } from './json-text.js'
-export { membersOf } from './members-of.js'
+export { formatCsvRow, decodeCsvCell } from './csv.js'
+export { SerializedJson } from './serialized-json.js'
+export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'
-export { tryParse } from './try-parse.js'
+export { tryParseJson } from './try-parse-json.js'

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { csvRow, textOfCell } from '#formats'
+import { formatCsvRow, decodeCsvCell } from '#formats'
 
 /** RFC 4180, read character by character. */
 const parseCsv = (text: string): string[][] => {
@@ -29,7 +29,7 @@ const parseCsv = (text: string): string[][] => {
 }
 
 const cellOf = (value: unknown): string => {
-  const [[cell, end] = [], ...more] = parseCsv(csvRow([value, 'end']))
+  const [[cell, end] = [], ...more] = parseCsv(formatCsvRow([value, 'end']))
   expect([end, more]).toEqual(['end', []])
   return cell!
 }
@@ -42,7 +42,7 @@ describe('a cell', () => {
     fc.assert(
       fc.property(text, (value) => {
         const cell = cellOf(value)
-        expect(textOfCell(cell)).toBe(value)
+        expect(decodeCsvCell(cell)).toBe(value)
         // The only formula is one that gives a text.
         expect(cell.replace(/^="[^"=@|]*"$/, '').replace(/^[\s"\p{Cf}]+/u, '')).not.toMatch(/^[=+\-@]/)
       }),

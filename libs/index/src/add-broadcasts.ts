@@ -1,9 +1,9 @@
 import type { BroadcastColumns } from './broadcast-columns.js'
 
-export type SumBy = 'owner' | 'room' | 'day'
+export type TotalsGrouping = 'owner' | 'room' | 'day'
 
 /** The sums of one key, side by side in memory. `last`: the broadcast counted last, from 1. */
-export const at = {
+export const totalsOffsets = {
   ms: 0,
   broadcasts: 1,
   viewers: 2,
@@ -16,12 +16,12 @@ export const at = {
   last: 9,
   isNamed: 10,
 } as const
-export const width = 11
+export const totalsRowWidth = 11
 const totals = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
 
 /** The grouping and the filters of a sum. Texts are given by their numbers. */
-export interface Question {
-  readonly by: SumBy
+export interface TotalsQuery {
+  readonly by: TotalsGrouping
   readonly owner: number | undefined
   readonly roomId: number | undefined
   readonly now: number
@@ -36,7 +36,7 @@ export interface Question {
  *
  * @returns the others
  */
-const addWhole = (columns: BroadcastColumns['columns'], question: Question, sums: Float64Array, first: number, behind: number) => {
+const addWhole = (columns: BroadcastColumns['columns'], question: TotalsQuery, sums: Float64Array, first: number, behind: number) => {
   const { by, owner, roomId, starts, ends } = question
   const { life, room, leader, isShared, from, to, latest, isUncertain, hasTotals } = columns
   const { viewers, giftsSent, giftCoins, giftSenders, likes } = columns
@@ -57,29 +57,29 @@ const addWhole = (columns: BroadcastColumns['columns'], question: Question, sums
       others.push(broadcast)
       continue
     }
-    const sum = width * (by === 'day' ? place : by === 'room' ? room[broadcast]! : leader[broadcast]!)
-    sums[sum + at.isNamed] = 1
-    sums[sum + at.ms]! += to[broadcast]! - from[broadcast]!
-    sums[sum + at.broadcasts]! += 1
-    sums[sum + at.uncertain]! += isUncertain[broadcast]!
-    sums[sum + at.withoutStatistics]! += 1 - hasTotals[broadcast]!
-    sums[sum + at.viewers]! += viewers[broadcast]! || 0
-    sums[sum + at.giftsSent]! += giftsSent[broadcast]! || 0
-    sums[sum + at.giftCoins]! += giftCoins[broadcast]! || 0
-    sums[sum + at.giftSenders]! += giftSenders[broadcast]! || 0
-    sums[sum + at.likes]! += likes[broadcast]! || 0
+    const sum = totalsRowWidth * (by === 'day' ? place : by === 'room' ? room[broadcast]! : leader[broadcast]!)
+    sums[sum + totalsOffsets.isNamed] = 1
+    sums[sum + totalsOffsets.ms]! += to[broadcast]! - from[broadcast]!
+    sums[sum + totalsOffsets.broadcasts]! += 1
+    sums[sum + totalsOffsets.uncertain]! += isUncertain[broadcast]!
+    sums[sum + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
+    sums[sum + totalsOffsets.viewers]! += viewers[broadcast]! || 0
+    sums[sum + totalsOffsets.giftsSent]! += giftsSent[broadcast]! || 0
+    sums[sum + totalsOffsets.giftCoins]! += giftCoins[broadcast]! || 0
+    sums[sum + totalsOffsets.giftSenders]! += giftSenders[broadcast]! || 0
+    sums[sum + totalsOffsets.likes]! += likes[broadcast]! || 0
   }
   return others
 }
 
 /** Adds up one broadcast, whatever its times and owners are. */
-const addParts = ({ columns, ownersOf }: BroadcastColumns, question: Question, sums: Float64Array, broadcast: number): void => {
+const addParts = ({ columns, ownersOf }: BroadcastColumns, question: TotalsQuery, sums: Float64Array, broadcast: number): void => {
   const { by, owner, now, starts, ends } = question
   const { room, leader, isShared, from, to, latest, isUncertain, hasTotals } = columns
   const [begin, end] = [starts[0]!, ends.at(-1)!]
   const sumOf = (place: number, account: number): number => {
-    const sum = width * (by === 'day' ? place : by === 'room' ? room[broadcast]! : account)
-    sums[sum + at.isNamed] = 1
+    const sum = totalsRowWidth * (by === 'day' ? place : by === 'room' ? room[broadcast]! : account)
+    sums[sum + totalsOffsets.isNamed] = 1
     return sum
   }
   const all = { account: leader[broadcast]!, from: from[broadcast]!, to: to[broadcast]! }
@@ -89,26 +89,26 @@ const addParts = ({ columns, ownersOf }: BroadcastColumns, question: Question, s
     if (since >= end || (until <= begin && since < begin) || (owner !== undefined && account !== owner)) continue
     for (let each = placeOf(since, starts); each < starts.length && starts[each]! < Math.max(until, since + 1); each += 1) {
       const sum = sumOf(each, account)
-      sums[sum + at.ms]! += Math.min(until, ends[each]!) - Math.max(since, starts[each]!)
+      sums[sum + totalsOffsets.ms]! += Math.min(until, ends[each]!) - Math.max(since, starts[each]!)
       // An owner may have had it twice.
-      if (sums[sum + at.last] === broadcast + 1) continue
-      sums[sum + at.last] = broadcast + 1
-      sums[sum + at.broadcasts]! += 1
-      sums[sum + at.uncertain]! += isUncertain[broadcast]!
+      if (sums[sum + totalsOffsets.last] === broadcast + 1) continue
+      sums[sum + totalsOffsets.last] = broadcast + 1
+      sums[sum + totalsOffsets.broadcasts]! += 1
+      sums[sum + totalsOffsets.uncertain]! += isUncertain[broadcast]!
     }
   }
 
   const last = latest[broadcast]!
   if (!(last < end) || (owner !== undefined && all.account !== owner)) return
   const sum = sumOf(placeOf(last, starts), all.account)
-  sums[sum + at.withoutStatistics]! += 1 - hasTotals[broadcast]!
-  for (const name of totals) sums[sum + at[name]]! += columns[name][broadcast]! || 0
+  sums[sum + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
+  for (const name of totals) sums[sum + totalsOffsets[name]]! += columns[name][broadcast]! || 0
 }
 
 /** Adds up the broadcasts from the first to the one before `behind`, each in the sums that its time and its totals belong to. */
 export const addBroadcasts = (
   broadcasts: BroadcastColumns,
-  question: Question,
+  question: TotalsQuery,
   sums: Float64Array,
   first: number,
   behind: number,

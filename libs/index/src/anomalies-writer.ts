@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { anomaliesAdded, anomaliesOf, usualLateMs, type Anomaly } from '#room'
+import { findNewAnomalies, findRoomAnomalies, defaultLateCallbackMs, type Anomaly } from '#room'
 import type { TableWriter } from './room-change.js'
 
-const options = { lateMs: usualLateMs }
+const options = { lateMs: defaultLateCallbackMs }
 
 /** Writes what an auditor should look at. */
 export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
@@ -17,12 +17,16 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
     put.run(roomId, eventId, kind, knownAt, occurredAt, Number(reviews !== undefined), view)
   }
   return ({ roomId, state, previous }) => {
-    const added = previous && anomaliesAdded(roomId, previous, state, options)
+    const added = previous && findNewAnomalies(roomId, previous, state, options)
     if (added) return added.forEach((anomaly) => write(anomaly))
     // Of a long room, only what is held can have changed.
-    const rows = !previous ? [] : state.past ? anomaliesOf(roomId, previous, options).map(toRow) : (find.all(roomId) as unknown as Row[])
+    const rows = !previous
+      ? []
+      : state.snapshot
+        ? findRoomAnomalies(roomId, previous, options).map(toRow)
+        : (find.all(roomId) as unknown as Row[])
     const written = new Map(rows.map((row) => [keyOf(row), row]))
-    for (const anomaly of anomaliesOf(roomId, state, options)) {
+    for (const anomaly of findRoomAnomalies(roomId, state, options)) {
       const row = toRow(anomaly)
       if (written.get(keyOf(row))?.view !== row.view) write(anomaly, row.view)
       written.delete(keyOf(row))

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Anomaly, AnomalyKind } from '#room'
-import { readPage, when, type Condition, type Page, type PageRequest } from './paging.js'
+import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest } from './paging.js'
 
 export interface AnomalyFilter {
   /** One of these. */
@@ -17,19 +17,19 @@ export interface AnomaliesPage extends Page<Anomaly> {
   readonly total: { readonly [Kind in AnomalyKind]?: number }
 }
 
-export const anomalyConditions = ({ kinds, roomId, reviewed, since }: AnomalyFilter): readonly Condition[] => [
+export const anomalyConditions = ({ kinds, roomId, reviewed, since }: AnomalyFilter): readonly SqlCondition[] => [
   ...(kinds ? [[`kind IN (${kinds.map(() => '?').join()})`, ...kinds] as const] : []),
-  ...when(roomId, 'room_id = ?'),
+  ...optionalCondition(roomId, 'room_id = ?'),
   // Written out, not bound: only so does SQLite see that the index of reviewed ones will do.
   ...(reviewed === undefined ? [] : [[`is_reviewed = ${Number(reviewed)}`] as const]),
-  ...when(since, 'known_at >= ?'),
+  ...optionalCondition(since, 'known_at >= ?'),
 ]
 
 /** The newest first. */
 export const anomalyOrder = { order: ['known_at', 'occurred_at', 'room_id', 'event_id', 'kind'], descending: true } as const
 
 /** There may be a million: unless a room or a time is given, they were counted as they were written. */
-export const totalsSql = (filter: AnomalyFilter): string => {
+export const anomalyTotalsSql = (filter: AnomalyFilter): string => {
   const isCounted = filter.roomId === undefined && filter.since === undefined
   const where = anomalyConditions(filter).map(([sql]) => `AND ${sql}`)
   return `SELECT kind, ${isCounted ? 'sum(count)' : 'count(*)'} AS total FROM ${isCounted ? 'anomaly_counts' : 'anomalies'}
@@ -42,7 +42,7 @@ export const createAnomalyReader = (db: DatabaseSync) => ({
     const where = anomalyConditions(filter)
     const page = readPage<Anomaly>(db, filter, { table: 'anomalies', where, ...anomalyOrder })
     if ('refused' in page) return page
-    const totals = db.prepare(totalsSql(filter)).all(...where.flatMap(([, ...values]) => values))
+    const totals = db.prepare(anomalyTotalsSql(filter)).all(...where.flatMap(([, ...values]) => values))
     return { ...page, total: Object.fromEntries(totals.map(({ kind, total }) => [kind, total])) }
   },
 })

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { CertainTime } from '#room'
+import type { KnownOwnerPeriod } from '#room'
 
 /** How long an account, named by its number, had a broadcast. `to` is NaN while it has it. */
 interface Owned {
@@ -79,7 +79,7 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     columns.isShared[broadcast] = Number(shared !== null)
     if (shared === null) owners.delete(broadcast)
     else {
-      const times = JSON.parse(String(shared)) as readonly CertainTime[]
+      const times = JSON.parse(String(shared)) as readonly KnownOwnerPeriod[]
       owners.set(
         broadcast,
         times.map(({ account, from, to }) => ({ account: numberOf(account), from, to: to ?? NaN })),
@@ -103,7 +103,7 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     /** Where one owner had the whole of it, that is the leader. */
     ownersOf: (broadcast: number): readonly Owned[] | undefined => owners.get(broadcast),
     /** Reads the next changes. @returns whether there may be more */
-    loadSome: (): boolean => {
+    loadNextBatch: (): boolean => {
       const rows = changes.all(lastChange, loadedAtOnce) as unknown as readonly (readonly unknown[])[]
       for (const row of rows) put(row)
       return rows.length === loadedAtOnce

@@ -1,5 +1,13 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { broadcastsOf, certainEndOf, certainTimesOf, longestOwnerOf, tellsOfBroadcasts, type RoomState, type StoredBroadcast } from '#room'
+import {
+  buildBroadcasts,
+  getEarliestBroadcastEnd,
+  getKnownOwnerPeriods,
+  findLongestOwner,
+  affectsBroadcasts,
+  type RoomState,
+  type StoredBroadcast,
+} from '#room'
 import type { RoomChange } from './room-change.js'
 
 /**
@@ -23,8 +31,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
     if (putView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) return
     const from = Date.parse(startedAt ?? startedWithin!.by)
-    const to = certainEndOf(broadcast)
-    const times = certainTimesOf(broadcast)
+    const to = getEarliestBroadcastEnd(broadcast)
+    const times = getKnownOwnerPeriods(broadcast)
     const isOneOwners = times.length === 1 && times[0]!.from === from && times[0]!.to === to
     // In the order of the columns: to bind them by name takes four times as long.
     const figures = {
@@ -37,7 +45,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       latest: timeOf(endedAt ?? endedWithin?.by),
       seconds,
       cause,
-      leader: longestOwnerOf(times),
+      leader: findLongestOwner(times),
       viewers: statistics?.totalViewers ?? null,
       giftsSent: statistics?.totalGiftsSent ?? null,
       giftCoins: statistics?.totalGiftCoins ?? null,
@@ -60,7 +68,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     remove,
     write: ({ roomId, state, previous }: Omit<RoomChange, 'recordedAt'>): void => {
       if (previous && !mayChangeBroadcasts(previous, state)) return
-      const rows = broadcastsOf(roomId, state)
+      const rows = buildBroadcasts(roomId, state)
       for (const row of rows) write(row)
       const lives = rows.at(-1)?.life ?? 0
       if (lives < (previous?.life?.life ?? 0)) remove(roomId, lives)
@@ -72,14 +80,14 @@ const timeOf = (time: string | null | undefined): number | null => (time ? Date.
 
 /** Not where facts of another kind came in their order, into a life that has a row: they are on none. */
 const mayChangeBroadcasts = (
-  { sorted: before, life: lifeBefore, operations }: RoomState,
-  { sorted, life, operations: now }: RoomState,
+  { facts: before, life: lifeBefore, operations }: RoomState,
+  { facts: sorted, life, operations: now }: RoomState,
 ): boolean => {
   const added = sorted.slice(before.length)
   return (
     life?.life !== lifeBefore?.life ||
     sorted[before.length - 1] !== before.at(-1) ||
-    added.some((fact, index) => tellsOfBroadcasts(fact) || fact.revision < (added[index - 1]?.revision ?? 0)) ||
+    added.some((fact, index) => affectsBroadcasts(fact) || fact.revision < (added[index - 1]?.revision ?? 0)) ||
     (life?.status === 'destroyed' && operations !== now)
   )
 }

@@ -1,10 +1,10 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { withSecondsAtLeast, type Broadcast, type StoredBroadcast } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
-import type { SumBy } from './add-broadcasts.js'
-import { createSums, type GrowingSums, type Stretch, type SumFilter } from './broadcast-sums.js'
-import { createFirstOfMany } from './first-of-many.js'
-import { cursorAfter, fromView, keyIn, type Listed, type PageRequest } from './paging.js'
+import type { TotalsGrouping } from './add-broadcasts.js'
+import { createTotalsCalculator, type TotalsAccumulator, type TimeBucket, type TotalsFilter } from './broadcast-totals.js'
+import { createTopK } from './top-k.js'
+import { encodePageCursor, parseViewColumn, decodePageCursor, type PageResult, type PageRequest } from './paging.js'
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
@@ -33,17 +33,17 @@ const orders = { startedAt: 'from', seconds: 'seconds', viewers: 'viewers', coin
 /** Lists and sums what the lives of rooms came to. */
 export const createBroadcastReader = (db: DatabaseSync) => {
   const figures = createBroadcastColumns(db)
-  const beginSums = createSums(figures)
+  const beginSums = createTotalsCalculator(figures)
   const view = db.prepare('SELECT view FROM broadcasts WHERE id = ?')
   const load = (): void => {
-    while (figures.loadSome());
+    while (figures.loadNextBatch());
   }
 
   /** @param now Unix milliseconds; a live broadcast counts up to this time */
-  const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): Listed<Broadcast> => {
+  const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): PageResult<Broadcast> => {
     const { limit, cursor, sort = '-startedAt', ...filter } = request
     const list = `broadcasts:${sort}`
-    const after = cursor === undefined ? undefined : keyIn(cursor, list, 3)
+    const after = cursor === undefined ? undefined : decodePageCursor(cursor, list, 3)
     if (cursor !== undefined && !after) return { refused: 'bad-cursor' }
     load()
     const { room, life, [orders[sort.replace('-', '') as keyof typeof orders]]: column } = figures.columns
@@ -60,7 +60,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const matches = matcherOf(figures, filter, now)
     const size = figures.size()
     // One more than asked for shows whether there is another page.
-    const first = createFirstOfMany(limit + 1, compare)
+    const first = createTopK(limit + 1, compare)
     let last: number | undefined
     /** The value of the last one. */
     let least = NaN
@@ -77,16 +77,16 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const page = found.slice(0, limit)
     const end = page.at(-1)
     return {
-      items: page.map((broadcast) => withSecondsAtLeast(fromView<StoredBroadcast>(view.get(broadcast)!), now)),
-      nextCursor: end !== undefined && found.length > limit ? cursorAfter(list, [valueOf(end), roomIdOf(end), life[end]]) : null,
+      items: page.map((broadcast) => withSecondsAtLeast(parseViewColumn<StoredBroadcast>(view.get(broadcast)!), now)),
+      nextCursor: end !== undefined && found.length > limit ? encodePageCursor(list, [valueOf(end), roomIdOf(end), life[end]]) : null,
     }
   }
   return {
     listBroadcasts,
     /** Reads a part of what has changed, which lists and sums do too. @returns whether there may be more */
-    loadBroadcasts: figures.loadSome,
+    loadBroadcasts: figures.loadNextBatch,
     /** When the first broadcast began, in Unix milliseconds; undefined while there is none. */
-    firstBroadcast: (): number | undefined => {
+    firstBroadcastStart: (): number | undefined => {
       load()
       const { from, life } = figures.columns
       let first = Infinity
@@ -102,7 +102,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
      * @param filter one owner, whose time alone is counted; one room
      * @returns grows to days in their order, else to the longest time first
      */
-    sumBroadcasts: (by: SumBy, over: readonly Stretch[], now: number, filter: SumFilter = {}): GrowingSums => {
+    sumBroadcasts: (by: TotalsGrouping, over: readonly TimeBucket[], now: number, filter: TotalsFilter = {}): TotalsAccumulator => {
       load()
       return beginSums(by, over, now, filter)
     },

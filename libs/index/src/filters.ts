@@ -1,6 +1,6 @@
-import { isOpen, type OperationStatus } from '#room'
-import type { OperationFilter, RoomFilter } from './directory.js'
-import { when, type Condition, type PagedQuery } from './paging.js'
+import { isOperationOpen, type OperationStatus } from '#room'
+import type { OperationFilter, RoomFilter } from './query-types.js'
+import { optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
 
 const columns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
 /** SQLite's name of the primary key. */
@@ -11,7 +11,7 @@ const indexes = {
 }
 
 /** The index is named: SQLite expects ten rooms of a status, and would walk all of them where another index finds the few. */
-export const roomsQuery = ({ status, sort = '-updatedAt', ...filter }: RoomFilter): PagedQuery => {
+export const buildRoomsQuery = ({ status, sort = '-updatedAt', ...filter }: RoomFilter): PagedQuery => {
   const by = sort.replace('-', '') as keyof typeof columns
   return {
     table: 'rooms',
@@ -25,37 +25,37 @@ export const roomsQuery = ({ status, sort = '-updatedAt', ...filter }: RoomFilte
   }
 }
 
-const roomConditions = (filter: RoomFilter): readonly Condition[] => {
+const roomConditions = (filter: RoomFilter): readonly SqlCondition[] => {
   const { owner, category, activityStatus, isPublicVisible, updatedSince, recordedSince, q } = filter
   return [
-    ...when(owner, 'owner = ?'),
-    ...when(category === undefined ? undefined : `,${category},`, 'instr(categories, ?)'),
-    ...when(activityStatus, 'activity_status = ?'),
-    ...when(isPublicVisible === undefined ? undefined : Number(isPublicVisible), 'is_public_visible = ?'),
-    ...when(updatedSince, 'updated_at >= ?'),
-    ...when(recordedSince, 'room_id IN (SELECT room_id FROM room_views WHERE recorded_at >= ?)'),
-    ...(q === undefined ? [] : [containsText(q)]),
+    ...optionalCondition(owner, 'owner = ?'),
+    ...optionalCondition(category === undefined ? undefined : `,${category},`, 'instr(categories, ?)'),
+    ...optionalCondition(activityStatus, 'activity_status = ?'),
+    ...optionalCondition(isPublicVisible === undefined ? undefined : Number(isPublicVisible), 'is_public_visible = ?'),
+    ...optionalCondition(updatedSince, 'updated_at >= ?'),
+    ...optionalCondition(recordedSince, 'room_id IN (SELECT room_id FROM room_views WHERE recorded_at >= ?)'),
+    ...(q === undefined ? [] : [textSearchCondition(q)]),
   ]
 }
 
 /** In a room's id, its name or its owner. `instr` compares characters, not patterns: what is looked for may hold `%` and `_`. */
-export const containsText = (text: string): Condition => {
-  const folded = foldText(text)
+export const textSearchCondition = (text: string): SqlCondition => {
+  const folded = normalizeForSearch(text)
   return ['(instr(folded_id, ?) OR instr(folded_name, ?) OR instr(owner, ?) OR instr(upper(owner), ?))', folded, folded, text, folded]
 }
 
-export const operationConditions = ({ status, roomId, requestedBy, since }: OperationFilter): readonly Condition[] => [
+export const operationConditions = ({ status, roomId, requestedBy, since }: OperationFilter): readonly SqlCondition[] => [
   ...(status === undefined ? [] : statusConditions(status)),
-  ...when(roomId, 'room_id = ?'),
-  ...when(requestedBy, 'requested_by = ?'),
-  ...when(since, 'requested_at >= ?'),
+  ...optionalCondition(roomId, 'room_id = ?'),
+  ...optionalCondition(requestedBy, 'requested_by = ?'),
+  ...optionalCondition(since, 'requested_at >= ?'),
 ]
 
 /** Several: each index but that of the status keeps the order. Open operations are few and have one of their own; of the others there are many. */
-const statusConditions = (status: readonly OperationStatus[]): readonly Condition[] => {
+const statusConditions = (status: readonly OperationStatus[]): readonly SqlCondition[] => {
   if (status.length === 1) return [['status = ?', status[0]!]]
-  const isOneOf: Condition = [`+status IN (${status.map(() => '?').join()})`, ...status]
-  return status.every((one) => isOpen({ status: one })) ? [['is_open = 1'], isOneOf] : [isOneOf]
+  const isOneOf: SqlCondition = [`+status IN (${status.map(() => '?').join()})`, ...status]
+  return status.every((one) => isOperationOpen({ status: one })) ? [['is_open = 1'], isOneOf] : [isOneOf]
 }
 
 /**
@@ -63,4 +63,4 @@ const statusConditions = (status: readonly OperationStatus[]): readonly Conditio
  * rules look at one character at a time (lower case writes the Greek sigma by its place in the word): a part of a text
  * stays a part of it.
  */
-export const foldText = (text: string): string => text.normalize('NFC').toUpperCase()
+export const normalizeForSearch = (text: string): string => text.normalize('NFC').toUpperCase()

@@ -1,23 +1,23 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { RecordedEvent } from '#store'
-import { logCheckpointWriter, readLogCheckpoint, type DerivedWriter, type KeepOptions } from '#index/derived'
-import { roomIdOf, roomPrefix } from '#room'
+import { createLogCheckpointWriter, readLogCheckpoint, type DerivedFileWriter, type ProjectorOptions } from '#index/derived'
+import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
-import { createRoomFolder, recordedAtOf, type FoldedRoom, type FolderOptions } from './fold-rooms.js'
-import { createRoomStates } from './room-states.js'
+import { createRoomStateBuilder, recordedAtOf, type FoldedRoom, type RoomStateBuilderOptions } from './room-state-builder.js'
+import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
-import { createWriter } from './writer.js'
+import { createRowWriter } from './row-writer.js'
 
 /** Facts of the rooms that one transaction writes while the index is built: all of them are in memory. */
 const factsAtOnce = 5_000
 
 /** Writes what events of the log make of their rooms. */
-export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOptions): DerivedWriter => {
+export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions & ProjectorOptions): DerivedFileWriter => {
   const { store, logger } = options
-  const writer = createWriter(db)
-  const states = createRoomStates(db)
-  const folder = createRoomFolder(store, options, states.read)
-  const writeCheckpoint = logCheckpointWriter(db)
+  const writer = createRowWriter(db)
+  const states = createRoomSnapshotStore(db)
+  const folder = createRoomStateBuilder(store, options, states.read)
+  const writeCheckpoint = createLogCheckpointWriter(db)
   const raise = db.prepare('UPDATE room_views SET recorded_at = :recordedAt WHERE room_id = :roomId AND recorded_at < :recordedAt')
   const findAbsent = db.prepare('SELECT value FROM json_each(?) WHERE NOT EXISTS (SELECT 1 FROM room_views WHERE room_id = value)')
   /** An index without a checkpoint is built up to here first. */
@@ -42,8 +42,9 @@ export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOpt
     const reduced = folded.map((room) => ({ ...room, state: folder.reduce(room.state) }))
     inTransaction(db, () => {
       writer.write(folded)
-      for (const room of reduced) if (room.state.past && room.state.past !== room.previous?.past) states.write(room.roomId, room)
-      for (const [stream, recordedAt] of behind) raise.run({ roomId: roomIdOf(stream), recordedAt })
+      for (const room of reduced)
+        if (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot) states.write(room.roomId, room)
+      for (const [stream, recordedAt] of behind) raise.run({ roomId: parseRoomStreamName(stream), recordedAt })
       if (checkpoint) writeCheckpoint(checkpoint)
     })
     // Rooms that are written whole, as in a rebuild, are mostly old: they would only fill the memory.
@@ -56,8 +57,10 @@ export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOpt
   const build = async (events: readonly RecordedEvent[], end: bigint): Promise<void> => {
     const first = new Map(events.toReversed().map(({ stream, revision }) => [stream, revision]))
     // Of a stream that was truncated at the store, the first event is gone.
-    const absent = new Set(findAbsent.all(JSON.stringify([...first.keys()].map(roomIdOf))).map(({ value }) => value))
-    const streams = [...first].filter(([stream, revision]) => revision === 0 || absent.has(roomIdOf(stream))).map(([stream]) => stream)
+    const absent = new Set(findAbsent.all(JSON.stringify([...first.keys()].map(parseRoomStreamName))).map(({ value }) => value))
+    const streams = [...first]
+      .filter(([stream, revision]) => revision === 0 || absent.has(parseRoomStreamName(stream)))
+      .map(([stream]) => stream)
     await writeWhole(streams, end)
     const last = events.at(-1)!
     write([], behindOthers(events), last.position === end ? last : undefined)
@@ -65,7 +68,7 @@ export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOpt
 
   const remove = (streams: readonly string[]): void => {
     inTransaction(db, () => {
-      for (const stream of streams) writer.remove(roomIdOf(stream))
+      for (const stream of streams) writer.remove(parseRoomStreamName(stream))
     })
     for (const stream of streams) folder.forget(stream)
   }
@@ -76,7 +79,7 @@ export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOpt
     for (const stream of streams) {
       const room = await folder.foldWhole(stream, end)
       if (room) folded.push(room)
-      facts += room?.state.sorted.length ?? 0
+      facts += room?.state.facts.length ?? 0
       if (facts < factsAtOnce) continue
       write(folded, new Map())
       folded = []
@@ -92,12 +95,12 @@ export const createIndexer = (db: DatabaseSync, options: FolderOptions & KeepOpt
     },
     /** Forgets rooms whose events are others now, and writes anew those that are still there. */
     rewrite: async ({ streams }) => {
-      const rooms = streams.filter((stream) => stream.startsWith(roomPrefix))
+      const rooms = streams.filter((stream) => stream.startsWith(roomStreamPrefix))
       remove(rooms)
       await writeWhole(rooms, readLogCheckpoint(db)!.position)
     },
-    take: async (events) => {
-      const end = (builtTo ??= (await store.last([roomPrefix]))!.position)
+    writeBatch: async (events) => {
+      const end = (builtTo ??= (await store.last([roomStreamPrefix]))!.position)
       const old = events.filter(({ position }) => position <= end)
       const recent = events.slice(old.length)
       if (old.length > 0) await build(old, end)

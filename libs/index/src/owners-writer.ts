@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { ownershipsOf, ownersIn, type RecordedFact, type RoomState } from '#room'
+import { getRoomOwnerships, getReportedOwners, type RecordedFact, type RoomState } from '#room'
 import type { TableWriter } from './room-change.js'
 
 /** An account that facts of a room name as an owner, whatever came of it: seen from another time it may have owned the room. */
@@ -35,7 +35,7 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
     for (const [account, { knownAt, since, until }] of named) {
       const row = before?.named.get(account)
       if (row?.knownAt !== knownAt || row.since !== since || row.until !== until)
-        (state.past ? widenNamed : putNamed).run(account, roomId, knownAt, since, until)
+        (state.snapshot ? widenNamed : putNamed).run(account, roomId, knownAt, since, until)
     }
   }
 }
@@ -43,15 +43,15 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
 const toRows = (roomId: string, state: RoomState) => {
   const ownerships = new Map<string, Readonly<Record<'account' | 'since' | 'eventId' | 'view', string>>>()
   const named = new Map<string, NamedOwner>()
-  for (const fact of state.sorted) {
-    const { from, to } = ownersIn(fact)
+  for (const fact of state.facts) {
+    const { from, to } = getReportedOwners(fact)
     const { recordedAt: knownAt } = fact.metadata
     // The facts stand in the order in which they happened, not in that in which they were recorded.
     for (const account of [from, to])
       if (account !== undefined && knownAt <= (named.get(account)?.knownAt ?? knownAt))
         named.set(account, { knownAt, since: null, until: null })
   }
-  for (const { account, ...ownership } of ownershipsOf(roomId, state)) {
+  for (const { account, ...ownership } of getRoomOwnerships(roomId, state)) {
     const { eventId, since, sinceWithin, until, untilWithin } = ownership
     ownerships.set(`${since} ${eventId} ${account}`, { account, since: since ?? '', eventId, view: JSON.stringify(ownership) })
     const owner = named.get(account)!
@@ -65,7 +65,7 @@ const toRows = (roomId: string, state: RoomState) => {
 const tellOfOwners = new Set<RecordedFact['type']>(['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
 
 /** Whether the facts that came in since can have moved an interval: those of another kind, at the end, cannot. */
-const mayMoveOwnerships = ({ sorted: before }: RoomState, { sorted }: RoomState): boolean => {
+const mayMoveOwnerships = ({ facts: before }: RoomState, { facts: sorted }: RoomState): boolean => {
   if (sorted.length === before.length) return false
   const onlyAtTheEnd = before.length > 0 && sorted[before.length - 1] === before.at(-1)
   return !onlyAtTheEnd || sorted.slice(before.length).some(({ type }) => tellOfOwners.has(type))

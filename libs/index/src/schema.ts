@@ -1,4 +1,4 @@
-import type { DerivedTables } from '#index/derived'
+import type { DerivedFileSchema } from '#index/derived'
 
 /**
  * What rooms are looked for by stands apart from what is shown of them: a search that finds little walks all rooms, and
@@ -7,7 +7,7 @@ import type { DerivedTables } from '#index/derived'
 const searched = 'owner, activity_status, is_public_visible, categories, folded_id, folded_name'
 
 /** Of the row of an ownership: a bound of it stands in place of a moment. */
-export const isDoubtful = `instr(view, 'Within":{') > 0`
+export const isUncertainOwnershipSql = `instr(view, 'Within":{') > 0`
 
 /**
  * Every index of `rooms` begins with the status, so that one serves both statuses; a list of all rooms merges the two.
@@ -57,7 +57,7 @@ const tables = `
     account TEXT NOT NULL, since TEXT NOT NULL, room_id TEXT NOT NULL, event_id TEXT NOT NULL, view TEXT NOT NULL,
     PRIMARY KEY (account, since, room_id, event_id)
   ) STRICT, WITHOUT ROWID;
-  CREATE INDEX doubtful_ownerships ON ownerships (room_id) WHERE ${isDoubtful};
+  CREATE INDEX doubtful_ownerships ON ownerships (room_id) WHERE ${isUncertainOwnershipSql};
 
   CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, view TEXT, UNIQUE (room_id, life)) STRICT;
   CREATE TABLE broadcast_figures (
@@ -89,7 +89,7 @@ const tables = `
 `
 
 /** Where a room has rows, beside `rooms` and the broadcasts. */
-export const tablesOfRooms = [
+export const perRoomTables = [
   'room_views',
   'room_states',
   'room_cuts',
@@ -102,7 +102,7 @@ export const tablesOfRooms = [
 ]
 
 /** The version grows with every change of the tables above, or of what belongs into them. */
-export const directoryTables: DerivedTables = { formatVersion: 19, tables }
+export const roomIndexSchema: DerivedFileSchema = { formatVersion: 19, tables }
 
 /** Whatever is recorded later counts as recorded then or later. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest'
 import { createDerivedFile } from '#index/derived'
 import { join } from 'node:path'
-import { activeRoomsSql, roomIdsSql } from '../src/reader.js'
-import { directoryTables } from '../src/schema.js'
-import { caughtUp, folderForTest, following, storeForTest } from './support/open.js'
+import { activeRoomsSql, roomIdsSql } from '../src/queries.js'
+import { roomIndexSchema } from '../src/schema.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, openTempStore } from './support/open.js'
 import { created, creationRequested, destroyed, record, roomEvent } from './support/room-events.js'
 
 describe('rooms that are there', () => {
   it('given rooms of which one has ended, when they are asked for, then the others come in their order, page by page', async () => {
-    const store = await storeForTest()
-    const directory = await following(store, { file: join(folderForTest(), 'directory.db') })
-    expect([directory.activeRooms({ limit: 10 }), directory.anyActiveRoom()]).toEqual([[], undefined])
+    const store = await openTempStore()
+    const directory = await startTestIndex(store, { file: join(createTempDirectory(), 'directory.db') })
+    expect([directory.activeRooms({ limit: 10 }), directory.randomActiveRoom()]).toEqual([[], undefined])
     for (const id of ['d', 'b', 'a', 'c']) await record(store, id, roomEvent(created(id, 'anna'), 0))
     await record(store, 'b', roomEvent(destroyed('b'), 5))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(directory.activeRooms({ limit: 2 })).toEqual(['a', 'c'])
     // The last one of a page may have gone meanwhile.
     expect(directory.activeRooms({ limit: 2, after: 'b' })).toEqual(['c', 'd'])
@@ -25,14 +25,14 @@ describe('rooms that are there', () => {
     ])
     // One that was only asked for is in no other list of rooms.
     await record(store, 'bb', roomEvent(creationRequested('bb', 'op'), 0))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(directory.roomIds({ limit: 3, after: 'a' })).toEqual(['b', 'bb', 'c'])
-    const drawn = new Set(Array.from({ length: 200 }, () => directory.anyActiveRoom()))
+    const drawn = new Set(Array.from({ length: 200 }, () => directory.randomActiveRoom()))
     expect([...drawn].toSorted()).toEqual(['a', 'c', 'd'])
   })
 
   it('given many rooms and operations, when a page of all ids is read, then SQLite merges two indexes, without sorting', () => {
-    const plan = createDerivedFile(':memory:', directoryTables)
+    const plan = createDerivedFile(':memory:', roomIndexSchema)
       .prepare(`EXPLAIN QUERY PLAN ${roomIdsSql}`)
       .all({ after: 'a', limit: 100 })
       .map(({ detail }) => String(detail))
@@ -42,7 +42,7 @@ describe('rooms that are there', () => {
   })
 
   it('given many rooms that have ended, when a page is read, then SQLite does not walk them', () => {
-    const plan = createDerivedFile(':memory:', directoryTables).prepare(`EXPLAIN QUERY PLAN ${activeRoomsSql}`).all('a', 100)
+    const plan = createDerivedFile(':memory:', roomIndexSchema).prepare(`EXPLAIN QUERY PLAN ${activeRoomsSql}`).all('a', 100)
     expect(plan.map(({ detail }) => detail)).toEqual(['SEARCH rooms USING PRIMARY KEY (status=? AND room_id>?)'])
   })
 })

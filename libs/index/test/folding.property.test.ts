@@ -4,28 +4,28 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventStore, EventToAppend } from '#store'
 import {
-  anomaliesOf,
-  broadcastsOf,
-  flagsOf,
+  findRoomAnomalies,
+  buildBroadcasts,
+  computeRoomFlags,
   foldRoom,
-  isOpen,
-  isUnexplained,
-  openOperations,
+  isOperationOpen,
+  needsReconciliation,
+  getOpenOperations,
   readOwnerTrail,
-  reviewType,
-  statisticsOf,
+  reviewEventType,
+  getLifeStatistics,
   toRoomEvent,
-  trailEntryOf,
-  unreportedChanges,
-  usualLateMs,
+  toOwnerTrailEntry,
+  findUnreportedChanges,
+  defaultLateCallbackMs,
   type Anomaly,
   type Operation,
   type RoomState,
   withSecondsAtLeast,
 } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { openDirectory, type Directory } from '../src/index.js'
-import { caughtUp, everyPage, folderForTest, itemsOf } from './support/open.js'
+import { openRoomIndex, type RoomIndex } from '../src/index.js'
+import { waitUntilCaughtUp, readAllPages, createTempDirectory, itemsOf } from './support/open.js'
 import * as tell from './support/room-events.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
@@ -91,7 +91,7 @@ const eventOf = ({ told: [, event], second, loose, found }: Telling, n: number, 
 /** A look at an event that may be odd. */
 const reviewOf = (eventId: string, n: number): EventToAppend => {
   const data = { eventId, kinds: ['late-callback', 'owner-gap'], note: `${n}`, requestedBy: { kind: 'apiKey', id: 'auditor' } }
-  return { ...tell.roomEvent(tell.updated('', {}), 40 + n, { id: tell.idOf(String(n)) }), type: reviewType, data }
+  return { ...tell.roomEvent(tell.updated('', {}), 40 + n, { id: tell.idOf(String(n)) }), type: reviewEventType, data }
 }
 
 /** What the index must show of a room, worked out from the whole stream at once. */
@@ -107,34 +107,36 @@ const byHand = async (store: EventStore): Promise<Map<string, RoomState>> => {
 
 const rowOf = (id: string, state: RoomState): object => {
   const { destroyedBy: _, statistics: __, ...life } = state.life!
-  const pendingOperations = openOperations(state).map(({ operationId, kind, status, requestedAt }) => ({
+  const pendingOperations = getOpenOperations(state).map(({ operationId, kind, status, requestedAt }) => ({
     operationId,
     kind,
     status,
     requestedAt,
   }))
-  const heardAt = state.sorted
+  const heardAt = state.facts
     .map(({ metadata }) => metadata.recordedAt)
     .toSorted()
     .at(-1)
   return {
     roomId: id,
     ...life,
-    ...statisticsOf(state.life!, state.operations),
+    ...getLifeStatistics(state.life!, state.operations),
     revision: state.factRevision,
     vendorHeardAt: heardAt,
     pendingOperations,
-    flags: flagsOf(state),
+    flags: computeRoomFlags(state),
   }
 }
 
-const intervalsOf = (owner: string, id: string, { sorted }: RoomState): unknown[] =>
-  readOwnerTrail(sorted.map(trailEntryOf)).items.flatMap(({ to, life, since, until }) => (to === owner ? [[id, life, since, until]] : []))
+const intervalsOf = (owner: string, id: string, { facts: sorted }: RoomState): unknown[] =>
+  readOwnerTrail(sorted.map(toOwnerTrailEntry)).items.flatMap(({ to, life, since, until }) =>
+    to === owner ? [[id, life, since, until]] : [],
+  )
 
-const expectAsFolded = async (directory: Directory, store: EventStore): Promise<void> => {
+const expectAsFolded = async (directory: RoomIndex, store: EventStore): Promise<void> => {
   const states = await byHand(store)
   const known = [...states].filter(([, state]) => state.life)
-  expect(everyPage((cursor) => directory.listRooms({ limit: 2, sort: 'roomId', ...(cursor && { cursor }) }))).toEqual(
+  expect(readAllPages((cursor) => directory.listRooms({ limit: 2, sort: 'roomId', ...(cursor && { cursor }) }))).toEqual(
     known.map(([id, state]) => rowOf(id, state)),
   )
   for (const owner of accounts) {
@@ -145,19 +147,21 @@ const expectAsFolded = async (directory: Directory, store: EventStore): Promise<
   }
   const operations = [...states.values()].flatMap((state) => state.operations).toSorted(newestFirst)
   expect(itemsOf(directory.listOperations({ limit: 500 }))).toEqual(operations)
-  expect(directory.openOperations({ limit: 500 })).toEqual(operations.filter(isOpen).toReversed())
-  expect(directory.roomsToAskAbout({ limit: 500 })).toEqual(
-    [...states].flatMap(([id, state]) => (isUnexplained(state) ? [id] : [])).toSorted(),
+  expect(directory.openOperations({ limit: 500 })).toEqual(operations.filter(isOperationOpen).toReversed())
+  expect(directory.roomsToReconcile({ limit: 500 })).toEqual(
+    [...states].flatMap(([id, state]) => (needsReconciliation(state) ? [id] : [])).toSorted(),
   )
-  const broadcasts = [...states].flatMap(([id, state]) => broadcastsOf(id, state))
+  const broadcasts = [...states].flatMap(([id, state]) => buildBroadcasts(id, state))
   const now = Date.parse(tell.at(10_000))
-  const listed = everyPage((cursor) => directory.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now))
+  const listed = readAllPages((cursor) => directory.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now))
   expect(listed.toSorted(byText)).toEqual(broadcasts.map((row) => withSecondsAtLeast(row, now)).toSorted(byText))
   const whole = { key: 'all', from: 0, to: Date.parse(tell.at(10_000)) }
   const [sum] = await directory.sumBroadcasts('day', [whole], whole.to)
   expect(sum?.broadcasts ?? 0).toBe(broadcasts.length)
-  const anomalies = [...states].flatMap(([id, state]) => anomaliesOf(id, state, { lateMs: usualLateMs })).toSorted(newestKnownFirst)
-  expect(everyPage((cursor) => directory.listAnomalies({ limit: 2, ...(cursor && { cursor }) }))).toEqual(anomalies)
+  const anomalies = [...states]
+    .flatMap(([id, state]) => findRoomAnomalies(id, state, { lateMs: defaultLateCallbackMs }))
+    .toSorted(newestKnownFirst)
+  expect(readAllPages((cursor) => directory.listAnomalies({ limit: 2, ...(cursor && { cursor }) }))).toEqual(anomalies)
   const reviewed = anomalies.filter(({ reviews }) => reviews)
   const total = Object.fromEntries(
     Map.groupBy(reviewed, ({ kind }) => kind)
@@ -165,9 +169,9 @@ const expectAsFolded = async (directory: Directory, store: EventStore): Promise<
       .map(([kind, all]) => [kind, all.length]),
   )
   expect(directory.listAnomalies({ limit: 500, reviewed: true })).toEqual({ items: reviewed, nextCursor: null, total })
-  const unreported = [...states.values()].flatMap(unreportedChanges)
-  const heard = [...states.values()].flatMap(({ sorted }) => sorted.filter(({ metadata }) => metadata.source === 'callback'))
-  expect(directory.unreported('')).toEqual({
+  const unreported = [...states.values()].flatMap(findUnreportedChanges)
+  const heard = [...states.values()].flatMap(({ facts: sorted }) => sorted.filter(({ metadata }) => metadata.source === 'callback'))
+  expect(directory.summarizeUnreported('')).toEqual({
     changes: unreported.length,
     unexplainedOwners: unreported.filter(({ isUnexplainedOwner }) => isUnexplainedOwner).length,
     foundAt: newestOf(unreported),
@@ -202,7 +206,7 @@ const tiedWithLook = [
 
 describe('the index of any log', () => {
   it('given any streams, batches, restarts, crashes and rebuilds, when caught up, then the rows are those folded by hand', async () => {
-    const folder = folderForTest()
+    const folder = createTempDirectory()
     let files = 0
     await fc.assert(
       fc.asyncProperty(
@@ -215,8 +219,8 @@ describe('the index of any log', () => {
           const problems: string[] = []
           const logger = collectMessages(problems)
           let file = join(folder, `${(files += 1)}.db`)
-          const open = async (): Promise<Directory> => {
-            const opened = await openDirectory({ file, store, batchSize, cacheSize, logger, ...(held && { held }) })
+          const open = async (): Promise<RoomIndex> => {
+            const opened = await openRoomIndex({ file, store, batchSize, cacheSize, logger, ...(held && { compactionLimits: held }) })
             await opened.start()
             return opened
           }
@@ -236,7 +240,7 @@ describe('the index of any log', () => {
               } else if (next.kind === 'review' && 'of' in next) {
                 const [of, id] = [...told][next.of % told.size] ?? []
                 if (id !== undefined) await tell.record(store, id, reviewOf(tell.idOf(String(of)), n))
-              } else if (next.kind === 'wait') await caughtUp(directory)
+              } else if (next.kind === 'wait') await waitUntilCaughtUp(directory)
               else if (next.kind === 'rebuild') await directory.rebuild()
               else {
                 const crashed = join(folder, `${(files += 1)}.db`)
@@ -248,7 +252,7 @@ describe('the index of any log', () => {
                 directory = await open()
               }
             }
-            await caughtUp(directory)
+            await waitUntilCaughtUp(directory)
             await expectAsFolded(directory, store)
             expect(problems).toEqual([])
           } finally {

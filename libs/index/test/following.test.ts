@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { openDirectory } from '../src/index.js'
+import { openRoomIndex } from '../src/index.js'
 import { eventually } from '../../../test/support/eventually.js'
-import { caughtUp, folderForTest, following, itemsOf, storeForTest } from './support/open.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTempStore } from './support/open.js'
 import { created, record, roomEvent, updated } from './support/room-events.js'
 
 const recordRoom = (store: EventStore, id: string): Promise<void> => record(store, id, roomEvent(created(id, 'anna'), 0))
 
 describe('following the log', () => {
   it('given a log that grows, when waited for a position, then true once it is in, and false when it does not come in time', async () => {
-    const store = await storeForTest()
-    const directory = await following(store)
+    const store = await openTempStore()
+    const directory = await startTestIndex(store)
     await recordRoom(store, 'r1')
     expect(await directory.waitFor(await store.head(), 10_000)).toBe(true)
     expect(itemsOf(directory.listRooms({ limit: 9 }))).toHaveLength(1)
@@ -25,12 +25,12 @@ describe('following the log', () => {
   })
 
   it('given events of other streams at the end of the log, when caught up, then they count as looked at', async () => {
-    const store = await storeForTest()
+    const store = await openTempStore()
     await recordRoom(store, 'r1')
     await store.append('callbackKept-x', [roomEvent(updated('x', {}), 0)], 'any')
     await store.append('roomHistory-r1', [roomEvent(updated('r1', {}), 0)], 'any')
-    const directory = await following(store)
-    await caughtUp(directory)
+    const directory = await startTestIndex(store)
+    await waitUntilCaughtUp(directory)
     expect(directory.status()).toEqual({ position: 3n, caughtUp: true })
     expect(itemsOf(directory.listRooms({ limit: 9 }))).toHaveLength(1)
   })
@@ -45,16 +45,16 @@ describe('following the log', () => {
       },
     }
     await recordRoom(memory, 'r1')
-    const directory = await following(reporting)
-    await caughtUp(directory)
+    const directory = await startTestIndex(reporting)
+    await waitUntilCaughtUp(directory)
     await recordRoom(memory, 'r2')
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(itemsOf(directory.listRooms({ limit: 9 })).map(({ roomId }) => roomId)).toEqual(['r2'])
   })
 
   it('given an empty log, when caught up, then the lists are empty', async () => {
-    const directory = await following(await storeForTest())
-    await caughtUp(directory)
+    const directory = await startTestIndex(await openTempStore())
+    await waitUntilCaughtUp(directory)
     await eventually(() => directory.status().caughtUp)
     expect(directory.listRooms({ limit: 9 })).toEqual({ items: [], nextCursor: null })
     expect(directory.listOperations({ limit: 9 })).toEqual({ items: [], nextCursor: null })
@@ -79,8 +79,8 @@ describe('following the log', () => {
       },
     }
     for (let n = 0; n < 20; n += 1) await recordRoom(memory, `r${n}`)
-    const directory = await following(shaky, { batchSize: 2 })
-    await caughtUp(directory)
+    const directory = await startTestIndex(shaky, { batchSize: 2 })
+    await waitUntilCaughtUp(directory)
     expect(itemsOf(directory.listRooms({ limit: 99 }))).toHaveLength(20)
     expect(directory.messages.filter((message) => message.includes('the line broke'))).toHaveLength(3)
   })
@@ -89,7 +89,7 @@ describe('following the log', () => {
     const memory = createMemoryStore()
     const signals: (AbortSignal | undefined)[] = []
     const store: EventStore = { ...memory, follow: (options) => (signals.push(options?.signal), memory.follow(options)) }
-    const directory = await following(store, { batchSize: 1 })
+    const directory = await startTestIndex(store, { batchSize: 1 })
     await recordRoom(store, 'r1')
     await record(store, 'r2', roomEvent(created('r2', 'anna'), 0, { schema: 2 }))
     await eventually(() => directory.messages.length > 0)
@@ -103,8 +103,8 @@ describe('following the log', () => {
 
   it('given a store that was closed first, when the index is stopped, then it ends at once, and all waits end with false', async () => {
     const store = createMemoryStore()
-    const directory = await following(store)
-    await caughtUp(directory)
+    const directory = await startTestIndex(store)
+    await waitUntilCaughtUp(directory)
     await store.close()
     await eventually(() => directory.messages.length > 0)
     const waiting = directory.waitFor(99n, 600_000)
@@ -117,9 +117,9 @@ describe('following the log', () => {
     const memory = createMemoryStore()
     let subscriptions = 0
     const store: EventStore = { ...memory, follow: (options) => ((subscriptions += 1), memory.follow(options)) }
-    const directory = await openDirectory({ file: `${folderForTest()}/directory.db`, store })
+    const directory = await openRoomIndex({ file: `${createTempDirectory()}/directory.db`, store })
     await Promise.all([directory.start(), directory.start()])
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(subscriptions).toBe(1)
     await directory.stop()
     await directory.start()

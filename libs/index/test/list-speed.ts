@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openSqliteEventStore } from '#store/sqlite'
-import { openDirectory, type PageRequest, type RoomFilter } from '../src/index.js'
+import { openRoomIndex, type PageRequest, type RoomFilter } from '../src/index.js'
 import { created, destroyed, ownerChanged, roomEvent, updateRequested } from './support/room-events.js'
 
 const rooms = Number(process.argv[2] ?? 100_000)
@@ -45,13 +45,13 @@ try {
       }),
     )
   let since = performance.now()
-  const building = await openDirectory({ file, store })
+  const building = await openRoomIndex({ file, store })
   await building.start()
   await building.catchUp(600_000)
   console.log(`${rooms} rooms, 4 events each: built in ${seconds(since)} s, ${Math.round(statSync(file).size / 1e6)} MB`)
   await building.stop()
   since = performance.now()
-  const directory = await openDirectory({ file, store })
+  const directory = await openRoomIndex({ file, store })
   console.log(`opened again in ${seconds(since)} s`)
 
   const measure = (name: string, ask: () => unknown): void => {

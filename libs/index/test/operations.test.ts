@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { foldRoom, toRoomEvent } from '#room'
 import type { OperationFilter } from '../src/index.js'
-import { caughtUp, everyPage, following, itemsOf, storeForTest } from './support/open.js'
+import { waitUntilCaughtUp, readAllPages, startTestIndex, itemsOf, openTempStore } from './support/open.js'
 import {
   accepted,
   at,
@@ -17,7 +17,7 @@ import {
 } from './support/room-events.js'
 
 const given = async () => {
-  const store = await storeForTest()
+  const store = await openTempStore()
   await record(
     store,
     'r1',
@@ -33,8 +33,8 @@ const given = async () => {
     roomEvent(destructionRequested('r2', 'op-d'), 5),
     roomEvent(destroyed('r2'), 6, { id: idOf('end'), operationId: 'op-d', attribution: 'unique' }),
   )
-  const directory = await following(store)
-  await caughtUp(directory)
+  const directory = await startTestIndex(store)
+  await waitUntilCaughtUp(directory)
   return { store, directory }
 }
 
@@ -70,7 +70,7 @@ describe('operations in the index', () => {
       [{ since: at(6) }, []],
     ]
     for (const [filter, ids] of cases) {
-      const listed = everyPage((cursor) => directory.listOperations({ limit: 1, ...filter, ...(cursor && { cursor }) }))
+      const listed = readAllPages((cursor) => directory.listOperations({ limit: 1, ...filter, ...(cursor && { cursor }) }))
       expect([filter, listed.map(({ operationId }) => operationId)]).toEqual([filter, ids])
     }
   })
@@ -84,7 +84,7 @@ describe('operations in the index', () => {
     expect(directory.openOperations({ limit: 10, after: open[1]! })).toEqual([])
 
     await record(store, 'r1', roomEvent(rejected('op-b'), 9))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(directory.openOperations({ limit: 10 })).toEqual([open[1]])
   })
 })

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { EventToAppend } from '#store'
-import { caughtUp, everyPage, following, itemsOf, storeForTest } from './support/open.js'
+import { waitUntilCaughtUp, readAllPages, startTestIndex, itemsOf, openTempStore } from './support/open.js'
 import { at, created, destroyed, idOf, observed, ownerChanged, record, roomEvent, updated } from './support/room-events.js'
 
 const given = async (rooms: Record<string, EventToAppend[]>) => {
-  const store = await storeForTest()
+  const store = await openTempStore()
   for (const [roomId, events] of Object.entries(rooms)) await record(store, roomId, ...events)
-  const directory = await following(store)
-  await caughtUp(directory)
+  const directory = await startTestIndex(store)
+  await waitUntilCaughtUp(directory)
   const of = (account: string) =>
     itemsOf(directory.ownerships(account, { limit: 100 })).map(({ roomId, life, since, until }) => [roomId, life, since, until])
   return { store, directory, of }
@@ -34,7 +34,7 @@ describe('what an account owns or owned', () => {
     expect(of('anna')).toEqual(annas)
     expect(of('berta')).toEqual([['r1', 1, at(10), at(20)]])
     expect(of('nobody')).toEqual([])
-    const paged = everyPage((cursor) => directory.ownerships('anna', { limit: 1, ...(cursor && { cursor }) }))
+    const paged = readAllPages((cursor) => directory.ownerships('anna', { limit: 1, ...(cursor && { cursor }) }))
     expect(paged.map(({ roomId, since }) => [roomId, since])).toEqual(annas.map(([roomId, , since]) => [roomId, since]))
   })
 
@@ -63,7 +63,7 @@ describe('what an account owns or owned', () => {
     expect(of('berta')).toEqual([['r1', 1, null, at(20)]])
 
     await record(store, 'r1', roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { recordedAt: at(30) }))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(of('berta')).toEqual([['r1', 1, at(10), at(20)]])
     expect(of('anna')).toEqual([['r1', 1, at(0), at(10)]])
   })
@@ -91,7 +91,7 @@ describe('what an account owns or owned', () => {
   it('given a fact that tells of no owner, when it comes late and begins a life before, then the lives are counted anew', async () => {
     const { store, directory, of } = await given({ r1: [roomEvent(created('r1', 'anna'), 10)] })
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'x' }), 5, { recordedAt: at(20) }))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(of('anna')).toEqual([['r1', 2, at(10), null]])
   })
 
@@ -99,7 +99,7 @@ describe('what an account owns or owned', () => {
     const { directory } = await given({
       r1: [roomEvent(ownerChanged('r1', 'anna', 'berta'), 10), roomEvent(created('r1', 'anna'), 0, { recordedAt: at(30) })],
     })
-    const rooms = (second: number) => directory.roomsNaming('anna', { knownAt: at(second), from: '', limit: 9 })
+    const rooms = (second: number) => directory.roomsPossiblyOwnedBy('anna', { knownAt: at(second), from: '', limit: 9 })
     expect([rooms(9), rooms(10)]).toEqual([[], ['r1']])
   })
 
@@ -109,7 +109,7 @@ describe('what an account owns or owned', () => {
       held: [roomEvent(created('held', 'anna'), 3, { recordedAt: at(30) })],
       named: [roomEvent(ownerChanged('named', 'anna', 'berta'), 1)],
     })
-    const rooms = (account: string, query: object, from = '') => directory.roomsNaming(account, { from, limit: 9, ...query })
+    const rooms = (account: string, query: object, from = '') => directory.roomsPossiblyOwnedBy(account, { from, limit: 9, ...query })
     expect(rooms('anna', { at: at(4) })).toEqual(['ended', 'held'])
     expect(rooms('anna', { at: at(2) })).toEqual(['ended'])
     expect(rooms('anna', { at: at(5) })).toEqual(['held'])
@@ -120,6 +120,6 @@ describe('what an account owns or owned', () => {
     expect(rooms('anna', { knownAt: at(30) }, 'held')).toEqual(['held', 'named'])
     expect(rooms('zoe', { at: at(6) })).toEqual([])
     expect(rooms('zoe', { knownAt: at(6) })).toEqual(['ended'])
-    expect(directory.roomsNaming('anna', { knownAt: at(30), from: '', limit: 1 })).toEqual(['ended'])
+    expect(directory.roomsPossiblyOwnedBy('anna', { knownAt: at(30), from: '', limit: 1 })).toEqual(['ended'])
   })
 })

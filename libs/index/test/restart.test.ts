@@ -4,12 +4,12 @@ import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { openDirectory, type Directory } from '../src/index.js'
-import { caughtUp, folderForTest, following, itemsOf, storeForTest } from './support/open.js'
+import { openRoomIndex, type RoomIndex } from '../src/index.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTempStore } from './support/open.js'
 import { created, record, roomEvent, updated } from './support/room-events.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
 
-const idsOf = (directory: Directory): string[] => itemsOf(directory.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
+const idsOf = (directory: RoomIndex): string[] => itemsOf(directory.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
 
 const recordRooms = async (store: EventStore, ...ids: string[]): Promise<void> => recordRoomsOf('anna', store, ids)
 const recordRoomsOf = async (owner: string, store: EventStore, ids: readonly string[]): Promise<void> => {
@@ -18,32 +18,32 @@ const recordRoomsOf = async (owner: string, store: EventStore, ids: readonly str
 
 /** A store of three rooms, and an index of them that has stopped. */
 const given = async () => {
-  const store = await storeForTest()
+  const store = await openTempStore()
   await recordRooms(store, 'r1', 'r2', 'r3')
-  const file = join(folderForTest(), 'deep', 'er', 'directory.db')
-  const directory = await following(store, { file })
-  await caughtUp(directory)
+  const file = join(createTempDirectory(), 'deep', 'er', 'directory.db')
+  const directory = await startTestIndex(store, { file })
+  await waitUntilCaughtUp(directory)
   await directory.stop()
   return { store, file }
 }
 
 describe('an index that is opened again', () => {
   it('given a long room with events behind its summary, when it goes on, then it reads on from the summary, and misses none', async () => {
-    const store = await storeForTest()
-    const options = { file: join(folderForTest(), 'directory.db'), held: { min: 2, max: 8 } }
-    const first = await following(store, options)
+    const store = await openTempStore()
+    const options = { file: join(createTempDirectory(), 'directory.db'), compactionLimits: { min: 2, max: 8 } }
+    const first = await startTestIndex(store, options)
     const renames = Array.from({ length: 8 }, (_, n) => roomEvent(updated('r1', { roomName: `name ${n}` }), n + 1))
     await record(store, 'r1', roomEvent(created('r1', 'anna'), 0), ...renames)
-    await caughtUp(first)
+    await waitUntilCaughtUp(first)
     const infos = [{ notice: 'soon' }, { maxMemberCount: 7 }, { activityStatus: 3 }]
     await record(store, 'r1', ...infos.map((info, n) => roomEvent(updated('r1', info), 10 + n)))
-    await caughtUp(first)
-    expect(first.storedRoom('r1')?.revision).toBe(8)
+    await waitUntilCaughtUp(first)
+    expect(first.loadSnapshot('r1')?.revision).toBe(8)
     await first.stop()
 
-    const second = await following(store, options)
+    const second = await startTestIndex(store, options)
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'last' }), 20))
-    await caughtUp(second)
+    await waitUntilCaughtUp(second)
     expect(itemsOf(second.listRooms({ limit: 1 }))).toMatchObject([{ info: Object.assign({ roomName: 'last' }, ...infos) }])
   })
 
@@ -52,13 +52,13 @@ describe('an index that is opened again', () => {
     const asked: (bigint | undefined)[] = []
     const watched: EventStore = { ...store, follow: (options) => (asked.push(options?.after), store.follow(options)) }
     const messages: string[] = []
-    const directory = await openDirectory({ file, store: watched, logger: collectMessages(messages) })
+    const directory = await openRoomIndex({ file, store: watched, logger: collectMessages(messages) })
     expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
 
     await recordRooms(store, 'r4')
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'new' }), 5))
     await directory.start()
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3', 'r4'])
     expect(itemsOf(directory.listRooms({ limit: 1 }))).toMatchObject([{ roomId: 'r1', owner: 'anna', info: { roomName: 'new' } }])
     expect(asked).toEqual([3n])
@@ -67,7 +67,7 @@ describe('an index that is opened again', () => {
   })
 
   const otherStore = async (ids: string[]): Promise<EventStore> => {
-    const store = await storeForTest()
+    const store = await openTempStore()
     await recordRoomsOf('berta', store, ids)
     return store
   }
@@ -78,9 +78,9 @@ describe('an index that is opened again', () => {
     ['of the same rooms in the same order', ['r1', 'r2', 'r3', 'r4']],
   ])('given another ledger that is %s, when the index is opened over it, then it holds that one alone', async (_, ids) => {
     const { file } = await given()
-    const directory = await following(await otherStore(ids), { file })
+    const directory = await startTestIndex(await otherStore(ids), { file })
     expect(directory.messages.join()).toContain('another log')
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(idsOf(directory)).toEqual(ids.toSorted())
     expect(itemsOf(directory.listRooms({ limit: 9, owner: 'anna' }))).toEqual([])
   })
@@ -104,19 +104,19 @@ describe('an index that is opened again', () => {
   it.each(damages)('given a file that %s, when opened, then the index is rebuilt from the log', async (_, damage) => {
     const { store, file } = await given()
     damage(file)
-    const directory = await following(store, { file })
-    await caughtUp(directory)
+    const directory = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(directory)
     expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
   })
 
   it('given a file that another has open, when opened, then it is refused and the file is left to the other', async () => {
     const { store, file } = await given()
-    const directory = await following(store, { file })
-    await expect(openDirectory({ file, store })).rejects.toThrow('in use')
+    const directory = await startTestIndex(store, { file })
+    await expect(openRoomIndex({ file, store })).rejects.toThrow('in use')
     await recordRooms(store, 'r4')
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     await directory.stop()
-    const again = await openDirectory({ file, store })
+    const again = await openRoomIndex({ file, store })
     expect(idsOf(again)).toEqual(['r1', 'r2', 'r3', 'r4'])
     await again.stop()
   })
@@ -129,8 +129,8 @@ describe('an index that is opened again', () => {
         throw new Error('away')
       },
     }
-    await expect(openDirectory({ file, store: failing })).rejects.toThrow('away')
-    const directory = await openDirectory({ file, store })
+    await expect(openRoomIndex({ file, store: failing })).rejects.toThrow('away')
+    const directory = await openRoomIndex({ file, store })
     expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
     await directory.stop()
   })
@@ -144,29 +144,29 @@ describe('a rebuild', () => {
     db.close()
     // As after a kill: else it would show that somebody has been at it.
     rmSync(`${file}-seal`)
-    const directory = await following(store, { file })
-    await caughtUp(directory)
+    const directory = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(directory)
     expect(idsOf(directory)).toEqual(['r1', 'r3'])
 
     await Promise.all([directory.rebuild(), directory.rebuild()])
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(itemsOf(directory.listRooms({ limit: 9, sort: 'roomId' }))).toMatchObject([
       { roomId: 'r1', owner: 'anna' },
       { roomId: 'r2', owner: 'anna' },
       { roomId: 'r3', owner: 'anna' },
     ])
     await recordRooms(store, 'r4')
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(idsOf(directory)).toHaveLength(4)
   })
 
   it('given an index that does not follow, when rebuilt, then it is empty until it is started', async () => {
     const { store, file } = await given()
-    const directory = await openDirectory({ file, store })
+    const directory = await openRoomIndex({ file, store })
     await directory.rebuild()
     expect([idsOf(directory), directory.status()]).toEqual([[], { position: -1n, caughtUp: false }])
     await directory.start()
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
     await directory.stop()
   })
@@ -177,9 +177,9 @@ describe('a rebuild', () => {
     const entries = { k: 'v'.repeat(250_000) }
     for (let n = 0; n < 400; n += 1)
       await record(store, `r${n}`, roomEvent({ type: 'RoomMetadataSet', data: { roomId: `r${n}`, entries } }, 0))
-    const file = join(folderForTest(), 'directory.db')
-    const directory = await following(store, { file })
-    await caughtUp(directory)
+    const file = join(createTempDirectory(), 'directory.db')
+    const directory = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(directory)
     writeFileSync(file, readFileSync(file).fill(0xff, 4096))
     expect(() => idsOf(directory)).toThrow('malformed')
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import type { Directory, IndexedRoom, RoomFilter, RoomSort } from '../src/index.js'
-import { caughtUp, everyPage, following, itemsOf, storeForTest } from './support/open.js'
+import type { RoomIndex, IndexedRoom, RoomFilter, RoomSort } from '../src/index.js'
+import { waitUntilCaughtUp, readAllPages, startTestIndex, itemsOf, openTempStore } from './support/open.js'
 import {
   accepted,
   at,
@@ -17,15 +17,15 @@ import {
   updateRequested,
 } from './support/room-events.js'
 
-const allOf = (directory: Directory, filter: RoomFilter = {}): readonly IndexedRoom[] =>
+const allOf = (directory: RoomIndex, filter: RoomFilter = {}): readonly IndexedRoom[] =>
   itemsOf(directory.listRooms({ limit: 500, ...filter }))
 const idsOf = (rooms: readonly IndexedRoom[]): string[] => rooms.map(({ roomId }) => roomId)
 
-const given = async (tell: (store: EventStore) => Promise<void>): Promise<Directory & { store: EventStore }> => {
-  const store = await storeForTest()
+const given = async (tell: (store: EventStore) => Promise<void>): Promise<RoomIndex & { store: EventStore }> => {
+  const store = await openTempStore()
   await tell(store)
-  const directory = await following(store)
-  await caughtUp(directory)
+  const directory = await startTestIndex(store)
+  await waitUntilCaughtUp(directory)
   return { ...directory, store }
 }
 
@@ -35,7 +35,7 @@ it('given two facts of one moment that are indexed together, when the later one 
     roomEvent({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 1, { id: idOf(name), recordedAt: at(recorded) })
   // Their ids order them.
   await record(directory.store, 'r1', metadataSet('5', 5), metadataSet('6', 6))
-  await caughtUp(directory)
+  await waitUntilCaughtUp(directory)
   expect(itemsOf(directory.listBroadcasts({ limit: 1 }))).toMatchObject([{ recordedAt: at(6) }])
 })
 
@@ -93,10 +93,10 @@ describe('a room in the list', () => {
     await record(directory.store, 'gap', roomEvent(ownerChanged('gap', 'carla', 'berta'), 10))
     await record(directory.store, 'late', roomEvent(updated('late', { roomName: 'a' }), 4))
     await record(directory.store, 'future', roomEvent(updated('future', { roomName: 'c' }), 10, { claimedAt: at(99_999) }))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     for (const id of ['plain', 'gap', 'late', 'future'])
       await record(directory.store, id, roomEvent(updated(id, { roomName: 'd' }), 11), roomEvent(updated(id, { roomName: 'e' }), 12))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(Object.fromEntries(allOf(directory).map(({ roomId, flags }) => [roomId, flags]))).toEqual({
       plain: [],
       gap: ['gap'],
@@ -112,7 +112,7 @@ describe('a room in the list', () => {
     expect(directory.findOperation('op')).toEqual({ roomId: 'r1' })
 
     await record(directory.store, 'r1', roomEvent(created('r1', 'anna'), 1))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(allOf(directory)).toMatchObject([{ roomId: 'r1', pendingOperations: [{ operationId: 'op' }] }])
   })
 
@@ -127,7 +127,7 @@ describe('a room in the list', () => {
 })
 
 describe('what rooms are looked for by', () => {
-  const rooms = (): Promise<Directory & { store: EventStore }> =>
+  const rooms = (): Promise<RoomIndex & { store: EventStore }> =>
     given(async (store) => {
       const first = { roomName: 'Évening 100%_real', category: [1, 12], activityStatus: 0, isPublicVisible: true }
       await record(store, 'r1', roomEvent(created('r1', 'anna', first), 10))
@@ -210,7 +210,7 @@ describe('what rooms are looked for by', () => {
     for (const [roomId, event] of tell) {
       const since = directory.recordedUntil() ?? at(0)
       await record(directory.store, roomId, event)
-      await caughtUp(directory)
+      await waitUntilCaughtUp(directory)
       seen.push([since, idsOf(allOf(directory, { recordedSince: since, sort: 'roomId' }))])
     }
     expect(seen).toEqual([
@@ -220,8 +220,8 @@ describe('what rooms are looked for by', () => {
       [at(101), ['behind', 'late', 'same']],
       [at(101), ['a', 'behind', 'late', 'same']],
     ])
-    const rebuilt = await following(directory.store)
-    await caughtUp(rebuilt)
+    const rebuilt = await startTestIndex(directory.store)
+    await waitUntilCaughtUp(rebuilt)
     for (const [since] of seen) expect(allOf(rebuilt, { recordedSince: since })).toEqual(allOf(directory, { recordedSince: since }))
     expect(idsOf(allOf(rebuilt, { recordedSince: at(102) }))).toEqual(['a'])
     expect(idsOf(allOf(rebuilt, { recordedSince: at(103) }))).toEqual([])
@@ -230,7 +230,7 @@ describe('what rooms are looked for by', () => {
   it('given a room that changes, when filtered by what it was, then it is no longer found', async () => {
     const directory = await rooms()
     await record(directory.store, 'r1', roomEvent(updated('r1', { roomName: 'Night', category: [], isPublicVisible: false }), 50))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
     expect(idsOf(allOf(directory, { q: 'vening' }))).toEqual([])
     expect(idsOf(allOf(directory, { category: 12 }))).toEqual([])
     expect(idsOf(allOf(directory, { q: 'nIGHT', isPublicVisible: false }))).toEqual(['r1'])
@@ -239,7 +239,7 @@ describe('what rooms are looked for by', () => {
 
 describe('pages of rooms', () => {
   const sorts: RoomSort[] = ['updatedAt', '-updatedAt', 'createdAt', '-createdAt', 'roomId', '-roomId']
-  const many = (): Promise<Directory & { store: EventStore }> =>
+  const many = (): Promise<RoomIndex & { store: EventStore }> =>
     given(async (store) => {
       for (let n = 0; n < 25; n += 1) {
         const roomId = `r${String((n * 7) % 25).padStart(2, '0')}`
@@ -254,7 +254,7 @@ describe('pages of rooms', () => {
       const whole = idsOf(allOf(directory, { sort }))
       expect(new Set(whole).size).toBe(25)
       for (const limit of [1, 4, 5, 25])
-        expect(idsOf(everyPage((cursor) => directory.listRooms({ sort, limit, ...(cursor && { cursor }) })))).toEqual(whole)
+        expect(idsOf(readAllPages((cursor) => directory.listRooms({ sort, limit, ...(cursor && { cursor }) })))).toEqual(whole)
     }
   })
 
@@ -265,7 +265,7 @@ describe('pages of rooms', () => {
     await record(directory.store, 'r-new', roomEvent(created('r-new', 'anna'), 0))
     await record(directory.store, whole[0]!, roomEvent(destroyed(whole[0]!), 90))
     await record(directory.store, whole[9]!, roomEvent(destroyed(whole[9]!), 90))
-    await caughtUp(directory)
+    await waitUntilCaughtUp(directory)
 
     const cursor = 'nextCursor' in first ? first.nextCursor! : ''
     const rest = idsOf(itemsOf(directory.listRooms({ sort: 'updatedAt', limit: 500, cursor })))

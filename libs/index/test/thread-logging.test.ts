@@ -1,6 +1,6 @@
 import { MessageChannel } from 'node:worker_threads'
 import { expect, it } from 'vitest'
-import { serveFollowers, startFollowers } from '#index/derived'
+import { serveProjectors, startProjectorThread } from '#index/derived'
 import { createLogger } from '#platform/logging'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
 
@@ -8,14 +8,14 @@ it("passes the level, fields, and error stack of the thread's log lines to the m
   const entries: LogEntry[] = []
   const err = new TypeError('Broken')
   const { port1, port2 } = new MessageChannel()
-  serveFollowers(port2, async (logDestination) => {
+  serveProjectors(port2, async (logDestination) => {
     createLogger('trace', logDestination).warn({ file: 'index.db', err }, 'Failed')
-    return { followers: {}, store: { close: async () => undefined } }
+    return { projectors: {}, store: { close: async () => undefined } }
   })
   const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
   const logger = createTestLogger((entry) => entries.push(entry)).child({ context: 'read-side' })
 
-  const { stop } = await startFollowers(() => thread, logger)
+  const { stop } = await startProjectorThread(() => thread, logger)
   await stop()
 
   expect(entries).toMatchObject([

@@ -2,13 +2,24 @@ import { randomUUID } from 'node:crypto'
 import { unescape } from 'node:querystring'
 import type { Page, PageRequest } from '#index'
 import type { Requester } from '#room'
-import { bisect, createAppendOnce, decodeCursor, encodeCursor, type EventStore, type JsonObject, type RecordedEvent } from '#store'
-import { metadataOfAction, type Stamp } from './envelope.js'
+import {
+  bisectStream,
+  createAppendOnce,
+  decodeListCursor,
+  encodeListCursor,
+  type EventStore,
+  type JsonObject,
+  type RecordedEvent,
+} from '#store'
+import { createActionMetadata, type EnvelopeContext } from './envelope.js'
 import type { Refusal } from './refusal.js'
-import { accessStream, accessType } from './streams.js'
+import { accessStream, accessEventType } from './streams.js'
 
-/** A call that needed a scope of the audit or of administrators. */
-export interface Access extends JsonObject {
+/**
+ * A call that needed a scope of the audit or of administrators.
+ * @schemaName Access
+ */
+export interface AccessRecord extends JsonObject {
   readonly method: string
   /** The address as documented, e.g. `/v1/rooms/{roomId}/reconcile`. */
   readonly route: string
@@ -21,7 +32,7 @@ export interface Access extends JsonObject {
 }
 
 /** The data of its event. */
-type RecordedAccess = Access & {
+type RecordedAccess = AccessRecord & {
   readonly status?: number
   readonly cut?: boolean
   /** A page of the console read it by itself when it was opened. */
@@ -43,8 +54,11 @@ export interface AccessFilter {
   readonly automatic?: boolean | undefined
 }
 
-/** An access as it is shown; also by the names that release 9db1f1e gave to what it holds. */
-export interface PresentedAccess extends Pick<Access, 'method' | 'route' | 'query' | 'requestedBy'> {
+/**
+ * An access as it is shown; also by the names that release 9db1f1e gave to what it holds.
+ * @schemaName Access
+ */
+export interface AccessLogEntry extends Pick<AccessRecord, 'method' | 'route' | 'query' | 'requestedBy'> {
   readonly recordedAt: string
   readonly at: string
   readonly by: Requester
@@ -75,11 +89,12 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
   const { from, to } = filter
   const earliest = from === undefined ? -Infinity : Date.parse(from) - maxClockSkewMs
   const latest = to === undefined ? undefined : Date.parse(to) + maxClockSkewMs
-  const end = before ?? (latest === undefined ? undefined : await bisect(store, accessStream, (event) => millisecondsOf(event) < latest))
+  const end =
+    before ?? (latest === undefined ? undefined : await bisectStream(store, accessStream, (event) => millisecondsOf(event) < latest))
   if (end === 0) return
   for await (const event of store.readStream(accessStream, { direction: 'backwards', ...(end !== undefined && { from: end - 1 }) })) {
     if (millisecondsOf(event) < earliest) return
-    const isWanted = event.type === accessType && matches(event, filter)
+    const isWanted = event.type === accessEventType && matches(event, filter)
     yield { revision: event.revision, access: isWanted ? present(event) : undefined }
   }
 }
@@ -100,12 +115,12 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
   )
 }
 
-const roomInPath = ({ route, path }: Access): string | undefined => {
+const roomInPath = ({ route, path }: AccessRecord): string | undefined => {
   const part = path.split('/')[route.split('/').indexOf('{roomId}')]
   return part === undefined ? undefined : unescape(part)
 }
 
-const present = (event: RecordedEvent): PresentedAccess => {
+const present = (event: RecordedEvent): AccessLogEntry => {
   const { method, route, path, query, requestId, requestedBy, status = null, cut = false } = event.data as RecordedAccess
   return {
     at: recordedAt(event),
@@ -125,13 +140,13 @@ const present = (event: RecordedEvent): PresentedAccess => {
   }
 }
 
-export type AccessPage = Page<PresentedAccess>
+export type AccessPage = Page<AccessLogEntry>
 
 /** Accesses that one answer looks at, at the most. */
 const maxLookedAt = 20_000
 
 /** Records reads of the audit and actions of administrators, in a stream of their own. */
-export const createAccessLog = (store: EventStore, { sdkAppId, now }: Stamp) => {
+export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
   const append = createAppendOnce(store, { repeats: false })
   return {
     /**
@@ -139,21 +154,21 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: Stamp) => 
      * @param status of the answer, where it is known already
      * @throws StoreUnavailable
      */
-    record: async (access: Access, status?: number): Promise<void> => {
-      const metadata = { ...metadataOfAction(access.requestedBy.id, now), sdkAppId }
+    record: async (access: AccessRecord, status?: number): Promise<void> => {
+      const metadata = { ...createActionMetadata(access.requestedBy.id, now), sdkAppId }
       // A random id: the same call again is another access.
       const data = status === undefined ? access : { ...access, status }
-      await append(accessStream, [{ id: randomUUID(), type: accessType, data, metadata }])
+      await append(accessStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])
     },
 
     /** The newest first. A filter that leaves much out gives few items, or none, and still a `nextCursor`. */
     list: async ({ limit, cursor, ...filter }: AccessFilter & PageRequest): Promise<AccessPage | Refusal> => {
-      const [before] = cursor === undefined ? [undefined] : (decodeCursor(cursor, ['count']) ?? [-1])
+      const [before] = cursor === undefined ? [undefined] : (decodeListCursor(cursor, ['count']) ?? [-1])
       if (before === -1) return { refused: 'bad-cursor' }
-      const items: PresentedAccess[] = []
+      const items: AccessLogEntry[] = []
       let [looked, last] = [0, 0]
       for await (const { revision, access } of readAccesses(store, filter, before)) {
-        if (looked === maxLookedAt || (access && items.length === limit)) return { items, nextCursor: encodeCursor(last) }
+        if (looked === maxLookedAt || (access && items.length === limit)) return { items, nextCursor: encodeListCursor(last) }
         if (access) items.push(access)
         looked += 1
         last = revision
@@ -162,7 +177,7 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: Stamp) => 
     },
 
     /** All matching accesses, the newest first. */
-    async *all(filter: AccessFilter): AsyncGenerator<PresentedAccess> {
+    async *listAll(filter: AccessFilter): AsyncGenerator<AccessLogEntry> {
       for await (const { access } of readAccesses(store, filter)) if (access) yield access
     },
   }

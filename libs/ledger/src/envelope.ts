@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { v5 as uuidV5 } from 'uuid'
-import { fromOpaque, toOpaque, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
-import { currentSchema, roomStreamOf, type NewEvent } from '#room'
+import { decryptCursor, encryptCursor, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
+import { currentSchemaVersion, toRoomStreamName, type DecidedEvent } from '#room'
 
 /** Namespace of the event ids that this service derives. Fixed for good: ids must repeat across versions. */
 const namespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
@@ -9,7 +9,7 @@ const namespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
 /** The same parts always give the same id, so what is tried again is recognised. */
 export const deriveId = (...parts: readonly (string | number)[]): string => uuidV5(JSON.stringify(parts), namespace)
 
-export interface Stamp {
+export interface EnvelopeContext {
   readonly sdkAppId: number
   /** RFC 3339; never falls within one process. */
   readonly now: () => string
@@ -19,18 +19,22 @@ export interface Stamp {
  * Adds to a decided event what every event of ours carries from the first day on.
  * @param life the life that a fact belongs to as known now
  */
-export const toAppend = ({ id, event, metadata }: NewEvent, { sdkAppId, now }: Stamp, life?: number): EventToAppend => {
+export const toEventToAppend = (
+  { id, event, metadata }: DecidedEvent,
+  { sdkAppId, now }: EnvelopeContext,
+  life?: number,
+): EventToAppend => {
   const recordedAt = now()
   const made = {
     id,
     type: event.type,
     data: event.data as unknown as JsonObject,
     metadata: {
-      schema: currentSchema,
+      schema: currentSchemaVersion,
       ...metadata,
       occurredAt: metadata.occurredAt ?? recordedAt,
       recordedAt,
-      salt: newSalt(),
+      salt: createSalt(),
       sdkAppId,
       ...(life !== undefined && { life }),
     } as unknown as JsonObject,
@@ -43,7 +47,7 @@ export const toAppend = ({ id, event, metadata }: NewEvent, { sdkAppId, now }: S
  * The metadata of an event that belongs to no room: something that a client of the API did just now.
  * @param by id of its credential
  */
-export const metadataOfAction = (by: string, now: () => string) => {
+export const createActionMetadata = (by: string, now: () => string) => {
   const recordedAt = now()
   return {
     schema: 1,
@@ -51,7 +55,7 @@ export const metadataOfAction = (by: string, now: () => string) => {
     recordedAt,
     source: 'command',
     timeSource: 'received',
-    salt: newSalt(),
+    salt: createSalt(),
     actor: { kind: 'apiClient', id: by },
   }
 }
@@ -60,7 +64,7 @@ const saltBytes = 32
 let pool = Buffer.alloc(0)
 
 /** 32 random bytes, base64: content can be erased later together with its salt, and every proof still holds. */
-export const newSalt = (): string => {
+export const createSalt = (): string => {
   // A call for each would take longer than all else that an event needs beside its JSON.
   if (pool.length === 0) pool = randomBytes(saltBytes * 256)
   const salt = pool.toString('base64', 0, saltBytes)
@@ -69,13 +73,15 @@ export const newSalt = (): string => {
 }
 
 /** Where an event stands, as clients see it: opaque, and the same whichever store holds the ledger. */
-export const positionOf = ({ stream, revision }: Pick<RecordedEvent, 'stream' | 'revision'>): string => toOpaque(`${revision}@${stream}`)
+export const encodePosition = ({ stream, revision }: Pick<RecordedEvent, 'stream' | 'revision'>): string =>
+  encryptCursor(`${revision}@${stream}`)
 
 /** The same of an event of a room. */
-export const positionIn = (roomId: string, revision: number): string => positionOf({ stream: roomStreamOf(roomId), revision })
+export const encodeRoomPosition = (roomId: string, revision: number): string =>
+  encodePosition({ stream: toRoomStreamName(roomId), revision })
 
 /** @returns undefined for anything that `positionOf` did not make */
 export const decodePosition = (position: string): { readonly stream: string; readonly revision: number } | undefined => {
-  const found = /^(\d{1,15})@(.+)$/s.exec(fromOpaque(position) ?? '')
+  const found = /^(\d{1,15})@(.+)$/s.exec(decryptCursor(position) ?? '')
   return found ? { stream: found[2]!, revision: Number(found[1]) } : undefined
 }

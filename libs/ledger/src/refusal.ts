@@ -1,10 +1,10 @@
 import type { VendorFailure } from '#live-engine'
-import type { Standpoint } from '#room'
+import type { AsOf } from '#room'
 
 interface Refusals {
   /** `isDeleted`: somebody deleted its record at the store. */
   'unknown-room': { readonly roomId: string; readonly isDeleted?: boolean }
-  'room-not-known-at': { readonly roomId: string; readonly standpoint: Standpoint }
+  'room-not-known-at': { readonly roomId: string; readonly standpoint: AsOf }
   'unknown-operation': { readonly operationId: string }
   /** No anomaly, or none of that kind, has this as its odd event. */
   'no-anomaly': { readonly eventId: string }

@@ -1,23 +1,23 @@
 import { EventEmitter, once } from 'node:events'
 import { stringify } from 'safe-stable-stringify'
 import { AggregateStore, type AggregateStoreOptions, type CommandOptions, type EventStore, type VersionedState } from '#store'
-import { deniesRoom } from '#live-engine'
+import { isRoomNotFound } from '#live-engine'
 import {
   evolveRoom,
   foldRoom,
   initialRoom,
-  livesOf,
-  PastNeeded,
+  assignLifeNumbers,
+  FullHistoryRequired,
   readRoomEvents,
-  reduceRoom,
-  roomIdOf,
-  roomStreamOf,
-  type NewEvent,
+  compactRoom,
+  parseRoomStreamName,
+  toRoomStreamName,
+  type DecidedEvent,
   type Operation,
   type RoomState,
 } from '#room'
-import { UnchangedChecks } from './drift/unchanged-checks.js'
-import { positionIn, toAppend, type Stamp } from './envelope.js'
+import { UnchangedCheckCache } from './drift/unchanged-checks.js'
+import { encodeRoomPosition, toEventToAppend, type EnvelopeContext } from './envelope.js'
 import type { Refusal } from './refusal.js'
 
 /**
@@ -37,7 +37,7 @@ export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>
 }
 
 /** The events to append to a room's stream, either alone or with a result for the caller of `record`. */
-export type RoomDecision<Result> = readonly NewEvent[] | { readonly events: readonly NewEvent[]; readonly result: Result }
+export type RoomDecision<Result> = readonly DecidedEvent[] | { readonly events: readonly DecidedEvent[]; readonly result: Result }
 
 export interface RecordOutcome<Result> {
   /** The result of the final decision. */
@@ -53,7 +53,7 @@ export interface RecordOutcome<Result> {
 /** Loads rooms from their streams and records decisions about them. A room changes only through `record`. */
 export const createRoomLedger = (
   store: EventStore,
-  stamp: Stamp,
+  stamp: EnvelopeContext,
   onConfirmed: OnConfirmed = () => undefined,
   options: RoomLedgerOptions = {},
 ) => {
@@ -62,8 +62,8 @@ export const createRoomLedger = (
   const changes = new EventEmitter().setMaxListeners(0)
   let newestPosition = -1n
 
-  const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(roomStreamOf(roomId))).state
-  const loadNewest = async (roomId: string): Promise<RoomState> => (await rooms.load(roomStreamOf(roomId))).state
+  const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(toRoomStreamName(roomId))).state
+  const loadNewest = async (roomId: string): Promise<RoomState> => (await rooms.load(toRoomStreamName(roomId))).state
 
   const reportConfirmations = ({ operations }: RoomState, appended: readonly string[]): void => {
     for (const operation of operations) {
@@ -78,28 +78,28 @@ export const createRoomLedger = (
     load,
 
     /** Returns the current room, which may be compacted. Domain functions throw if they need the omitted history. */
-    loadNewest,
+    loadCurrent: loadNewest,
 
-    unchangedChecks: new UnchangedChecks(),
+    unchangedChecks: new UnchangedCheckCache(),
 
     /** Reads the events from revision `from` up to, but not including, `to`, and folds them as if the stream had no other events. */
-    loadPart: async (roomId: string, from = 0, to = Number.MAX_SAFE_INTEGER) => {
-      const events = await Array.fromAsync(store.readStream(roomStreamOf(roomId), { from, limit: to - from }))
-      return { events, room: foldRoom(readRoomEvents(events, deniesRoom)) }
+    loadSegment: async (roomId: string, from = 0, to = Number.MAX_SAFE_INTEGER) => {
+      const events = await Array.fromAsync(store.readStream(toRoomStreamName(roomId), { from, limit: to - from }))
+      return { events, room: foldRoom(readRoomEvents(events, isRoomNotFound)) }
     },
 
     /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
-    newest: (): bigint => newestPosition,
+    lastWrittenPosition: (): bigint => newestPosition,
 
     /** Returns the refusal for a room that was just loaded and not found. It says whether the room's stream was deleted. */
-    unknown: (roomId: string): Refusal => ({
+    unknownRoomRefusal: (roomId: string): Refusal => ({
       refused: 'unknown-room',
       roomId,
-      isDeleted: store.isDeleted?.(roomStreamOf(roomId)) ?? false,
+      isDeleted: store.isDeleted?.(toRoomStreamName(roomId)) ?? false,
     }),
 
     /** Returns the revision of the room's last event, or -1 if it has none. */
-    revisionOf: async (roomId: string): Promise<number> => (await rooms.load(roomStreamOf(roomId))).revision,
+    revisionOf: async (roomId: string): Promise<number> => (await rooms.load(toRoomStreamName(roomId))).revision,
 
     /** Finds an operation. The full history is read only if the compacted room does not contain it. */
     findOperation: async (roomId: string, operationId: string): Promise<Operation | undefined> => {
@@ -125,15 +125,15 @@ export const createRoomLedger = (
       decide: (state: RoomState) => RoomDecision<Result>,
       commandOptions?: CommandOptions,
     ): Promise<RecordOutcome<Result>> => {
-      const stream = roomStreamOf(roomId)
+      const stream = toRoomStreamName(roomId)
       const { result, state, appended, revision, position } = await rooms.handle(
         stream,
         (current) => {
           const decision = decide(current)
           const events = 'events' in decision ? decision.events : decision
-          const lives = livesOf(current, events)
+          const lives = assignLifeNumbers(current, events)
           return {
-            events: events.map((event, index) => toAppend(event, stamp, lives[index])),
+            events: events.map((event, index) => toEventToAppend(event, stamp, lives[index])),
             // For a plain list of events, `Result` defaults to undefined.
             result: ('events' in decision ? decision.result : undefined) as Result,
           }
@@ -147,18 +147,18 @@ export const createRoomLedger = (
         changes.emit(stream)
         reportConfirmations(state, appended)
       }
-      return { result, state, appended, position: positionIn(roomId, revision) }
+      return { result, state, appended, position: encodeRoomPosition(roomId, revision) }
     },
 
     /** Resolves when this process appends to the room, or after the timeout. Appends of other instances are not noticed. */
-    changed: async (roomId: string, timeoutMs: number): Promise<void> => {
-      await once(changes, roomStreamOf(roomId), { signal: AbortSignal.timeout(Math.ceil(timeoutMs)) }).catch(() => undefined)
+    waitForChange: async (roomId: string, timeoutMs: number): Promise<void> => {
+      await once(changes, toRoomStreamName(roomId), { signal: AbortSignal.timeout(Math.ceil(timeoutMs)) }).catch(() => undefined)
     },
   }
 }
 export type RoomLedger = ReturnType<typeof createRoomLedger>
 
-const isCompacted = (room: RoomState): boolean => room.past !== undefined
+const isCompacted = (room: RoomState): boolean => room.snapshot !== undefined
 
 /** Connects the room domain to the generic aggregate store. */
 const createRoomAggregates = (
@@ -168,19 +168,19 @@ const createRoomAggregates = (
   new AggregateStore<RoomState>({
     store,
     initialState: () => initialRoom,
-    evolve: (state, events) => evolveRoom(state, readRoomEvents(events, deniesRoom)),
-    weigh: ({ sorted, operations, calls }) => 1 + sorted.length + operations.length + calls.length,
+    evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
+    weigh: ({ facts: sorted, operations, calls }) => 1 + sorted.length + operations.length + calls.length,
     maxWeight: maxCachedItems,
     compaction: {
-      compact: reduceRoom,
+      compact: compactRoom,
       isCompacted,
-      needsFullState: (error) => error instanceof PastNeeded,
-      loadSnapshot: (stream) => loadSnapshot?.(roomIdOf(stream)),
+      needsFullState: (error) => error instanceof FullHistoryRequired,
+      loadSnapshot: (stream) => loadSnapshot?.(parseRoomStreamName(stream)),
       compare: (stream, compacted, full) => {
         // If the stream was truncated after the snapshot was taken, the snapshot correctly knows more than the stream.
         const wasTruncated = compacted.firstRevision !== full.firstRevision
         if (!wasTruncated && stringify(compacted.life) !== stringify(full.life)) {
-          onSnapshotMismatch?.(roomIdOf(stream))
+          onSnapshotMismatch?.(parseRoomStreamName(stream))
         }
       },
     },

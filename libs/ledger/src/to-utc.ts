@@ -1,5 +1,5 @@
 /** An RFC 3339 time in the ledger's own form, UTC with milliseconds: further digits are cut. `null`: it is not a valid time. */
-export const toUtc = (given: unknown): string | null => {
+export const toUtcTimestamp = (given: unknown): string | null => {
   // In an address, a + that is not encoded means a space.
   const value = typeof given === 'string' ? given.replace(/ (?=\d\d:\d\d$)/, '+') : ''
   const [, year, month, day] = /^(\d{4})-(\d\d)-(\d\d)T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/i.exec(value)?.map(Number) ?? []

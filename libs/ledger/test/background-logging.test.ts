@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createErasures } from '../src/erasure/erasures.js'
-import { createSettlement, type SettlementParts } from '../src/settlement/create-settlement.js'
+import { createReconciler, type ReconcilerDeps } from '../src/reconciliation/reconciler.js'
 
 const now = (): string => new Date().toISOString()
 
@@ -11,7 +11,7 @@ it('logs a failure in the operation reconciler with its stack and room ID', asyn
   const failInReconciler = (): never => {
     throw new TypeError('room is not iterable')
   }
-  const settlement = createSettlement({
+  const settlement = createReconciler({
     store: createMemoryStore(),
     roomMutex: { runExclusive: failInReconciler },
     live: { inBackground: () => ({}) },
@@ -19,11 +19,11 @@ it('logs a failure in the operation reconciler with its stack and room ID', asyn
     now,
     reconcileRate: 0,
     logger: createTestLogger((entry) => entries.push(entry)),
-  } as unknown as SettlementParts)
+  } as unknown as ReconcilerDeps)
   onTestFinished(settlement.stop)
 
   settlement.start()
-  settlement.askAbout('live_1')
+  settlement.scheduleReconcile('live_1')
 
   await expect
     .poll(() => entries[0])
@@ -46,10 +46,10 @@ it('keeps the account out of the log when an erasure fails', async () => {
   const erasures = createErasures({
     store: { ...createMemoryStore(), readAll: failInStore, readStream: failInStore },
     stamp: { sdkAppId: 1, now },
-    derived: [],
-    cursors: async () => () => '',
+    derivedFiles: [],
+    loadCursorEncoder: async () => () => '',
     onRewritten: () => undefined,
-    stopping: stopping.signal,
+    shutdownSignal: stopping.signal,
     logger,
   })
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { lastingPartOf, toOpaque, type JsonObject, type RecordedEvent } from '#store'
-import { leafOf } from '#audit'
+import { getSaltPrefix, encryptCursor, type JsonObject, type RecordedEvent } from '#store'
+import { toMerkleLeaf } from '#audit'
 import { createEraser } from '../src/erasure/eraser.js'
 
 const erasure = { erasureId: 'e1', account: 'ann', alias: 'erased:7' }
@@ -25,7 +25,7 @@ const fact = (revision: number, data: JsonObject, metadata: JsonObject = {}, str
   },
 })
 const eraseIn = (events: readonly RecordedEvent[], account = 'ann') => createEraser({ ...erasure, account }).eraseIn(events)
-const left = (event: RecordedEvent, account?: string) => eraseIn([event], account)[0]?.now
+const left = (event: RecordedEvent, account?: string) => eraseIn([event], account)[0]?.after
 
 describe('the stored response of a before-hook', () => {
   const command = 'Live.CallbackBeforeSendGift'
@@ -56,7 +56,7 @@ describe('what names an account', () => {
     ['an account that begins so is another one', { from: 'ann-b', to: 'ann' }, { from: 'ann-b', to: 'erased:7' }],
     ['a list', { admins: ['carla', 'ann'] }, { admins: ['carla', 'erased:7'] }],
     ['a room id', { roomId: 'live_ann' }, { roomId: 'live_erased:7' }],
-    ['the cursor that a consumer began from', { from: toOpaque('7@live_ann') }, { from: toOpaque('7@live_erased:7') }],
+    ['the cursor that a consumer began from', { from: encryptCursor('7@live_ann') }, { from: encryptCursor('7@live_erased:7') }],
     ['a text', { info: { roomName: "ann's show, by anna" } }, { info: { roomName: "erased:7's show, by anna" } }],
     [
       'names and values of metadata',
@@ -111,13 +111,13 @@ describe('what is left of an event', () => {
     const event = fact(3, { from: 'ann', to: 'ben' })
     const once = left(event)!
     const twice = left(once, 'ben')!
-    expect(leafOf(once).leaf).toBe(leafOf(event).leaf)
-    expect(leafOf(twice).leaf).toBe(leafOf(event).leaf)
+    expect(toMerkleLeaf(once).leaf).toBe(toMerkleLeaf(event).leaf)
+    expect(toMerkleLeaf(twice).leaf).toBe(toMerkleLeaf(event).leaf)
     expect(once.metadata).not.toHaveProperty('salt')
     expect(once.id).not.toBe(event.id)
     const nonces = [once, twice].map(({ metadata }) => (metadata['erasure'] as JsonObject)['nonce'])
     expect(nonces[0]).not.toBe(nonces[1])
-    expect([once, twice].map(lastingPartOf)).toEqual([event, event].map(lastingPartOf))
+    expect([once, twice].map(getSaltPrefix)).toEqual([event, event].map(getSaltPrefix))
     expect([once.revision, once.position, once.type]).toEqual([event.revision, event.position, event.type])
   })
 
@@ -132,22 +132,22 @@ describe('what is left of an event', () => {
       fact(1, { to: 'ben' }, { $causationId: derivedId(0) }),
       fact(2, { to: 'ben' }),
     ])
-    expect(second!.now.metadata['$causationId']).toBe(first!.now.id)
-    expect(second!.now.id).toBe(second!.before.id)
+    expect(second!.after.metadata['$causationId']).toBe(first!.after.id)
+    expect(second!.after.id).toBe(second!.before.id)
   })
 
   it('given what deliveries have kept of an event, then it names the new id', () => {
     const eraser = createEraser(erasure)
     const [erased] = eraser.eraseIn([fact(0, { to: 'ann' })])
     const attempt = fact(0, { attempts: [{ eventId: derivedId(0) }] }, {}, 'webhook-billing')
-    expect(eraser.eraseIn([attempt])[0]?.now.data).toEqual({ attempts: [{ eventId: erased!.now.id }] })
+    expect(eraser.eraseIn([attempt])[0]?.after.data).toEqual({ attempts: [{ eventId: erased!.after.id }] })
   })
 
   it('given any events of one moment, then their ids stand in the order in which they stood', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.uuid({ version: 5 })), { maxLength: 8 }), (facts) => {
         const events = facts.map(([isNamed, id], n) => ({ ...fact(n, { to: isNamed ? 'ann' : 'ben' }), id }))
-        const changed = new Map(eraseIn(events).map(({ before, now }) => [before, now.id]))
+        const changed = new Map(eraseIn(events).map(({ before, after: now }) => [before, now.id]))
         const order = (idOf: (event: RecordedEvent) => string) =>
           events.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1)).map(({ revision }) => revision)
         expect(order((event) => changed.get(event) ?? event.id)).toEqual(order(({ id }) => id))

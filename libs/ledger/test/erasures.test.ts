@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, type EventStore, type JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { leafOf } from '#audit'
+import { toMerkleLeaf } from '#audit'
 import { createErasures } from '../src/index.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
@@ -43,12 +43,12 @@ const fill = async (store: EventStore): Promise<void> => {
   }
 }
 
-const erasuresOf = (store: EventStore, derived: Parameters<typeof createErasures>[0]['derived'] = []) =>
+const erasuresOf = (store: EventStore, derived: Parameters<typeof createErasures>[0]['derivedFiles'] = []) =>
   createErasures({
     store,
     stamp,
-    derived,
-    cursors: async () => (event) => `${event.revision}`,
+    derivedFiles: derived,
+    loadCursorEncoder: async () => (event) => `${event.revision}`,
     onRewritten: () => undefined,
     logger: silentLogger,
   })
@@ -67,7 +67,7 @@ const endingBefore = (store: EventStore, change: number): EventStore => {
   }
 }
 
-const contentsOf = async (store: EventStore) => (await Array.fromAsync(store.readAll())).map((event) => ({ event, ...leafOf(event) }))
+const contentsOf = async (store: EventStore) => (await Array.fromAsync(store.readAll())).map((event) => ({ event, ...toMerkleLeaf(event) }))
 
 it('given an erasure that is not cut off, then derived files work out its rooms anew, and are not rebuilt', async () => {
   const store = await openStore()
@@ -75,7 +75,7 @@ it('given an erasure that is not cut off, then derived files work out its rooms 
   const derived = { rewrite: vi.fn<() => Promise<void>>(), rebuild: vi.fn<() => Promise<void>>(), compact: async () => undefined }
   const erasures = erasuresOf(store, [derived])
   await erasures.erase({ account: 'ann', reason: 'asked for', by })
-  await erasures.settled()
+  await erasures.waitForCompaction()
   expect(derived.rewrite).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ streams: expect.arrayContaining(['room-shared']) }))
   expect(derived.rebuild).not.toHaveBeenCalled()
 })
@@ -93,10 +93,10 @@ it('given an erasure that ends anywhere on its way, when it goes on, then the ac
         return false
       },
     )
-    await first.settled().catch(() => undefined)
+    await first.waitForCompaction().catch(() => undefined)
     const again = erasuresOf(store)
     await again.resume()
-    await again.settled()
+    await again.waitForCompaction()
     if (change === 0) continue
 
     const after = await contentsOf(store)

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { isCovered } from '#audit'
+import { isStreamCovered } from '#audit'
 import { evidenceStreams } from '../src/index.js'
 
 describe('the streams that proofs are made over', () => {
   it.each(['room-r1', 'room-', 'callbackQuarantine-Live.X', 'callbackKept-Live.Y', 'auditAccess', 'erasures'])(
     'given %s, then it is one, and a store that is asked for the names as prefixes gives it',
     (stream) => {
-      expect(isCovered(evidenceStreams, stream)).toBe(true)
+      expect(isStreamCovered(evidenceStreams, stream)).toBe(true)
       expect(evidenceStreams.some((name) => stream.startsWith(name))).toBe(true)
     },
   )
@@ -22,6 +22,6 @@ describe('the streams that proofs are made over', () => {
     'consumer-a',
     '$ce-room',
   ])('given %s, then it is not one', (stream) => {
-    expect(isCovered(evidenceStreams, stream)).toBe(false)
+    expect(isStreamCovered(evidenceStreams, stream)).toBe(false)
   })
 })

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { callbackAt, type Series } from '../../../test/bench/generator/series.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { EventStore } from '#store'
-import { foldRoom, isFact, toRoomEvent, viewOfRoom } from '#room'
-import { receiverOn } from './callbacks/receiver.js'
+import { foldRoom, isFact, toRoomEvent, toRoomView } from '#room'
+import { createTestReceiver } from './callbacks/receiver.js'
 
 const callbacks = 400
 /** Hours before the callbacks are received; ten in a second. */
@@ -31,7 +31,7 @@ const withLookUp = (store: EventStore): EventStore => {
   const ids = new Set<string>()
   return {
     ...store,
-    holds: (_, id) => ids.has(id),
+    hasEvent: (_, id) => ids.has(id),
     append: async (stream, events, expected) => {
       const result = await store.append(stream, events, expected)
       if (result.ok) for (const { id } of events) ids.add(id)
@@ -49,17 +49,17 @@ describe('a room with a long past', () => {
     await fc.assert(
       fc.asyncProperty(deliveries, fc.nat(callbacks), async (order, restartAt) => {
         const store = open(createMemoryStore())
-        let { receive, ledger } = receiverOn(store)
+        let { receive, ledger } = createTestReceiver(store)
         for (const [index, n] of order.entries()) {
-          if (index === restartAt) ({ receive, ledger } = receiverOn(store))
+          if (index === restartAt) ({ receive, ledger } = createTestReceiver(store))
           await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
         }
-        const room = await ledger.loadNewest('long-0')
-        if (room.past) reduced += 1
+        const room = await ledger.loadCurrent('long-0')
+        if (room.snapshot) reduced += 1
         const events = (await Array.fromAsync(store.readStream('room-long-0'))).map(toRoomEvent)
         expect(events.filter(isFact)).toHaveLength(callbacks)
-        expect(viewOfRoom('long-0', room)).toEqual(viewOfRoom('long-0', foldRoom(events)))
-        expect((await ledger.load('long-0')).sorted).toHaveLength(callbacks)
+        expect(toRoomView('long-0', room)).toEqual(toRoomView('long-0', foldRoom(events)))
+        expect((await ledger.load('long-0')).facts).toHaveLength(callbacks)
       }),
       { numRuns: 10 },
     )
@@ -69,7 +69,7 @@ describe('a room with a long past', () => {
   it('given a room of hundreds of facts, when one comes in its order, then none of the others is read or held', async () => {
     const store = createMemoryStore()
     let read = 0
-    const { receive, ledger } = receiverOn({
+    const { receive, ledger } = createTestReceiver({
       ...store,
       readStream: async function* (...args) {
         for await (const event of store.readStream(...args)) {
@@ -80,6 +80,6 @@ describe('a room with a long past', () => {
     })
     for (let n = 0; n < callbacks; n += 1) await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
     expect(read).toBe(0)
-    expect((await ledger.loadNewest('long-0')).sorted.length).toBeLessThan(100)
+    expect((await ledger.loadCurrent('long-0')).facts.length).toBeLessThan(100)
   })
 })

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
-import { usualLateMs, type Anomaly } from '#room'
+import { defaultLateCallbackMs, type Anomaly } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createAnomalies } from '../src/anomalies/read-anomalies.js'
+import { createAnomalyLister } from '../src/anomalies/read-anomalies.js'
 import { isRefusal } from '../src/refusal.js'
 
 const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17) + ms).toISOString()
@@ -41,7 +41,7 @@ const given = async (rooms: Readonly<Record<string, number>>) => {
       .filter((id) => id > after)
       .slice(0, limit)
   const listAnomalies = () => ({ refused: 'bad-cursor' }) as const
-  const anomalies = createAnomalies(counted, { roomIds, listAnomalies })
+  const anomalies = createAnomalyLister(counted, { roomIds, listAnomalies })
   const walk = async (limit: number, kinds?: readonly string[]) => {
     const pages: { items: readonly Anomaly[]; read: number }[] = []
     for (let cursor: string | null | undefined; cursor !== null;) {
@@ -91,11 +91,11 @@ describe('a walk for callbacks that the index lacks', () => {
 
 describe('anomalies of a room without facts', () => {
   /** The index has one anomaly of the room `asked-for`, and none of the kind that is asked about. */
-  const anomalies = createAnomalies(createMemoryStore(), {
+  const anomalies = createAnomalyLister(createMemoryStore(), {
     roomIds: () => [],
     listAnomalies: ({ roomId, kinds }) => ({ items: roomId === 'asked-for' && !kinds ? [{} as Anomaly] : [], nextCursor: null, total: {} }),
   })
-  const ask = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: usualLateMs, limit: 10 })
+  const ask = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
 
   it('given that it has an anomaly of another kind, then the list is empty; given none, then the room is not known', async () => {
     expect(await ask('asked-for')).toMatchObject({ items: [] })

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { EventStore } from '#store'
-import { decideObservation, decideRequest, type Command } from '#room'
+import { decideObservation, decideRequest, type OperationCommand } from '#room'
 import { deriveId } from '../src/envelope.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 
-const command: Command = {
+const command: OperationCommand = {
   operationId: 'operation-1',
   requestId: '6f1f0d4e-2f0b-5d0a-8c39-5f2b8f6f8e01',
   kind: 'destroy-room',

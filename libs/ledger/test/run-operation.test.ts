@@ -2,10 +2,10 @@ import { hash, randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { bareEvent, StoreUnavailable, type EventStore } from '#store'
-import type { Admission, LiveEngine } from '#live-engine'
+import { createNonRoomEvent, StoreUnavailable, type EventStore } from '#store'
+import type { CallAdmission, LiveEngine } from '#live-engine'
 import { decideRequest, type Operation } from '#room'
-import { claimStreamOf, keyedOperationId } from '../src/operations/claim-key.js'
+import { claimStreamOf, deriveOperationId } from '../src/operations/idempotency.js'
 import { createCommandQueue } from '../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../src/operations/run-operation.js'
 import { createRoomLedger } from '../src/room-ledger.js'
@@ -44,7 +44,7 @@ const given = () => {
   const now = () => new Date().toISOString()
   const calls: string[] = []
   const unrecorded: { operationId: string; error: Error }[] = []
-  let admission: Admission = { permit: { take: async () => 'go', release: () => undefined } }
+  let admission: CallAdmission = { permit: { take: async () => 'go', release: () => undefined } }
   const live = { admit: async () => admission } as unknown as LiveEngine
   const callVendor: OperationRequest['callVendor'] = async () => {
     calls.push('destroy-room')
@@ -56,11 +56,11 @@ const given = () => {
     store,
     now,
     live,
-    askAbout: () => undefined,
+    scheduleReconcile: () => undefined,
     onOutcomeNotRecorded: ({ operationId }, error) => void unrecorded.push({ operationId, error }),
     requireReason: false,
     roomMutex: new KeyedMutex(),
-    stopping: new AbortController().signal,
+    shutdownSignal: new AbortController().signal,
   })
   return {
     run: (request: Request) => runner.run({ ...request, callVendor }),
@@ -162,11 +162,11 @@ describe('an Idempotency-Key that release 9db1f1e recorded', () => {
   /** That release stored the header without decoding it, and left the person out of the claim. */
   const recordLegacyOperation = async (header: string) => {
     const { run, store, calls } = given()
-    const operationId = keyedOperationId(destroy.requestedBy, 'k')
+    const operationId = deriveOperationId(destroy.requestedBy, 'k')
     const now = new Date().toISOString()
     const { requestedBy } = requestFor(header)
     const sha256 = hash('sha256', JSON.stringify(['destroy-room', 'fading', [], null]))
-    await store.append(claimStreamOf(operationId), [bareEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now)], 'noStream')
+    await store.append(claimStreamOf(operationId), [createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now)], 'noStream')
     await createRoomLedger(store, { sdkAppId: 1, now: () => now }).record('fading', (state) => {
       const decision = decideRequest(state, { ...destroy, requestedBy, operationId, requestId: randomUUID() })
       return decision.ok ? decision.events : []

@@ -1,19 +1,19 @@
 /** The vendor's Live engine: calling it, and understanding what it calls back. */
-export * from './callback-needs.js'
+export * from './callback-config.js'
 export {
   createCallbackReader,
-  imported,
+  importSource,
   type CallbackFact,
   type CallbackReader,
-  type ReadCallback,
-  type SentCallback,
+  type ParsedCallback,
+  type RawCallback,
 } from './callbacks/read-callback.js'
-export type { VendorFailure, VendorResult } from './client/answer.js'
+export type { VendorFailure, VendorResult } from './client/vendor-response.js'
 export { maxQueueMs, type LiveEngineSettings } from './client/call.js'
 export type { ConfigurationFault } from './client/configuration-faults.js'
 export { createLiveEngine, type LiveEngine, type VendorCallResult, type WriteCommand } from './client/live-engine.js'
-export type { Admission, Permit } from './client/rate-limiter.js'
+export type { CallAdmission, CallPermit } from './client/rate-limiter.js'
 export type { NewRoomInfo, SettableInfo, VendorRoom } from './room-info.js'
-export { deniesRoom, hasRoomAlready, problemForVendorCode, remedyForVendorCode, type VendorProblemType } from './vendor-codes.js'
+export { isRoomNotFound, isRoomAlreadyOwned, problemForVendorCode, remedyForVendorCode, type VendorProblemType } from './vendor-codes.js'
 export { toRfc3339, toUnixMs } from './translate/time.js'
 export * from './wire/index.js'

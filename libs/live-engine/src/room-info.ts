@@ -61,11 +61,13 @@ export interface NewRoomInfo extends Omit<SettableInfo, 'notice'> {
 
 /** The attributes that an answer or callback names; the others are absent. */
 export const readRoomInfo = (reader: FieldReader): RoomInfo =>
-  said(infoEntries.map(([name, [vendorName, kind]]) => [name, reader[kind](vendorName)]))
+  omitUndefined(infoEntries.map(([name, [vendorName, kind]]) => [name, reader[kind](vendorName)]))
 
 /** Undefined when no total was said. */
 export const readStatistics = (reader: FieldReader): Statistics | undefined => {
-  const statistics: Statistics = said(Object.entries(statisticFields).map(([name, vendorName]) => [name, reader.integer(vendorName)]))
+  const statistics: Statistics = omitUndefined(
+    Object.entries(statisticFields).map(([name, vendorName]) => [name, reader.integer(vendorName)]),
+  )
   return Object.keys(statistics).length > 0 ? statistics : undefined
 }
 
@@ -82,21 +84,21 @@ export interface VendorRoom {
  * Reads a room in an answer with the reader of callbacks. A field that it cannot read, such as one edition's `TakeSeatMode: 1` (trtc-zh
  * 63420), is absent.
  */
-export const readRoom = (reader: FieldReader, asked?: string): VendorRoom | undefined => {
+export const readVendorRoom = (reader: FieldReader, asked?: string): VendorRoom | undefined => {
   const roomId = reader.account('RoomId') ?? asked
   const created = readCreateTime(reader)
   if (roomId === undefined) return undefined
   const more = { owner: reader.account('Owner_Account'), createdAt: created && toRfc3339(created), viewCount: reader.integer('ViewCount') }
-  return { roomId, info: readRoomInfo(reader), ...said(Object.entries(more)) }
+  return { roomId, info: readRoomInfo(reader), ...omitUndefined(Object.entries(more)) }
 }
 
 /** The attributes under the vendor's names; nothing that its pages do not list. */
-export const toVendorInfo = (info: SettableInfo): VendorRoomInfo => said(settable.map((name) => [infoFields[name][0], info[name]]))
+export const toVendorInfo = (info: SettableInfo): VendorRoomInfo => omitUndefined(settable.map((name) => [infoFields[name][0], info[name]]))
 
 /** The attributes of a create under the vendor's names. */
 export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
   const { Notice: _notice, ...sharedFields } = toVendorInfo(info)
-  const createOptions = said([
+  const createOptions = omitUndefined([
     ['MaxSeatCount', info.maxSeatCount],
     // The REST API defaults to false, but the vendor's own clients send true, and our rooms should behave like theirs.
     ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? true],
@@ -106,7 +108,7 @@ export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
 }
 
 /** Leaves out undefined values. */
-export const said = (entries: readonly (readonly [string, unknown])[]): object => {
+export const omitUndefined = (entries: readonly (readonly [string, unknown])[]): object => {
   const fields: Record<string, unknown> = {}
   for (const [name, value] of entries) if (value !== undefined) fields[name] = value
   return fields

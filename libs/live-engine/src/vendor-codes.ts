@@ -1,5 +1,5 @@
 import type { VendorAnswer } from '#room'
-import { classifyErrorCode, errorCodes, type ErrorClass } from './wire/error-codes.js'
+import { classifyErrorCode, vendorErrorCodes, type VendorErrorClass } from './wire/error-codes.js'
 
 /** Problem types (contract §2) of what the vendor says to a call, without their `/problems/`. */
 export type VendorProblemType =
@@ -73,7 +73,7 @@ const codes: Readonly<Record<number, { readonly type?: VendorProblemType; readon
   100026: { type: 'vendor-refused-parameters' },
 }
 
-const typeOfClass: Readonly<Record<ErrorClass, VendorProblemType>> = {
+const typeOfClass: Readonly<Record<VendorErrorClass, VendorProblemType>> = {
   ok: 'vendor-unclear',
   retry: 'vendor-unclear',
   throttled: 'vendor-throttled',
@@ -87,14 +87,14 @@ const typeOfClass: Readonly<Record<ErrorClass, VendorProblemType>> = {
 /** How a call that the vendor refused with this code is answered; `retryAfter` in seconds. */
 export const problemForVendorCode = (code: number): { readonly type: VendorProblemType; readonly retryAfter?: number } => {
   const type = codes[code]?.type ?? typeOfClass[classifyErrorCode(code)]
-  return type === 'vendor-throttled' ? { type, retryAfter: code === errorCodes.userSigRefusedTooOften ? 60 : 1 } : { type }
+  return type === 'vendor-throttled' ? { type, retryAfter: code === vendorErrorCodes.userSigRefusedTooOften ? 60 : 1 } : { type }
 }
 
 /** @returns undefined for a code after which nothing is to be changed here */
 export const remedyForVendorCode = (code: number): string | undefined => codes[code]?.remedy
 
 /** True if the vendor answers that it has no such room. */
-export const deniesRoom = ({ errorCode }: VendorAnswer): boolean => errorCode === errorCodes.roomAbsent
+export const isRoomNotFound = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomAbsent
 
 /** True if the vendor answers a create with: this room exists and is yours. It may be the very room that was asked for. */
-export const hasRoomAlready = ({ errorCode }: VendorAnswer): boolean => errorCode === errorCodes.roomIdTakenByOperator
+export const isRoomAlreadyOwned = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomIdTakenByOperator

@@ -1,34 +1,34 @@
 import { describe, expect, it } from 'vitest'
 import { verifyUserSig } from '#live-engine'
-import { clientOf, settings } from './support/client.js'
+import { startClient, clientSettings } from './support/client.js'
 import { fail, ok } from './support/vendor-server.js'
 
 const vendorOk = { errorCode: 0, errorInfo: '', requestId: 'r-1' }
 
 describe('calls under the vendor’s names', () => {
   it('carry the envelope that the vendor asks for', async () => {
-    const { live, vendor } = await clientOf([ok()])
+    const { live, vendor } = await startClient([ok()])
     expect(await live.destroyRoom({ roomId: 'a/b' })).toEqual({ outcome: 'ok', vendor: vendorOk })
     const [call] = vendor.calls
     expect(call).toMatchObject({ path: '/v4/live_engine_http_srv/destroy_room', body: { RoomId: 'a/b' } })
     expect([...call!.query.keys()]).toEqual(['sdkappid', 'identifier', 'usersig', 'random', 'contenttype'])
     expect(call!.query.get('contenttype')).toBe('json')
     expect(call!.query.get('random')).toMatch(/^\d{1,10}$/)
-    const expected = { secretKey: settings.secretKey, sdkAppId: 1400000000, identifier: 'administrator', now: Date.now() }
+    const expected = { secretKey: clientSettings.secretKey, sdkAppId: 1400000000, identifier: 'administrator', now: Date.now() }
     expect(verifyUserSig(call!.query.get('usersig') ?? '', expected)).toBe('ok')
   })
 
   it('go below the path of the base address, if it has one', async () => {
-    const { vendor } = await clientOf([ok()])
+    const { vendor } = await startClient([ok()])
     const { createLiveEngine } = await import('#live-engine')
-    const live = createLiveEngine({ baseUrl: `${vendor.url}/proxy/`, timeoutMs: 4000, ...settings })
+    const live = createLiveEngine({ baseUrl: `${vendor.url}/proxy/`, timeoutMs: 4000, ...clientSettings })
     await live.destroyRoom({ roomId: 'a' })
     await live.close()
     expect(vendor.calls[0]?.path).toBe('/proxy/v4/live_engine_http_srv/destroy_room')
   })
 
   it('create: every attribute that may be asked for', async () => {
-    const { live, vendor } = await clientOf([ok()])
+    const { live, vendor } = await startClient([ok()])
     const info = {
       roomName: 'n',
       maxMemberCount: 5,
@@ -69,7 +69,7 @@ describe('calls under the vendor’s names', () => {
   })
 
   it('update, owner, destroy: nothing that the vendor does not document', async () => {
-    const { live, vendor } = await clientOf([ok()])
+    const { live, vendor } = await startClient([ok()])
     await live.updateRoomInfo({ roomId: 'r', info: { notice: '', category: [] } })
     await live.changeRoomOwner({ roomId: 'r', newOwner: 'bob' })
     expect(vendor.calls.map(({ command, body }) => [command, body])).toEqual([
@@ -80,7 +80,7 @@ describe('calls under the vendor’s names', () => {
 
   it('destroy: the totals of newer editions, and none of older ones', async () => {
     const totals = { TotalViewers: 3, TotalGiftsSent: 2, TotalGiftCoins: 9, TotalUniqueGiftSenders: 1, TotalLikesReceived: 4 }
-    const { live } = await clientOf([ok({ Statistic: totals }), ok(), ok({ Statistic: { TotalViewers: 'many' } })])
+    const { live } = await startClient([ok({ Statistic: totals }), ok(), ok({ Statistic: { TotalViewers: 'many' } })])
     const statistics = { totalViewers: 3, totalGiftsSent: 2, totalGiftCoins: 9, totalUniqueGiftSenders: 1, totalLikesReceived: 4 }
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'ok', vendor: vendorOk, statistics })
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'ok', vendor: vendorOk })
@@ -90,7 +90,7 @@ describe('calls under the vendor’s names', () => {
   it('read a room: owner digit for digit, fields of unexpected types left out', async () => {
     const RoomInfo =
       '{"RoomId":"r","RoomName":"n","RoomType":"Live","Owner_Account":144115233775727695,"CreateTime":1703589922,"TakeSeatMode":1,"IsMessageDisabled":"true","IsSeatEnabled":false,"ViewCount":8,"Notice":"hi","Category":null}'
-    const { live } = await clientOf([
+    const { live } = await startClient([
       (response) =>
         response.end(`{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":"","RequestId":"r-1","Response":{"RoomInfo":${RoomInfo}}}`),
     ])
@@ -108,7 +108,7 @@ describe('calls under the vendor’s names', () => {
   })
 
   it('read a room: an answer about another room, or about none, is no answer', async () => {
-    const { live } = await clientOf([ok({ RoomInfo: { RoomId: 'other' } }), ok({}), ok(), ok({ RoomInfo: { RoomName: 'n' } })])
+    const { live } = await startClient([ok({ RoomInfo: { RoomId: 'other' } }), ok({}), ok(), ok({ RoomInfo: { RoomName: 'n' } })])
     const unclear = { outcome: 'unknown', cause: 'unreadable-answer', vendor: vendorOk }
     expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unclear)
     expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unclear)
@@ -118,7 +118,7 @@ describe('calls under the vendor’s names', () => {
 
   it('page through the public rooms', async () => {
     const RoomList = [{ RoomId: 'a', Owner_Account: 'alice', CreateTime: 0 }, { RoomName: 'without id' }]
-    const { live, vendor } = await clientOf([ok({ Next: '20', RoomList }), ok({ Next: '', RoomList: null }), fail(100002)])
+    const { live, vendor } = await startClient([ok({ Next: '20', RoomList }), ok({ Next: '', RoomList: null }), fail(100002)])
     expect(await live.getRoomList({ next: '', count: 20 })).toEqual({
       outcome: 'ok',
       vendor: vendorOk,
@@ -131,7 +131,7 @@ describe('calls under the vendor’s names', () => {
   })
 
   it('keep their connections', async () => {
-    const { live, vendor } = await clientOf([
+    const { live, vendor } = await startClient([
       ok(),
       fail(100004),
       (response) => response.writeHead(502).end('<html>Bad Gateway</html>'),
@@ -144,7 +144,7 @@ describe('calls under the vendor’s names', () => {
   })
 
   it('run side by side', async () => {
-    const { live, vendor } = await clientOf([(response) => setTimeout(() => response.end(JSON.stringify(ok())), 100)])
+    const { live, vendor } = await startClient([(response) => setTimeout(() => response.end(JSON.stringify(ok())), 100)])
     await Promise.all(Array.from({ length: 20 }, (_, i) => live.destroyRoom({ roomId: `r-${i}` })))
     expect(vendor.calls).toHaveLength(20)
     expect(vendor.connections()).toBeGreaterThan(1)

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { createLiveEngine } from '#live-engine'
 import { makeCertificate } from '../../../test/double/certificate.js'
 import { openLine } from '../../../test/support/line.js'
-import { settings } from './support/client.js'
+import { clientSettings } from './support/client.js'
 import { ok } from './support/vendor-server.js'
 
 /** A vendor behind a gateway that speaks HTTP/2 and HTTP/1.1, and a line to it. */
@@ -19,7 +19,7 @@ const startGateway = async () => {
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const line = await openLine(() => `https://127.0.0.1:${(server.address() as AddressInfo).port}`)
-  const live = createLiveEngine({ baseUrl: line.url.replace('http:', 'https:'), timeoutMs: 2000, ...settings })
+  const live = createLiveEngine({ baseUrl: line.url.replace('http:', 'https:'), timeoutMs: 2000, ...clientSettings })
   onTestFinished(async () => {
     await line.close()
     await live.close()

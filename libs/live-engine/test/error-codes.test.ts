@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { byteLength, classifyErrorCode, fitsBytes, limits, problemForVendorCode, remedyForVendorCode } from '#live-engine'
+import { byteLength, classifyErrorCode, fitsByteLimit, vendorLimits, problemForVendorCode, remedyForVendorCode } from '#live-engine'
 import { problemTypes, type ProblemType } from '#platform'
 
 describe('codes of the vendor', () => {
@@ -63,7 +63,7 @@ describe('codes of the vendor', () => {
 describe('limits', () => {
   it('count bytes, not characters', () => {
     expect(byteLength('é')).toBe(2)
-    expect(fitsBytes('a'.repeat(48), limits.roomIdBytes)).toBe(true)
-    expect(fitsBytes(`${'a'.repeat(47)}é`, limits.roomIdBytes)).toBe(false)
+    expect(fitsByteLimit('a'.repeat(48), vendorLimits.roomIdBytes)).toBe(true)
+    expect(fitsByteLimit(`${'a'.repeat(47)}é`, vendorLimits.roomIdBytes)).toBe(false)
   })
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { createRateLimiter, type Taken } from '../src/client/rate-limiter.js'
+import { createRateLimiter, type PermitOutcome } from '../src/client/rate-limiter.js'
 
 const maxWaitMs = 2000
 const never = new AbortController().signal
@@ -13,7 +13,7 @@ const drive = async (perSecond: number, callers: readonly { readonly at: number;
   const limiter = createRateLimiter(perSecond, maxWaitMs, never)
   const began = performance.now()
   const went: { readonly at: number; readonly background: boolean; readonly waited: number }[] = []
-  const ends: Promise<Taken | 'refused'>[] = []
+  const ends: Promise<PermitOutcome | 'refused'>[] = []
   for (const { at, background } of callers.toSorted((a, b) => a.at - b.at)) {
     await vi.advanceTimersByTimeAsync(at - (performance.now() - began))
     const came = performance.now() - began

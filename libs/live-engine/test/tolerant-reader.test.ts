@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { factOf } from './support/callback.js'
-import { clientOf } from './support/client.js'
+import { translateToFact } from './support/callback.js'
+import { startClient } from './support/client.js'
 import * as samples from './support/samples.js'
 import type { ServerResponse } from 'node:http'
 
-const { changed, changedInfo } = samples
-const destroyed = samples.destroyedInTheField
+const { withFields, withInfoFields } = samples
+const destroyed = samples.destroyedInProduction
 
 /** A RoomInfo value as JSON, what it is read as, and whether it is named as left out instead. */
 const values: readonly (readonly [field: string, json: string, ours: string, read: unknown])[] = [
@@ -65,12 +65,12 @@ const values: readonly (readonly [field: string, json: string, ours: string, rea
 ]
 
 const withInfo = (sample: string, field: string, json: string): string =>
-  JSON.stringify(changedInfo(sample, { [field]: '@' })).replace(`"${field}":"@"`, `"${field}":${json}`)
+  JSON.stringify(withInfoFields(sample, { [field]: '@' })).replace(`"${field}":"@"`, `"${field}":${json}`)
 
 describe('a side value of another type than documented', () => {
   it.each(values)('%s: %s in a callback is read as meant, or left out and named', (field, json, ours, read) => {
     for (const sample of [samples.created, samples.updated, destroyed]) {
-      const { fact, ignored } = factOf(withInfo(sample, field, json))
+      const { fact, ignored } = translateToFact(withInfo(sample, field, json))
       const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
       const info = (data.info ?? data.lastInfo)!
       expect(info[ours]).toEqual(read)
@@ -84,7 +84,7 @@ describe('a side value of another type than documented', () => {
       void response.end(
         `{"ActionStatus":"OK","ErrorCode":0,"Response":{"RoomInfo":{"RoomId":"r","Owner_Account":"anna","${field}":${json}}}}`,
       )
-    const { live } = await clientOf([answer])
+    const { live } = await startClient([answer])
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({
       outcome: 'ok',
       room: { roomId: 'r', owner: 'anna', info: read === undefined ? {} : { [ours]: read } },
@@ -100,8 +100,8 @@ describe('a side value of another type than documented', () => {
     ['"many"', undefined],
     ['null', undefined],
   ])('Statistic.TotalViewers: %s', (json, read) => {
-    const body = JSON.stringify(changed(destroyed, { Statistic: { TotalViewers: '@', TotalLikesReceived: 3 } }))
-    const { fact, ignored } = factOf(body.replace('"@"', json))
+    const body = JSON.stringify(withFields(destroyed, { Statistic: { TotalViewers: '@', TotalLikesReceived: 3 } }))
+    const { fact, ignored } = translateToFact(body.replace('"@"', json))
     expect(fact.data).toHaveProperty('statistics', { ...(read !== undefined && { totalViewers: read }), totalLikesReceived: 3 })
     expect(ignored).toEqual(read === undefined && json !== 'null' ? ['Statistic.TotalViewers'] : [])
   })
@@ -109,7 +109,7 @@ describe('a side value of another type than documented', () => {
   it('several at once are all named, each once, and the rest stays', () => {
     const off = { TakeSeatMode: 1, IsMessageDisabled: 0, Category: 'a', Owner_Account: {}, ViewCount: 'x', CoverURL: null }
     const body = { Operator_Account: ['root'], EventType: 7, Statistic: [], EventTime: 'noon' }
-    const { fact, ignored, actor } = factOf(changed(JSON.stringify(changedInfo(destroyed, off)), body))
+    const { fact, ignored, actor } = translateToFact(withFields(JSON.stringify(withInfoFields(destroyed, off)), body))
     expect(ignored.toSorted()).toEqual(
       [
         'EventTime',
@@ -139,39 +139,48 @@ describe('a side value of another type than documented', () => {
       Owner_Account: null,
       TakeSeatMode: null,
     }
-    const { fact, ignored } = factOf(changed(JSON.stringify(changedInfo(samples.created, nothing)), { Operator_Account: null }))
+    const { fact, ignored } = translateToFact(
+      withFields(JSON.stringify(withInfoFields(samples.created, nothing)), { Operator_Account: null }),
+    )
     expect(ignored).toEqual([])
     expect(Object.keys((fact.data as { info: object }).info)).not.toContain('roomName')
   })
 
   it('is named by its path alone: no value shows', () => {
-    const { ignored } = factOf(changedInfo(samples.created, { RoomName: { sesame: 1 }, Category: ['sesame'], sesame: [] }))
+    const { ignored } = translateToFact(withInfoFields(samples.created, { RoomName: { sesame: 1 }, Category: ['sesame'], sesame: [] }))
     expect(ignored.join()).not.toContain('sesame')
   })
 })
 
 describe('what makes the fact may be written in more than one way', () => {
   const adminsOf = (Admin_Account: unknown, opType: unknown = 'add') =>
-    factOf(changed(samples.adminsChanged, { Admin_Account, opType })).fact.data as unknown as { admins: string[]; change: string }
+    translateToFact(withFields(samples.adminsChanged, { Admin_Account, opType })).fact.data as unknown as {
+      admins: string[]
+      change: string
+    }
 
   it('admins: a list, a single text, a single number, numbers in a list', () => {
     expect(adminsOf('anna').admins).toEqual(['anna'])
     expect(adminsOf(436).admins).toEqual(['436'])
     expect(adminsOf(['anna', 436]).admins).toEqual(['anna', '436'])
     const bare = samples.adminsChanged.replace('["user1","user2"]', '144115216631667826')
-    expect(factOf(bare).fact.data).toMatchObject({ admins: ['144115216631667826'] })
+    expect(translateToFact(bare).fact.data).toMatchObject({ admins: ['144115216631667826'] })
   })
 
   it('opType in any case, under both names', () => {
     expect(adminsOf('anna', 'ADD').change).toBe('add')
     expect(adminsOf('anna', 'Delete').change).toBe('delete')
-    expect(factOf(changed(samples.adminsChanged, { opType: undefined, OpType: 'DELETE' })).fact.data).toHaveProperty('change', 'delete')
-    const both = factOf(changed(samples.adminsChanged, { opType: 1, OpType: 'delete' }))
+    expect(translateToFact(withFields(samples.adminsChanged, { opType: undefined, OpType: 'DELETE' })).fact.data).toHaveProperty(
+      'change',
+      'delete',
+    )
+    const both = translateToFact(withFields(samples.adminsChanged, { opType: 1, OpType: 'delete' }))
     expect([both.fact.data, both.ignored]).toEqual([expect.objectContaining({ change: 'delete' }), ['opType']])
   })
 
   it('keys: a single one, numbers as their digits', () => {
-    const keysOf = (Keys: unknown) => (factOf(changed(samples.metadataDeleted, { Keys })).fact.data as unknown as { keys: string[] }).keys
+    const keysOf = (Keys: unknown) =>
+      (translateToFact(withFields(samples.metadataDeleted, { Keys })).fact.data as unknown as { keys: string[] }).keys
     expect(keysOf('a')).toEqual(['a'])
     expect(keysOf(5)).toEqual(['5'])
     expect(keysOf(['a', 5, ''])).toEqual(['a', '5', ''])
@@ -179,7 +188,7 @@ describe('what makes the fact may be written in more than one way', () => {
 
   it('metadata: a single object, numbers as their digits, entries that cannot be read left out and named', () => {
     const setBy = (Metadata: unknown) => {
-      const { fact, ignored } = factOf(changed(samples.metadataSet, { Metadata }))
+      const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
       return [(fact.data as { entries: object }).entries, ignored.toSorted()]
     }
     expect(setBy({ Key: 'a', Value: 'b' })).toEqual([{ a: 'b' }, []])
@@ -212,20 +221,20 @@ describe('what makes the fact may be written in more than one way', () => {
       ]),
     ).toEqual([{ a: 'true', b: '1.5' }, []])
     const bare = samples.metadataSet.replace('"value1"', '144115216631667826')
-    expect(factOf(bare).fact.data).toHaveProperty('entries.key1', '144115216631667826')
+    expect(translateToFact(bare).fact.data).toHaveProperty('entries.key1', '144115216631667826')
   })
 
   it('of thousands of entries that cannot be read not all are named', () => {
     const Metadata = [...Array.from({ length: 5000 }, () => 5), { Key: 'a', Value: 'b' }]
-    const { fact, ignored } = factOf(changed(samples.metadataSet, { Metadata }))
+    const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
     expect(fact.data).toHaveProperty('entries', { a: 'b' })
     expect(ignored).toHaveLength(100)
   })
 
   it('the room id where it is right, beside another place where it is of the wrong type', () => {
-    const inner = factOf(changedInfo(destroyed, { RoomId: {} }))
+    const inner = translateToFact(withInfoFields(destroyed, { RoomId: {} }))
     expect([inner.roomId, inner.ignored]).toEqual(['436', ['RoomInfo.RoomId']])
-    const outer = factOf(changed(samples.created, { RoomId: true }))
+    const outer = translateToFact(withFields(samples.created, { RoomId: true }))
     expect([outer.roomId, outer.ignored]).toEqual(['tandy-test-rest', ['RoomId']])
   })
 
@@ -236,7 +245,7 @@ describe('what makes the fact may be written in more than one way', () => {
     ['a number', 7, ['EventType']],
     ['a list', ['DestroyByUser'], ['EventType']],
   ])('a destroy whose EventType is %s has no cause', (_what, EventType, named) => {
-    const { fact, ignored } = factOf(changed(destroyed, { EventType }))
+    const { fact, ignored } = translateToFact(withFields(destroyed, { EventType }))
     expect(fact.data).toHaveProperty('cause', null)
     expect(ignored).toEqual(named)
   })
@@ -246,20 +255,20 @@ describe('what makes the fact may be written in more than one way', () => {
     ['RoomInfo', ['list']],
     ['Statistic', 5],
   ])('a destroy whose %s is %j is a destroy', (field, value) => {
-    const { fact, ignored } = factOf(changed(destroyed, { [field]: value }))
+    const { fact, ignored } = translateToFact(withFields(destroyed, { [field]: value }))
     expect(fact).toMatchObject({ type: 'RoomDestroyed', data: { roomId: '436', cause: 'DestroyBySystem' } })
     expect(ignored).toEqual([field])
   })
 
   it.each(['OriginalOwner_Account', 'Operator_Account'])('an owner change whose %s is of the wrong type is one', (field) => {
-    const { fact, ignored } = factOf(changed(samples.ownerChanged, { [field]: { id: 'x' } }))
+    const { fact, ignored } = translateToFact(withFields(samples.ownerChanged, { [field]: { id: 'x' } }))
     expect(fact.data).toHaveProperty('to', 'user2')
     expect(fact.data).not.toHaveProperty('from', { id: 'x' })
     expect(ignored).toEqual([field])
   })
 
   it.each([7, {}, ['Live.CallbackAfterChangeOwner'], true])('CallbackCommand %j in the body: the address counts', (CallbackCommand) => {
-    const { fact, ignored, callback } = factOf(changed(samples.ownerChanged, { CallbackCommand }), {
+    const { fact, ignored, callback } = translateToFact(withFields(samples.ownerChanged, { CallbackCommand }), {
       command: 'Live.CallbackAfterChangeOwner',
     })
     expect(fact.type).toBe('OwnerChanged')

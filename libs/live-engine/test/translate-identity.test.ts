@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { factOf } from './support/callback.js'
+import { translateToFact } from './support/callback.js'
 import * as samples from './support/samples.js'
 
-const { changed } = samples
-const { id, callback } = factOf(samples.ownerChanged)
+const { withFields } = samples
+const { id, callback } = translateToFact(samples.ownerChanged)
 /** Keys in another order, at every depth. */
 const turned = (value: unknown): unknown =>
   Array.isArray(value)
@@ -21,8 +21,10 @@ const escaped = (text: string): string => text.replace(/[a-zé/]/g, (char) => `\
 
 describe('the id of a fact', () => {
   it('stays the same for every delivery of the same callback, for ever', () => {
-    expect(factOf(samples.ownerChanged, { receivedAt: '2030-01-01T00:00:00Z', receivedFrom: '203.0.113.9', clientIp: '::1' }).id).toBe(id)
-    expect(factOf(samples.ownerChanged, { body: Buffer.from(samples.ownerChanged) }).id).toBe(id)
+    expect(
+      translateToFact(samples.ownerChanged, { receivedAt: '2030-01-01T00:00:00Z', receivedFrom: '203.0.113.9', clientIp: '::1' }).id,
+    ).toBe(id)
+    expect(translateToFact(samples.ownerChanged, { body: Buffer.from(samples.ownerChanged) }).id).toBe(id)
     expect(id).toBe('92baf148-a318-5ef9-9794-265dd8228f10')
     expect(callback.contentSha256).toBe('ae5b77176c99b25c0747abe6251201271596905d8f5c622403d99a6a5c86fc16')
   })
@@ -35,42 +37,44 @@ describe('the id of a fact', () => {
     ['escapes', samples.ownerChanged.replaceAll('user', String.raw`\u0075ser`).replace('"RoomId"', String.raw`"\u0052oomId"`)],
     ['an exponent', samples.ownerChanged.replace('1703589922780', '1.70358992278e12')],
   ])('is the same with %s, though the bytes are others', (_what, body) => {
-    const again = factOf(body)
+    const again = translateToFact(body)
     expect(again.callback.bodySha256).not.toBe(callback.bodySha256)
     expect(again.id).toBe(id)
     expect(again.callback.contentSha256).toBe(callback.contentSha256)
   })
 
   it('is the same for é as itself and as an escape, in a key that is __proto__ too', () => {
-    const written = changed(samples.metadataSet, { Metadata: [{ Key: 'é/', Value: 'é' }] })
+    const written = withFields(samples.metadataSet, { Metadata: [{ Key: 'é/', Value: 'é' }] })
     const text = JSON.stringify(written).replace('"EventTime"', '"__proto__":{"b":[1,{"d":2,"c":3}],"a":1},"EventTime"')
     const other = text
       .replace(/é/g, String.raw`\u00e9`)
       .replace('{"d":2,"c":3}', '{"c":3,"d":2}')
       .replace('__proto__', String.raw`\u005f_proto__`)
     expect(other).not.toBe(text)
-    expect(factOf(other).id).toBe(factOf(text).id)
-    expect(factOf(text.replace('"c":3', '"c":4')).id).not.toBe(factOf(text).id)
-    expect(factOf(text.replace('"__proto__":', '"__proto_":')).id).not.toBe(factOf(text).id)
+    expect(translateToFact(other).id).toBe(translateToFact(text).id)
+    expect(translateToFact(text.replace('"c":3', '"c":4')).id).not.toBe(translateToFact(text).id)
+    expect(translateToFact(text.replace('"__proto__":', '"__proto_":')).id).not.toBe(translateToFact(text).id)
   })
 
   it('is another for another application or content', () => {
-    expect(factOf(samples.ownerChanged, { sdkAppId: 1400000001 }).id).not.toBe(id)
-    expect(factOf(changed(samples.ownerChanged, {})).id).toBe(id)
-    expect(factOf(changed(samples.ownerChanged, { Extra: 1 })).id).not.toBe(id)
-    expect(factOf(changed(samples.ownerChanged, { Extra: 1 })).id).not.toBe(factOf(changed(samples.ownerChanged, { Extra: '1' })).id)
-    expect(factOf(changed(samples.ownerChanged, { Extra: [1, 2] })).id).not.toBe(
-      factOf(changed(samples.ownerChanged, { Extra: [2, 1] })).id,
+    expect(translateToFact(samples.ownerChanged, { sdkAppId: 1400000001 }).id).not.toBe(id)
+    expect(translateToFact(withFields(samples.ownerChanged, {})).id).toBe(id)
+    expect(translateToFact(withFields(samples.ownerChanged, { Extra: 1 })).id).not.toBe(id)
+    expect(translateToFact(withFields(samples.ownerChanged, { Extra: 1 })).id).not.toBe(
+      translateToFact(withFields(samples.ownerChanged, { Extra: '1' })).id,
     )
-    expect(factOf(changed(samples.ownerChanged, { Extra: null })).id).not.toBe(id)
-    expect(factOf(changed(samples.ownerChanged, { EventTime: 1703589922781 })).id).not.toBe(id)
-    expect(factOf(samples.created.replace('1703589922780', '1e400')).id).not.toBe(
-      factOf(samples.created.replace('1703589922780', 'null')).id,
+    expect(translateToFact(withFields(samples.ownerChanged, { Extra: [1, 2] })).id).not.toBe(
+      translateToFact(withFields(samples.ownerChanged, { Extra: [2, 1] })).id,
+    )
+    expect(translateToFact(withFields(samples.ownerChanged, { Extra: null })).id).not.toBe(id)
+    expect(translateToFact(withFields(samples.ownerChanged, { EventTime: 1703589922781 })).id).not.toBe(id)
+    expect(translateToFact(samples.created.replace('1703589922780', '1e400')).id).not.toBe(
+      translateToFact(samples.created.replace('1703589922780', 'null')).id,
     )
   })
 
   it('does not hang on what is believed: the same body received an hour earlier has it, and its time of receipt', () => {
-    const early = factOf(samples.ownerChanged, { receivedAt: '2023-12-26T10:25:22.780Z' })
+    const early = translateToFact(samples.ownerChanged, { receivedAt: '2023-12-26T10:25:22.780Z' })
     expect(early).toMatchObject({ id, timeSource: 'received', occurredAt: '2023-12-26T10:25:22.780Z' })
   })
 
@@ -78,24 +82,24 @@ describe('the id of a fact', () => {
     const anything = fc.dictionary(fc.string({ unit: 'grapheme' }), fc.jsonValue({ maxDepth: 4 }))
     fc.assert(
       fc.property(anything, fc.constantFrom(undefined, 1, '\t'), (extra, indent) => {
-        const body = changed(samples.ownerChanged, { Extra: extra })
+        const body = withFields(samples.ownerChanged, { Extra: extra })
         const again = JSON.stringify(turned(body), null, indent)
-        expect(factOf(again).id).toBe(factOf(body).id)
+        expect(translateToFact(again).id).toBe(translateToFact(body).id)
       }),
       { numRuns: 500 },
     )
   })
 
   it('and escapes do not touch it', () => {
-    const body = JSON.stringify(changed(samples.updated, { Extra: 'écrit/ici' }))
-    expect(factOf(body.replace('écrit/ici', escaped('écrit/ici'))).id).toBe(factOf(body).id)
+    const body = JSON.stringify(withFields(samples.updated, { Extra: 'écrit/ici' }))
+    expect(translateToFact(body.replace('écrit/ici', escaped('écrit/ici'))).id).toBe(translateToFact(body).id)
   })
 })
 
-const inside = changed(JSON.stringify(samples.changedInfo(samples.created, { EventTime: 1703589922999 })), { EventTime: undefined })
+const inside = withFields(JSON.stringify(samples.withInfoFields(samples.created, { EventTime: 1703589922999 })), { EventTime: undefined })
 
 describe('the id that the versions before gave', () => {
-  const formerly = (body: string | object) => factOf(body).formerId?.()
+  const formerly = (body: string | object) => translateToFact(body).formerId?.()
 
   it('goes by the bytes, as it always did', () => {
     expect(formerly(samples.ownerChanged)).toBe('e718f19a-d68b-5784-be43-0fce05080490')
@@ -106,10 +110,10 @@ describe('the id that the versions before gave', () => {
   it.each([
     ['at top level', samples.created, '87c7178d-a843-5c3b-8020-40690d9c8a9e'],
     ['inside RoomInfo', inside, '278bdc47-27cf-50d6-b041-7aacecfcc890'],
-    ['in both places', samples.changedInfo(samples.created, { EventTime: 1703589922999 }), '0dff8dfa-a2b0-5102-a0af-41228bda0680'],
-    ['nowhere', changed(samples.created, { EventTime: undefined }), 'c729b3eb-215f-503d-aad1-f011915d6aec'],
-    ['as null', changed(samples.created, { EventTime: null }), 'd8f6f684-bd24-5807-aaea-92365958d255'],
-    ['in seconds', changed(samples.ownerChanged, { EventTime: 1795906202 }), '93649b9c-2148-5608-9d9a-276ec818ed78'],
+    ['in both places', samples.withInfoFields(samples.created, { EventTime: 1703589922999 }), '0dff8dfa-a2b0-5102-a0af-41228bda0680'],
+    ['nowhere', withFields(samples.created, { EventTime: undefined }), 'c729b3eb-215f-503d-aad1-f011915d6aec'],
+    ['as null', withFields(samples.created, { EventTime: null }), 'd8f6f684-bd24-5807-aaea-92365958d255'],
+    ['in seconds', withFields(samples.ownerChanged, { EventTime: 1795906202 }), '93649b9c-2148-5608-9d9a-276ec818ed78'],
     ['beside a number beyond 2^53', samples.destroyed, '79d20b11-e2a0-5cfb-ab51-bf8b22b38934'],
   ])('with an EventTime %s', (_where, body, before) => {
     expect(formerly(body)).toBe(before)
@@ -119,5 +123,5 @@ describe('the id that the versions before gave', () => {
 it('the hash of the content is that of its canonical text', () => {
   const body = '{"b":1,"CallbackCommand":"Live.CallbackAfterChangeOwner","RoomId":"r","CurrentOwner_Account":"é"}'
   const canonical = '{"CallbackCommand":"Live.CallbackAfterChangeOwner","CurrentOwner_Account":"é","RoomId":"r","b":1}'
-  expect(factOf(body).callback.contentSha256).toBe(createHash('sha256').update(canonical).digest('hex'))
+  expect(translateToFact(body).callback.contentSha256).toBe(createHash('sha256').update(canonical).digest('hex'))
 })

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { factOf, translate } from './support/callback.js'
+import { translateToFact, translate } from './support/callback.js'
 import * as samples from './support/samples.js'
 
 describe('the documented samples become facts', () => {
   it('room created', () => {
-    expect(factOf(samples.created)).toMatchObject({
+    expect(translateToFact(samples.created)).toMatchObject({
       kind: 'fact',
       roomId: 'tandy-test-rest',
       occurredAt: '2023-12-26T11:25:22.780Z',
@@ -35,7 +35,7 @@ describe('the documented samples become facts', () => {
   })
 
   it('room updated: the fields as sent, and no others', () => {
-    expect(factOf(samples.updated).fact).toEqual({
+    expect(translateToFact(samples.updated).fact).toEqual({
       type: 'RoomUpdated',
       data: {
         roomId: 'live-room',
@@ -55,11 +55,14 @@ describe('the documented samples become facts', () => {
   })
 
   it('owner changed', () => {
-    expect(factOf(samples.ownerChanged).fact).toEqual({ type: 'OwnerChanged', data: { roomId: 'room_id', from: 'user1', to: 'user2' } })
+    expect(translateToFact(samples.ownerChanged).fact).toEqual({
+      type: 'OwnerChanged',
+      data: { roomId: 'room_id', from: 'user1', to: 'user2' },
+    })
   })
 
   it('room destroyed, with every digit of a bare number as owner', () => {
-    expect(factOf(samples.destroyed).fact).toEqual({
+    expect(translateToFact(samples.destroyed).fact).toEqual({
       type: 'RoomDestroyed',
       data: {
         roomId: 'tandy-test-rest',
@@ -88,7 +91,7 @@ describe('the documented samples become facts', () => {
   })
 
   it('room destroyed as captured in the field: by the platform, without Category and Statistic', () => {
-    const { fact, actor, occurredAt } = factOf(samples.destroyedInTheField)
+    const { fact, actor, occurredAt } = translateToFact(samples.destroyedInProduction)
     expect(actor).toEqual({ kind: 'system', id: '@TIM#SYSTEM' })
     expect(occurredAt).toBe('2025-09-04T11:41:01.775Z')
     expect(fact.data).toMatchObject({ roomId: '436', cause: 'DestroyBySystem', lastInfo: { owner: '10100015411', viewCount: 1 } })
@@ -97,18 +100,18 @@ describe('the documented samples become facts', () => {
   })
 
   it('metadata set and deleted', () => {
-    expect(factOf(samples.metadataSet).fact).toEqual({
+    expect(translateToFact(samples.metadataSet).fact).toEqual({
       type: 'RoomMetadataSet',
       data: { roomId: 'live-room1111', entries: { key1: 'value1', key2: 'value2' } },
     })
-    expect(factOf(samples.metadataDeleted).fact).toEqual({
+    expect(translateToFact(samples.metadataDeleted).fact).toEqual({
       type: 'RoomMetadataDeleted',
       data: { roomId: 'live-room1111', keys: ['key1', 'key2'] },
     })
   })
 
   it('admins changed', () => {
-    expect(factOf(samples.adminsChanged).fact).toEqual({
+    expect(translateToFact(samples.adminsChanged).fact).toEqual({
       type: 'RoomAdminsChanged',
       data: { roomId: 'room_id', change: 'add', admins: ['user1', 'user2'] },
     })
@@ -122,7 +125,7 @@ describe('the documented samples become facts', () => {
 describe('the evidence', () => {
   it('is the body byte for byte, its hash, and where it came from', () => {
     const bytes = Buffer.from(`\uFEFF${samples.destroyed}`)
-    const { callback } = factOf(samples.destroyed, {
+    const { callback } = translateToFact(samples.destroyed, {
       body: bytes,
       clientIp: '127.0.0.1',
       optPlatform: 'RESTAPI',
@@ -141,6 +144,12 @@ describe('the evidence', () => {
   })
 
   it('leaves out what was not said', () => {
-    expect(Object.keys(factOf(samples.created).callback)).toEqual(['command', 'receivedFrom', 'bodySha256', 'contentSha256', 'body'])
+    expect(Object.keys(translateToFact(samples.created).callback)).toEqual([
+      'command',
+      'receivedFrom',
+      'bodySha256',
+      'contentSha256',
+      'body',
+    ])
   })
 })

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { KeysFileError, openApiKeys } from '../src/index.js'
+import { ApiKeysFileError, openApiKeys } from '../src/index.js'
 
 const hash = (secret: string): string => createHash('sha256').update(secret).digest('hex')
 const reader = { id: 'reader', sha256: hash('s1'), scopes: ['rooms:read'] }
@@ -43,7 +43,7 @@ describe('API keys', () => {
     ['a secret twice', [reader, { ...writer, sha256: reader.sha256 }], /entry 2: its secret belongs to another entry/],
   ])('given a file with %s, then the error names file and entry, and no secret', (_, content, message) => {
     write(content)
-    expect(() => openApiKeys(file)).toThrow(KeysFileError)
+    expect(() => openApiKeys(file)).toThrow(ApiKeysFileError)
     expect(() => openApiKeys(file)).toThrow(message)
     expect(() => openApiKeys(file)).toThrow(file)
     expect(() => openApiKeys(file)).not.toThrow('hunter2')
@@ -71,7 +71,7 @@ describe('API keys', () => {
       chmodSync(file, mode)
       try {
         expect(() => openApiKeys(file)).toThrow(`can be written by others than its owner: chmod go-w ${file}`)
-        expect(() => keys.reload()).toThrow(KeysFileError)
+        expect(() => keys.reload()).toThrow(ApiKeysFileError)
         expect(keys.verify('s1')?.id).toBe('reader')
       } finally {
         chmodSync(file, 0o600)
@@ -91,7 +91,7 @@ describe('API keys', () => {
     keys.reload()
     expect([keys.verify('s1'), keys.verify('s2')?.id]).toEqual([undefined, 'writer'])
     write('[')
-    expect(() => keys.reload()).toThrow(KeysFileError)
+    expect(() => keys.reload()).toThrow(ApiKeysFileError)
     expect(keys.verify('s2')?.id).toBe('writer')
   })
 })

@@ -4,8 +4,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Controller, Get } from '@nestjs/common'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createOidc } from '../src/auth/oidc.js'
-import { createAuthenticator, createIdentify, CurrentRequester, openApiKeys, Public, RequireScopes, type Requester } from '../src/index.js'
+import { createOidcVerifier } from '../src/auth/oidc.js'
+import {
+  createAuthenticator,
+  createCredentialResolver,
+  CurrentRequester,
+  openApiKeys,
+  Public,
+  RequireScopes,
+  type Requester,
+} from '../src/index.js'
 import { startApp, type RunningApp } from './support/app.js'
 import { startIssuer } from './support/issuer.js'
 
@@ -60,8 +68,8 @@ describe('who may', () => {
     running = await startApp({
       controllers: [GuardedController, OpenController, ForgottenController],
       authenticator: createAuthenticator(
-        createIdentify(openApiKeys(file), createOidc(issuer.url, 'room-ledger'), undefined, {
-          onRefused: (reason) => void reasons.push(reason),
+        createCredentialResolver(openApiKeys(file), createOidcVerifier(issuer.url, 'room-ledger'), undefined, {
+          onRejected: (reason) => void reasons.push(reason),
         }),
       ),
     })
@@ -141,7 +149,7 @@ describe('who may', () => {
     const away = await startIssuer()
     const other = await startApp({
       controllers: [GuardedController],
-      authenticator: createAuthenticator(createIdentify(undefined, createOidc(away.url, 'room-ledger'))),
+      authenticator: createAuthenticator(createCredentialResolver(undefined, createOidcVerifier(away.url, 'room-ledger'))),
     })
     away.state.away = true
     const answer = await other.http.get('/guarded').set('Authorization', `Bearer ${await away.token()}`)

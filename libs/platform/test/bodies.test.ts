@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { bodyLimit } from '../src/index.js'
-import { findJsonFlaw } from '../src/http/json-flaw.js'
-import { isNaturalKey } from '../src/http/natural-keys.js'
+import { maxBodyBytes } from '../src/index.js'
+import { findJsonViolation } from '../src/http/json-violations.js'
+import { isPrototypeKey } from '../src/http/prototype-keys.js'
 import { startApp, type RunningApp } from './support/app.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
@@ -124,14 +124,14 @@ describe('bodies', () => {
 
   it('given a body at the limit, then it is read; one byte more is 413, announced or not', async () => {
     const fill = (bytes: number): string => `{"name":"a"${' '.repeat(bytes - 12)}}`
-    expect((await send(fill(bodyLimit))).status).toBe(201)
-    const announced = await send(fill(bodyLimit + 1))
+    expect((await send(fill(maxBodyBytes))).status).toBe(201)
+    const announced = await send(fill(maxBodyBytes + 1))
     expect([announced.status, announced.body.type]).toEqual([413, '/problems/payload-too-large'])
     // A stream has no length to announce.
     const chunked = await fetch(`${await running.app.getUrl()}/v1/things`, {
       method: 'POST',
       headers: { 'Content-Type': 'application/json' },
-      body: new Blob([fill(bodyLimit + 1)]).stream(),
+      body: new Blob([fill(maxBodyBytes + 1)]).stream(),
       duplex: 'half',
     })
     expect([chunked.status, await chunked.json()]).toEqual([413, expect.objectContaining({ type: '/problems/payload-too-large' })])
@@ -145,7 +145,7 @@ describe('bodies', () => {
   })
 
   it('given any JSON that JavaScript writes, then no flaw is found; with a key doubled anywhere, one is', () => {
-    const key = fc.string().filter((name) => !isNaturalKey(name))
+    const key = fc.string().filter((name) => !isPrototypeKey(name))
     const { tree } = fc.letrec((tie) => ({
       leaf: fc.oneof(
         fc.string({ unit: 'binary' }),
@@ -163,9 +163,9 @@ describe('bodies', () => {
     }))
     fc.assert(
       fc.property(fc.dictionary(key, tree), key, tree, (object, name, value) => {
-        expect(findJsonFlaw(JSON.stringify(object))).toBeUndefined()
+        expect(findJsonViolation(JSON.stringify(object))).toBeUndefined()
         const member = `${JSON.stringify(name)}:${JSON.stringify(value)}`
-        expect(findJsonFlaw(`[${JSON.stringify(object)},{${member},"\\u0000other":[{}],${member}}]`)?.message).toBe('comes twice')
+        expect(findJsonViolation(`[${JSON.stringify(object)},{${member},"\\u0000other":[{}],${member}}]`)?.message).toBe('comes twice')
       }),
       { numRuns: casesOf(1000) },
     )

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { cleanForwardedFor } from '../src/http/check-requests.js'
-import { isWithin } from '../src/index.js'
-import { readRanges } from '../src/settings/addresses.js'
+import { normalizeForwardedFor } from '../src/http/request-checks.js'
+import { isIpInRanges } from '../src/index.js'
+import { parseIpRanges } from '../src/settings/addresses.js'
 
 it.each([
   ['203.0.113.5', '203.0.113.5'],
@@ -18,9 +18,9 @@ it.each([
   ['300.0.0.1, 203.0.113.5:x, [203.0.113.5, eve\u2028, 1.2.3.4:5:6', 'unknown, unknown, unknown, unknown, unknown'],
   ['', ''],
 ])('given X-Forwarded-For: %s, then it is read as %s', (header, expected) => {
-  expect(cleanForwardedFor(header)).toBe(expected)
+  expect(normalizeForwardedFor(header)).toBe(expected)
 })
 
 it('given an address with a zone, then the zone makes no difference', () => {
-  expect(isWithin(readRanges(['fe80::/10'])!, 'fe80::1%eth0')).toBe(true)
+  expect(isIpInRanges(parseIpRanges(['fe80::/10'])!, 'fe80::1%eth0')).toBe(true)
 })

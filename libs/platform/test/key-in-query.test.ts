@@ -7,9 +7,9 @@ import { IsString } from 'class-validator'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
   createAuthenticator,
-  createIdentify,
+  createCredentialResolver,
   CurrentRequester,
-  KeyInQuery,
+  AllowKeyInQuery,
   openApiKeys,
   Optional,
   RequireScopes,
@@ -28,7 +28,7 @@ class PlainQuery {
 @Controller('feed')
 @RequireScopes('events:read')
 class FeedController {
-  @KeyInQuery() @Get('live') live(@CurrentRequester() requester: Requester, @Query() { after }: LiveQuery) {
+  @AllowKeyInQuery() @Get('live') live(@CurrentRequester() requester: Requester, @Query() { after }: LiveQuery) {
     return { ...requester, after }
   }
   @Get('pages') pages(@Query() query: PlainQuery) {
@@ -52,7 +52,7 @@ const withApp = (keysInQuery: boolean): (() => RunningApp) => {
       { id: 'other', sha256: rooms, scopes: ['rooms:read'] },
     ]
     writeFileSync(file, JSON.stringify(keys))
-    const authenticator = createAuthenticator(createIdentify(openApiKeys(file), undefined, undefined, { keysInQuery }))
+    const authenticator = createAuthenticator(createCredentialResolver(openApiKeys(file), undefined, undefined, { keysInQuery }))
     app = await startApp({ controllers: [FeedController], authenticator })
   })
   afterAll(async () => {

@@ -1,6 +1,15 @@
 import { Controller, Get, Inject, Param, Query } from '@nestjs/common'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { counter, gauge, gauges, LOGGER, Public, publicPath, type HealthCheck, type Logger } from '../src/index.js'
+import {
+  registerCounter,
+  registerGauge,
+  registerLabeledGauge,
+  LOGGER,
+  Public,
+  toRedactedPath,
+  type HealthCheck,
+  type Logger,
+} from '../src/index.js'
 import { startApp, type RunningApp } from './support/app.js'
 
 const secret = 'hunter2'
@@ -123,7 +132,7 @@ describe('a path as it is shown', () => {
     ['/%63allbacks/live/secret', '/…'],
     ['/v1/rooms/a%2Fb', '/v1/rooms/a%2Fb'],
   ])('given %s, then %s', (url, path) => {
-    expect(publicPath(url)).toBe(path)
+    expect(toRedactedPath(url)).toBe(path)
   })
 })
 
@@ -146,8 +155,8 @@ describe('metrics', () => {
   })
 
   it('given a counter or a gauge of some part of the service, then it stands beside them', async () => {
-    counter('test_facts_total', 'Facts', ['kind']).inc({ kind: 'created' }, 3)
-    gauge('test_lag_events', 'Lag', () => Promise.resolve(7))
+    registerCounter('test_facts_total', 'Facts', ['kind']).inc({ kind: 'created' }, 3)
+    registerGauge('test_lag_events', 'Lag', () => Promise.resolve(7))
     const { text } = await running.http.get('/metrics')
     expect(text).toContain('test_facts_total{kind="created"} 3')
     expect(text).toContain('test_lag_events 7')
@@ -158,16 +167,16 @@ describe('metrics', () => {
       { labels: { part: 'one' }, value },
       { labels: { part: 'two' }, value: 0 },
     ]
-    gauges('test_parts', 'Parts', ['part'], read(3))
-    gauges('test_parts', 'Parts', ['part'], read(4))
+    registerLabeledGauge('test_parts', 'Parts', ['part'], read(3))
+    registerLabeledGauge('test_parts', 'Parts', ['part'], read(4))
     const { text } = await running.http.get('/metrics')
     expect(text.match(/^test_parts.*$/gm)).toEqual(['test_parts{part="one"} 4', 'test_parts{part="two"} 0'])
   })
 
   it('given values that cannot be had, or not in time, then the rest is told, within two seconds or so, and nothing old', async () => {
     let away = false
-    gauge('test_failing', 'Fails', () => (away ? Promise.reject(new Error('away')) : 5))
-    gauges('test_hanging', 'Hangs', ['part'], () =>
+    registerGauge('test_failing', 'Fails', () => (away ? Promise.reject(new Error('away')) : 5))
+    registerLabeledGauge('test_hanging', 'Hangs', ['part'], () =>
       away ? new Promise(() => undefined) : Promise.resolve([{ labels: { part: 'a' }, value: 1 }]),
     )
     expect((await running.http.get('/metrics')).text).toMatch(/^test_failing 5$[^]*^test_hanging\{part="a"\} 1$/m)

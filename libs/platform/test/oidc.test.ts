@@ -1,14 +1,14 @@
 import { decodeJwt, exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../../test/support/eventually.js'
-import { createOidc } from '../src/auth/oidc.js'
+import { createOidcVerifier } from '../src/auth/oidc.js'
 import { startIssuer } from './support/issuer.js'
 
 describe('tokens of an OIDC issuer', () => {
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   beforeEach(async () => void (issuer = await startIssuer()))
   afterEach(() => issuer.close())
-  const oidc = () => createOidc(issuer.url, 'room-ledger')
+  const oidc = () => createOidcVerifier(issuer.url, 'room-ledger')
   const soon = () => Math.floor(Date.now() / 1000) + 60
 
   it.each(['RS256', 'ES256', 'EdDSA'] as const)(

@@ -146,8 +146,8 @@ describe('problem details', () => {
     [502, 'internal-error'],
     [503, 'not-ready'],
   ])('given a status %i out of the framework, then it is %s', (statusCode, type) => {
-    expect(toProblem({ statusCode, message: 'x' }).parts.type).toBe(type)
-    expect(toProblem(new HttpException('x', statusCode)).parts.type).toBe(type)
+    expect(toProblem({ statusCode, message: 'x' }).options.type).toBe(type)
+    expect(toProblem(new HttpException('x', statusCode)).options.type).toBe(type)
   })
 })
 

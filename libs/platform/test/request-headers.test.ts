@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { isKnown, readEntityTags, readPreferences } from '../src/index.js'
+import { matchesIfNoneMatch, parseEntityTags, parsePreferHeader } from '../src/index.js'
 
 describe('entity tags', () => {
-  it.each<[string, ReturnType<typeof readEntityTags>]>([
+  it.each<[string, ReturnType<typeof parseEntityTags>]>([
     ['*', '*'],
     ['"4"', ['4']],
     [' W/"4.p1" , "a,b",, "" ', ['4.p1', 'a,b', '']],
@@ -15,12 +15,12 @@ describe('entity tags', () => {
     ['"4', undefined],
     ['*, "4"', undefined],
   ])('given %s, then %j', (header, tags) => {
-    expect(readEntityTags(header)).toEqual(tags)
+    expect(parseEntityTags(header)).toEqual(tags)
   })
 
   it('given what a client knows, then it is compared weakly, and what cannot be read is as good as nothing', () => {
-    expect(['*', 'W/"4"', '"3", "4"', '"4-gzip"'].map((header) => isKnown(header, '"4"'))).toEqual([true, true, true, true])
-    expect(['4', '"44"', '"3,4"'].map((header) => isKnown(header, '"4"'))).toEqual([false, false, false])
+    expect(['*', 'W/"4"', '"3", "4"', '"4-gzip"'].map((header) => matchesIfNoneMatch(header, '"4"'))).toEqual([true, true, true, true])
+    expect(['4', '"44"', '"3,4"'].map((header) => matchesIfNoneMatch(header, '"4"'))).toEqual([false, false, false])
   })
 })
 
@@ -32,6 +32,6 @@ describe('preferences', () => {
     ['x="a, wait=1", wait=2', { x: 'a, wait=1', wait: '2' }],
     [', ;, =, "', {}],
   ])('given %s, then %j', (header, preferences) => {
-    expect(Object.fromEntries(readPreferences(header))).toEqual(preferences)
+    expect(Object.fromEntries(parsePreferHeader(header))).toEqual(preferences)
   })
 })

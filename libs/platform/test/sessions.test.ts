@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import Fastify from 'fastify'
 import { describe, expect, it } from 'vitest'
-import { createSessions } from '../src/auth/sessions.js'
+import { createSessionManager } from '../src/auth/sessions.js'
 
 const oidc = { issuer: 'https://issuer.example', audience: 'ledger' }
 const ada = { kind: 'oidc', id: 'ada', scopes: ['rooms:read'], mayActFor: false } as const
 
 /** A service that signs everybody in as Ada. */
 const given = (secret = randomBytes(32), trusted = oidc) => {
-  const sessions = createSessions({ secret, apiKeys: undefined, oidc: trusted, publicUrl: undefined })
+  const sessions = createSessionManager({ secret, apiKeys: undefined, oidc: trusted, publicUrl: undefined })
   const app = Fastify()
   app.post('/', async (request, reply) => sessions.begin(request, reply, ada))
   app.get('/', async (request) => sessions.authenticate(request) ?? 'nobody')

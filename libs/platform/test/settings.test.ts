@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { loadSettings, nameOfStore, namesVendor, SettingsError, withEnvFile } from '../src/index.js'
+import { loadSettings, describeEventStore, isVendorConfigured, SettingsError, withEnvFile } from '../src/index.js'
 
 const secretKey = 'the-secret-key-of-the-application'
 const tokens = ['the-token-of-last-year', 'the-token-of-this-year']
@@ -208,7 +208,7 @@ describe('settings', () => {
       EVENT_STORE_URL: `esdb://admin:${secret}@one:2113,two:2113?tls=true&userKeyFile=${secret}`,
       AUDIT_SIGNING_KEY_FILE: '/run/secrets/audit-key.pem',
     })
-    expect(nameOfStore(eventStore)).toBe('esdb://one:2113,two:2113')
+    expect(describeEventStore(eventStore)).toBe('esdb://one:2113,two:2113')
   })
 })
 
@@ -225,8 +225,8 @@ describe('a .env file', () => {
       logLevel: 'debug',
       host: '0.0.0.0',
     })
-    expect(namesVendor(withEnvFile({}, envFile))).toBe(false)
-    expect(namesVendor(withEnvFile({ LIVE_BASE_URL: 'https://x' }, envFile))).toBe(true)
+    expect(isVendorConfigured(withEnvFile({}, envFile))).toBe(false)
+    expect(isVendorConfigured(withEnvFile({ LIVE_BASE_URL: 'https://x' }, envFile))).toBe(true)
   })
 
   it('given no such file, then the environment stands alone; one that cannot be read is an error', () => {

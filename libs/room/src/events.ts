@@ -281,4 +281,4 @@ const isFactType = new Set<string>(factTypes)
 export const isFact = (event: { readonly type: string }): event is RecordedFact => isFactType.has(event.type)
 
 /** The version of the shape of `data` that is written today. */
-export const currentSchema = 1
+export const currentSchemaVersion = 1

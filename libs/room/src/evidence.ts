@@ -3,22 +3,22 @@
  * explains the difference.
  */
 import type { Fact, OperationKind, OperationParameters, RecordedFact, RoomInfo } from './events.js'
-import { believed, infoIn, ownersIn } from './timeline.js'
+import { withPlausibleTime, getReportedInfo, getReportedOwners } from './timeline.js'
 
-export interface Asked {
+export interface RequestedChange {
   readonly kind: OperationKind
   readonly parameters: OperationParameters
 }
 
 /** A room as a look at the vendor shows it, or as the ledger has it. Absent: not said. */
-export interface Look {
+export interface ObservedRoom {
   readonly exists: boolean
   readonly owner?: string | null
   readonly info?: RoomInfo
 }
 
 /** Names of what an operation asked for, as they appear in facts. */
-export const fieldsAsked = ({ kind, parameters }: Asked): readonly string[] =>
+export const getRequestedFields = ({ kind, parameters }: RequestedChange): readonly string[] =>
   kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
 
 /**
@@ -31,12 +31,12 @@ export const getBindingParameters = (parameters: OperationParameters): Operation
 }
 
 /** The requested fields that a fact shows to be as asked. */
-export const fieldsShown = ({ kind, parameters }: Asked, fact: Fact): readonly string[] => {
+export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact: Fact): readonly string[] => {
   const { newOwner, owner, ...info } = parameters
   if (fact.type === 'RoomDestroyed') return kind === 'destroy-room' ? ['destroyed'] : []
-  const { to, exists } = ownersIn(fact)
+  const { to, exists } = getReportedOwners(fact)
   return [
-    ...equalFields(info, infoIn(fact)),
+    ...getMatchingFields(info, getReportedInfo(fact)),
     ...(owner !== undefined && owner === to && fact.type !== 'OwnerChanged' ? ['owner'] : []),
     ...(newOwner !== undefined && newOwner === to ? ['newOwner'] : []),
     ...(kind === 'destroy-room' && exists === false ? ['destroyed'] : []),
@@ -44,15 +44,15 @@ export const fieldsShown = ({ kind, parameters }: Asked, fact: Fact): readonly s
 }
 
 /** Fields of `asked` that `said` carries with the same value. */
-export const equalFields = (asked: RoomInfo, said: RoomInfo): readonly string[] =>
-  fieldsCarried(asked, said).filter((field) => sameValue(asked[field], said[field]))
+export const getMatchingFields = (asked: RoomInfo, said: RoomInfo): readonly string[] =>
+  getSharedFields(asked, said).filter((field) => isSameValue(asked[field], said[field]))
 
 /** Fields of `asked` that `said` carries, with whatever value. */
-export const fieldsCarried = (asked: RoomInfo, said: RoomInfo): readonly (keyof RoomInfo)[] =>
+export const getSharedFields = (asked: RoomInfo, said: RoomInfo): readonly (keyof RoomInfo)[] =>
   (Object.keys(asked) as (keyof RoomInfo)[]).filter((field) => said[field] !== undefined)
 
 /** Values are scalars or short lists of integers. */
-export const sameValue = (a: unknown, b: unknown): boolean =>
+export const isSameValue = (a: unknown, b: unknown): boolean =>
   Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b
 
 /**
@@ -72,24 +72,24 @@ interface Finding {
  * Findings from facts that answer no request, or another one. Each has its earliest time (RFC 3339) since the request, and they are sorted,
  * so the order of arrival leaves no trace.
  */
-export type Evidence = readonly (Finding & { readonly at: string })[]
+export type OperationEvidence = readonly (Finding & { readonly at: string })[]
 
 const asAsked = (field: string): Finding => ({ kind: 'as-asked', field })
 const lifeEnded: Finding = { kind: 'life-ended' }
 const endReported: Finding = { kind: 'end-reported' }
 
-interface Awaited extends Asked {
+interface Awaited extends RequestedChange {
   readonly requestedAt: string
   /** Fields that facts which answer it have shown to be as asked: whatever they are now, that was done. */
   readonly seen: readonly string[]
-  readonly evidence?: Evidence
+  readonly evidence?: OperationEvidence
 }
 
 /** Takes a fact into account that was recorded after the request and does not carry its id. */
-export const noteFact = <Operation extends Awaited>(operation: Operation, fact: RecordedFact): Operation => {
+export const addEvidenceFromFact = <Operation extends Awaited>(operation: Operation, fact: RecordedFact): Operation => {
   // A look that finds a room gone is recorded itself, beside the ledger's conclusion.
   if (fact.metadata.source === 'reconciliation' && fact.type !== 'RoomObserved') return operation
-  const { occurredAt, timeSource } = believed(fact.metadata)
+  const { occurredAt, timeSource } = withPlausibleTime(fact.metadata)
   // A fact whose time is only that of its receipt may well be older than the request.
   const isLater = occurredAt > operation.requestedAt && timeSource !== 'received'
   return isLater ? withEvidence(operation, evidenceIn(operation, fact), occurredAt) : operation
@@ -100,7 +100,7 @@ export const noteFact = <Operation extends Awaited>(operation: Operation, fact: 
  * none whose id is taken.
  * @param at when the OK was recorded; RFC 3339
  */
-export const noteOk = <Operation extends Awaited>(operation: Operation, later: OperationKind, at: string): Operation => {
+export const addEvidenceFromAcceptance = <Operation extends Awaited>(operation: Operation, later: OperationKind, at: string): Operation => {
   if (operation.kind === 'destroy-room') return withEvidence(operation, later === 'create-room' ? [asAsked('destroyed')] : [], at)
   return withEvidence(operation, operation.kind === 'create-room' && later !== 'create-room' ? [asAsked('created')] : [], at)
 }
@@ -131,45 +131,45 @@ const evidenceIn = (operation: Awaited, fact: RecordedFact): readonly Finding[] 
   if (operation.kind !== 'create-room') return findings
   const wasThere = fact.type === 'RoomObserved' && isGone ? [] : ['created']
   // A value that was set since the create may have been as asked before: its present value contradicts nothing.
-  const setSince = fact.type === 'RoomUpdated' ? fieldsCarried(operation.parameters, fact.data.info) : []
+  const setSince = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
   return [...findings, ...[...wasThere, ...setSince].map(asAsked)]
 }
 
 /** True if a room was created as the operation asked; else it is another life, with nothing of this operation in it. */
-const isCreateOf = (operation: Awaited, { owner, info }: Omit<Look, 'exists'>): boolean =>
+const isCreateOf = (operation: Awaited, { owner, info }: Omit<ObservedRoom, 'exists'>): boolean =>
   operation.kind === 'create-room' && fieldsOtherwise({ ...operation, seen: [] }, { exists: true, owner, info }).length === 0
 
 /** The requested values that a fact shows, and other values that it names as the former ones. */
 const valuesIn = (operation: Awaited, fact: RecordedFact): readonly Finding[] => {
-  const { from, to } = ownersIn(fact)
+  const { from, to } = getReportedOwners(fact)
   const before: Record<string, unknown> =
     fact.type === 'OwnerChanged'
       ? { owner: from, newOwner: from }
       : fact.type === 'RoomDestroyed'
-        ? { ...infoIn(fact), owner: to, newOwner: to }
+        ? { ...getReportedInfo(fact), owner: to, newOwner: to }
         : {}
   const former = (field: string): Finding =>
-    sameValue(before[field], valueAsked(operation, field)) ? asAsked(field) : { kind: 'former-value', field, value: before[field] }
-  const named = fieldsAsked(operation).filter((field) => before[field] !== undefined)
-  return [...fieldsShown(operation, fact).map(asAsked), ...named.map(former)]
+    isSameValue(before[field], valueAsked(operation, field)) ? asAsked(field) : { kind: 'former-value', field, value: before[field] }
+  const named = getRequestedFields(operation).filter((field) => before[field] !== undefined)
+  return [...getFieldsConfirmedBy(operation, fact).map(asAsked), ...named.map(former)]
 }
 
 /** The requested fields that a look shows to be otherwise, if no fact has shown them as asked since the request. */
-export const fieldsDenied = (operation: Awaited, look: Look): readonly string[] =>
+export const getContradictedFields = (operation: Awaited, look: ObservedRoom): readonly string[] =>
   fieldsOtherwise(operation, look).filter((field) => !isInLife(operation, timeOf(operation, asAsked(field))))
 
 /**
  * The requested fields that a look shows to be otherwise; none if it does not name them. A room that does not exist has none of the fields
  * that an update asked for; of a create it is the room itself that is missing (`created`).
  */
-const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: Look): readonly string[] => {
+const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: ObservedRoom): readonly string[] => {
   const { kind, seen } = operation
   if (kind === 'destroy-room') return exists ? ['destroyed'] : []
   if (!exists && kind === 'create-room') return ['created']
   const said: Record<string, unknown> = { ...info, owner, newOwner: owner }
   const isOtherwise = (field: string): boolean =>
-    !exists || (said[field] !== undefined && !sameValue(said[field], valueAsked(operation, field)))
-  const bindingFields = fieldsAsked({ kind, parameters: getBindingParameters(operation.parameters) })
+    !exists || (said[field] !== undefined && !isSameValue(said[field], valueAsked(operation, field)))
+  const bindingFields = getRequestedFields({ kind, parameters: getBindingParameters(operation.parameters) })
   return bindingFields.filter((field) => !seen.includes(field) && isOtherwise(field))
 }
 
@@ -178,21 +178,21 @@ const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: Look): rea
  * belongs to another life. Unless the vendor has said meanwhile that the field had been otherwise before.
  * @param later commands that were requested after it and not refused
  */
-export const isOvertaken = (operation: Awaited, field: string, look: Look, later: readonly Asked[]): boolean => {
+export const isFieldSuperseded = (operation: Awaited, field: string, look: ObservedRoom, later: readonly RequestedChange[]): boolean => {
   const { kind } = operation
   if (kind === 'destroy-room' || wasDenied(operation, field, later)) return false
   if (timeOf(operation, endReported) !== undefined)
     return kind !== 'create-room' || isInLife(operation, timeOf(operation, asAsked('created')))
   if (!look.exists) return later.some((command) => command.kind === 'destroy-room')
   const shown = field === 'owner' || field === 'newOwner' ? look.owner : look.info?.[field as keyof RoomInfo]
-  return later.some((command) => sameValue(valueLeftBy(command, field), shown))
+  return later.some((command) => isSameValue(valueLeftBy(command, field), shown))
 }
 
 /** True if the vendor has named a former value of the field that no later command explains. */
-const wasDenied = (operation: Awaited, field: string, later: readonly Asked[]): boolean =>
+const wasDenied = (operation: Awaited, field: string, later: readonly RequestedChange[]): boolean =>
   (operation.evidence ?? [])
     .filter((one) => one.kind === 'former-value' && one.field === field && isInLife(operation, one.at))
-    .some(({ value }) => !later.some((command) => sameValue(valueLeftBy(command, field), value)))
+    .some(({ value }) => !later.some((command) => isSameValue(valueLeftBy(command, field), value)))
 
 /** True if a value was shown in the life that the operation is about. */
 const isInLife = (operation: Awaited, at: string | undefined): boolean => {
@@ -200,10 +200,10 @@ const isInLife = (operation: Awaited, at: string | undefined): boolean => {
   return at !== undefined && (operation.kind === 'destroy-room' || end === undefined || at <= end)
 }
 
-const valueAsked = ({ parameters }: Asked, field: string): unknown => parameters[field as keyof OperationParameters]
+const valueAsked = ({ parameters }: RequestedChange, field: string): unknown => parameters[field as keyof OperationParameters]
 
 /** The value that a later command leaves in a field once it is carried out. */
-const valueLeftBy = (command: Asked, field: string): unknown =>
+const valueLeftBy = (command: RequestedChange, field: string): unknown =>
   field === 'owner' || field === 'newOwner'
     ? command.parameters.newOwner
     : command.kind === 'update-room'

@@ -1,8 +1,8 @@
-import { isKnownFrom, type Standpoint } from './as-of.js'
-import { believed, placeFacts, type EmittedEntry, type Moment, type Placed, type Standing } from './timeline.js'
+import { wasRecordedAsOf, type AsOf } from './as-of.js'
+import { withPlausibleTime, placeFacts, type EmittedEntry, type FactSummary, type PlacedFact, type LifecycleState } from './timeline.js'
 
-export type Value = string | number | boolean | null | readonly (string | number)[]
-export type FieldValue = readonly [field: string, value: Value]
+export type HistoryValue = string | number | boolean | null | readonly (string | number)[]
+export type FieldValue = readonly [field: string, value: HistoryValue]
 
 /** One fact as the projection `room-history` emits it: what it said, and nothing that depends on other facts. */
 export interface HistoryFact extends EmittedEntry {
@@ -12,12 +12,15 @@ export interface HistoryFact extends EmittedEntry {
   readonly omitted?: number
 }
 
-/** A change of one field by a fact. Admins are one field, with the list of them before and after. */
-export interface Change {
+/**
+ * A change of one field by a fact. Admins are one field, with the list of them before and after.
+ * @schemaName Change
+ */
+export interface FieldChange {
   readonly field: string
   /** The value directly before it in the order of the facts; `null` where none is known, or where the change was not applied. */
-  readonly before: Value
-  readonly after: Value
+  readonly before: HistoryValue
+  readonly after: HistoryValue
   /** No newer value of the field in this life had been recorded before it. */
   readonly applied: boolean
 }
@@ -26,7 +29,7 @@ export interface Change {
 export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists' | 'values'> {
   /** 0: a look at a room that never existed. */
   readonly life: number
-  readonly changes: readonly Change[]
+  readonly changes: readonly FieldChange[]
   /** Recorded after a newer fact of its life. */
   readonly late: boolean
   /** Its life was over: it changed nothing. */
@@ -39,18 +42,18 @@ export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists'
  * @param standpoint with `knownAt`: what was known then; with `at`: of that, what had happened then
  * @param from where the room stood before the facts, at a cut
  */
-export const readHistory = (facts: Iterable<HistoryFact>, standpoint: Standpoint = {}, from?: Standing): readonly HistoryEntry[] => {
-  const known = [...facts].filter(({ recordedAt }) => isKnownFrom(recordedAt, standpoint)).map(believed)
+export const readHistory = (facts: Iterable<HistoryFact>, standpoint: AsOf = {}, from?: LifecycleState): readonly HistoryEntry[] => {
+  const known = [...facts].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, standpoint)).map(withPlausibleTime)
   const placed = placeFacts(known, withOwner, from)
   const late = lateAmong(placed)
-  const lives = new Map<number, Map<string, Value>>()
+  const lives = new Map<number, Map<string, HistoryValue>>()
   return placed
     .map(({ fact, at, life, afterDestroy }, index) => {
       const { from: _from, to: _to, exists: _exists, values, omitted, ...entry } = fact
       const { isLate, outdated } = late[index]!
       // The line that decides whether a late change is applied: not where a newer value of the field was recorded before it.
       const isApplied = (field: string): boolean => !afterDestroy && !outdated.has(field)
-      const before = lives.get(life) ?? new Map<string, Value>()
+      const before = lives.get(life) ?? new Map<string, HistoryValue>()
       const changes = changesBy(values, before, isApplied)
       if (!afterDestroy) for (const [field, value] of values) before.set(field, value)
       lives.set(life, before)
@@ -60,13 +63,13 @@ export const readHistory = (facts: Iterable<HistoryFact>, standpoint: Standpoint
     .toSorted((a, b) => a.revision - b.revision)
 }
 
-const withOwner = (fact: HistoryFact): Moment => {
+const withOwner = (fact: HistoryFact): FactSummary => {
   const owner = fact.values.find(([field]) => field === 'owner')?.[1]
   return typeof owner === 'string' ? { ...fact, to: owner } : fact
 }
 
 /** Of each fact, whether a newer one of its life had been recorded before it, and of which of its fields a newer value had been. */
-const lateAmong = (placed: readonly Placed<HistoryFact>[]): readonly { isLate: boolean; outdated: ReadonlySet<string> }[] => {
+const lateAmong = (placed: readonly PlacedFact<HistoryFact>[]): readonly { isLate: boolean; outdated: ReadonlySet<string> }[] => {
   const firstRecorded = new Map<string, number>()
   const isBehind = (what: string, revision: number): boolean => {
     const first = firstRecorded.get(what) ?? Infinity
@@ -93,9 +96,9 @@ const adminsIn = (values: Iterable<FieldValue>): readonly string[] =>
 /** @param known the values before it */
 const changesBy = (
   values: readonly FieldValue[],
-  known: ReadonlyMap<string, Value>,
+  known: ReadonlyMap<string, HistoryValue>,
   isApplied: (field: string) => boolean,
-): readonly Change[] => {
+): readonly FieldChange[] => {
   const admins = values.filter(isAdmin)
   const appliedAdmins = admins.filter(([field]) => isApplied(field))
   const others = values.filter((value) => !isAdmin(value))

@@ -17,17 +17,17 @@ export * from './observation.js'
 export * from './as-of.js'
 export * from './history.js'
 export * from './owner-trail.js'
-export * from './unreported.js'
-export * from './who-owned.js'
+export * from './unreported-changes.js'
+export * from './owner-lookup.js'
 // Marks in lists.
 export * from './flags.js'
 // Findings for auditors.
-export * from './anomalies/anomalies-of.js'
-export * from './anomalies/anomalies-added.js'
+export * from './anomalies/room-anomalies.js'
+export * from './anomalies/new-anomalies.js'
 // Rows for each life of a room.
 export * from './broadcasts.js'
-export * from './certain-times.js'
+export * from './known-periods.js'
 // The part of a long room that is held in memory.
-export * from './reduce.js'
+export * from './compaction.js'
 // Where its stream can be cut, to read a part of it.
-export * from './cuts.js'
+export * from './split-points.js'

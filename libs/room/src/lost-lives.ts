@@ -22,7 +22,7 @@ export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: Life
   return isTimedDestroy && (endedAt === undefined || isMuchLater(occurredAt, endedAt))
 }
 
-type SortedFacts = readonly { readonly moment: LifeEvidence }[]
+type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 
 /**
  * Finds the first fact of the next life, if only that life's destroy proves that it existed.
@@ -31,11 +31,11 @@ type SortedFacts = readonly { readonly moment: LifeEvidence }[]
  */
 export const findLostLifeStart = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
-    const { moment } = sorted[index]!
-    if (moment.type === 'RoomCreated' || (moment.type === 'RoomObserved' && moment.exists !== false)) {
+    const { summary } = sorted[index]!
+    if (summary.type === 'RoomCreated' || (summary.type === 'RoomObserved' && summary.exists !== false)) {
       return undefined
     }
-    if (provesAnotherLife(moment, endedAt)) {
+    if (provesAnotherLife(summary, endedAt)) {
       return findFirstFact(sorted, start, index)
     }
   }
@@ -44,10 +44,10 @@ export const findLostLifeStart = (sorted: SortedFacts, start: number, endedAt: s
 
 /** Walks back from a destroy to the last evidence that the room was gone. Facts before that evidence are not part of this life. */
 const findFirstFact = (sorted: SortedFacts, start: number, destroyIndex: number): number => {
-  const destroyedAt = sorted[destroyIndex]!.moment.occurredAt
+  const destroyedAt = sorted[destroyIndex]!.summary.occurredAt
   let first = destroyIndex
   for (let index = destroyIndex - 1; index >= start; index -= 1) {
-    const { type, exists, occurredAt } = sorted[index]!.moment
+    const { type, exists, occurredAt } = sorted[index]!.summary
     // A check that finds no room just before the destroy has seen this very end, by another clock.
     if (type === 'RoomDestroyed' || (exists === false && isMuchLater(destroyedAt, occurredAt))) {
       break

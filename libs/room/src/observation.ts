@@ -1,10 +1,17 @@
-import { clockToleranceMs, decideFact, ledgerItself, type NewEvent } from './decide.js'
+import { clockToleranceMs, decideFact, ledgerActor, type DecidedEvent } from './decide.js'
 import type { Fact, Outcome, RecordedFact, RoomEvent, RoomInfo } from './events.js'
-import { fieldsAsked, fieldsCarried, fieldsDenied, fieldsShown, sameValue, type Look } from './evidence.js'
+import {
+  getRequestedFields,
+  getSharedFields,
+  getContradictedFields,
+  getFieldsConfirmedBy,
+  isSameValue,
+  type ObservedRoom,
+} from './evidence.js'
 import type { Operation } from './operations.js'
-import { lastHeard } from './room.js'
-import { infoIn, latestAheadMs, latestOf, momentOf, ownersIn, placeFacts } from './timeline.js'
-import { type Life, PastNeeded, type RoomState } from './room-state.js'
+import { findLastRecordedFact } from './room.js'
+import { getReportedInfo, maxVendorClockLeadMs, maxTimestamp, summarizeFact, getReportedOwners, placeFacts } from './timeline.js'
+import { type Life, FullHistoryRequired, type RoomState } from './room-state.js'
 
 /** A reconciliation check that found an open room exactly as the ledger had it, and so recorded nothing. */
 export interface UnchangedCheck {
@@ -14,7 +21,7 @@ export interface UnchangedCheck {
 }
 
 /** The vendor's answer about a room. */
-export interface Observation extends Look {
+export interface Observation extends ObservedRoom {
   readonly roomId: string
   readonly owner?: string
   /** When it was asked, by the clock that facts are recorded with. */
@@ -34,23 +41,23 @@ export interface Observation extends Look {
  * under way. Nor one that contradicts what was reported meanwhile and would count as newer, since it may well be older: look again.
  * @throws PastNeeded
  */
-export const decideObservation = (state: RoomState, observation: Observation): readonly NewEvent[] => {
+export const decideObservation = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
   const decided = factsToRecord(state, observation)
   // Since when what it found may have been so, only all reports of it can tell.
-  if (state.past && (decided.length > 0 || !state.sorted.some(({ metadata }) => metadata.recordedAt < observation.observedAt)))
-    throw new PastNeeded()
+  if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt)))
+    throw new FullHistoryRequired()
   return decided
 }
 
-const factsToRecord = (state: RoomState, observation: Observation): readonly NewEvent[] => {
+const factsToRecord = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
   const { observedAt, operationId } = observation
   const operation = state.operations.find((one) => one.operationId === operationId)
   const occurredAt = timeOfLook(state, observedAt)
-  const meanwhile = state.sorted.filter(({ metadata }) => metadata.recordedAt >= observedAt)
+  const meanwhile = state.facts.filter(({ metadata }) => metadata.recordedAt >= observedAt)
   if (meanwhile.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) return []
   return factsFoundBy(state, observation, meanwhile).flatMap((fact) => {
     const occurredAfter = lastKnown(state, fact, occurredAt, observation.previousCheck)
-    const settles = operation && (fact.type === 'RoomObserved' || fieldsShown(operation, fact).length > 0)
+    const settles = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
     return decideFact(state, {
       id: observation.eventId(fact.type),
       fact,
@@ -58,7 +65,7 @@ const factsToRecord = (state: RoomState, observation: Observation): readonly New
       timeSource: 'observed',
       ...(occurredAfter !== undefined && { occurredAfter }),
       source: 'reconciliation',
-      actor: ledgerItself,
+      actor: ledgerActor,
       // A change that a look found may be the result of an open operation, even if the look was made for another reason.
       ours: operationId === undefined,
       ...(settles && { operationId: operation.operationId }),
@@ -70,8 +77,8 @@ const factsToRecord = (state: RoomState, observation: Observation): readonly New
  * When a look counts. What was recorded before the vendor was asked is older than the answer, also where the vendor's clock is
  * ahead of ours: else a look right after a create would come before it and begin a life of its own.
  */
-const timeOfLook = ({ sorted }: RoomState, observedAt: string): string => {
-  const limit = later(observedAt, latestAheadMs)
+const timeOfLook = ({ facts: sorted }: RoomState, observedAt: string): string => {
+  const limit = later(observedAt, maxVendorClockLeadMs)
   const newest = sorted.findLast(({ metadata }) => metadata.recordedAt < observedAt && metadata.occurredAt <= limit)
   return newest && newest.metadata.occurredAt >= observedAt ? later(newest.metadata.occurredAt, 1) : observedAt
 }
@@ -84,7 +91,7 @@ const factsFoundBy = (state: RoomState, observation: Observation, meanwhile: rea
   const life = state.life?.status === 'active' ? state.life : undefined
   const isOvertaken = meanwhile.some(({ type }) => type === 'RoomCreated' || type === 'RoomDestroyed' || type === 'RoomObserved')
   const missed = isOvertaken || !life ? [] : missedChanges(life, observation, meanwhile)
-  const isNews = missed.length > 0 || isUnexplained(state) || (exists && (!life || fillsGaps(life, observation)))
+  const isNews = missed.length > 0 || needsReconciliation(state) || (exists && (!life || fillsGaps(life, observation)))
   // A room that never existed leaves no trace, unless an operation depends on the answer.
   if (operationId === undefined && (isOvertaken || !isNews)) return []
   return [...missed, { type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } }]
@@ -92,7 +99,7 @@ const factsFoundBy = (state: RoomState, observation: Observation, meanwhile: rea
 
 /** True if a look shows a value that no fact named before: the look itself carries it, since it may never have been otherwise. */
 const fillsGaps = (life: Life, { owner, info = {} }: Observation): boolean =>
-  (owner !== undefined && life.owner === null) || fieldsCarried(info, info).some((field) => life.info[field] === undefined)
+  (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
 
 /** Changes of what was known, which a callback should have reported and did not. */
 const missedChanges = (
@@ -102,9 +109,9 @@ const missedChanges = (
 ): readonly Fact[] => {
   if (!exists) return [{ type: 'RoomDestroyed', data: { roomId, cause: null } }]
   const isChanged = (field: keyof RoomInfo): boolean =>
-    !sameValue(info[field], life.info[field]) && !meanwhile.some((fact) => infoIn(fact)[field] !== undefined)
-  const changed = fieldsCarried(info, life.info).filter((field) => info[field] !== undefined && isChanged(field))
-  const isOwnerChanged = owner !== undefined && owner !== life.owner && !meanwhile.some((fact) => ownersIn(fact).to !== undefined)
+    !isSameValue(info[field], life.info[field]) && !meanwhile.some((fact) => getReportedInfo(fact)[field] !== undefined)
+  const changed = getSharedFields(info, life.info).filter((field) => info[field] !== undefined && isChanged(field))
+  const isOwnerChanged = owner !== undefined && owner !== life.owner && !meanwhile.some((fact) => getReportedOwners(fact).to !== undefined)
   return [
     ...(changed.length > 0
       ? [{ type: 'RoomUpdated', data: { roomId, info: Object.fromEntries(changed.map((field) => [field, info[field]])) } } as const]
@@ -114,27 +121,27 @@ const missedChanges = (
 }
 
 /** The last moment before `time` at which what a fact replaces was known to hold: of several fields, all of them. */
-const lastKnown = ({ sorted, life }: RoomState, fact: Fact, time: string, check: UnchangedCheck | undefined): string | undefined => {
+const lastKnown = ({ facts: sorted, life }: RoomState, fact: Fact, time: string, check: UnchangedCheck | undefined): string | undefined => {
   const before = sorted.filter(({ metadata }) => metadata.occurredAt <= time)
   const earlierCheck = check && check.observedAt < time && life?.status === 'active' ? check : undefined
   if (fact.type === 'RoomObserved') {
     return before.at(-1)?.metadata.occurredAt
   }
-  const own = placeFacts(before, momentOf).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
+  const own = placeFacts(before, summarizeFact).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
   if (fact.type !== 'OwnerChanged' && fact.type !== 'RoomUpdated') {
-    const lastSeen = own.findLast(({ moment }) => moment.exists !== false)
-    return lastSeen && latestOf(lastSeen.at, earlierCheck?.observedAt ?? '')
+    const lastSeen = own.findLast(({ summary: moment }) => moment.exists !== false)
+    return lastSeen && maxTimestamp(lastSeen.at, earlierCheck?.observedAt ?? '')
   }
-  const fields = fact.type === 'OwnerChanged' ? (['owner'] as const) : fieldsCarried(fact.data.info, fact.data.info)
+  const fields = fact.type === 'OwnerChanged' ? (['owner'] as const) : getSharedFields(fact.data.info, fact.data.info)
   const times = fields.flatMap((field) => {
-    const report = own.findLast((placed) => (field === 'owner' ? placed.moment.to : infoIn(placed.fact)[field]) !== undefined)
+    const report = own.findLast((placed) => (field === 'owner' ? placed.summary.to : getReportedInfo(placed.fact)[field]) !== undefined)
     if (!report) {
       return []
     }
     // The check confirmed only the values that the ledger had at that time.
     const isConfirmed =
       earlierCheck !== undefined && earlierCheck.fields.includes(field) && report.fact.metadata.recordedAt < earlierCheck.observedAt
-    return [isConfirmed ? latestOf(report.at, earlierCheck.observedAt) : report.at]
+    return [isConfirmed ? maxTimestamp(report.at, earlierCheck.observedAt) : report.at]
   })
   return times.toSorted()[0]
 }
@@ -143,15 +150,15 @@ const lastKnown = ({ sorted, life }: RoomState, fact: Fact, time: string, check:
  * True if the vendor's room is as an operation asked for, in all that the answer says, or facts have shown it to have been so since. An
  * answer that does not name the fields proves nothing; of a create, it is enough that the room exists.
  */
-export const isAsRequested = (operation: Operation, look: Look): boolean => {
-  if (fieldsDenied(operation, look).length > 0) return false
+export const isAsRequested = (operation: Operation, look: ObservedRoom): boolean => {
+  if (getContradictedFields(operation, look).length > 0) return false
   if (!look.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') return true
   const said: Record<string, unknown> = { ...look.info, newOwner: look.owner }
-  return fieldsAsked(operation).some((field) => said[field] !== undefined || operation.seen.includes(field))
+  return getRequestedFields(operation).some((field) => said[field] !== undefined || operation.seen.includes(field))
 }
 
 /** True if the fact cannot have left the room like this. */
-const contradicts = ({ exists, owner, info = {} }: Look, fact: Fact): boolean => {
+const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): boolean => {
   switch (fact.type) {
     case 'RoomDestroyed':
       return exists
@@ -160,7 +167,7 @@ const contradicts = ({ exists, owner, info = {} }: Look, fact: Fact): boolean =>
     case 'OwnerChanged':
       return exists && typeof owner === 'string' && owner !== fact.data.to
     case 'RoomUpdated':
-      return exists && fieldsCarried(fact.data.info, info).some((field) => !sameValue(info[field], fact.data.info[field]))
+      return exists && getSharedFields(fact.data.info, info).some((field) => !isSameValue(info[field], fact.data.info[field]))
     default:
       return false
   }
@@ -170,7 +177,7 @@ const contradicts = ({ exists, owner, info = {} }: Look, fact: Fact): boolean =>
  * True if a fact just recorded may be newer than a look at the vendor that was recorded before it and counts as the newer one: the two are
  * dated by different clocks. Only another look can tell.
  */
-export const needsAnotherLook = ({ life, sorted }: Pick<RoomState, 'life' | 'sorted'>, factId: string): boolean => {
+export const needsAnotherCheck = ({ life, facts: sorted }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
   const fact = sorted.find(({ id }) => id === factId)
   if (!life || !fact || !contradicts({ ...life, exists: life.status === 'active' }, fact)) return false
   const { occurredAt } = fact.metadata
@@ -183,18 +190,18 @@ export const needsAnotherLook = ({ life, sorted }: Pick<RoomState, 'life' | 'sor
 }
 
 /** True if the vendor must be asked about a room: its stream does not fit together, and no look at the vendor has been recorded since. */
-export const isUnexplained = (state: RoomState): boolean =>
+export const needsReconciliation = (state: RoomState): boolean =>
   state.life?.status === 'destroyed' ? isChangedAfterEnd(state, state.life) : state.life !== undefined && isDeniedByVendor(state)
 
-const isChangedAfterEnd = ({ sorted }: RoomState, { destroyedBy }: Life): boolean => {
+const isChangedAfterEnd = ({ facts: sorted }: RoomState, { destroyedBy }: Life): boolean => {
   const end = sorted.findLastIndex(({ id }) => id === destroyedBy[0])
   const changes = sorted.slice(end + 1).filter(({ type }) => type !== 'RoomDestroyed' && type !== 'RoomObserved')
-  const newest = lastHeard(changes).factRevision
+  const newest = findLastRecordedFact(changes).factRevision
   return newest >= 0 && !sorted.some(({ type, revision }) => type === 'RoomObserved' && revision > newest)
 }
 
 /** The vendor refused a command because it has no such room, while the ledger has one. A create after the request explains that too. */
-const isDeniedByVendor = ({ calls, operations, sorted }: RoomState): boolean => {
+const isDeniedByVendor = ({ calls, operations, facts: sorted }: RoomState): boolean => {
   const denial = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)
   const denied = operations.find(({ operationId }) => operationId === denial?.data.operationId)
   if (!denial || !denied) return false

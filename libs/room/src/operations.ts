@@ -14,7 +14,16 @@ import {
   type Statistics,
   type VendorAnswer,
 } from './events.js'
-import { fieldsAsked, fieldsDenied, fieldsShown, isOvertaken, noteFact, noteOk, type Evidence, type Look } from './evidence.js'
+import {
+  getRequestedFields,
+  getContradictedFields,
+  getFieldsConfirmedBy,
+  isFieldSuperseded,
+  addEvidenceFromFact,
+  addEvidenceFromAcceptance,
+  type OperationEvidence,
+  type ObservedRoom,
+} from './evidence.js'
 
 export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
 
@@ -44,7 +53,7 @@ export interface Operation {
   /** Asked-for fields that its own facts have shown so far. */
   readonly seen: readonly string[]
   /** Evidence from other facts of the room since the request, while it is open; absent if there is none. */
-  readonly evidence?: Evidence
+  readonly evidence?: OperationEvidence
   readonly requestEventId: string
   /** Of the newest event that concerns it. */
   readonly revision: number
@@ -61,44 +70,44 @@ const kinds = new Map(Object.entries(requestTypes).map(([kind, type]) => [type a
 export const outcomeTypes = ['RequestAccepted', 'RequestRejected', 'RequestUnresolved'] as const satisfies readonly Outcome['type'][]
 
 /** Every type of event that stands in a room's stream. */
-export const eventTypes: readonly string[] = [...factTypes, ...kinds.keys(), ...outcomeTypes, 'SubjectErased' satisfies Notice['type']]
+export const roomEventTypes: readonly string[] = [...factTypes, ...kinds.keys(), ...outcomeTypes, 'SubjectErased' satisfies Notice['type']]
 
 const callTypes = new Set<string>([...kinds.keys(), ...outcomeTypes])
 
 /** Tells requests and outcomes from facts, and from what else stands in a room's stream. */
-export const isCall = ({ type }: { readonly type: string }): boolean => callTypes.has(type)
+export const isRequestOrOutcome = ({ type }: { readonly type: string }): boolean => callTypes.has(type)
 
 /** The cause of a rejection although the vendor had said OK: its room stayed as it was. */
 export const acceptedButNotDone = 'accepted-but-not-done'
 
 /** Not yet confirmed and not rejected: the service still owes an answer. */
-export const isOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
+export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
 /** True if the outcome is an anomaly: not done though the vendor had said OK, or confirmed by no callback. */
-export const isOdd = ({ cause, confirmation }: Operation): boolean =>
+export const isAnomalousOperation = ({ cause, confirmation }: Operation): boolean =>
   cause === acceptedButNotDone || confirmation?.source === 'reconciliation'
 
 /** Takes one event of the room's stream into account, in the order of recording. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
   if (isRequest(event)) return [...operations, requested(event)]
-  const operationId = operationIdOf(event)
+  const operationId = getOperationId(event)
   // Most facts come when all operations have ended.
-  if (operationId === undefined && !operations.some(isOpen)) return operations
+  if (operationId === undefined && !operations.some(isOperationOpen)) return operations
   return operations.map((operation) => {
     if (operation.operationId === operationId) return withoutEvidence(evolveOperation(operation, event, operations))
-    return isOpen(operation) ? noteOther(operation, event, operations) : operation
+    return isOperationOpen(operation) ? noteOther(operation, event, operations) : operation
   })
 }
 
 /** The operations of all events of a stream, in the order of recording: each on its own where possible, for there may be thousands. */
-export const operationsOf = (recorded: readonly RoomEvent[]): readonly Operation[] => {
+export const buildOperations = (recorded: readonly RoomEvent[]): readonly Operation[] => {
   let all: readonly Operation[] | undefined
-  const byId = Map.groupBy(recorded, operationIdOf)
+  const byId = Map.groupBy(recorded, getOperationId)
   byId.delete(undefined)
   return [...byId].flatMap(([id, events]) => {
     const alone = events.reduce(evolveOperations, [])
     // A look is judged by evidence from other events, and so is a look that is yet to come.
-    if (!alone.some(isOpen) && !events.some(({ type }) => type === 'RoomObserved')) return alone
+    if (!alone.some(isOperationOpen) && !events.some(({ type }) => type === 'RoomObserved')) return alone
     all ??= recorded.reduce(evolveOperations, [])
     return all.filter(({ operationId }) => operationId === id)
   })
@@ -108,22 +117,24 @@ export const operationsOf = (recorded: readonly RoomEvent[]): readonly Operation
 export const isRequest = (event: RoomEvent): event is RoomEvent & Request => kinds.has(event.type)
 
 /** The operation that an event concerns. */
-export const operationIdOf = (event: RoomEvent): string | undefined =>
+export const getOperationId = (event: RoomEvent): string | undefined =>
   'operationId' in event.data ? event.data.operationId : event.metadata.operationId
 
 /** Nothing needs to be proven of an operation that has ended. */
 const withoutEvidence = (operation: Operation): Operation => {
-  if (isOpen(operation) || !operation.evidence) return operation
+  if (isOperationOpen(operation) || !operation.evidence) return operation
   const { evidence: _, ...ended } = operation
   return ended
 }
 
 /** Takes into account what is not its own: a fact, or the vendor's OK to another command. */
 const noteOther = (operation: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
-  if (isFact(event)) return noteFact(operation, event)
+  if (isFact(event)) return addEvidenceFromFact(operation, event)
   if (event.type !== 'RequestAccepted' || event.data.vendor.errorCode !== 0) return operation
   const place = operations.findIndex(({ operationId }) => operationId === event.data.operationId)
-  return place > operations.indexOf(operation) ? noteOk(operation, operations[place]!.kind, event.metadata.recordedAt) : operation
+  return place > operations.indexOf(operation)
+    ? addEvidenceFromAcceptance(operation, operations[place]!.kind, event.metadata.recordedAt)
+    : operation
 }
 
 const requested = ({ id, type, data, metadata, revision }: RoomEvent & Request): Operation => ({
@@ -146,12 +157,12 @@ const requested = ({ id, type, data, metadata, revision }: RoomEvent & Request):
 
 const evolveOperation = (before: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
   const operation = { ...before, revision: event.revision }
-  if (isFact(event)) return isOpen(operation) ? confirm(operation, event, operations) : operation
+  if (isFact(event)) return isOperationOpen(operation) ? confirm(operation, event, operations) : operation
   const answered = { ...operation, answeredAt: event.metadata.recordedAt }
   switch (event.type) {
     case 'RequestAccepted': {
       const { vendor, statistics } = event.data
-      const status = isOpen(operation) ? 'accepted' : operation.status
+      const status = isOperationOpen(operation) ? 'accepted' : operation.status
       return { ...answered, status, cause: null, vendor: { ...vendor, ...(statistics && { statistics }) } }
     }
     case 'RequestRejected': {
@@ -163,7 +174,7 @@ const evolveOperation = (before: Operation, event: RoomEvent, operations: readon
     }
     case 'RequestUnresolved': {
       const { cause, vendor = operation.vendor } = event.data
-      return isOpen(operation) ? { ...answered, status: 'unresolved', cause, vendor } : operation
+      return isOperationOpen(operation) ? { ...answered, status: 'unresolved', cause, vendor } : operation
     }
     default:
       return operation
@@ -188,8 +199,8 @@ const confirm = (operation: Operation, event: RecordedFact, operations: readonly
     return operation.status === 'accepted'
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDone }
       : operation
-  const seen = [...new Set([...operation.seen, ...fieldsShown(operation, event)])]
-  const missing = fieldsAsked(operation).filter((field) => !seen.includes(field))
+  const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event)])]
+  const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
   // The fields of an update may come apart, and what a look found changed is only part of what the look itself will show.
   if (missing.length > 0 && !isLook && event.type !== wholeAnswers[operation.kind]) return { ...operation, seen }
   const unverified = isLook ? missing : missing.filter((field) => createOptions.has(field))
@@ -212,10 +223,10 @@ const confirm = (operation: Operation, event: RecordedFact, operations: readonly
  * one that exists: "done" would stand on the vendor's OK alone.
  * @param operations of the room, in the order of the requests
  */
-export const isContradicted = (operation: Operation, look: Look, operations: readonly Operation[]): boolean => {
-  const denied = fieldsDenied(operation, look)
+export const isContradicted = (operation: Operation, look: ObservedRoom, operations: readonly Operation[]): boolean => {
+  const denied = getContradictedFields(operation, look)
   if (denied.length === 0) return false
   const place = operations.findIndex(({ operationId }) => operationId === operation.operationId)
   const later = operations.slice(place + 1).filter(({ status }) => status !== 'rejected')
-  return denied.some((field) => !isOvertaken(operation, field, look, later))
+  return denied.some((field) => !isFieldSuperseded(operation, field, look, later))
 }

@@ -1,7 +1,7 @@
 import type { Requester, RoomEvent } from './events.js'
 
 /** Stands in a room's stream when somebody has looked at one of its anomalies. It says nothing about the room. */
-export const reviewType = 'AnomalyReviewed'
+export const reviewEventType = 'AnomalyReviewed'
 
 /** A person's finding about an anomaly. */
 export interface Review {
@@ -25,8 +25,8 @@ export interface RecordedReview extends Pick<ReviewData, 'eventId' | 'kinds'> {
 }
 
 /** The review that an event holds, if it is one. */
-export const reviewIn = ({ type, data, metadata }: RoomEvent): readonly RecordedReview[] => {
-  if ((type as string) !== reviewType) return []
+export const extractReviews = ({ type, data, metadata }: RoomEvent): readonly RecordedReview[] => {
+  if ((type as string) !== reviewEventType) return []
   const { eventId, kinds, note, requestedBy } = data as unknown as ReviewData
   return [{ eventId, kinds, review: { at: metadata.recordedAt, by: requestedBy, note } }]
 }

@@ -1,10 +1,13 @@
 import type { RecordedFact, RoomEvent, RoomInfo, Statistics } from './events.js'
 import type { Operation } from './operations.js'
 import type { RecordedReview } from './reviews.js'
-import type { Standing } from './timeline.js'
+import type { LifecycleState } from './timeline.js'
 
-/** The bounds of an unknown moment: later than `after` (`null`: not even that is known), and no later than `by`. */
-export interface Within {
+/**
+ * The bounds of an unknown moment: later than `after` (`null`: not even that is known), and no later than `by`.
+ * @schemaName Within
+ */
+export interface TimeBounds {
   readonly after: string | null
   readonly by: string
 }
@@ -24,7 +27,7 @@ export interface Life {
   /** Time of the look, if only a look found the room gone. */
   readonly destroyedAt: string | null
   /** Only there: between which moments it was destroyed. */
-  readonly destroyedWithin?: Within
+  readonly destroyedWithin?: TimeBounds
   readonly destroyCause: string | null
   /** Ids of the facts that report its end: the one that ended it, and those that only repeat it. */
   readonly destroyedBy: readonly string[]
@@ -43,7 +46,7 @@ export interface OwnerTime {
 }
 
 /** Accounts and credentials that have acted in a room, and accounts that were named in it. */
-export interface Actors {
+export interface RoomActors {
   /** When the first action was recorded; absent while there is none. */
   readonly firstRecordedAt?: string
   /** Kind and id of each, as JSON. */
@@ -55,11 +58,11 @@ export interface Actors {
  * The sum of the facts that were left out of a room. Facts that later ones depend on stay among `sorted`, since a change of owner, say,
  * ends the time of the owner before.
  */
-export interface Past {
+export interface RoomSnapshot {
   /** RFC 3339: facts that happened by then are taken into account here. */
   readonly until: string
   /** State before the first fact that is held. */
-  readonly from: Standing
+  readonly from: LifecycleState
   readonly life: Life | undefined
   /** The greatest revision of the facts of `life`: one that is newer and was recorded before makes them late. */
   readonly lifeRevision: number
@@ -73,20 +76,20 @@ export interface Past {
   readonly owners: readonly OwnerTime[]
   /** When something was last recorded that a row of the room's broadcasts shows. */
   readonly toldAt: string
-  readonly actors: Actors
+  readonly actors: RoomActors
 }
 
 /** The answer depends on facts that were left out: read the room whole, and ask again. */
-export class PastNeeded extends Error {
+export class FullHistoryRequired extends Error {
   override readonly name = 'PastNeeded'
 }
 
 /** Everything that the stream of one room id says. Plain data; never changed in place. */
 export interface RoomState {
   /** Absent: nothing of the room was left out. */
-  readonly past?: Past
+  readonly snapshot?: RoomSnapshot
   /** The facts in the order of their times (`compareMoments`), each once. */
-  readonly sorted: readonly RecordedFact[]
+  readonly facts: readonly RecordedFact[]
   /** The newest life; undefined while no fact reports a room. */
   readonly life: Life | undefined
   readonly operations: readonly Operation[]
@@ -104,7 +107,7 @@ export interface RoomState {
 }
 
 export const initialRoom: RoomState = {
-  sorted: [],
+  facts: [],
   life: undefined,
   operations: [],
   calls: [],

@@ -1,13 +1,13 @@
-import { currentSchema, type RoomEvent, type VendorAnswer } from './events.js'
+import { currentSchemaVersion, type RoomEvent, type VendorAnswer } from './events.js'
 
 /** A room has one stream for all its lives, `room-{roomId}`: the only truth about it. */
 export const roomCategory = 'room'
-export const roomPrefix = `${roomCategory}-`
+export const roomStreamPrefix = `${roomCategory}-`
 
-export const roomStreamOf = (roomId: string): string => `${roomPrefix}${roomId}`
+export const toRoomStreamName = (roomId: string): string => `${roomStreamPrefix}${roomId}`
 
 /** @param stream the name of a room's stream */
-export const roomIdOf = (stream: string): string => stream.slice(roomPrefix.length)
+export const parseRoomStreamName = (stream: string): string => stream.slice(roomStreamPrefix.length)
 
 /** An event as a store gives it back, as far as a room needs it. */
 export interface StoredEvent {
@@ -28,10 +28,10 @@ const upcasters: Readonly<Record<number, (event: RoomEvent) => RoomEvent>> = {}
 export const toRoomEvent = ({ id, type, data, metadata, revision }: StoredEvent): RoomEvent => {
   const event = { id, type, data, metadata, revision } as unknown as RoomEvent
   const { schema } = event.metadata
-  if (schema > currentSchema)
-    throw new Error(`event ${id} has schema ${schema}; this version reads up to ${currentSchema}: update Room Ledger`)
+  if (schema > currentSchemaVersion)
+    throw new Error(`event ${id} has schema ${schema}; this version reads up to ${currentSchemaVersion}: update Room Ledger`)
   let current = event
-  for (let version = schema; version < currentSchema; version += 1) current = upcasters[version]!(current)
+  for (let version = schema; version < currentSchemaVersion; version += 1) current = upcasters[version]!(current)
   return current
 }
 

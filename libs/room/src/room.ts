@@ -1,21 +1,29 @@
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
 import { provesAnotherLife } from './lost-lives.js'
-import { evolveOperations, isCall, isOpen, isRequest, operationIdOf, operationsOf, type Operation } from './operations.js'
-import { reviewIn } from './reviews.js'
 import {
-  believed,
-  compareMoments,
-  infoIn,
-  isFoundGone,
-  isToTheSecond,
-  lastKnownBefore,
-  momentOf,
-  orderOf,
+  evolveOperations,
+  isRequestOrOutcome,
+  isOperationOpen,
+  isRequest,
+  getOperationId,
+  buildOperations,
+  type Operation,
+} from './operations.js'
+import { extractReviews } from './reviews.js'
+import {
+  withPlausibleTime,
+  compareFacts,
+  getReportedInfo,
+  isReconciledDestroy,
+  isSecondPrecisionCreate,
+  getChangeLowerBound,
+  summarizeFact,
+  getFactSortKey,
   placeFacts,
-  placeNext,
-  type Placed,
+  placeNextFact,
+  type PlacedFact,
 } from './timeline.js'
-import { initialRoom, type Life, type Past, PastNeeded, type RoomState } from './room-state.js'
+import { initialRoom, type Life, type RoomSnapshot, FullHistoryRequired, type RoomState } from './room-state.js'
 
 /**
  * Takes further events of the stream into account, in the order of recording.
@@ -25,12 +33,12 @@ import { initialRoom, type Life, type Past, PastNeeded, type RoomState } from '.
  * @throws PastNeeded
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
-  const facts = events.filter(isFact).map(toFolded)
+  const facts = events.filter(isFact).map(toFoldedFact)
   const others = facts.length === events.length ? [] : events
-  const calls = others.filter(isCall)
-  const reviews = others.flatMap(reviewIn)
+  const calls = others.filter(isRequestOrOutcome)
+  const reviews = others.flatMap(extractReviews)
   const erasures = others.filter(({ type }) => type === 'SubjectErased').length
-  if (state.past && (reviews.length > 0 || reachesPast(state, events, facts))) throw new PastNeeded()
+  if (state.snapshot && (reviews.length > 0 || reachesPast(state, events, facts))) throw new FullHistoryRequired()
   return {
     ...state,
     ...withFacts(state, facts),
@@ -39,16 +47,16 @@ export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): Room
     reviews: reviews.length === 0 ? state.reviews : [...state.reviews, ...reviews],
     ...(erasures > 0 && { erasures: (state.erasures ?? 0) + erasures }),
     firstRevision: firstRead(events, state.firstRevision),
-    ...lastHeard(facts, state),
+    ...findLastRecordedFact(facts, state),
   }
 }
 
 /** True if events concern the part that was left out of a room: a fact that is late, or an operation that has ended. */
-const reachesPast = ({ past, operations }: RoomState, events: readonly RoomEvent[], facts: readonly RecordedFact[]): boolean => {
+const reachesPast = ({ snapshot: past, operations }: RoomState, events: readonly RoomEvent[], facts: readonly RecordedFact[]): boolean => {
   if (facts.some(({ metadata }) => metadata.occurredAt <= past!.until)) return true
   const known = new Set(operations.map(({ operationId }) => operationId))
   return events.some((event) => {
-    const operationId = operationIdOf(event)
+    const operationId = getOperationId(event)
     if (isRequest(event)) known.add(operationId!)
     return operationId !== undefined && !known.has(operationId)
   })
@@ -60,26 +68,26 @@ const firstRead = (events: readonly RoomEvent[], before: number): number =>
 export const foldRoom = (events: readonly RoomEvent[]): RoomState => evolveRoom(initialRoom, events)
 
 /** True if some of a room's callbacks came before they were recorded. */
-export const isBackfilled = ({ sorted, past }: Pick<RoomState, 'sorted' | 'past'>): boolean =>
+export const isBackfilled = ({ facts: sorted, snapshot: past }: Pick<RoomState, 'facts' | 'snapshot'>): boolean =>
   past?.isBackfilled === true || sorted.some(({ backfilled }) => backfilled !== undefined)
 
 /** Summary of the fact recorded last. */
-export const lastHeard = (facts: readonly RecordedFact[], before: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoom) =>
+export const findLastRecordedFact = (facts: readonly RecordedFact[], before: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoom) =>
   facts.reduce(
     (last, { revision, metadata }) => (revision >= last.factRevision ? { factRevision: revision, heardAt: metadata.recordedAt } : last),
     { factRevision: before.factRevision, heardAt: before.heardAt },
   )
 
 export const foldOperations = (facts: readonly RecordedFact[], calls: readonly RoomEvent[]): readonly Operation[] =>
-  operationsOf([...calls, ...facts].toSorted((a, b) => a.revision - b.revision))
+  buildOperations([...calls, ...facts].toSorted((a, b) => a.revision - b.revision))
 
 /**
  * A fact as it is held: with the times that are believed, and only with the metadata that the domain reads. The rest, above all the
  * callback's body, is most of the memory. All have one shape, which makes each look at them faster.
  */
-export const toFolded = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
+export const toFoldedFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
   const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata
-  const { occurredAt, recordedAt, timeSource, claimedAt } = believed(metadata)
+  const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata)
   const { receivedAt, receivedFrom } = callback ?? {}
   return {
     id,
@@ -92,24 +100,24 @@ export const toFolded = ({ id, type, data, revision, metadata }: RecordedFact): 
   } as RecordedFact
 }
 
-type Facts = Pick<RoomState, 'sorted' | 'life'>
+type Facts = Pick<RoomState, 'facts' | 'life'>
 
-const withFacts = ({ sorted, life, past }: RoomState, facts: readonly RecordedFact[]): Facts => {
-  if (facts.length === 0) return { sorted, life }
+const withFacts = ({ facts: sorted, life, snapshot: past }: RoomState, facts: readonly RecordedFact[]): Facts => {
+  if (facts.length === 0) return { facts: sorted, life }
   const all = [...sorted]
   for (const [index, fact] of facts.entries()) {
-    const placed = placeNewest({ sorted: all, life }, fact)
+    const placed = tryPlaceNewestFact({ facts: all, life }, fact)
     if (!placed) return foldFacts([...all, ...facts.slice(index)], past)
     all.push(fact)
     life = evolveLife(life, placed)
   }
-  return { sorted: all, life }
+  return { facts: all, life }
 }
 
 /** Folds facts, given in any order and however often, into the newest life. */
-export const foldFacts = (facts: readonly RecordedFact[], past?: Past): Facts => {
+export const foldFacts = (facts: readonly RecordedFact[], past?: RoomSnapshot): Facts => {
   const sorted = eachOnce(facts)
-  return { sorted, life: foldLife(placeFacts(sorted, momentOf, past?.from), past) }
+  return { facts: sorted, life: foldLife(placeFacts(sorted, summarizeFact, past?.from), past) }
 }
 
 /**
@@ -118,9 +126,9 @@ export const foldFacts = (facts: readonly RecordedFact[], past?: Past): Facts =>
  */
 const eachOnce = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
   const byId = new Map(facts.map((fact) => [fact.id, fact]))
-  const sorted = [...byId.values()].toSorted((a, b) => compareMoments(orderOf(a), orderOf(b)))
+  const sorted = [...byId.values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)))
   if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted
-  const repeated = [...Map.groupBy(sorted, contentOf).values()].flatMap((same) =>
+  const repeated = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((same) =>
     same.some(({ knownByBytes }) => knownByBytes) ? same.toSorted((a, b) => a.revision - b.revision).slice(1) : [],
   )
   const copies = new Set(repeated)
@@ -128,7 +136,7 @@ const eachOnce = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
 }
 
 /** Identifies a fact by the content of its callback; callbacks compared by their bytes count as far as they are still known. */
-export const contentOf = ({
+export const getFactContentKey = ({
   type,
   data,
   metadata,
@@ -136,11 +144,11 @@ export const contentOf = ({
   JSON.stringify([type, metadata.occurredAt, data, metadata.actor])
 
 /** Places a fact that is newer than all before without looking at them; undefined: all of them are needed to place it. */
-export const placeNewest = ({ sorted, life }: Facts, fact: RecordedFact): Placed<RecordedFact> | undefined => {
-  const moment = momentOf(fact)
+export const tryPlaceNewestFact = ({ facts: sorted, life }: Facts, fact: RecordedFact): PlacedFact<RecordedFact> | undefined => {
+  const moment = summarizeFact(fact)
   const { type, occurredAt } = moment
   const newest = sorted.at(-1)
-  if (newest && (newest.metadata.occurredAt >= occurredAt || isToTheSecond(moment))) return undefined
+  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreate(moment))) return undefined
   if (life?.destroyedAt && provesAnotherLife(moment, life.destroyedAt)) {
     // The new life takes over the facts since the previous destroy.
     return undefined
@@ -148,18 +156,18 @@ export const placeNewest = ({ sorted, life }: Facts, fact: RecordedFact): Placed
   if (type === 'RoomDestroyed') {
     // A create of this very second may have to wait for it. The facts of that second are the last ones.
     const second = occurredAt.slice(0, 19)
-    const last = sorted.findLast((known) => known.metadata.occurredAt < second || isToTheSecond(momentOf(known)))
+    const last = sorted.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreate(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= second) return undefined
   }
-  return placeNext({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, moment)
+  return placeNextFact({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, moment)
 }
 
 /** The newest life that facts lead to, which stand in the order in which they count. */
-export const foldLife = (placed: readonly Placed<RecordedFact>[], past?: Past): Life | undefined =>
+export const foldLife = (placed: readonly PlacedFact<RecordedFact>[], past?: RoomSnapshot): Life | undefined =>
   placed.filter(({ at }) => !past || at > past.until).reduce<Life | undefined>(evolveLife, past?.life)
 
-const evolveLife = (current: Life | undefined, placed: Placed<RecordedFact>): Life | undefined => {
-  const { fact, begins, afterDestroy } = placed
+const evolveLife = (current: Life | undefined, placed: PlacedFact<RecordedFact>): Life | undefined => {
+  const { fact, beginsLife: begins, afterDestroy } = placed
   if (begins) return withFact(newLife(placed), placed)
   if (!current) return undefined
   const isEnd = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
@@ -168,7 +176,7 @@ const evolveLife = (current: Life | undefined, placed: Placed<RecordedFact>): Li
   return afterDestroy || (isEnd && fact.type === 'RoomObserved') ? current : withFact(current, placed)
 }
 
-const newLife = ({ fact, at, life }: Placed<RecordedFact>): Life => ({
+const newLife = ({ fact, at, life }: PlacedFact<RecordedFact>): Life => ({
   life,
   status: 'active',
   origin: fact.type === 'RoomCreated' ? 'created' : 'observed',
@@ -185,8 +193,8 @@ const newLife = ({ fact, at, life }: Placed<RecordedFact>): Life => ({
 })
 
 /** Each value that the fact carries replaces the one before: facts come here in the order in which they happened. */
-const withFact = (before: Life, { fact, moment, at }: Placed<RecordedFact>): Life => {
-  const life = { ...before, updatedAt: at, owner: moment.to ?? before.owner, info: { ...before.info, ...infoIn(fact) } }
+const withFact = (before: Life, { fact, summary: moment, at }: PlacedFact<RecordedFact>): Life => {
+  const life = { ...before, updatedAt: at, owner: moment.to ?? before.owner, info: { ...before.info, ...getReportedInfo(fact) } }
   switch (fact.type) {
     case 'RoomMetadataSet':
       return { ...life, metadata: { ...life.metadata, ...fact.data.entries } }
@@ -203,7 +211,7 @@ const withFact = (before: Life, { fact, moment, at }: Placed<RecordedFact>): Lif
         ...life,
         status: 'destroyed',
         destroyedAt: at,
-        ...(isFoundGone(moment) && { destroyedWithin: { after: lastKnownBefore(moment, before.updatedAt), by: at } }),
+        ...(isReconciledDestroy(moment) && { destroyedWithin: { after: getChangeLowerBound(moment, before.updatedAt), by: at } }),
         destroyCause: fact.data.cause,
         destroyedBy: [fact.id],
         statistics: fact.data.statistics ?? null,
@@ -220,10 +228,10 @@ const endedAgain = (life: Life, fact: RecordedFact): Life => {
   return { ...life, destroyedBy, destroyCause: fact.data.cause, statistics: fact.data.statistics ?? life.statistics }
 }
 
-export const openOperations = ({ operations }: Pick<RoomState, 'operations'>): readonly Operation[] => operations.filter(isOpen)
+export const getOpenOperations = ({ operations }: Pick<RoomState, 'operations'>): readonly Operation[] => operations.filter(isOperationOpen)
 
 /** The statistics that a room shows: those of the destroy callback, else those that the vendor answered to the destroy call. */
-export const statisticsOf = (
+export const getLifeStatistics = (
   life: Life,
   operations: readonly Operation[],
 ): { statistics: Statistics | null; statisticsSource: 'callback' | 'command' | null } => {
@@ -235,20 +243,20 @@ export const statisticsOf = (
 }
 
 /** The public view of a room, alone or in a list; undefined while no fact reports it. `revision` is that of its newest fact. */
-export const viewOfRoom = (roomId: string, state: RoomState) => {
+export const toRoomView = (roomId: string, state: RoomState) => {
   const { life, operations, factRevision, heardAt, erasures } = state
   if (!life) return undefined
   const { destroyedBy: _by, statistics: _statistics, ...view } = life
   return {
     roomId,
     ...view,
-    ...statisticsOf(life, operations),
+    ...getLifeStatistics(life, operations),
     revision: factRevision,
     /** How often accounts were erased from its record: what it says of them is another since. Absent: never. */
     ...(erasures !== undefined && { erasures }),
     /** When the newest fact was recorded, from a callback or a look at the vendor. A look that finds nothing new records nothing. */
     vendorHeardAt: heardAt,
-    pendingOperations: openOperations(state).map(({ operationId, kind, status, requestedAt }) => ({
+    pendingOperations: getOpenOperations(state).map(({ operationId, kind, status, requestedAt }) => ({
       operationId,
       kind,
       status,
@@ -256,4 +264,4 @@ export const viewOfRoom = (roomId: string, state: RoomState) => {
     })),
   }
 }
-export type RoomView = NonNullable<ReturnType<typeof viewOfRoom>>
+export type RoomView = NonNullable<ReturnType<typeof toRoomView>>

@@ -6,7 +6,7 @@ import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from 
 import { findLostLifeStart } from './lost-lives.js'
 
 /** The data that decides the place of a fact. Entries of the projections have it; `momentOf` reads it off a recorded fact. */
-export interface Moment extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
+export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
   readonly eventId: string
   readonly type: string
   /** Of `RoomObserved`: whether the vendor has the room. */
@@ -19,67 +19,69 @@ export interface Moment extends Pick<RoomEventMetadata, 'occurredAt' | 'occurred
 
 /** The part that both projections emit of every fact: its context, and the data that decides its place. */
 export interface EmittedEntry
-  extends Moment, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
+  extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
   readonly revision: number
 }
 
 /** A fact in its place among the others. */
-export interface Placed<T> {
+export interface PlacedFact<T> {
   readonly fact: T
-  readonly moment: Moment
+  readonly summary: FactSummary
   /** When it counts: its own time, or that of the destroy that it comes after. */
   readonly at: string
   /** 1 for the first life of the room id; 0 for a look at a room that never existed. */
   readonly life: number
   /** This fact began its life. */
-  readonly begins: boolean
+  readonly beginsLife: boolean
   /** The life was already over: the fact is kept and shown, without effect. */
   readonly afterDestroy: boolean
 }
 
 /** The vendor's clock may be so many milliseconds ahead of ours. */
-export const latestAheadMs = 60_000
+export const maxVendorClockLeadMs = 60_000
 
 /** No time of the vendor's is older: the product is not. RFC 3339. */
-export const earliest = '2015-01-01T00:00:00.000Z'
+export const earliestPlausibleTime = '2015-01-01T00:00:00.000Z'
 
 /**
  * True if a time that the vendor claims can be true.
  * @param claimed RFC 3339 UTC with milliseconds, as is `receivedAt`
  */
-export const isPlausible = (claimed: string, receivedAt: string): boolean =>
-  claimed >= earliest && (claimed <= receivedAt || Date.parse(claimed) - Date.parse(receivedAt) <= latestAheadMs)
+export const isPlausibleTime = (claimed: string, receivedAt: string): boolean =>
+  claimed >= earliestPlausibleTime && (claimed <= receivedAt || Date.parse(claimed) - Date.parse(receivedAt) <= maxVendorClockLeadMs)
 
 /**
  * The times of a fact as they count. A fact that was recorded with an impossible time counts from its recording; what the vendor
  * claimed is kept.
  */
-export const believed = <T extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'recordedAt' | 'claimedAt'>>(times: T): T => {
+export const withPlausibleTime = <T extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'recordedAt' | 'claimedAt'>>(
+  times: T,
+): T => {
   const { occurredAt, timeSource, recordedAt } = times
   const isClaim = timeSource === 'eventTime' || timeSource === 'createTime'
-  if (!isClaim || isPlausible(occurredAt, recordedAt)) return times
+  if (!isClaim || isPlausibleTime(occurredAt, recordedAt)) return times
   return { ...times, occurredAt: recordedAt, timeSource: 'received', claimedAt: occurredAt }
 }
 
-type OwnersNamed = Pick<Moment, 'from' | 'to' | 'exists'>
+type OwnersNamed = Pick<FactSummary, 'from' | 'to' | 'exists'>
 
 /** The owners that a fact names, and if a look found the room. */
-export const ownersIn = ({ data }: Fact): OwnersNamed => {
+export const getReportedOwners = ({ data }: Fact): OwnersNamed => {
   const said: { readonly roomId: string; readonly owner?: string; readonly lastInfo?: { readonly owner?: string } } & OwnersNamed = data
   const { from, to, owner, lastInfo, exists } = said
   return { from, to: to ?? owner ?? lastInfo?.owner, exists }
 }
 
 /** The room's attributes that a fact names. */
-export const infoIn = ({ data }: Fact): RoomInfo => {
+export const getReportedInfo = ({ data }: Fact): RoomInfo => {
   if ('info' in data) return data.info ?? {}
   const { owner: _owner, viewCount: _viewCount, ...info } = ('lastInfo' in data && data.lastInfo) || {}
   return info
 }
 
-export const momentOf = (fact: RecordedFact): Moment => {
+export const summarizeFact = (fact: RecordedFact): FactSummary => {
   const { occurredAt, occurredAfter, timeSource, source } = fact.metadata
-  const { from, to, exists } = ownersIn(fact)
+  const { from, to, exists } = getReportedOwners(fact)
   return { eventId: fact.id, type: fact.type, occurredAt, occurredAfter, timeSource, source, from, to, exists }
 }
 
@@ -95,38 +97,38 @@ const ranks: Record<string, number> = {
   RoomDestroyed: 5,
 }
 
-export type Order = Pick<Moment, 'eventId' | 'type' | 'occurredAt'>
+export type FactSortKey = Pick<FactSummary, 'eventId' | 'type' | 'occurredAt'>
 
-export const orderOf = ({ id: eventId, type, metadata: { occurredAt } }: RoomEvent): Order => ({ eventId, type, occurredAt })
+export const getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }: RoomEvent): FactSortKey => ({ eventId, type, occurredAt })
 
 /** Orders facts by time, rank of their kind, and id. RFC 3339 UTC times of one format compare as text. */
-export const compareMoments = (a: Order, b: Order): number =>
+export const compareFacts = (a: FactSortKey, b: FactSortKey): number =>
   compareText(a.occurredAt, b.occurredAt) || (ranks[a.type] ?? 9) - (ranks[b.type] ?? 9) || compareText(a.eventId, b.eventId)
 
 /** Of times of one format. */
-export const latestOf = (a: string, b: string): string => (a > b ? a : b)
+export const maxTimestamp = (a: string, b: string): string => (a > b ? a : b)
 
 const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 /** State of a room before a fact. */
-export interface Standing {
+export interface LifecycleState {
   /** The number of its newest life; 0 before the first. */
   readonly life: number
   readonly isOpen: boolean
 }
 
 /** State of a room before its first fact. */
-export const unheard: Standing = { life: 0, isOpen: false }
+export const initialLifecycle: LifecycleState = { life: 0, isOpen: false }
 
 /** Places a fact in a life, given the facts before it. A life whose create was lost also depends on later facts: see `placeFacts`. */
-export const placeNext = <T>({ life, isOpen }: Standing, fact: T, moment: Moment, at = moment.occurredAt): Placed<T> => {
+export const placeNextFact = <T>({ life, isOpen }: LifecycleState, fact: T, moment: FactSummary, at = moment.occurredAt): PlacedFact<T> => {
   const { type, exists } = moment
   const isMissing = type === 'RoomObserved' && exists === false
   const begins = type === 'RoomCreated' || (!isMissing && (life === 0 || (type === 'RoomObserved' && !isOpen)))
-  return { fact, moment, at, life: begins ? life + 1 : life, begins, afterDestroy: !begins && !isOpen && !isMissing }
+  return { fact, summary: moment, at, life: begins ? life + 1 : life, beginsLife: begins, afterDestroy: !begins && !isOpen && !isMissing }
 }
 
-type Entry<T> = Pick<Placed<T>, 'fact' | 'moment'>
+type Entry<T> = Pick<PlacedFact<T>, 'fact' | 'summary'>
 
 /**
  * Puts facts into the order in which they count, and each into its life.
@@ -136,29 +138,29 @@ type Entry<T> = Pick<Placed<T>, 'fact' | 'moment'>
  * again at once. A destroy long after the previous one proves a life whose create was lost, and the facts between them belong to it.
  * @param from where the room stood before them
  */
-export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => Moment, from = unheard): Placed<T>[] => {
-  const sorted = [...facts].map((fact) => ({ fact, moment: momentFor(fact) })).toSorted((a, b) => compareMoments(a.moment, b.moment))
-  const placed: Placed<T>[] = []
+export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => FactSummary, from = initialLifecycle): PlacedFact<T>[] => {
+  const sorted = [...facts].map((fact) => ({ fact, summary: momentFor(fact) })).toSorted((a, b) => compareFacts(a.summary, b.summary))
+  const placed: PlacedFact<T>[] = []
   const waiting: Entry<T>[] = []
   let standing = from
   let owner: string | undefined
   let lostLifeStart = from.life > 0 && !from.isOpen ? findLostLifeStart(sorted, 0, undefined) : undefined
-  const put = ({ fact, moment }: Entry<T>, at: string, beginsLostLife = false): void => {
+  const put = ({ fact, summary: moment }: Entry<T>, at: string, beginsLostLife = false): void => {
     const next = beginsLostLife
-      ? { fact, moment, at, life: standing.life + 1, begins: true, afterDestroy: false }
-      : placeNext(standing, fact, moment, at)
+      ? { fact, summary: moment, at, life: standing.life + 1, beginsLife: true, afterDestroy: false }
+      : placeNextFact(standing, fact, moment, at)
     placed.push(next)
-    const isOpen = (next.begins || standing.isOpen) && moment.type !== 'RoomDestroyed'
-    owner = isOpen ? (moment.to ?? (next.begins ? undefined : owner)) : undefined
+    const isOpen = (next.beginsLife || standing.isOpen) && moment.type !== 'RoomDestroyed'
+    owner = isOpen ? (moment.to ?? (next.beginsLife ? undefined : owner)) : undefined
     standing = { life: next.life, isOpen }
   }
-  const waitsAt = (index: number, create: Entry<T>): boolean => standing.isOpen && isDestroyedWithinSecond(sorted, index, create.moment)
+  const waitsAt = (index: number, create: Entry<T>): boolean => standing.isOpen && isDestroyedWithinSecond(sorted, index, create.summary)
 
   for (let index = 0; index < sorted.length; index += 1) {
     chainTied(sorted, index, owner, standing)
     const next = sorted[index]!
-    const { type, occurredAt } = next.moment
-    if (isToTheSecond(next.moment) && waitsAt(index, next)) {
+    const { type, occurredAt } = next.summary
+    if (isSecondPrecisionCreate(next.summary) && waitsAt(index, next)) {
       waiting.push(next)
       continue
     }
@@ -174,39 +176,39 @@ export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => Moment
 }
 
 /** A create whose time is a whole second rounded down. One that the vendor gave in milliseconds looks the same only by chance. */
-export const isToTheSecond = ({ type, timeSource, occurredAt }: Moment): boolean =>
+export const isSecondPrecisionCreate = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
   type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
 
 /** A destroy that a look at the vendor found, and no callback reported. */
-export const isFoundGone = ({ type, source }: Moment): boolean => type === 'RoomDestroyed' && source === 'reconciliation'
+export const isReconciledDestroy = ({ type, source }: FactSummary): boolean => type === 'RoomDestroyed' && source === 'reconciliation'
 
 /**
  * The last time at which a value was known to hold, before a fact replaced it. A change that reconciliation found may carry the
  * time of an earlier check that still saw the old value.
  * @param reportedAt the time of the last fact that reported the old value
  */
-export const lastKnownBefore = ({ source, occurredAt, occurredAfter }: Moment, reportedAt: string): string => {
+export const getChangeLowerBound = ({ source, occurredAt, occurredAfter }: FactSummary, reportedAt: string): string => {
   if (source !== 'reconciliation' || occurredAfter === undefined || occurredAfter > occurredAt) {
     return reportedAt
   }
-  return latestOf(reportedAt, occurredAfter)
+  return maxTimestamp(reportedAt, occurredAfter)
 }
 
-const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, create: Moment): boolean => {
+const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, create: FactSummary): boolean => {
   const end = new Date(Date.parse(create.occurredAt) + 1000).toISOString()
-  for (let next = index + 1; sorted[next] && sorted[next]!.moment.occurredAt < end; next += 1) {
-    const { moment } = sorted[next]!
+  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt < end; next += 1) {
+    const { summary: moment } = sorted[next]!
     if (moment.type === 'RoomDestroyed') return true
     // The open life was superseded: its destroy is not in this second.
-    if (moment.type === 'RoomCreated' && !isToTheSecond(moment)) return false
+    if (moment.type === 'RoomCreated' && !isSecondPrecisionCreate(moment)) return false
   }
   return false
 }
 
 /** If owner changes of one millisecond begin at `index`, puts them in the order of their chain. */
-const chainTied = <T>(sorted: Entry<T>[], index: number, owner: string | undefined, { life, isOpen }: Standing): void => {
-  const { type, occurredAt } = sorted[index]!.moment
-  const isTied = (entry: Entry<T> | undefined): boolean => entry?.moment.type === type && entry.moment.occurredAt === occurredAt
+const chainTied = <T>(sorted: Entry<T>[], index: number, owner: string | undefined, { life, isOpen }: LifecycleState): void => {
+  const { type, occurredAt } = sorted[index]!.summary
+  const isTied = (entry: Entry<T> | undefined): boolean => entry?.summary.type === type && entry.summary.occurredAt === occurredAt
   if (type !== 'OwnerChanged' || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return
   let end = index + 2
   while (isTied(sorted[end])) end += 1
@@ -219,20 +221,20 @@ const chainTied = <T>(sorted: Entry<T>[], index: number, owner: string | undefin
  */
 const ownersNamedAfter = <T>(sorted: readonly Entry<T>[], start: number, isOpen: boolean): readonly (string | undefined)[] => {
   // A create that waits for the end of this life belongs to the next one.
-  const waits = (index: number, { moment }: Entry<T>): boolean =>
-    isOpen && isToTheSecond(moment) && isDestroyedWithinSecond(sorted, index, moment)
+  const waits = (index: number, { summary: moment }: Entry<T>): boolean =>
+    isOpen && isSecondPrecisionCreate(moment) && isDestroyedWithinSecond(sorted, index, moment)
   const next = sorted.findIndex(
     (entry, index) =>
       index >= start &&
-      (entry.moment.to !== undefined || entry.moment.type === 'RoomCreated' || entry.moment.type === 'RoomDestroyed') &&
+      (entry.summary.to !== undefined || entry.summary.type === 'RoomCreated' || entry.summary.type === 'RoomDestroyed') &&
       !waits(index, entry),
   )
-  const naming = sorted[next]?.moment
+  const naming = sorted[next]?.summary
   if (!naming || naming.type === 'RoomCreated') return []
   if (naming.type !== 'OwnerChanged') return naming.to === undefined ? [] : [naming.to]
   const owners: (string | undefined)[] = []
-  for (let index = next; sorted[index]?.moment.type === naming.type && sorted[index]?.moment.occurredAt === naming.occurredAt; index += 1)
-    owners.push(sorted[index]!.moment.from)
+  for (let index = next; sorted[index]?.summary.type === naming.type && sorted[index]?.summary.occurredAt === naming.occurredAt; index += 1)
+    owners.push(sorted[index]!.summary.from)
   return owners
 }
 
@@ -254,7 +256,7 @@ const inChain = <T>(tied: readonly Entry<T>[], owner: string | undefined, succes
     const found = known.get(key)
     if (found) return found
     const orders = left.map((next) => {
-      const { from, to } = tied[next]!.moment
+      const { from, to } = tied[next]!.summary
       const gap = isGap(before, from) ? 1 : 0
       const rest = shortest(
         left.filter((index) => index !== next),
@@ -274,8 +276,8 @@ const inGreedyChain = <T>(tied: readonly Entry<T>[], owner: string | undefined):
   const left = [...tied]
   const ordered: Entry<T>[] = []
   while (left.length > 0) {
-    const before = ordered.length === 0 ? owner : ordered.at(-1)!.moment.to
-    const next = left.findIndex(({ moment }) => !isGap(before, moment.from))
+    const before = ordered.length === 0 ? owner : ordered.at(-1)!.summary.to
+    const next = left.findIndex(({ summary: moment }) => !isGap(before, moment.from))
     ordered.push(...left.splice(Math.max(0, next), 1))
   }
   return ordered

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { isUnexplained, type Fact, type RecordedFact } from '../src/index.js'
-import { at, created, destroyed, fact, observed, ownerChanged, updated } from './given.js'
-import { given, seen } from './given-when-then.js'
+import { needsReconciliation, type Fact, type RecordedFact } from '../src/index.js'
+import { at, created, destroyed, fact, observed, ownerChanged, updated } from './fixtures.js'
+import { given, decideCheck } from './given-when-then.js'
 
 /** Facts as [event, when it happened], recorded in the order in which they stand. */
 const recorded = (...facts: [Fact, number][]): RecordedFact[] =>
@@ -27,14 +27,14 @@ describe('a change after the end of a room', () => {
     ['no end at all', [start, after], false],
     ['nothing at all', [], false],
   ])('given %s, then the vendor must be asked only where that explains nothing', (_, facts, expected) => {
-    expect(isUnexplained(given(...recorded(...facts)).state)).toBe(expected)
+    expect(needsReconciliation(given(...recorded(...facts)).state)).toBe(expected)
   })
 
   it('given such a room, when the vendor is asked and has none, then the look is recorded, once, and it is explained', () => {
     const before = given(...recorded(start, end, after))
-    const room = before.when(seen({ exists: false })).records(observed(false))
-    expect(isUnexplained(room.state)).toBe(false)
+    const room = before.when(decideCheck({ exists: false })).records(observed(false))
+    expect(needsReconciliation(room.state)).toBe(false)
     expect(room.state.life).toEqual({ ...before.state.life, destroyedBy: expect.any(Array) })
-    room.when(seen({ exists: false }, 950_000)).records()
+    room.when(decideCheck({ exists: false }, 950_000)).records()
   })
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import type { Fact, RecordedFact } from '../src/index.js'
-import { adminsChanged, created, fact, metadataDeleted, metadataSet, observed, ownerChanged, updated } from './given.js'
+import { adminsChanged, created, fact, metadataDeleted, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
 
 const account = fc.constantFrom('anna', 'ben', 'carla')
 const info = fc.record(
@@ -59,7 +59,7 @@ const tiedEnd: fc.Arbitrary<readonly Drawn[]> = fc
   ])
 
 /** Facts with unique ids, recorded in the order in which they stand. */
-export const facts = (options: { maxLength?: number } = {}): fc.Arbitrary<RecordedFact[]> =>
+export const arbitraryFacts = (options: { maxLength?: number } = {}): fc.Arbitrary<RecordedFact[]> =>
   fc
     .oneof(
       {
@@ -83,7 +83,7 @@ export const facts = (options: { maxLength?: number } = {}): fc.Arbitrary<Record
     )
 
 /** Facts, and the same in another order with some of them twice. */
-export const shuffled: fc.Arbitrary<{ once: RecordedFact[]; again: RecordedFact[] }> = facts().chain((once) =>
+export const arbitraryShuffledFacts: fc.Arbitrary<{ once: RecordedFact[]; again: RecordedFact[] }> = arbitraryFacts().chain((once) =>
   fc
     .tuple(fc.shuffledSubarray(once, { minLength: once.length, maxLength: once.length }), fc.subarray(once))
     .chain(([order, twice]) => {

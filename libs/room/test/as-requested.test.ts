@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { foldRoom, isAsRequested, type Observation, type Request } from '../src/index.js'
-import { at, requested } from './given.js'
+import { at, requested } from './fixtures.js'
 
 const seen = (more: Partial<Observation> = {}): Observation => ({
   roomId: 'r',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { decideOutcome, decideRequest, foldRoom, type Command, type Outcome, type RoomEvent } from '../src/index.js'
-import { accepted, at, created, ownerChanged, recorded, requested, requestedBy } from './given.js'
+import { decideOutcome, decideRequest, foldRoom, type OperationCommand, type Outcome, type RoomEvent } from '../src/index.js'
+import { accepted, at, created, ownerChanged, recorded, requested, requestedBy } from './fixtures.js'
 
-const command = (more: Partial<Command> = {}): Command => ({
+const command = (more: Partial<OperationCommand> = {}): OperationCommand => ({
   operationId: 'op-1',
   kind: 'change-owner',
   roomId: 'r',
@@ -49,7 +49,7 @@ describe('a request', () => {
     expect(decideRequest(foldRoom(known), command({ operationId: 'op-0', ifMatch: [99] }))).toEqual({ ok: true, events: [] })
   })
 
-  const matches: [string, Command['ifMatch'], readonly RoomEvent[], number | 'written'][] = [
+  const matches: [string, OperationCommand['ifMatch'], readonly RoomEvent[], number | 'written'][] = [
     ['the revision of its newest fact', [4], known, 'written'],
     ['several, one of them right', [1, 4], known, 'written'],
     ['an older revision', [3], known, 4],

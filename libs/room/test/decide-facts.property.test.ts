@@ -6,12 +6,12 @@ import {
   evolveRoom,
   foldRoom,
   type IncomingFact,
-  type NewEvent,
+  type DecidedEvent,
   type RecordedFact,
   type RoomEvent,
 } from '../src/index.js'
-import { facts } from './arbitraries.js'
-import { at, recorded, requested } from './given.js'
+import { arbitraryFacts } from './arbitraries.js'
+import { at, recorded, requested } from './fixtures.js'
 
 const requests = fc.array(
   fc.tuple(fc.constantFrom('change-owner', 'update-room', 'destroy-room', 'create-room'), fc.integer({ min: 0, max: 3500 })),
@@ -47,14 +47,14 @@ const incomingOf = ({ id, type, data, metadata }: RecordedFact): IncomingFact =>
 }
 
 /** As it is read back once it is written. */
-const asWritten = ({ id, event, metadata }: NewEvent, revision: number): RoomEvent =>
+const asWritten = ({ id, event, metadata }: DecidedEvent, revision: number): RoomEvent =>
   recorded(event, { ...metadata, recordedAt: at(10_000 + revision) } as Partial<RecordedFact['metadata']>, { id, revision })
 
 it('given a room and callbacks of it, some twice, when they are decided on together, then each is as if decided on by itself', () => {
   fc.assert(
     fc.property(
       requests,
-      facts().chain((all) =>
+      arbitraryFacts().chain((all) =>
         fc.tuple(
           fc.nat(all.length).map((known) => ({ known: all.slice(0, known), fresh: all.slice(known) })),
           fc.array(fc.nat(Math.max(0, all.length - 1)), { maxLength: 8 }).map((twice) => twice.flatMap((index) => all[index] ?? [])),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { decideFact, foldRoom, type Fact, type IncomingFact, type RoomEvent } from '../src/index.js'
-import { accepted, at, created, destroyed, fact, metadataSet, ownerChanged, requested, updated } from './given.js'
+import { accepted, at, created, destroyed, fact, metadataSet, ownerChanged, requested, updated } from './fixtures.js'
 
 /** A callback that our admin account caused over REST, unless told otherwise. */
 const callback = (event: Fact, ms: number, more: Partial<IncomingFact> = {}): IncomingFact => ({

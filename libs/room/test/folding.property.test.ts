@@ -5,15 +5,15 @@ import {
   evolveRoom,
   foldFacts,
   foldRoom,
-  toFolded,
+  toFoldedFact,
   initialRoom,
   type IncomingFact,
   type RecordedFact,
   type RoomEvent,
   type RoomState,
 } from '../src/index.js'
-import { facts, shuffled } from './arbitraries.js'
-import { at, created, destroyed, metadataSet } from './given.js'
+import { arbitraryFacts, arbitraryShuffledFacts } from './arbitraries.js'
+import { at, created, destroyed, metadataSet } from './fixtures.js'
 import { referenceRoom } from './reference/room.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
@@ -48,9 +48,9 @@ const receive = (state: RoomState, fact: RecordedFact): RoomState => {
 describe('folding', () => {
   it('given any facts, when they come in any order and any of them again, then they fold to the same life', () => {
     fc.assert(
-      fc.property(shuffled, ({ once, again }) => {
+      fc.property(arbitraryShuffledFacts, ({ once, again }) => {
         expect(foldRoom(again).life).toEqual(foldRoom(once).life)
-        expect(foldRoom(again).sorted.map(({ id }) => id)).toEqual(foldRoom(once).sorted.map(({ id }) => id))
+        expect(foldRoom(again).facts.map(({ id }) => id)).toEqual(foldRoom(once).facts.map(({ id }) => id))
       }),
       runs,
     )
@@ -58,10 +58,10 @@ describe('folding', () => {
 
   it('given any facts, when they are folded one by one or in batches, then the state is that of folding them at once', () => {
     fc.assert(
-      fc.property(shuffled, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
+      fc.property(arbitraryShuffledFacts, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
         const atOnce = foldRoom(again)
         // Without the short cut for facts that are newer than all before.
-        expect({ sorted: atOnce.sorted, life: atOnce.life }).toEqual(foldFacts(again.map(toFolded)))
+        expect({ sorted: atOnce.facts, life: atOnce.life }).toEqual(foldFacts(again.map(toFoldedFact)))
         expect(again.reduce((state, fact) => evolveRoom(state, [fact]), initialRoom)).toEqual(atOnce)
         let state = initialRoom
         for (let start = 0, i = 0; start < again.length; i += 1) {
@@ -83,7 +83,7 @@ describe('folding', () => {
 
   it("given any facts, then the life is the one that the contract's words lead to", () => {
     fc.assert(
-      fc.property(facts(), (all) => {
+      fc.property(arbitraryFacts(), (all) => {
         expect(summary(foldRoom(all))).toEqual(referenceRoom(all)?.room)
       }),
       { numRuns: casesOf(4000) },
@@ -92,9 +92,9 @@ describe('folding', () => {
 
   it('given any callbacks, when each comes in up to three times in any order, then each is recorded once', () => {
     fc.assert(
-      fc.property(shuffled, ({ once, again }) => {
+      fc.property(arbitraryShuffledFacts, ({ once, again }) => {
         const state = [...again, ...once].reduce(receive, initialRoom)
-        expect(state.sorted.map(({ id }) => id).toSorted()).toEqual(once.map(({ id }) => id).toSorted())
+        expect(state.facts.map(({ id }) => id).toSorted()).toEqual(once.map(({ id }) => id).toSorted())
         expect(state.life).toEqual(foldRoom(once).life)
       }),
       runs,
@@ -103,7 +103,7 @@ describe('folding', () => {
 
   it('given a fact without a time of the vendor, when it comes again later, then it is still recorded once', () => {
     fc.assert(
-      fc.property(facts(), facts({ maxLength: 3 }), ([first, ...rest], later) => {
+      fc.property(arbitraryFacts(), arbitraryFacts({ maxLength: 3 }), ([first, ...rest], later) => {
         fc.pre(first !== undefined)
         const received = { ...first!, metadata: { ...first!.metadata, timeSource: 'received' as const } }
         const again = { ...received, metadata: { ...received.metadata, occurredAt: at(9_999_999) } }
@@ -116,7 +116,7 @@ describe('folding', () => {
 
   it('given any facts and then a destroy and a create, then a new life begins with nothing of the one before', () => {
     fc.assert(
-      fc.property(facts(), fc.boolean(), (all, withinSecond) => {
+      fc.property(arbitraryFacts(), fc.boolean(), (all, withinSecond) => {
         const before = foldRoom(all).life?.life ?? 0
         const meta = {
           ...all[0]?.metadata,

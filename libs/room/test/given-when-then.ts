@@ -4,12 +4,12 @@ import {
   evolveRoom,
   foldRoom,
   type Life,
-  type NewEvent,
+  type DecidedEvent,
   type Observation,
   type RoomEvent,
   type RoomState,
 } from '../src/index.js'
-import { append, look } from './given.js'
+import { append, buildObservation } from './fixtures.js'
 
 /**
  * A room of these events, in the order of recording. Reads like the titles of the tests:
@@ -24,12 +24,12 @@ const room = (state: RoomState) => ({
   /** Something more is recorded. */
   and: (...events: readonly RoomEvent[]) => room(evolveRoom(state, events)),
   /** Something is decided on the room as it stands. */
-  when: (decide: (state: RoomState) => readonly NewEvent[]) => {
+  when: (decide: (state: RoomState) => readonly DecidedEvent[]) => {
     const decided = decide(state)
     return {
       decided,
       /** Expects these events to be recorded, and goes on with the room that has them. */
-      records: (...expected: readonly NewEvent['event'][]) => {
+      records: (...expected: readonly DecidedEvent['event'][]) => {
         expect(decided.map(({ event }) => event)).toEqual(expected)
         return room(append(state, decided, 900_001))
       },
@@ -38,5 +38,5 @@ const room = (state: RoomState) => ({
 })
 
 /** The vendor is asked about the room, at `ms`; by default after all that the tests record. */
-export const seen = (answer: Omit<Partial<Observation>, 'observedAt'>, ms?: number) => (state: RoomState) =>
-  decideObservation(state, look(answer, ms))
+export const decideCheck = (answer: Omit<Partial<Observation>, 'observedAt'>, ms?: number) => (state: RoomState) =>
+  decideObservation(state, buildObservation(answer, ms))

@@ -12,7 +12,7 @@ import {
   observed,
   ownerChanged,
   updated,
-} from './given.js'
+} from './fixtures.js'
 
 /** Facts in the order of their recording. */
 const historyOf = (...facts: RecordedFact[]) =>

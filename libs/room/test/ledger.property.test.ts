@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { asOf, foldRoom, ownedAt, readHistory, readOwnerTrail, type RecordedFact, type Standpoint } from '../src/index.js'
-import { historyFact, trailEntry } from './given.js'
-import { ledgers, momentsIn } from './ledgers.js'
+import { getRoomStateAsOf, foldRoom, wasOwnerAt, readHistory, readOwnerTrail, type RecordedFact, type AsOf } from '../src/index.js'
+import { historyFact, trailEntry } from './fixtures.js'
+import { arbitraryLedgers, getQueryTimes } from './ledgers.js'
 import { referenceHistory } from './reference/history.js'
 import { referenceOwned, referenceTrail } from './reference/owners.js'
 import { referenceRoom } from './reference/room.js'
@@ -12,17 +12,17 @@ import { casesOf } from '../../../test/support/random-cases.js'
 const runs = { numRuns: casesOf(2500) }
 
 /** A ledger, its facts read in another order and some of them twice; and from where it is seen. */
-const cases = ledgers.chain((all) =>
+const cases = arbitraryLedgers.chain((all) =>
   fc.record({
     all: fc.constant(all),
     read: fc
       .tuple(fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }), fc.subarray(all))
       .map(([once, again]) => [...once, ...again]),
-    at: fc.option(fc.constantFrom(...momentsIn(all)), { nil: undefined }),
+    at: fc.option(fc.constantFrom(...getQueryTimes(all)), { nil: undefined }),
     knownAt: fc.option(fc.constantFrom(...all.map(({ metadata }) => metadata.recordedAt)), { nil: undefined }),
   }),
 )
-const known = (all: readonly RecordedFact[], { knownAt }: Standpoint): RecordedFact[] =>
+const known = (all: readonly RecordedFact[], { knownAt }: AsOf): RecordedFact[] =>
   all.filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
 
 const inAnyOrder = <T>(items: readonly T[]): string[] => items.map((item) => JSON.stringify(item, keysSorted)).toSorted()
@@ -35,7 +35,7 @@ describe('any ledger, seen from any time', () => {
   it('given its facts, when the room is asked for, then it is what the contract says, and what is uncertain is named', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
-        const { state, uncertain } = asOf(foldRoom(read), { at, knownAt })
+        const { state, uncertain } = getRoomStateAsOf(foldRoom(read), { at, knownAt })
         const expected = referenceRoom(known(all, { knownAt }), at)
         expect(state.life === undefined).toBe(expected === undefined)
         if (!expected) return
@@ -92,7 +92,7 @@ describe('any ledger, seen from any time', () => {
         const at = moment ?? all[0]!.metadata.occurredAt
         const { items } = readOwnerTrail(all.map(trailEntry), { at, knownAt })
         const owned = items.flatMap((item) => {
-          const held = ownedAt(item, at)
+          const held = wasOwnerAt(item, at)
           return item.to === account && held !== 'no' ? [{ life: item.life, eventId: item.eventId, certain: held === 'yes' }] : []
         })
         expect(owned).toEqual(referenceOwned(known(all, { knownAt }), account, at))

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import type { Fact, RecordedFact, RoomEventMetadata } from '../src/index.js'
-import { adminsChanged, at, created, fact, metadataDeleted, metadataSet, observed, ownerChanged, updated } from './given.js'
+import { adminsChanged, at, created, fact, metadataDeleted, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
 
 /** Names of accounts that often follow from each other, and now and then do not. */
 const account = fc.constantFrom('anna', 'ben', 'carla', 'dora')
@@ -91,7 +91,7 @@ const drawFacts = (facts: fc.Arbitrary<Drawn>, times: fc.Arbitrary<number>) =>
   fc.array(fc.tuple(facts, times, fc.nat(19), fc.nat(9), wrong), { minLength: 1, maxLength: 20 })
 
 /** A ledger of up to eight lives, its facts recorded in the order in which they stand: lost (creates too), late, tied, from the future, and looks. */
-export const ledgers: fc.Arbitrary<RecordedFact[]> = fc
+export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
   .oneof({ weight: 2, arbitrary: drawFacts(anyFact, moment) }, { weight: 1, arbitrary: drawFacts(mostlyWithoutCreates, spreadMoment) })
   .map((drawn) =>
     drawn.map(([[event, metadata], ms, kind, tie, impossible], revision) => {
@@ -128,7 +128,7 @@ export const withTotals = (one: RecordedFact): RecordedFact => {
 }
 
 /** Moments worth asking about: those of the facts, and beside them. */
-export const momentsIn = (facts: readonly RecordedFact[]): string[] =>
+export const getQueryTimes = (facts: readonly RecordedFact[]): string[] =>
   facts.flatMap(({ metadata }) => {
     const ms = Date.parse(metadata.occurredAt)
     return [ms - 1, ms, ms + 1].map((time) => new Date(Math.min(Math.max(time, 0), Date.parse('9999-12-31T23:59:59.999Z'))).toISOString())

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { foldRoom, ownersIn, placeFacts, readOwnerTrail, type RecordedFact } from '../src/index.js'
-import { facts } from './arbitraries.js'
-import { at, created, destroyed, fact, metadataSet, momentOf, observed, ownerChanged, trailEntry, updated } from './given.js'
+import { foldRoom, getReportedOwners, placeFacts, readOwnerTrail, type RecordedFact } from '../src/index.js'
+import { arbitraryFacts } from './arbitraries.js'
+import { at, created, destroyed, fact, metadataSet, summarizeFact, observed, ownerChanged, trailEntry, updated } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 /** Planted mistakes took up to 25 runs, or were found by the comparison with the reference. */
@@ -24,12 +24,12 @@ const idle = fc.oneof(
 describe('lives', () => {
   it('given any facts, then each life begins once, lives do not mix, and only what is placed in one counts', () => {
     fc.assert(
-      fc.property(facts(), (all) => {
-        const placed = placeFacts(all, momentOf)
+      fc.property(arbitraryFacts(), (all) => {
+        const placed = placeFacts(all, summarizeFact)
         expect(placed).toHaveLength(all.length)
         const lives = placed.map(({ life }) => life)
         expect(lives).toEqual(lives.toSorted((a, b) => a - b))
-        const begun = placed.filter(({ begins }) => begins).map(({ life }) => life)
+        const begun = placed.filter(({ beginsLife: begins }) => begins).map(({ life }) => life)
         expect(begun).toEqual(begun.map((_, i) => i + 1))
         expect(foldRoom(all).life?.life ?? 0).toBe(lives.at(-1) ?? 0)
       }),
@@ -39,7 +39,7 @@ describe('lives', () => {
 
   it('given any facts and a destroyed room, when other facts come after it, then nothing of the room changes', () => {
     fc.assert(
-      fc.property(facts(), fc.array(idle, { minLength: 1, maxLength: 4 }), (all, after) => {
+      fc.property(arbitraryFacts(), fc.array(idle, { minLength: 1, maxLength: 4 }), (all, after) => {
         const gone = [...all, updated({}).at(late - 2, {}, withRevision(499)), destroyedAt(late)]
         const before = foldRoom(gone).life!
         const { destroyedBy: _, ...now } = foldRoom([
@@ -56,7 +56,7 @@ describe('lives', () => {
 
   it('given any facts and a destroyed room, when a look finds it existing, then the next life begins with what was seen', () => {
     fc.assert(
-      fc.property(facts(), fc.boolean(), (all, sameMoment) => {
+      fc.property(arbitraryFacts(), fc.boolean(), (all, sameMoment) => {
         const gone = [...all, updated({}).at(late - 2, {}, withRevision(499)), destroyedAt(late)]
         const seen = observed(true, 'dora', { roomName: 'z' }).at(late + (sameMoment ? 1 : 5000), {}, withRevision(501))
         const { life } = foldRoom([...gone, seen])
@@ -69,7 +69,7 @@ describe('lives', () => {
 
   it('given any facts and a create after them, then it begins a life of its own, whether or not a destroy was seen', () => {
     fc.assert(
-      fc.property(facts(), (all) => {
+      fc.property(arbitraryFacts(), (all) => {
         const again = foldRoom([...all, created('new', { roomName: 'n' }).at(late, {}, withRevision(500))]).life!
         expect(again).toMatchObject({
           owner: 'new',
@@ -87,7 +87,7 @@ describe('lives', () => {
 
   it('given a create over an open life, when the destroy of that life comes at last, then it ends that life and leaves the next alone', () => {
     fc.assert(
-      fc.property(facts(), fc.integer({ min: 1, max: 999 }), (all, ms) => {
+      fc.property(arbitraryFacts(), fc.integer({ min: 1, max: 999 }), (all, ms) => {
         const first = created('first').at(late, {}, withRevision(500))
         const next = created('next').at(late + 1000, {}, withRevision(501))
         const lost = destroyedAt(late + ms, 502)
@@ -103,10 +103,10 @@ describe('lives', () => {
 
   it('given any facts, then the newest value of each field since its life began holds, and an absent field is unchanged', () => {
     fc.assert(
-      fc.property(facts(), (all) => {
+      fc.property(arbitraryFacts(), (all) => {
         const { life } = foldRoom(all)
         fc.pre(life !== undefined)
-        const own = placeFacts(all, momentOf).filter((placed) => placed.life === life!.life && !placed.afterDestroy)
+        const own = placeFacts(all, summarizeFact).filter((placed) => placed.life === life!.life && !placed.afterDestroy)
         for (const field of ['roomName', 'category', 'activityStatus', 'isPublicVisible'] as const) {
           const values = own.flatMap(({ fact: { data } }) => {
             const info = 'info' in data ? data.info : 'lastInfo' in data ? data.lastInfo : undefined
@@ -114,7 +114,7 @@ describe('lives', () => {
           })
           expect(life!.info[field]).toEqual(values.at(-1))
         }
-        const owners = own.flatMap(({ fact: one }) => ownersIn(one).to ?? [])
+        const owners = own.flatMap(({ fact: one }) => getReportedOwners(one).to ?? [])
         expect(life!.owner).toBe(owners.at(-1) ?? null)
       }),
       runs,

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import {
-  anomaliesOf,
-  asOf,
-  broadcastsOf,
+  findRoomAnomalies,
+  getRoomStateAsOf,
+  buildBroadcasts,
   evolveRoom,
   foldRoom,
   initialRoom,
   readHistory,
-  reduceRoom,
-  whoOwned,
+  compactRoom,
+  findOwnerAt,
   type RecordedFact,
 } from '../src/index.js'
-import { at, created, destroyed, fact, historyFact, metadataSet, observed, ownerChanged, updated } from './given.js'
+import { at, created, destroyed, fact, historyFact, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
 
 const minute = 60_000
 const hour = 60 * minute
@@ -28,7 +28,7 @@ describe('a destroy that follows a destroy', () => {
   it('proves a second life with its own totals', () => {
     const room = foldRoom([...firstLife(), destroyedWithCoins(3 * hour, 50_000)])
     expect(room.life).toMatchObject({ life: 2, origin: 'observed', status: 'destroyed', createdAt: null, owner: null })
-    expect(broadcastsOf('r', room)).toMatchObject([
+    expect(buildBroadcasts('r', room)).toMatchObject([
       { life: 1, seconds: 3600, statistics: { totalGiftCoins: 100 }, uncertain: false },
       { life: 2, startedWithin: { after: at(hour), by: at(3 * hour) }, statistics: { totalGiftCoins: 50_000 }, uncertain: true },
     ])
@@ -55,14 +55,14 @@ describe('a destroy that follows a destroy', () => {
     for (const order of permute(facts)) {
       const room = order.reduce((state, next) => evolveRoom(state, [next]), initialRoom)
       expect(room.life?.life).toBe(3)
-      expect(broadcastsOf('r', room)[1]).toMatchObject({ roomName: 'Encore', startedWithin: { after: at(hour), by: at(2 * hour) } })
+      expect(buildBroadcasts('r', room)[1]).toMatchObject({ roomName: 'Encore', startedWithin: { after: at(hour), by: at(2 * hour) } })
     }
   })
 
   it('withdraws the changed-after-destroy anomaly of those facts', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour)]
     const listKinds = (all: readonly RecordedFact[]): string[] =>
-      anomaliesOf('r', foldRoom(all), { lateMs: minute })
+      findRoomAnomalies('r', foldRoom(all), { lateMs: minute })
         .map(({ kind }) => kind)
         .filter((kind) => kind !== 'events-missing')
     expect(listKinds(facts)).toEqual(['changed-after-destroy'])
@@ -82,13 +82,13 @@ describe('a destroy that follows a destroy', () => {
   it('reports the status and the owner as unknown between the two destroys', () => {
     const room = foldRoom([...firstLife(), destroyed().at(3 * hour)])
     const bounds = { after: at(hour), by: at(3 * hour) }
-    const { state, uncertain } = asOf(room, { at: at(2 * hour) })
+    const { state, uncertain } = getRoomStateAsOf(room, { at: at(2 * hour) })
     expect(state.life?.owner).toBeNull()
     expect(uncertain).toEqual([
       { field: 'status', candidates: ['destroyed', 'active'], ...bounds },
       { field: 'owner', candidates: ['ann'], ...bounds },
     ])
-    expect(whoOwned(room.sorted, { at: at(2 * hour) }).is).toBe('perhaps-back')
+    expect(findOwnerAt(room.facts, { at: at(2 * hour) }).is).toBe('perhaps-back')
   })
 
   it('gives the same life when the room was compacted before the second destroy', () => {
@@ -96,7 +96,7 @@ describe('a destroy that follows a destroy', () => {
     const checks = [0, 1000].map((ms) => observed(false).at(2 * hour + 2 * minute + ms, byCheck))
     const before = foldRoom([...firstLife(), ...strays, ...checks])
     const second = [destroyed().at(2 * hour + 2 * minute + 2000)]
-    const compacted = reduceRoom(before, { min: 3, max: 4 })
+    const compacted = compactRoom(before, { min: 3, max: 4 })
     expect(evolveRoom(compacted, second).life).toEqual(evolveRoom(before, second).life)
     expect(evolveRoom(compacted, second).life?.info).toEqual({ roomName: 'Encore' })
   })

@@ -1,10 +1,19 @@
 import { describe, expect, it } from 'vitest'
 import type { Fact } from '../src/index.js'
-import { contradicts, lookedAt, operationIn, opOf, parametersOf, rejectedBy, statistics, type Kind } from './accepted.js'
-import { observed, ownerChanged, updated } from './given.js'
+import {
+  contradicts,
+  recordedCheck,
+  acceptedOperationEvents,
+  foldOperation,
+  defaultParameters,
+  rejectedBy,
+  statistics,
+  type RequestType,
+} from './operation-fixtures.js'
+import { observed, ownerChanged, updated } from './fixtures.js'
 
 const asked = { RoomCreationRequested: 'a create', RoomUpdateRequested: 'an update', OwnerChangeRequested: 'a change of owner' }
-const contradictions: [string, Kind, Fact][] = [
+const contradictions: [string, RequestType, Fact][] = [
   [asked.RoomCreationRequested, 'RoomCreationRequested', observed(false)],
   [asked.RoomCreationRequested, 'RoomCreationRequested', observed(true, 'eva')],
   [asked.RoomCreationRequested, 'RoomCreationRequested', observed(true, 'anna', { roomName: 'b' })],
@@ -15,7 +24,7 @@ const contradictions: [string, Kind, Fact][] = [
   [asked.OwnerChangeRequested, 'OwnerChangeRequested', observed(false)],
   ['a destroy', 'RoomDestructionRequested', observed(true, 'anna')],
 ]
-const agreements: [string, Kind, Fact, readonly string[] | undefined][] = [
+const agreements: [string, RequestType, Fact, readonly string[] | undefined][] = [
   ['a create', 'RoomCreationRequested', observed(true, 'anna', { roomName: 'a', notice: 'n' }), undefined],
   ['a create', 'RoomCreationRequested', observed(true), ['owner', 'roomName']],
   ['an update', 'RoomUpdateRequested', observed(true, 'eva', { roomName: 'a', category: [1] }), undefined],
@@ -27,10 +36,10 @@ const agreements: [string, Kind, Fact, readonly string[] | undefined][] = [
 ]
 
 describe('an operation that the vendor said OK to and did not do', () => {
-  it.each(Object.keys(parametersOf) as Kind[])(
+  it.each(Object.keys(defaultParameters) as RequestType[])(
     'given a %s that is ended so, then it is rejected, and the OK stands with its statistics',
     (kind) => {
-      expect(opOf([...operationIn(kind), rejectedBy()])).toMatchObject({
+      expect(foldOperation([...acceptedOperationEvents(kind), rejectedBy()])).toMatchObject({
         status: 'rejected',
         cause: 'accepted-but-not-done',
         confirmation: null,
@@ -42,9 +51,9 @@ describe('an operation that the vendor said OK to and did not do', () => {
   it.each(contradictions)(
     'given %s (%s), when the look shows %j, then it contradicts; where it was stored, it is read as not done',
     (_, kind, seen) => {
-      expect(contradicts(operationIn(kind), seen)).toBe(true)
-      const stored = lookedAt(seen)
-      expect(opOf([...operationIn(kind), stored])).toMatchObject({
+      expect(contradicts(acceptedOperationEvents(kind), seen)).toBe(true)
+      const stored = recordedCheck(seen)
+      expect(foldOperation([...acceptedOperationEvents(kind), stored])).toMatchObject({
         status: 'rejected',
         cause: 'accepted-but-not-done',
         confirmation: null,
@@ -58,15 +67,15 @@ describe('an operation that the vendor said OK to and did not do', () => {
   it.each(agreements)(
     'given %s (%s), when the look shows %j, then it is confirmed, with what it did not show: %j',
     (_, kind, seen, unverified) => {
-      expect(contradicts(operationIn(kind), seen)).toBe(false)
-      const { status, confirmation } = opOf([...operationIn(kind), lookedAt(seen)])
+      expect(contradicts(acceptedOperationEvents(kind), seen)).toBe(false)
+      const { status, confirmation } = foldOperation([...acceptedOperationEvents(kind), recordedCheck(seen)])
       expect([status, confirmation?.unverified]).toEqual(['confirmed', unverified])
     },
   )
 
   it('given an answer that was never clear, when a look contradicts, then it says neither', () => {
-    const [before, request] = operationIn('OwnerChangeRequested')
-    expect(opOf([before!, request!, lookedAt(observed(true, 'anna'))])).toMatchObject({
+    const [before, request] = acceptedOperationEvents('OwnerChangeRequested')
+    expect(foldOperation([before!, request!, recordedCheck(observed(true, 'anna'))])).toMatchObject({
       status: 'requested',
       cause: null,
       confirmation: null,
@@ -75,14 +84,14 @@ describe('an operation that the vendor said OK to and did not do', () => {
 
   it('given fields that a callback showed, when they are otherwise by the time of the look, then only the others are asked of it', () => {
     const callback = updated({ roomName: 'a' }).at(12_000, { operationId: 'op' })
-    const events = [...operationIn('RoomUpdateRequested'), callback]
+    const events = [...acceptedOperationEvents('RoomUpdateRequested'), callback]
     expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [1] }))).toBe(false)
     expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [2] }))).toBe(true)
   })
 
   it('given one that has ended so, when a look or its fact still comes, then it stays so', () => {
-    const events = [...operationIn('OwnerChangeRequested'), rejectedBy()]
-    for (const late of [lookedAt(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })])
-      expect(opOf([...events, late])).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })
+    const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedBy()]
+    for (const late of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })])
+      expect(foldOperation([...events, late])).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })
   })
 })

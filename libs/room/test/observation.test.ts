@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import type { Observation, RoomEvent } from '../src/index.js'
-import { accepted, at, created, destroyed, observed, ownerChanged, requested, updated } from './given.js'
-import { given, seen } from './given-when-then.js'
+import { accepted, at, created, destroyed, observed, ownerChanged, requested, updated } from './fixtures.js'
+import { given, decideCheck } from './given-when-then.js'
 
 /** When the vendor is asked: after all that the tests record. */
 const lookedAt = at(900_000)
 const room = given(created('anna', { roomName: 'a', category: [1] }).at(0))
-const missing = seen({ exists: false })
+const missing = decideCheck({ exists: false })
 
 describe('a look at the vendor', () => {
   it.each([
@@ -14,7 +14,7 @@ describe('a look at the vendor', () => {
     ['without an owner or a field that is otherwise', { info: { roomName: 'a' } }],
     ['and nothing is said of it', {}],
   ])('given a room, when it is seen %s, then nothing is recorded', (_, answer) => {
-    room.when(seen(answer)).records()
+    room.when(decideCheck(answer)).records()
   })
 
   it.each([
@@ -26,10 +26,10 @@ describe('a look at the vendor', () => {
 
   it('given a room, when owner and fields have changed, then the changes are recorded, and then the look', () => {
     const info = { roomName: 'b', category: [1], notice: 'n' }
-    const look = room.when(seen({ owner: 'ben', info }))
+    const look = room.when(decideCheck({ owner: 'ben', info }))
     const after = look.records(updated({ roomName: 'b' }), ownerChanged('anna', 'ben'), observed(true, 'ben', info))
     after.is({ owner: 'ben', info, life: 1 })
-    after.when(seen({ owner: 'ben', info }, 950_000)).records()
+    after.when(decideCheck({ owner: 'ben', info }, 950_000)).records()
     expect(look.decided.map(({ metadata }) => metadata)).toMatchObject(
       look.decided.map(({ id }) => ({
         occurredAt: lookedAt,
@@ -47,10 +47,10 @@ describe('a look at the vendor', () => {
     ['an owner and a field', { owner: 'ben', info: { notice: 'n' } }],
   ])('given a room of which nobody reported %s, when it is seen, then the look alone reports it: it is no change', (_, answer) => {
     const after = given(updated({ roomName: 'a' }).at(0))
-      .when(seen(answer))
+      .when(decideCheck(answer))
       .records(observed(true, answer.owner, answer.info))
     after.is({ life: 1, status: 'active', ...answer })
-    after.when(seen(answer, 950_000)).records()
+    after.when(decideCheck(answer, 950_000)).records()
   })
 
   it('given a room, when it is gone, then it is destroyed without a cause', () => {
@@ -60,28 +60,28 @@ describe('a look at the vendor', () => {
 
   it('given a room that nobody knows, when it is seen, then it is adopted', () => {
     const after = given()
-      .when(seen({ owner: 'anna', info: { roomName: 'a' } }))
+      .when(decideCheck({ owner: 'anna', info: { roomName: 'a' } }))
       .records(observed(true, 'anna', { roomName: 'a' }))
     after.is({ life: 1, origin: 'observed', owner: 'anna', createdAt: null, status: 'active' })
   })
 
   it('given a destroyed room, when it is seen to exist, then the look alone begins its next life', () => {
-    const look = room.and(destroyed().at(5000)).when(seen({ owner: 'ben', info: { roomName: 'b' } }))
+    const look = room.and(destroyed().at(5000)).when(decideCheck({ owner: 'ben', info: { roomName: 'b' } }))
     look.records(observed(true, 'ben', { roomName: 'b' })).is({ life: 2, origin: 'observed', owner: 'ben', info: { roomName: 'b' } })
   })
 
   it('given that a look was recorded, when it is decided on again, then nothing is added', () => {
-    const look = seen({ owner: 'ben' })
+    const look = decideCheck({ owner: 'ben' })
     room.when(look).records(ownerChanged('anna', 'ben'), observed(true, 'ben')).when(look).records()
   })
 })
 
 describe('the last moment at which the old value was known', () => {
-  const afters = (answer: Parameters<typeof seen>[0], ...events: readonly RoomEvent[]) =>
+  const afters = (answer: Parameters<typeof decideCheck>[0], ...events: readonly RoomEvent[]) =>
     Object.fromEntries(
       room
         .and(...events)
-        .when(seen(answer))
+        .when(decideCheck(answer))
         .decided.map(({ event, metadata }) => [event.type, metadata.occurredAfter]),
     )
   const renamed = updated({ roomName: 'b' }).at(4000)
@@ -103,7 +103,7 @@ describe('the last moment at which the old value was known', () => {
   it('given that nothing was known of the room, then there is none', () => {
     expect(
       given()
-        .when(seen({}))
+        .when(decideCheck({}))
         .decided.map(({ metadata }) => metadata.occurredAfter),
     ).toEqual([undefined])
   })
@@ -117,7 +117,7 @@ describe('a look that an operation waits for', () => {
   const ask = (type: Parameters<typeof requested>[0], parameters: object): RoomEvent => requested(type, 'op', parameters, 1000)
   /** The room exists, and then these events, and the look that the operation waits for. */
   const settle = (events: readonly RoomEvent[], answer: Partial<Observation>, known = room) => {
-    const look = known.and(...events).when(seen({ ...answer, operationId: 'op' }))
+    const look = known.and(...events).when(decideCheck({ ...answer, operationId: 'op' }))
     const { operations, life } = look.records(...look.decided.map(({ event }) => event)).state
     return { decided: look.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import {
   foldRoom,
-  openOperations,
-  statisticsOf,
+  getOpenOperations,
+  getLifeStatistics,
   type Fact,
   type Operation,
   type Outcome,
   type RoomEvent,
   type VendorAnswer,
 } from '../src/index.js'
-import { accepted, at, created, destroyed, fact, observed, ownerChanged, recorded, requested, requestedBy, updated } from './given.js'
+import { accepted, at, created, destroyed, fact, observed, ownerChanged, recorded, requested, requestedBy, updated } from './fixtures.js'
 
 const operationOf = (events: readonly RoomEvent[]): Operation => foldRoom(events).operations[0]!
 const outcome = (event: Outcome, ms: number): RoomEvent => recorded(event, { source: 'command', recordedAt: at(ms) })
@@ -96,7 +96,7 @@ describe('the way of an operation', () => {
       ask('d'),
       ownerChanged('anna', 'ben').at(5, { operationId: 'd' }),
     ])
-    expect(openOperations(state).map(({ operationId, status }) => [operationId, status])).toEqual([
+    expect(getOpenOperations(state).map(({ operationId, status }) => [operationId, status])).toEqual([
       ['op', 'unresolved'],
       ['b', 'accepted'],
       ['c', 'requested'],
@@ -160,7 +160,7 @@ describe('the statistics of a room', () => {
   const end = answers(destroyed(), 30)
   const shown = (events: readonly RoomEvent[]) => {
     const { life, operations } = foldRoom(events)
-    return statisticsOf(life!, operations)
+    return getLifeStatistics(life!, operations)
   }
 
   it("given a callback with statistics, then they count, not the call's", () => {

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { foldRoom, readOwnerTrail, type OwnerTrail, type RecordedFact } from '../src/index.js'
-import { facts } from './arbitraries.js'
-import { at, created, fact, ownerChanged, trailEntry } from './given.js'
+import { arbitraryFacts } from './arbitraries.js'
+import { at, created, fact, ownerChanged, trailEntry } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 /** Planted mistakes took up to 170 runs, or were found by the comparison with the reference. */
@@ -10,7 +10,7 @@ const runs = { numRuns: casesOf(500) }
 const trailOf = (all: readonly RecordedFact[]): OwnerTrail => readOwnerTrail(all.map(trailEntry))
 
 /** As the service records them: looks are reconciliation's, and so are some of the changes. */
-const trailFacts = fc.tuple(facts(), fc.infiniteStream(fc.boolean())).map(([all, found]) =>
+const trailFacts = fc.tuple(arbitraryFacts(), fc.infiniteStream(fc.boolean())).map(([all, found]) =>
   all.map((one): RecordedFact => {
     const byLook = one.type === 'RoomObserved' || (one.type === 'OwnerChanged' && found.next().value)
     return byLook ? { ...one, metadata: { ...one.metadata, source: 'reconciliation', timeSource: 'observed' } } : one

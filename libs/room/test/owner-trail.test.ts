@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { readOwnerTrail, type OwnerTrail, type RecordedFact } from '../src/index.js'
-import { at, created, destroyed, fact, metadataSet, observed, ownerChanged, trailEntry, updated } from './given.js'
+import { at, created, destroyed, fact, metadataSet, observed, ownerChanged, trailEntry, updated } from './fixtures.js'
 
 const trailOf = (...facts: RecordedFact[]): OwnerTrail => readOwnerTrail(facts.map(trailEntry))
 const rows = ({ items }: OwnerTrail) =>

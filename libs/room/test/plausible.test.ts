@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isPlausible } from '../src/index.js'
+import { isPlausibleTime } from '../src/index.js'
 
 describe('whether the time that the vendor gives for a fact can be true', () => {
   const receivedAt = '2026-03-26T17:00:00.000Z'
@@ -12,6 +12,6 @@ describe('whether the time that the vendor gives for a fact can be true', () => 
     ['2014-12-31T23:59:59.999Z', false],
     ['1970-01-01T00:00:00.001Z', false],
   ])('given %s, received at 17:00 of a day in 2026, then it is %s', (claimed, expected) => {
-    expect(isPlausible(claimed, receivedAt)).toBe(expected)
+    expect(isPlausibleTime(claimed, receivedAt)).toBe(expected)
   })
 })

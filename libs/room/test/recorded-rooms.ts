@@ -1,7 +1,7 @@
 import fc from 'fast-check'
-import { believed, type RoomEvent, type RoomEventMetadata } from '../src/index.js'
-import { at, recorded } from './given.js'
-import { ledgers } from './ledgers.js'
+import { withPlausibleTime, type RoomEvent, type RoomEventMetadata } from '../src/index.js'
+import { at, recorded } from './fixtures.js'
+import { arbitraryLedgers } from './ledgers.js'
 
 const latestMs = Date.parse('9999-12-31T23:59:59.999Z') - Date.parse(at(0))
 const operationIds = ['o1', 'o2', 'o3']
@@ -19,7 +19,7 @@ const calls = fc.array(fc.tuple(operation, clients, fc.constantFrom('asked', 'ac
 /** A room as it is recorded: half of them in the order in which it happened, as most are. */
 export const recordedRooms = fc
   .record({
-    facts: ledgers,
+    facts: arbitraryLedgers,
     calls,
     isInOrder: fc.boolean(),
     by: fc.array(fc.tuple(actors, fc.option(operation, { freq: 3, nil: undefined }), fc.nat(90_000)), { minLength: 20, maxLength: 20 }),
@@ -98,7 +98,7 @@ const inTheirOrder = (events: readonly RoomEvent[]): readonly RoomEvent[] => {
 const asFound = (event: RoomEvent, index: number, events: readonly RoomEvent[]): RoomEvent => {
   const { source, recordedAt } = event.metadata
   if (source !== 'reconciliation') return event
-  const before = events.slice(0, index).map(({ metadata }) => Date.parse(believed(metadata).occurredAt))
+  const before = events.slice(0, index).map(({ metadata }) => Date.parse(withPlausibleTime(metadata).occurredAt))
   const last = Math.max(0, ...before.filter((time) => time <= Date.parse(recordedAt)))
   return { ...event, metadata: { ...event.metadata, occurredAt: recordedAt, occurredAfter: new Date(last + 1).toISOString() } }
 }

@@ -1,12 +1,20 @@
 import { describe, expect, it } from 'vitest'
-import { decideObservation, evolveRoom, foldRoom, readOwnerTrail, trailEntryOf, unreportedChanges, type RoomState } from '../src/index.js'
-import { append, at, created, destroyed, look, ownerChanged } from './given.js'
+import {
+  decideObservation,
+  evolveRoom,
+  foldRoom,
+  readOwnerTrail,
+  toOwnerTrailEntry,
+  findUnreportedChanges,
+  type RoomState,
+} from '../src/index.js'
+import { append, at, created, destroyed, buildObservation, ownerChanged } from './fixtures.js'
 
 const previousCheck = { observedAt: at(50_000), fields: ['owner', 'roomName'] }
 const createRoom = (): RoomState => foldRoom([created('ann', { roomName: 'First', notice: 'Hello' }).at(0)])
-const check = (room: RoomState, response: Parameters<typeof look>[0]): RoomState =>
-  append(room, decideObservation(room, look({ ...response, previousCheck }, 60_000)), 60_000)
-const lowerBoundOf = ({ sorted }: RoomState, type: string): string | undefined =>
+const check = (room: RoomState, response: Parameters<typeof buildObservation>[0]): RoomState =>
+  append(room, decideObservation(room, buildObservation({ ...response, previousCheck }, 60_000)), 60_000)
+const lowerBoundOf = ({ facts: sorted }: RoomState, type: string): string | undefined =>
   sorted.findLast((fact) => fact.type === type)?.metadata.occurredAfter
 
 describe('a change found after a check that saw no change', () => {
@@ -29,13 +37,13 @@ describe('a change found after a check that saw no change', () => {
 
   it('does not extend the time of an owner whom a late callback puts before the change', () => {
     const found = check(createRoom(), { owner: 'ben' })
-    const { sorted } = evolveRoom(found, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
-    expect(readOwnerTrail(sorted.map(trailEntryOf)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
+    const { facts: sorted } = evolveRoom(found, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
+    expect(readOwnerTrail(sorted.map(toOwnerTrailEntry)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
   })
 
   it('counts as reported when the callback is dated just before that check by the clock of the vendor', () => {
     const found = check(createRoom(), { exists: false })
-    expect(unreportedChanges(found)).toHaveLength(1)
-    expect(unreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])
+    expect(findUnreportedChanges(found)).toHaveLength(1)
+    expect(findUnreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])
   })
 })

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { currentSchema, toRoomEvent } from '../src/index.js'
-import { created } from './given.js'
+import { currentSchemaVersion, toRoomEvent } from '../src/index.js'
+import { created } from './fixtures.js'
 
 describe('reading an event of another version', () => {
   const stored = (schema: number) => created('anna').at(0, { schema }, { id: 'e-9' })
   it("given one of today's shape, when read, then nothing of it is changed", () => {
-    const event = stored(currentSchema)
+    const event = stored(currentSchemaVersion)
     expect(toRoomEvent(event)).toEqual(event)
   })
   it('given one of a newer version, when read, then reading stops and says what to do', () => {
-    const newer = stored(currentSchema + 1)
-    expect(() => toRoomEvent(newer)).toThrow(`event e-9 has schema ${currentSchema + 1}`)
+    const newer = stored(currentSchemaVersion + 1)
+    expect(() => toRoomEvent(newer)).toThrow(`event e-9 has schema ${currentSchemaVersion + 1}`)
     expect(() => toRoomEvent(newer)).toThrow('update Room Ledger')
   })
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
-import { decideFact, decideObservation, foldRoom, ownersIn, type Fact, type RoomState } from '../src/index.js'
-import { append, at, look } from './given.js'
+import { decideFact, decideObservation, foldRoom, getReportedOwners, type Fact, type RoomState } from '../src/index.js'
+import { append, at, buildObservation } from './fixtures.js'
 
 /** What really happened to a room at the vendor, and what the ledger came to know of it. */
 export interface VendorHistory {
@@ -32,7 +32,7 @@ export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) =>
     const owner = truth.at(-1)?.owner ?? null
     const answer = owner === null ? { exists: false } : { exists: true, owner, info: { roomName: name } }
     now += 1
-    ledger = append(ledger, decideObservation(ledger, look(answer, now)), now)
+    ledger = append(ledger, decideObservation(ledger, buildObservation(answer, now)), now)
     now += 1
   }
   for (const [index, [kind, drawnFate, length, ms]] of drawn.entries()) {
@@ -76,19 +76,20 @@ export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) =>
 })
 
 /** `null`: nobody. */
-export const ownerThen = ({ truth }: VendorHistory, ms: number): string | null => truth.findLast((change) => change.ms <= ms)?.owner ?? null
+export const getTrueOwnerAt = ({ truth }: VendorHistory, ms: number): string | null =>
+  truth.findLast((change) => change.ms <= ms)?.owner ?? null
 
 /**
  * Whether anything that the ledger has was said of a room, or of its owner, between a moment and the end of that life. A change that was lost, and
  * after which nobody ever named an owner, leaves no trace; nor does a life of which everything was lost.
  */
-export const leftATrace = ({ truth, ledger }: VendorHistory, ms: number, isOwnerNamed: boolean): boolean => {
+export const hasEvidenceOfOwner = ({ truth, ledger }: VendorHistory, ms: number, isOwnerNamed: boolean): boolean => {
   const gone = truth.find((change) => change.ms > ms && change.owner === null)?.ms ?? Infinity
-  return ledger.sorted.some((fact) => {
+  return ledger.facts.some((fact) => {
     const time = Date.parse(fact.metadata.occurredAt) - Date.parse(at(0))
-    return time > ms && time <= gone && (!isOwnerNamed || ownersIn(fact).to !== undefined)
+    return time > ms && time <= gone && (!isOwnerNamed || getReportedOwners(fact).to !== undefined)
   })
 }
 
 /** Right before, at and after each change of owner: there a wrong answer shows. */
-export const momentsOf = ({ truth }: VendorHistory): readonly number[] => truth.flatMap(({ ms }) => [ms - 1, ms, ms + 1])
+export const getTimesAroundOwnerChanges = ({ truth }: VendorHistory): readonly number[] => truth.flatMap(({ ms }) => [ms - 1, ms, ms + 1])

@@ -26,7 +26,7 @@ const maxIds = 500_000
  * second is refused, and reads on. Events that come while an append is under way go together in the next.
  */
 export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOnceOptions = {}): AppendOnce => {
-  if (store.recognisesAny) return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
+  if (store.alwaysDeduplicates) return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
 
   // The set grows in place: an id that is in the stream stays there.
   const streams = new AggregateStore<Set<string> | undefined>({

@@ -62,7 +62,7 @@ export const checkAppend = (expected: ExpectedRevision, head: number, known: rea
 }
 
 /** Limits of one append: far below EventStoreDB's (1 MiB), whatever a text becomes as JSON within JSON. */
-export const maxInAppend = { events: 200, characters: 256 * 1024 }
+export const appendLimits = { events: 200, characters: 256 * 1024 }
 
 /** Cuts a list into parts that one append can hold, in its order. @param sizeOf characters */
 export const chunkForAppend = <T>(all: readonly T[], sizeOf: (one: T) => number): readonly (readonly T[])[] => {
@@ -71,7 +71,7 @@ export const chunkForAppend = <T>(all: readonly T[], sizeOf: (one: T) => number)
   for (const one of all) {
     const size = sizeOf(one)
     characters += size
-    if (characters > maxInAppend.characters || appends.at(-1)!.length === maxInAppend.events) {
+    if (characters > appendLimits.characters || appends.at(-1)!.length === appendLimits.events) {
       appends.push([])
       characters = size
     }

@@ -7,7 +7,7 @@ import type { EventStore } from './event-store.js'
  * @returns revision of the first event that is not before it; the one after the last event where all are
  * @throws StoreUnavailable
  */
-export const bisect = async (store: EventStore, stream: string, isBefore: (event: RecordedEvent) => boolean): Promise<number> => {
+export const bisectStream = async (store: EventStore, stream: string, isBefore: (event: RecordedEvent) => boolean): Promise<number> => {
   const [last] = await Array.fromAsync(store.readStream(stream, { direction: 'backwards', limit: 1 }))
   let low = 0
   let high = last ? last.revision + 1 : 0

@@ -32,20 +32,20 @@ export interface FollowOptions {
   readonly after?: bigint
   /** Only streams whose name begins with one of these. Default: every stream. */
   readonly prefixes?: readonly string[]
-  /** Under load, events may gather for some tenths of a second. Call `hurryFollowers` to get them sooner. Default false. */
+  /** Under load, events may gather for some tenths of a second. Call `wakeFollowers` to get them sooner. Default false. */
   readonly canWait?: boolean
   /** Ends it at once; the iteration then finishes without an error. */
   readonly signal?: AbortSignal
 }
 
 /** A recorded event, and what takes its place. */
-export interface Rewritten {
+export interface EventReplacement {
   readonly before: RecordedEvent
-  readonly now: RecordedEvent
+  readonly after: RecordedEvent
 }
 
 /** Recorded events that are others now (`EventStore.rewrite`). */
-export interface Rewriting {
+export interface RewriteSummary {
   /** The streams that they stand in, and those that they stood in. */
   readonly streams: readonly string[]
   /** Ids that are others now, each with the new one. */
@@ -61,7 +61,7 @@ export interface LogBatch {
   /** Streams that somebody deleted for good, as far as the store allows it; their events may still be among those of the log. */
   readonly deleted?: readonly string[]
   /** Events up to here that are others now than the follower may have got them. Left out: those who rewrite them tell it another way. */
-  readonly rewritten?: Rewriting
+  readonly rewritten?: RewriteSummary
 }
 
 /** The readable part of a store: everything computed from the log needs no more. */
@@ -82,7 +82,7 @@ export interface EventLog {
   follow(options?: FollowOptions): AsyncIterable<LogBatch>
 
   /** Has the followers of this log read on now: under load they let events gather first. Left out: they never do. */
-  readonly hurryFollowers?: () => void
+  readonly wakeFollowers?: () => void
 
   /** Position of the last event in the log; -1n when it is empty. */
   head(): Promise<bigint>
@@ -91,7 +91,7 @@ export interface EventLog {
   last(prefixes: readonly string[]): Promise<RecordedEvent | undefined>
 
   /** True if an event of that id stands in the stream. Left out: only reading tells. */
-  holds?(stream: string, id: string): boolean
+  hasEvent?(stream: string, id: string): boolean
 
   /** True if the stream was found deleted for good when it was last read. Left out: this store deletes none. */
   isDeleted?(stream: string): boolean
@@ -107,7 +107,7 @@ export interface EventStore extends EventLog {
    * True if it recognises an event that is appended again with `any`, however late. EventStoreDB does for as long as it has the id in
    * memory, and always where a revision is expected.
    */
-  readonly recognisesAny: boolean
+  readonly alwaysDeduplicates: boolean
 
   /**
    * Revision of the stream's last event, -1 when there is none: a lookup in memory as a rule. Left out: other processes may write,
@@ -133,7 +133,7 @@ export interface EventStore extends EventLog {
    * @returns false: another process has rewritten one of them since it was read, and nothing has changed
    * @throws StoreUnavailable any number of the streams may have been rewritten
    */
-  readonly rewrite?: (events: readonly Rewritten[]) => Promise<boolean>
+  readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
 
   /** Changes whenever this store begins to return rewritten events. A cache of events is valid only while the value stays the same. */
   readonly rewriteVersion?: () => number
@@ -143,7 +143,7 @@ export interface EventStore extends EventLog {
    * @returns the position of the last rewriting: a follower that has passed it has heard of all; -1n before the first
    * @throws StoreUnavailable
    */
-  readonly findRewritten?: () => Promise<bigint>
+  readonly syncRewrites?: () => Promise<bigint>
 
   /**
    * Removes from the disk what rewritten events held; others read and append meanwhile. Left out: the disk is not the store's own.

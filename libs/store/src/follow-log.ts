@@ -2,27 +2,27 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import type { LogBatch } from './event-store.js'
 
 /** Says that the log has grown. It carries no events, so nothing is lost where it is late or comes once too often. */
-export interface GrowthSignal {
+export interface LogGrowthSignal {
   /** How often the log has grown so far. To be read before looking at the log. */
   readonly count: number
   /** The log has grown, or may have. */
-  grown(): void
+  notify(): void
   /** Resolves when it has grown more often than that, or when `ended` is given. */
-  after(count: number, ended: AbortSignal): Promise<void>
+  waitForGrowth(count: number, ended: AbortSignal): Promise<void>
 }
 
-export const createGrowthSignal = (): GrowthSignal => {
+export const createLogGrowthSignal = (): LogGrowthSignal => {
   const waiting = new Set<() => void>()
   let count = 0
   return {
     get count() {
       return count
     },
-    grown: () => {
+    notify: () => {
       count += 1
       for (const wake of waiting) wake()
     },
-    after: (seen, ended) =>
+    waitForGrowth: (seen, ended) =>
       new Promise((resolve) => {
         const wake = (): void => {
           waiting.delete(wake)
@@ -36,16 +36,16 @@ export const createGrowthSignal = (): GrowthSignal => {
   }
 }
 
-export interface FollowParts {
+export interface FollowLogDeps {
   /** Reads what is behind a position, as much as makes a good batch. */
   readonly read: (after: bigint) => LogBatch | Promise<LogBatch>
-  readonly growth: GrowthSignal
+  readonly growth: LogGrowthSignal
   /** Ends the iteration at once, whatever it is doing. */
-  readonly ended: AbortSignal
+  readonly signal: AbortSignal
 }
 
 /** Reads to the end of the log, says so, waits until it has grown, and reads on: `EventLog.follow` of each adapter. */
-export async function* followLog({ read, growth, ended }: FollowParts, after = -1n): AsyncGenerator<LogBatch> {
+export async function* followLog({ read, growth, signal: ended }: FollowLogDeps, after = -1n): AsyncGenerator<LogBatch> {
   let position = after
   let reported: bigint | undefined
   while (!ended.aborted) {
@@ -57,7 +57,7 @@ export async function* followLog({ read, growth, ended }: FollowParts, after = -
     if (batch.events.length > 0 || batch.deleted?.length || (batch.caughtUp && reported !== position)) yield batch
     if (batch.caughtUp) reported = position
     // Other work of the process gets a turn between two batches.
-    await (batch.caughtUp ? growth.after(count, ended) : nextRound())
+    await (batch.caughtUp ? growth.waitForGrowth(count, ended) : nextRound())
   }
 }
 

@@ -10,7 +10,7 @@ import {
   type RecordedEvent,
 } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
-import { appendOk, collect, event, eventsUpTo, numbersOf } from './store-fixture.js'
+import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers } from './store-fixture.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 interface Sum {
@@ -26,7 +26,7 @@ const handlerOn = (store: EventStore, options: { maxWeight?: number; weigh?: (st
 
 const addOne =
   (id: string = randomUUID()) =>
-  ({ total, ids }: Sum) => ({ events: ids.includes(id) ? [] : [event(1, { id })], result: total })
+  ({ total, ids }: Sum) => ({ events: ids.includes(id) ? [] : [numberedEvent(1, { id })], result: total })
 
 /** Wraps a store so that `interfere` runs just before each append. */
 const withInterference = (
@@ -66,9 +66,9 @@ const counting = (store: EventStore) => {
 describe('a command on a stream', () => {
   it('decides on the current state, and returns the appended IDs and the new state', async () => {
     const store = createMemoryStore()
-    await appendOk(store, 'sum-1', [event(4), event(5)])
+    await appendOk(store, 'sum-1', [numberedEvent(4), numberedEvent(5)])
     const handled = await handlerOn(store).handle('sum-1', ({ total }, revision) => ({
-      events: [event(10), event(20)],
+      events: [numberedEvent(10), numberedEvent(20)],
       result: { total, revision },
     }))
     expect(handled).toMatchObject({ result: { total: 9, revision: 1 }, state: { total: 39 }, revision: 3, position: 4n })
@@ -77,7 +77,7 @@ describe('a command on a stream', () => {
 
   it('creates a stream that does not exist', async () => {
     const handled = await handlerOn(createMemoryStore()).handle('sum-1', (state, revision) => ({
-      events: [event(1)],
+      events: [numberedEvent(1)],
       result: { state, revision },
     }))
     expect(handled).toMatchObject({ result: { state: { total: 0 }, revision: -1 }, revision: 0, state: { total: 1 } })
@@ -92,7 +92,7 @@ describe('a command on a stream', () => {
       position: -1n,
       appended: [],
     })
-    const { position } = await appendOk(store, 'sum-1', eventsUpTo(3))
+    const { position } = await appendOk(store, 'sum-1', numberedEvents(3))
     expect(await handler.handle('sum-1', () => ({ events: [], result: 'refused' }))).toMatchObject({
       revision: 2,
       position,
@@ -105,28 +105,30 @@ describe('a command on a stream', () => {
   it('decides again after a conflict with another writer', async () => {
     const store = createMemoryStore()
     let others = 3
-    const handler = handlerOn(withInterference(store, async (stream) => others-- > 0 && appendOk(store, stream, [event(100)])))
+    const handler = handlerOn(withInterference(store, async (stream) => others-- > 0 && appendOk(store, stream, [numberedEvent(100)])))
     const handled = await handler.handle('sum-1', addOne())
     expect(handled).toMatchObject({ result: 300, revision: 3, state: { total: 301 } })
-    expect(numbersOf(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 1])
+    expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 1])
   })
 
   it('throws ConcurrencyExhausted after maxAttempts conflicts', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(
-      withInterference(store, (stream) => appendOk(store, stream, [event(100)])),
+      withInterference(store, (stream) => appendOk(store, stream, [numberedEvent(100)])),
       { maxAttempts: 5 },
     )
     const giving = handler.handle('sum-1', addOne())
     await expect(giving).rejects.toThrow(ConcurrencyExhausted)
     await expect(giving).rejects.toThrow(StoreUnavailable)
-    expect(numbersOf(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
+    expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
   })
 
   it('does not claim an event that another process wrote with the same ID, and folds the stored content', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(
-      withInterference(store, (stream, [mine]) => appendOk(store, stream, [event(7, { id: mine!.id }), event(8)], 'noStream')),
+      withInterference(store, (stream, [mine]) =>
+        appendOk(store, stream, [numberedEvent(7, { id: mine!.id }), numberedEvent(8)], 'noStream'),
+      ),
     )
     const handled = await handler.handle('sum-1', addOne())
     expect(handled).toMatchObject({ appended: [], state: { total: 15 }, revision: 1 })
@@ -203,7 +205,7 @@ describe('the isNew hint', () => {
 
   it('decides on the stored state if the stream exists after all', async () => {
     const store = createMemoryStore()
-    await appendOk(store, 'sum-1', eventsUpTo(3))
+    await appendOk(store, 'sum-1', numberedEvents(3))
     const handled = await handlerOn(store).handle('sum-1', addOne(), { isNew: true })
     expect(handled).toMatchObject({ result: 3, revision: 3, state: { total: 4 } })
   })
@@ -211,9 +213,12 @@ describe('the isNew hint', () => {
   it('appends nothing if the stream already starts with the same event', async () => {
     const store = createMemoryStore()
     const id = randomUUID()
-    const begin = ({ ids }: Sum) => ({ events: ids.includes(id) ? [] : [event(1, { id, metadata: { salt: randomUUID() } })], result: '' })
+    const begin = ({ ids }: Sum) => ({
+      events: ids.includes(id) ? [] : [numberedEvent(1, { id, metadata: { salt: randomUUID() } })],
+      result: '',
+    })
     await handlerOn(store).handle('sum-1', begin, { isNew: true })
-    await appendOk(store, 'sum-1', [event(10)])
+    await appendOk(store, 'sum-1', [numberedEvent(10)])
     const handled = await handlerOn(store).handle('sum-1', begin, { isNew: true })
     expect(handled).toMatchObject({ appended: [], revision: 1, state: { total: 11 } })
   })
@@ -248,10 +253,10 @@ describe('the aggregate cache', () => {
   it('reads only the events that other writers have added to a cached stream', async () => {
     const { store, read } = counting(createMemoryStore())
     const handler = handlerOn(store)
-    await appendOk(store, 'sum-1', eventsUpTo(5_000))
+    await appendOk(store, 'sum-1', numberedEvents(5_000))
     expect(await handler.load('sum-1')).toMatchObject({ revision: 4_999 })
     read.length = 0
-    await appendOk(store, 'sum-1', [event(1)])
+    await appendOk(store, 'sum-1', [numberedEvent(1)])
     expect(await handler.load('sum-1')).toMatchObject({ revision: 5_000, state: { total: 12_497_501 } })
     await handler.handle('sum-1', addOne())
     expect(await handler.load('sum-1')).toMatchObject({ revision: 5_001 })
@@ -260,7 +265,7 @@ describe('the aggregate cache', () => {
 
   it('reads a stream once for concurrent loads', async () => {
     const { store, read } = counting(createMemoryStore())
-    await appendOk(store, 'sum-1', eventsUpTo(100))
+    await appendOk(store, 'sum-1', numberedEvents(100))
     const handler = handlerOn(store)
     const loaded = await Promise.all(Array.from({ length: 10 }, () => handler.load('sum-1')))
     expect(loaded.every(({ revision }) => revision === 99)).toBe(true)
@@ -330,7 +335,7 @@ describe('a compacted state', () => {
   const addOnce = (id: string) => (state: Known) => {
     if (state.ids.includes(id)) return { events: [], result: 'known' }
     if (state.dropped > 0) throw new PastNeeded()
-    return { events: [event(1, { id })], result: 'new' }
+    return { events: [numberedEvent(1, { id })], result: 'new' }
   }
   const open = (store: EventStore, more: object = {}) =>
     new AggregateStore<Known>({
@@ -342,7 +347,7 @@ describe('a compacted state', () => {
   const ids = Array.from({ length: 6 }, () => randomUUID())
   const filled = async (): Promise<EventStore> => {
     const store = createMemoryStore()
-    for (const id of ids) await appendOk(store, 's', [event(1, { id })], 'any')
+    for (const id of ids) await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
     return store
   }
 
@@ -376,13 +381,13 @@ describe('a compacted state', () => {
     read.length = 0
     expect(await open(store, { loadSnapshot: snapshotAt(3) }).load('s')).toMatchObject({ state: { total: 6 }, revision: 5 })
     expect(read).toEqual([4, 5])
-    const add = ({ total }: Known) => ({ events: [event(1)], result: total })
+    const add = ({ total }: Known) => ({ events: [numberedEvent(1)], result: total })
     expect(await open(store, { loadSnapshot: snapshotAt(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
   })
 
   it('returns the full state from loadFull when a new cache epoch replaces the cached state with a snapshot', async () => {
     const store = createMemoryStore()
-    for (const id of ids.slice(0, 2)) await appendOk(store, 's', [event(1, { id })], 'any')
+    for (const id of ids.slice(0, 2)) await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
     let file = 'first'
     const handler = new AggregateStore<Known>({
       store,
@@ -404,7 +409,7 @@ describe('the aggregate cache when events are rewritten', () => {
   /** A stream with one event whose number `rewrite` changes from 1 to 10. `during.hook` runs at the end of each read and append. */
   const setUp = async () => {
     const memory = createMemoryStore()
-    await appendOk(memory, 'sum-a', [event(1)], 'noStream')
+    await appendOk(memory, 'sum-a', [numberedEvent(1)], 'noStream')
     let rewriteVersion = 0
     const during = { hook: (): void => undefined }
     const store: EventStore = {
@@ -446,7 +451,7 @@ describe('the aggregate cache when events are rewritten', () => {
     const { handler, rewrite, during, total } = await setUp()
     await total()
     during.hook = rewrite
-    await handler.handle('sum-a', () => ({ events: [event(2)], result: undefined }))
+    await handler.handle('sum-a', () => ({ events: [numberedEvent(2)], result: undefined }))
     expect(await total()).toBe(12)
   })
 })

@@ -15,7 +15,7 @@ const appendTo = (store: EventStore) => {
 /** As EventStoreDB is: what comes again to any revision may be written twice. */
 const forgetful = (store: EventStore): EventStore => ({
   ...store,
-  recognisesAny: false,
+  alwaysDeduplicates: false,
   append: (stream, events, expected) => {
     if (expected === 'any') throw new Error('appended without an expectation')
     return store.append(stream, events, expected)

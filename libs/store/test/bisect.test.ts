@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { bisect } from '../src/index.js'
+import { bisectStream } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 
 it('given a stream of any length and any place in it, then that place is found', async () => {
@@ -7,6 +7,6 @@ it('given a stream of any length and any place in it, then that place is found',
     const store = createMemoryStore()
     const events = Array.from({ length }, (_, n) => ({ id: `e${n}`, type: 'T', data: {}, metadata: {} }))
     if (length > 0) await store.append('s', events, 'noStream')
-    for (let place = 0; place <= length; place += 1) expect(await bisect(store, 's', ({ revision }) => revision < place)).toBe(place)
+    for (let place = 0; place <= length; place += 1) expect(await bisectStream(store, 's', ({ revision }) => revision < place)).toBe(place)
   }
 })

@@ -1,8 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailable } from '../src/index.js'
-import { appendOk, collect, event, eventsUpTo, uniqueCategory, within, type StoreUnderTest, eachItem } from './store-fixture.js'
+import {
+  appendOk,
+  collect,
+  numberedEvent,
+  numberedEvents,
+  createUniqueCategory,
+  expectWithin,
+  type StoreUnderTest,
+  flattenBatches,
+} from './store-fixture.js'
 
-export const durabilityConformance = (makeStore: () => Promise<StoreUnderTest>): void => {
+export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnderTest>): void => {
   describe('the question whether it can be written', () => {
     it('is answered as often as it is asked, and leaves nothing that grows', async () => {
       const { store, reopen, close } = await makeStore()
@@ -21,30 +30,30 @@ export const durabilityConformance = (makeStore: () => Promise<StoreUnderTest>):
     it('keeps everything: after opening again the same events stand at the same places, and retries are still known', async () => {
       const { store, reopen, close } = await makeStore()
       if (!reopen) return close()
-      const category = uniqueCategory()
-      const events = eventsUpTo(3)
+      const category = createUniqueCategory()
+      const events = numberedEvents(3)
       const first = await appendOk(store, `${category}-1`, events, 'noStream')
       const before = await collect(store.readAll({ prefixes: [category] }))
       const again = await reopen()
       expect(await collect(again.readAll({ prefixes: [category] }))).toEqual(before)
       expect(await again.append(`${category}-1`, events, 'noStream')).toMatchObject({ ok: true, revision: 2, position: first.position })
-      const next = await appendOk(again, `${category}-1`, [event()], 2)
+      const next = await appendOk(again, `${category}-1`, [numberedEvent()], 2)
       expect(next.position).toBeGreaterThan(first.position)
       await close()
     })
 
     it('ends subscriptions without an error, and refuses what is asked afterwards', async () => {
       const { store, close } = await makeStore()
-      const subscription = eachItem(store.follow({ prefixes: [`${uniqueCategory()}-`] }))[Symbol.asyncIterator]()
-      await within('caught up', subscription.next())
+      const subscription = flattenBatches(store.follow({ prefixes: [`${createUniqueCategory()}-`] }))[Symbol.asyncIterator]()
+      await expectWithin('caught up', subscription.next())
       const waiting = collect({ [Symbol.asyncIterator]: () => subscription })
       const busy = store.follow()[Symbol.asyncIterator]()
-      await within('something to be busy with', busy.next())
+      await expectWithin('something to be busy with', busy.next())
       await store.close()
-      await within('the end of the waiting subscription', waiting)
-      expect(await within('the end of the busy subscription', busy.next())).toMatchObject({ done: true })
-      await expect(store.append(`${uniqueCategory()}-1`, [event()], 'any')).rejects.toThrow(StoreUnavailable)
-      await expect(collect(store.readStream(`${uniqueCategory()}-1`))).rejects.toThrow(StoreUnavailable)
+      await expectWithin('the end of the waiting subscription', waiting)
+      expect(await expectWithin('the end of the busy subscription', busy.next())).toMatchObject({ done: true })
+      await expect(store.append(`${createUniqueCategory()}-1`, [numberedEvent()], 'any')).rejects.toThrow(StoreUnavailable)
+      await expect(collect(store.readStream(`${createUniqueCategory()}-1`))).rejects.toThrow(StoreUnavailable)
       await close()
     })
   })

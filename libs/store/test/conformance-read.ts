@@ -1,27 +1,27 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { EventStore } from '../src/index.js'
-import { appendOk, collect, event, eventsUpTo, numbersOf, uniqueCategory } from './store-fixture.js'
+import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, createUniqueCategory } from './store-fixture.js'
 
 const upTo = (count: number) => Array.from({ length: count }, (_, n) => n)
 
-export const readConformance = (store: () => EventStore): void => {
+export const describeReadConformance = (store: () => EventStore): void => {
   describe('reading a stream', () => {
-    const stream = `${uniqueCategory()}-1`
+    const stream = `${createUniqueCategory()}-1`
     const count = 10_000
     beforeAll(async () => {
-      const events = eventsUpTo(count)
+      const events = numberedEvents(count)
       // In pieces, since some stores limit the size of one append.
       for (let start = 0; start < count; start += 1000) await appendOk(store(), stream, events.slice(start, start + 1000))
     })
 
     it('gives nothing for a stream that is not there', async () => {
-      expect(await collect(store().readStream(`${uniqueCategory()}-1`))).toEqual([])
-      expect(await collect(store().readStream(`${uniqueCategory()}-1`, { direction: 'backwards', from: 3 }))).toEqual([])
+      expect(await collect(store().readStream(`${createUniqueCategory()}-1`))).toEqual([])
+      expect(await collect(store().readStream(`${createUniqueCategory()}-1`, { direction: 'backwards', from: 3 }))).toEqual([])
     })
 
     it('gives 10,000 events, in order and in the reverse order', async () => {
       const forwards = await collect(store().readStream(stream))
-      expect(numbersOf(forwards)).toEqual(upTo(count))
+      expect(getEventNumbers(forwards)).toEqual(upTo(count))
       expect(forwards.map(({ revision }) => revision)).toEqual(upTo(count))
       expect(await collect(store().readStream(stream, { direction: 'backwards' }))).toEqual(forwards.toReversed())
     })
@@ -39,20 +39,20 @@ export const readConformance = (store: () => EventStore): void => {
       { options: { direction: 'backwards', from: 20_000, limit: 1 }, gives: [9_999] },
       { options: { direction: 'backwards', from: 5_000, limit: 2 }, gives: [5_000, 4_999] },
     ] as const)('takes $options', async ({ options, gives }) => {
-      expect(numbersOf(await collect(store().readStream(stream, options)))).toEqual(gives)
+      expect(getEventNumbers(await collect(store().readStream(stream, options)))).toEqual(gives)
     })
 
     it('knows its last revision without being read, or does not say', async () => {
       const { revisionOf } = store()
       if (!revisionOf) return
-      const growing = `${uniqueCategory()}-1`
+      const growing = `${createUniqueCategory()}-1`
       expect([revisionOf(stream), revisionOf(growing)]).toEqual([count - 1, -1])
-      await appendOk(store(), growing, eventsUpTo(3))
+      await appendOk(store(), growing, numberedEvents(3))
       expect(revisionOf(growing)).toBe(2)
     })
 
     it('gives more than one page when asked for so many', async () => {
-      expect(numbersOf(await collect(store().readStream(stream, { from: 10, limit: 1_501 })))).toEqual(upTo(1_511).slice(10))
+      expect(getEventNumbers(await collect(store().readStream(stream, { from: 10, limit: 1_501 })))).toEqual(upTo(1_511).slice(10))
     })
 
     it('can be left half way, again and again', async () => {
@@ -64,25 +64,25 @@ export const readConformance = (store: () => EventStore): void => {
         }
         expect(seen).toEqual([0, 1, 2])
       }
-      await appendOk(store(), `${uniqueCategory()}-1`, [event()])
+      await appendOk(store(), `${createUniqueCategory()}-1`, [numberedEvent()])
     })
   })
 
   describe('reading the log', () => {
     it('gives the events of all streams in the order they were written', async () => {
-      const category = uniqueCategory()
+      const category = createUniqueCategory()
       const start = await store().head()
-      for (let n = 0; n < 30; n += 1) await appendOk(store(), `${category}-${n % 3}`, [event(n)])
+      for (let n = 0; n < 30; n += 1) await appendOk(store(), `${category}-${n % 3}`, [numberedEvent(n)])
       const ours = (await collect(store().readAll({ after: start }))).filter(({ stream }) => stream.startsWith(category))
-      expect(numbersOf(ours)).toEqual(upTo(30))
+      expect(getEventNumbers(ours)).toEqual(upTo(30))
       expect(ours.every(({ position }, index) => index === 0 || position > ours[index - 1]!.position)).toBe(true)
       expect(ours.map(({ revision }) => revision)).toEqual(upTo(30).map((n) => Math.floor(n / 3)))
     })
 
     it('gives only streams that begin with a prefix, whatever characters it has', async () => {
-      const category = uniqueCategory()
+      const category = createUniqueCategory()
       for (const rest of ['a-1', 'a_1', 'a%1', 'aB-1', 'A-1', 'b*-1', 'b?-1', 'é-1', '\u{10FFFF}-1'])
-        await appendOk(store(), `${category}${rest}`, [event()])
+        await appendOk(store(), `${category}${rest}`, [numberedEvent()])
       const read = async (...prefixes: string[]) =>
         (await collect(store().readAll({ prefixes: prefixes.map((prefix) => category + prefix) }))).map(({ stream }) =>
           stream.slice(category.length),
@@ -99,29 +99,29 @@ export const readConformance = (store: () => EventStore): void => {
     })
 
     it('goes on after any position, up to a limit, through what the prefixes leave out', async () => {
-      const category = uniqueCategory()
+      const category = createUniqueCategory()
       for (let n = 0; n < 4; n += 1) {
-        await appendOk(store(), `${category}-1`, [event(n)])
-        await appendOk(store(), `${category}noise-1`, eventsUpTo(700))
+        await appendOk(store(), `${category}-1`, [numberedEvent(n)])
+        await appendOk(store(), `${category}noise-1`, numberedEvents(700))
       }
       const prefixes = [`${category}-`]
       const all = await collect(store().readAll({ prefixes }))
-      expect(numbersOf(all)).toEqual([0, 1, 2, 3])
+      expect(getEventNumbers(all)).toEqual([0, 1, 2, 3])
       for (const [index, { position }] of all.entries()) {
         expect(await collect(store().readAll({ prefixes, after: position }))).toEqual(all.slice(index + 1))
         expect(await collect(store().readAll({ prefixes, after: position, limit: 1 }))).toEqual(all.slice(index + 1, index + 2))
       }
       expect(await collect(store().readAll({ prefixes, limit: 3 }))).toEqual(all.slice(0, 3))
       expect(await collect(store().readAll({ prefixes, limit: 0 }))).toEqual([])
-      expect(numbersOf(await collect(store().readAll({ prefixes: [`${category}noise-`], limit: 1_501 })))).toHaveLength(1_501)
+      expect(getEventNumbers(await collect(store().readAll({ prefixes: [`${category}noise-`], limit: 1_501 })))).toHaveLength(1_501)
     })
 
     it('knows the last event of streams that begin with a prefix', async () => {
-      const category = uniqueCategory()
+      const category = createUniqueCategory()
       const last = (...prefixes: string[]) => store().last(prefixes.map((prefix) => category + prefix))
       expect(await last('')).toBeUndefined()
-      for (const rest of ['a-1', 'b_1', 'a-2', 'a%1']) await appendOk(store(), `${category}${rest}`, eventsUpTo(2))
-      await appendOk(store(), `${category}noise`, eventsUpTo(700))
+      for (const rest of ['a-1', 'b_1', 'a-2', 'a%1']) await appendOk(store(), `${category}${rest}`, numberedEvents(2))
+      await appendOk(store(), `${category}noise`, numberedEvents(700))
       expect(await last('a-')).toMatchObject({ stream: `${category}a-2`, revision: 1, data: { n: 1 } })
       expect(await last('b_', 'a-1')).toMatchObject({ stream: `${category}b_1`, revision: 1 })
       expect(await last('a')).toMatchObject({ stream: `${category}a%1` })
@@ -130,8 +130,8 @@ export const readConformance = (store: () => EventStore): void => {
     })
 
     it('knows its head: nothing that was acknowledged stands behind it', async () => {
-      const category = uniqueCategory()
-      const { position } = await appendOk(store(), `${category}-1`, eventsUpTo(3))
+      const category = createUniqueCategory()
+      const { position } = await appendOk(store(), `${category}-1`, numberedEvents(3))
       const head = await store().head()
       expect(head).toBeGreaterThanOrEqual(position)
       expect(await collect(store().readAll({ after: head, prefixes: [category] }))).toEqual([])

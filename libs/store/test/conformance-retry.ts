@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore, ExpectedRevision } from '../src/index.js'
-import { appendOk, collect, event, eventsUpTo, uniqueCategory } from './store-fixture.js'
+import { appendOk, collect, numberedEvent, numberedEvents, createUniqueCategory } from './store-fixture.js'
 
 const written = async (store: EventStore, later: number) => {
-  const stream = `${uniqueCategory()}-1`
-  await appendOk(store, stream, [event(0)], 'noStream')
-  const events = eventsUpTo(3)
+  const stream = `${createUniqueCategory()}-1`
+  await appendOk(store, stream, [numberedEvent(0)], 'noStream')
+  const events = numberedEvents(3)
   const first = await appendOk(store, stream, events, 0)
-  for (let n = 0; n < later; n += 1) await appendOk(store, stream, [event(n)])
+  for (let n = 0; n < later; n += 1) await appendOk(store, stream, [numberedEvent(n)])
   return { stream, events, first, count: 4 + later }
 }
 
 const expectCount = async (store: EventStore, stream: string, count: number) =>
   expect((await collect(store.readStream(stream))).map(({ revision }) => revision)).toEqual(Array.from({ length: count }, (_, n) => n))
 
-export const retryConformance = (store: () => EventStore): void => {
+export const describeRetryConformance = (store: () => EventStore): void => {
   describe('append with ids that were written before', () => {
     it.each<{ expected: ExpectedRevision; later: number }>([
       { expected: 0, later: 0 },
@@ -29,10 +29,10 @@ export const retryConformance = (store: () => EventStore): void => {
     })
 
     it('is answered as the first time when no stream was expected', async () => {
-      const stream = `${uniqueCategory()}-1`
-      const events = eventsUpTo(2)
+      const stream = `${createUniqueCategory()}-1`
+      const events = numberedEvents(2)
       const first = await appendOk(store(), stream, events, 'noStream')
-      await appendOk(store(), stream, [event(9)])
+      await appendOk(store(), stream, [numberedEvent(9)])
       expect(await store().append(stream, events, 'noStream')).toMatchObject({
         ok: true,
         revision: first.revision,
@@ -52,19 +52,23 @@ export const retryConformance = (store: () => EventStore): void => {
       expect(
         await store().append(
           stream,
-          events.map(({ id }) => event(77, { id })),
+          events.map(({ id }) => numberedEvent(77, { id })),
           0,
         ),
       ).toMatchObject({ ok: true })
       expect((await collect(store().readStream(stream))).filter(({ data }) => data['n'] === 77)).toEqual([])
     })
 
-    it.each<{ name: string; expected: ExpectedRevision; pick: (events: ReturnType<typeof eventsUpTo>) => ReturnType<typeof eventsUpTo> }>([
-      { name: 'the second id differs', expected: 0, pick: ([a]) => [a!, event()] },
-      { name: 'the first id differs', expected: 0, pick: ([a, b]) => [event(), b!, a!] },
-      { name: 'more than was written', expected: 0, pick: (events) => [...events, event(), event(), event()] },
+    it.each<{
+      name: string
+      expected: ExpectedRevision
+      pick: (events: ReturnType<typeof numberedEvents>) => ReturnType<typeof numberedEvents>
+    }>([
+      { name: 'the second id differs', expected: 0, pick: ([a]) => [a!, numberedEvent()] },
+      { name: 'the first id differs', expected: 0, pick: ([a, b]) => [numberedEvent(), b!, a!] },
+      { name: 'more than was written', expected: 0, pick: (events) => [...events, numberedEvent(), numberedEvent(), numberedEvent()] },
       { name: 'they stand later than expected', expected: 'noStream', pick: (events) => events },
-      { name: 'a new event follows them', expected: 'any', pick: (events) => [...events, event()] },
+      { name: 'a new event follows them', expected: 'any', pick: (events) => [...events, numberedEvent()] },
     ])('is a conflict when $name (expecting $expected)', async ({ expected, pick }) => {
       const { stream, events, count } = await written(store(), 2)
       expect(await store().append(stream, pick(events), expected)).toEqual({ ok: false, expected, actual: count - 1 })
@@ -72,16 +76,16 @@ export const retryConformance = (store: () => EventStore): void => {
     })
 
     it('answers the same call made twice at once with one write', async () => {
-      const stream = `${uniqueCategory()}-1`
-      const events = eventsUpTo(2)
+      const stream = `${createUniqueCategory()}-1`
+      const events = numberedEvents(2)
       const results = await Promise.all(Array.from({ length: 6 }, () => store().append(stream, events, 'noStream')))
       expect(results.map((result) => result.ok && result.revision)).toEqual(Array.from({ length: 6 }, () => 1))
       await expectCount(store(), stream, 2)
     })
 
     it('counts ids per stream', async () => {
-      const category = uniqueCategory()
-      const events = eventsUpTo(2)
+      const category = createUniqueCategory()
+      const events = numberedEvents(2)
       await appendOk(store(), `${category}-1`, events, 'noStream')
       expect(await store().append(`${category}-2`, events, 'noStream')).toMatchObject({ ok: true })
       await expectCount(store(), `${category}-2`, 2)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createGrowthSignal, followLog, type LogBatch } from '../src/index.js'
+import { createLogGrowthSignal, followLog, type LogBatch } from '../src/index.js'
 
 it('given a reading that waits for the store, when its follower is aborted, then following ends without it', async () => {
   const stop = new AbortController()
@@ -7,5 +7,5 @@ it('given a reading that waits for the store, when its follower is aborted, then
     stop.abort()
     return new Promise<LogBatch>(() => undefined)
   }
-  expect(await Array.fromAsync(followLog({ read, growth: createGrowthSignal(), ended: stop.signal }))).toEqual([])
+  expect(await Array.fromAsync(followLog({ read, growth: createLogGrowthSignal(), signal: stop.signal }))).toEqual([])
 })

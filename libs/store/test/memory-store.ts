@@ -1,7 +1,7 @@
 import {
   assertAppendable,
   checkAppend,
-  createGrowthSignal,
+  createLogGrowthSignal,
   followLog,
   StoreUnavailable,
   type EventStore,
@@ -16,7 +16,7 @@ import {
 export const createMemoryStore = (): EventStore => {
   const log: RecordedEvent[] = []
   const closing = new AbortController()
-  const growth = createGrowthSignal()
+  const growth = createLogGrowthSignal()
   const head = () => log.at(-1)?.position ?? -1n
   const inStream = (stream: string) => log.filter((event) => event.stream === stream)
   const assertOpen = () => {
@@ -45,12 +45,12 @@ export const createMemoryStore = (): EventStore => {
       const position = events.at(-1)?.position ?? behind
       return { events: events.filter(({ stream }) => wanted(stream, prefixes)), position, caughtUp: position >= head() }
     }
-    return followLog({ read, growth, ended: signal ? AbortSignal.any([closing.signal, signal]) : closing.signal }, after)
+    return followLog({ read, growth, signal: signal ? AbortSignal.any([closing.signal, signal]) : closing.signal }, after)
   }
 
   return {
     engine: 'memory',
-    recognisesAny: true,
+    alwaysDeduplicates: true,
     revisionOf: (stream) => {
       assertOpen()
       return inStream(stream).length - 1
@@ -72,7 +72,7 @@ export const createMemoryStore = (): EventStore => {
         for (const [index, event] of structuredClone(events).entries()) {
           log.push({ ...event, stream, revision: last + 1 + index, position: BigInt(log.length + 1) })
         }
-        growth.grown()
+        growth.notify()
       }
       const revision = idempotent ? verdict.revision : last + events.length
       return { ok: true, revision, position: inStream(stream)[revision]?.position ?? -1n, idempotent }

@@ -10,9 +10,9 @@ export interface StoreUnderTest {
 }
 
 /** A category of its own for each test, since the store may hold other people's events. */
-export const uniqueCategory = (): string => `conformance${randomUUID().replaceAll('-', '')}`
+export const createUniqueCategory = (): string => `conformance${randomUUID().replaceAll('-', '')}`
 
-export const event = (n = 0, extra: Partial<EventToAppend> = {}): EventToAppend => ({
+export const numberedEvent = (n = 0, extra: Partial<EventToAppend> = {}): EventToAppend => ({
   id: randomUUID(),
   type: 'Counted',
   data: { n },
@@ -20,7 +20,7 @@ export const event = (n = 0, extra: Partial<EventToAppend> = {}): EventToAppend 
   ...extra,
 })
 
-export const eventsUpTo = (count: number): EventToAppend[] => Array.from({ length: count }, (_, n) => event(n))
+export const numberedEvents = (count: number): EventToAppend[] => Array.from({ length: count }, (_, n) => numberedEvent(n))
 
 export const collect = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
   const collected: T[] = []
@@ -28,7 +28,7 @@ export const collect = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
   return collected
 }
 
-export const numbersOf = (events: readonly RecordedEvent[]) => events.map(({ data }) => data['n'])
+export const getEventNumbers = (events: readonly RecordedEvent[]) => events.map(({ data }) => data['n'])
 
 /** The end of the log was reached. */
 interface CaughtUp {
@@ -37,7 +37,7 @@ interface CaughtUp {
 }
 
 /** What a follower sees, one by one. */
-export async function* eachItem(batches: AsyncIterable<LogBatch>): AsyncGenerator<RecordedEvent | CaughtUp> {
+export async function* flattenBatches(batches: AsyncIterable<LogBatch>): AsyncGenerator<RecordedEvent | CaughtUp> {
   for await (const { events, position, caughtUp } of batches) {
     yield* events
     if (caughtUp) yield { caughtUp, position }
@@ -54,7 +54,7 @@ export const appendOk = async (store: EventStore, stream: string, events: readon
 }
 
 /** Fails loudly instead of hanging when what is waited for never comes. The default is what a busy machine may take. */
-export const within = async <T>(what: string, promise: Promise<T>, ms = 60_000): Promise<T> => {
+export const expectWithin = async <T>(what: string, promise: Promise<T>, ms = 60_000): Promise<T> => {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(`${what}: not within ${ms} ms`)), ms)

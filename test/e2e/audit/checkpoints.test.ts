@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openCheckpoint, parseCheckpoint, readVerifier, type Verifier } from '#audit'
-import { isConsistent } from '#audit/verify'
+import { verifyCheckpoint, parseCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit'
+import { verifyConsistencyProof } from '#audit/verify'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
@@ -10,14 +10,14 @@ const sizeOf = (note: string): number => parseCheckpoint(note.slice(0, note.inde
 
 describe('checkpoints and proofs over HTTP', () => {
   let world: World
-  let verifier: Verifier
+  let verifier: NoteVerifier
   beforeAll(async () => {
     world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '3600000' })
     const { text } = await world
       .api('get', '/v1/audit/public-key?format=vkey')
       .expect(200)
       .expect('Content-Type', /text\/plain/)
-    const read = readVerifier(text)
+    const read = parseNoteVerifier(text)
     if (!read.ok) throw new Error(read.why)
     verifier = read.verifier
   })
@@ -39,7 +39,7 @@ describe('checkpoints and proofs over HTTP', () => {
     const answer = await inclusionOf(`eventId=${eventId}`)
     expect(answer.eventId).toBe(eventId)
     expect(proves(answer)).toBe(true)
-    const opened = openCheckpoint(answer.checkpoint, [verifier])
+    const opened = verifyCheckpoint(answer.checkpoint, [verifier])
     expect(opened).toMatchObject({ ok: true, checkpoint: { size: answer.size, root: bytes(answer.root) } })
     const older = await inclusionOf(`eventId=${eventId}&size=${answer.index + 1}`)
     expect([proves(older), older.size]).toEqual([true, answer.index + 1])
@@ -53,10 +53,10 @@ describe('checkpoints and proofs over HTTP', () => {
     const { size: later } = await inclusionOf(`eventId=${await create('audit-proof-2')}`)
     const from = sizeOf(earlier)
     const { body } = await world.api('get', `/v1/audit/proofs/consistency?from=${from}&to=${later}`).expect(200)
-    const opened = openCheckpoint(earlier, [verifier])
+    const opened = verifyCheckpoint(earlier, [verifier])
     expect(opened.ok && opened.checkpoint.root.toString('base64')).toBe(body.fromRoot)
     expect(
-      isConsistent({ from, to: later, fromRoot: bytes(body.fromRoot), toRoot: bytes(body.toRoot), proof: body.proof.map(bytes) }),
+      verifyConsistencyProof({ from, to: later, fromRoot: bytes(body.fromRoot), toRoot: bytes(body.toRoot), proof: body.proof.map(bytes) }),
     ).toBe(true)
     expect((await world.api('get', `/v1/audit/proofs/consistency?from=${from}`).expect(200)).body.to).toBeGreaterThanOrEqual(later)
   })
@@ -73,7 +73,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect(seen.length).toBeGreaterThanOrEqual(4)
     expect(seen.map(({ size }) => size)).toEqual([...new Set(seen.map(({ size }) => size))].toSorted((a, b) => b - a))
     for (const { note, size, root } of seen) {
-      const opened = openCheckpoint(note, [verifier])
+      const opened = verifyCheckpoint(note, [verifier])
       expect(opened).toMatchObject({ ok: true, checkpoint: { size, root: bytes(root) } })
     }
     expect((await world.api('get', '/v1/audit/checkpoints/latest')).text).toBe(seen[0]!.note)
@@ -105,7 +105,7 @@ describe('checkpoints and proofs over HTTP', () => {
 
   it('given the keys, then PEM and verifier string are the same key, and the list has it as the one that signs', async () => {
     const { text: pem } = await world.api('get', '/v1/audit/public-key').buffer(true).expect(200)
-    const read = readVerifier(pem, verifier.name)
+    const read = parseNoteVerifier(pem, verifier.name)
     expect(read.ok && read.verifier.vkey).toBe(verifier.vkey)
     const { body } = await world.api('get', '/v1/audit/public-keys').expect(200)
     expect(body.items.at(-1)).toMatchObject({ vkey: verifier.vkey, keyId: verifier.keyId, pem, current: true })

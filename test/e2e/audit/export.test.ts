@@ -1,6 +1,6 @@
 import { get } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { csvColumns, linesOf, readTrust, verifyExport } from '#audit/export'
+import { csvColumns, readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export'
 import { createWorld, type World } from '../../support/world.js'
 
 interface Row {
@@ -31,12 +31,12 @@ describe('the export of the record', () => {
       .map((line) => JSON.parse(line))
   const rowsIn = (body: string): Row[] => linesIn(body).slice(1, -1)
   const verify = async (body: string, old?: string) => {
-    const read = readTrust(vkey)
+    const read = createTrustedKeyLookup(vkey)
     if (!read.ok) throw new Error(read.why)
     const pieces = async function* () {
       yield Buffer.from(body)
     }
-    return verifyExport(linesOf(pieces()), { trust: read.trust, old })
+    return verifyExport(readExportLines(pieces()), { trust: read.trust, old })
   }
   const command = (method: 'post' | 'put' | 'patch' | 'delete', path: string, body?: object) =>
     world.api(method, path).set('Prefer', 'wait=10').send(body)

@@ -10,25 +10,25 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { RecordedEvent } from '#store'
 import {
-  certainTimesOf,
+  getKnownOwnerPeriods,
   foldRoom,
   isFact,
-  livesIn,
-  longestOwnerOf,
-  momentOf,
-  ownedAt,
+  groupIntoLives,
+  findLongestOwner,
+  summarizeFact,
+  wasOwnerAt,
   placeFacts,
   readOwnerTrail,
-  trailEntryOf,
-  type Interval,
+  toOwnerTrailEntry,
+  type TimeInterval,
   type RoomEvent,
-  type Within,
+  type TimeBounds,
 } from '#room'
 import { indexBroadcasts } from '../../../apps/service/test/indexed-broadcasts.js'
-import { randomLedgers } from '../../../apps/service/test/random-ledgers.js'
+import { generateRandomLedgers } from '../../../apps/service/test/random-ledgers.js'
 import { toCloudEvent } from '../../../libs/feed/src/cloud-event.js'
 import { withTotals } from '../../../libs/room/test/ledgers.js'
-import { leftATrace, momentsOf, ownerThen, vendorHistories } from '../../../libs/room/test/vendor-history.js'
+import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, vendorHistories } from '../../../libs/room/test/vendor-history.js'
 import { eventually } from '../../support/eventually.js'
 import { codeOf, startForeign } from '../../support/how-to.js'
 import { needing } from '../../support/needing.js'
@@ -62,11 +62,11 @@ const overDays = (event: RoomEvent): RoomEvent => {
 const atVendor = fc.sample(vendorHistories, { seed, numRuns: 500 }).map((history, n) => ({
   roomId: `vendor ${n}`,
   history,
-  events: history.ledger.sorted.map((event): RoomEvent => ({ ...event, id: `${n} ${event.id}` })),
+  events: history.ledger.facts.map((event): RoomEvent => ({ ...event, id: `${n} ${event.id}` })),
 }))
 /** Lost, late, tied, superseded, found by looks, from the future; requests and outcomes between them. */
 const ledgers = [
-  ...randomLedgers(900, seed).map(({ roomId, events }, n) => ({
+  ...generateRandomLedgers(900, seed).map(({ roomId, events }, n) => ({
     roomId,
     events: events
       .filter(isPossible)
@@ -91,22 +91,22 @@ const feed = createServer((request, response) => {
 })
 
 /** The earliest and the latest moment that a beginning or an end can have had, in Unix milliseconds. */
-const bounds = (exact: string | null, within: Within | undefined): readonly (number | null)[] => {
+const bounds = (exact: string | null, within: TimeBounds | undefined): readonly (number | null)[] => {
   if (!within) return [exact, exact].map((time) => time && Date.parse(time)) as (number | null)[]
   const by = Date.parse(within.by)
   return [within.after === null ? null : Math.min(by, Date.parse(within.after) + 1), by]
 }
-const spanOf = ({ since, sinceWithin, until, untilWithin }: Interval) => [...bounds(since, sinceWithin), ...bounds(until, untilWithin)]
+const spanOf = ({ since, sinceWithin, until, untilWithin }: TimeInterval) => [...bounds(since, sinceWithin), ...bounds(until, untilWithin)]
 const line = (...values: readonly unknown[]): string => values.map((value) => value ?? '').join('|')
 const inOrder = (lines: readonly string[]) => ({ seed, lines: lines.toSorted() })
 
-const factsOf = ({ events: all }: (typeof ledgers)[number]) => foldRoom(all).sorted
-const trails = ledgers.map((ledger) => ({ ...ledger, items: readOwnerTrail(factsOf(ledger).map(trailEntryOf)).items }))
+const factsOf = ({ events: all }: (typeof ledgers)[number]) => foldRoom(all).facts
+const trails = ledgers.map((ledger) => ({ ...ledger, items: readOwnerTrail(factsOf(ledger).map(toOwnerTrailEntry)).items }))
 const lives = ledgers.flatMap((ledger) =>
-  livesIn(placeFacts(factsOf(ledger), momentOf)).map(({ life, placed, floor, end }) => {
+  groupIntoLives(placeFacts(factsOf(ledger), summarizeFact)).map(({ life, placed, earliestStart: floor, end }) => {
     const [first] = placed
     const began =
-      first!.moment.type === 'RoomCreated' ? { since: first!.at } : { since: null, sinceWithin: { after: floor, by: first!.at } }
+      first!.summary.type === 'RoomCreated' ? { since: first!.at } : { since: null, sinceWithin: { after: floor, by: first!.at } }
     return { roomId: ledger.roomId, life, span: spanOf({ ...began, until: null, ...end }) }
   }),
 )
@@ -138,12 +138,12 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
       ([room]) => room,
     )
     const claims = atVendor.flatMap(({ roomId, history }) =>
-      momentsOf(history)
-        .filter((moment) => leftATrace(history, moment, true))
+      getTimesAroundOwnerChanges(history)
+        .filter((moment) => hasEvidenceOfOwner(history, moment, true))
         .flatMap((moment) =>
           (owned.get(roomId) ?? [])
             .filter(([, , since, until]) => Number(since) <= start + moment && (until === '' || start + moment < Number(until)))
-            .map(([, account]) => ({ said: line(roomId, moment, account), true: line(roomId, moment, ownerThen(history, moment)) })),
+            .map(([, account]) => ({ said: line(roomId, moment, account), true: line(roomId, moment, getTrueOwnerAt(history, moment)) })),
         ),
     )
     expect(claims.length).toBeGreaterThan(500)
@@ -159,7 +159,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
       const times = new Set(events.flatMap(({ subject, time }) => (subject === roomId ? [time] : [])))
       return [...times].flatMap((time) =>
         items
-          .map((item) => ({ item, owned: ownedAt(item, time) }))
+          .map((item) => ({ item, owned: wasOwnerAt(item, time) }))
           .flatMap(({ item, owned }) =>
             owned === 'no' ? [] : [line(roomId, Date.parse(time), item.eventId, item.to, owned === 'yes' ? 'certain' : 'perhaps')],
           ),
@@ -240,7 +240,12 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     const expected = broadcasts
       .filter(({ status }) => status === 'ended')
       .map((row) =>
-        line(row.roomId, row.life, longestOwnerOf(certainTimesOf(row)), requested.has(row.roomId) ? null : row.statistics?.totalViewers),
+        line(
+          row.roomId,
+          row.life,
+          findLongestOwner(getKnownOwnerPeriods(row)),
+          requested.has(row.roomId) ? null : row.statistics?.totalViewers,
+        ),
       )
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
@@ -263,8 +268,8 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
 describe('the views of the warehouse', () => {
   it('are compared on ledgers that include lost creates', () => {
     const lostCreates = ledgers.flatMap((ledger) =>
-      placeFacts(factsOf(ledger), momentOf).filter(
-        ({ begins, life, moment }) => begins && life > 1 && !['RoomCreated', 'RoomObserved'].includes(moment.type),
+      placeFacts(factsOf(ledger), summarizeFact).filter(
+        ({ beginsLife: begins, life, summary: moment }) => begins && life > 1 && !['RoomCreated', 'RoomObserved'].includes(moment.type),
       ),
     )
     expect(lostCreates.length).toBeGreaterThan(20)

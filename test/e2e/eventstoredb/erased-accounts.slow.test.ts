@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { linesOf, readTrust, verifyExport } from '#audit/export/verify'
+import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { openStore } from '#ledger/open'
 import { migrateLog } from '../../../apps/cli/src/migrate/migrate-log.js'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
@@ -130,10 +130,10 @@ describe('an account that is erased from a store that several instances share', 
     other = await start({ EVENT_STORE_URL: `sqlite:${path}` })
     await eventually(async () => (await ask('/v1/rooms')).items.length === before[0].items.length)
     expect(await Promise.all(paths.map(ask))).toEqual(before)
-    const trust = readTrust((await world.api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
+    const trust = createTrustedKeyLookup((await world.api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
     if (!trust.ok) throw new Error('no key')
     const exported = await fetch(`${other.url}/v1/audit/export`, { headers: { authorization: `Bearer ${world.secret}` } })
-    expect(await verifyExport(linesOf(Readable.from([Buffer.from(await exported.text())])), trust)).toMatchObject({
+    expect(await verifyExport(readExportLines(Readable.from([Buffer.from(await exported.text())])), trust)).toMatchObject({
       ok: true,
       findings: [],
     })

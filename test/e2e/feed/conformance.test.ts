@@ -2,7 +2,7 @@ import { Ajv } from 'ajv'
 import { CloudEvent } from 'cloudevents'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import { readFeedSchemas } from '../../support/feed-schemas.js'
 import { stepsIn, vendorApi } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -77,7 +77,7 @@ describe('what the feed gives out', () => {
       const { body } = await world.api('get', `/v1/events?after=${cursor}&limit=500`).expect(200)
       return (body.events as Event[]).filter(({ subject }) => subject.startsWith(prefix))
     }
-    events = await eventually(read, (found) => eventTypes.every((type) => found.some((event) => event.type === `room-ledger.${type}`)))
+    events = await eventually(read, (found) => roomEventTypes.every((type) => found.some((event) => event.type === `room-ledger.${type}`)))
   })
   afterAll(() => world.close())
 
@@ -179,7 +179,7 @@ describe('what the feed gives out', () => {
       ])
     }
     const { body } = await world.anonymous.get('/schemas').expect(200)
-    expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual(eventTypes.toSorted())
+    expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
   })
 
   it('given PUBLIC_URL, then events, schemas and both descriptions name the service by it', async () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { toOpaque } from '#store'
-import { decodeCursor } from '#feed'
+import { encryptCursor } from '#store'
+import { decodeFeedCursor } from '#feed'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
@@ -189,7 +189,7 @@ describe('named consumers', () => {
   })
 
   describe('what is refused', () => {
-    const unheld = () => toOpaque(`${decodeCursor(cursor)!.recordedAt}.900000@consumed-8`)
+    const unheld = () => encryptCursor(`${decodeFeedCursor(cursor)!.recordedAt}.900000@consumed-8`)
     const foreign = () => '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     let cursor: string
     beforeAll(async () => {

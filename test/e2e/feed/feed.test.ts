@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { toOpaque } from '#store'
-import { decodeCursor } from '#feed'
+import { encryptCursor } from '#store'
+import { decodeFeedCursor } from '#feed'
 import { openSse, SseRefused, type SseMessage } from '../../support/sse-client.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
@@ -110,10 +110,10 @@ describe('the paged feed', () => {
 
   it('given a cursor of another ledger, or of an event that is not there, then 409 says which', async () => {
     await change('feed-cursors', 1)
-    const { roomId, recordedAt } = decodeCursor(await now())!
+    const { roomId, recordedAt } = decodeFeedCursor(await now())!
     const foreign = '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     const foreignBefore = Buffer.from(`00000000000000000@${roomId}`).toString('base64url')
-    const beyond = toOpaque(`${recordedAt}.900000@${roomId}`)
+    const beyond = encryptCursor(`${recordedAt}.900000@${roomId}`)
     for (const cursor of [foreign, foreignBefore])
       expect(await get(`after=${cursor}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-of-another-ledger' } })
     expect(await get(`after=${beyond}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-not-in-ledger' } })

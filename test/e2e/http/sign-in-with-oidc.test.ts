@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { issuersClient, startIssuer } from '../../../libs/platform/test/support/issuer.js'
+import { oidcClientEnv, startIssuer } from '../../../libs/platform/test/support/issuer.js'
 import { createWorld, type World } from '../../support/world.js'
 
 type Answer = Awaited<ReturnType<World['anonymous']['get']>>
@@ -9,7 +9,7 @@ describe('signing in with an account of the issuer', () => {
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   beforeAll(async () => {
     issuer = await startIssuer()
-    world = await createWorld({ OIDC_ISSUER: issuer.url, OIDC_AUDIENCE: 'room-ledger', ...issuersClient })
+    world = await createWorld({ OIDC_ISSUER: issuer.url, OIDC_AUDIENCE: 'room-ledger', ...oidcClientEnv })
   })
   afterAll(async () => {
     await world.close()

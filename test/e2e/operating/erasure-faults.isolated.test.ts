@@ -3,9 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { leafOf } from '#audit'
+import { toMerkleLeaf } from '#audit'
 import { createErasures, createRetention, createRoomLedger, emittedPrefixes } from '#ledger'
-import { bareEvent, StoreUnavailable, type EventStore, type JsonObject, type RecordedEvent, type Rewriting } from '#store'
+import { createNonRoomEvent, StoreUnavailable, type EventStore, type JsonObject, type RecordedEvent, type RewriteSummary } from '#store'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { deriveId } from '../../../libs/ledger/src/envelope.js'
@@ -57,9 +57,9 @@ const openFixture = async () => {
     await recordFact(roomId, 'RoomDestroyed', { cause: 'DestroyByUser', lastInfo: { owner } })
     return id
   }
-  const append = (stream: string, type: string, data: JsonObject) => store.append(stream, [bareEvent(type, data, now())], 'any')
+  const append = (stream: string, type: string, data: JsonObject) => store.append(stream, [createNonRoomEvent(type, data, now())], 'any')
   const events = async (): Promise<RecordedEvent[]> => {
-    await store.findRewritten?.()
+    await store.syncRewrites?.()
     const all = await Array.fromAsync(store.readAll({ after }))
     // A server keeps the output of its projections until it is migrated. The service does not read it for rewritten rooms.
     return all.filter(({ stream }) => !emittedPrefixes.some((prefix) => stream.startsWith(prefix)))
@@ -68,11 +68,11 @@ const openFixture = async () => {
   /** Stands for the derived files and the caches: it remembers what it was told to forget. */
   const forgotten = { streams: new Set<string>(), isRebuilt: false, isCompacted: false }
   const derivedFile = {
-    rewrite: async ({ streams }: Rewriting) => streams.forEach((stream) => forgotten.streams.add(stream)),
+    rewrite: async ({ streams }: RewriteSummary) => streams.forEach((stream) => forgotten.streams.add(stream)),
     rebuild: async () => void (forgotten.isRebuilt = true),
     compact: async () => void (forgotten.isCompacted = true),
   }
-  const parts = { stamp, derived: [derivedFile], onRewritten: () => undefined, stopping: stopping.signal, logger: silentLogger }
+  const parts = { stamp, derivedFiles: [derivedFile], onRewritten: () => undefined, shutdownSignal: stopping.signal, logger: silentLogger }
   return { folder, store, unique, account: `xyzzy${unique}`, parts, forgotten, recordFact, recordLife, append, events, close }
 }
 type Fixture = Awaited<ReturnType<typeof openFixture>>
@@ -82,7 +82,9 @@ const textOf = (events: readonly RecordedEvent[]): string =>
 
 /** Checks that the `SubjectErased` events cover each erased event exactly once. */
 const expectRecorded = (events: readonly RecordedEvent[], count: number): void => {
-  const erased = events.filter(({ metadata }) => 'erasure' in metadata).map((event) => hash('sha256', leafOf(event).content, 'base64'))
+  const erased = events
+    .filter(({ metadata }) => 'erasure' in metadata)
+    .map((event) => hash('sha256', toMerkleLeaf(event).content, 'base64'))
   const recorded = events.flatMap(({ metadata }) => (metadata['remains'] as string[] | undefined) ?? [])
   expect(erased).toHaveLength(count)
   expect(recorded.toSorted()).toEqual(erased.toSorted())
@@ -118,7 +120,7 @@ describe('an erasure whose store fails', () => {
     return { sharedId, traces: [account, createdId, requestHash] }
   }
   const erasuresOn = (store: EventStore, { parts }: Fixture, more: Partial<Parameters<typeof createErasures>[0]> = {}) =>
-    createErasures({ ...parts, store, cursors: async () => (event) => `${event.revision}`, retryPolicy: quickRetries, ...more })
+    createErasures({ ...parts, store, loadCursorEncoder: async () => (event) => `${event.revision}`, retryPolicy: quickRetries, ...more })
   const requestOf = ({ account, unique }: Fixture) => ({ account, reason: `Request ${unique}`, by: { ...by, onBehalfOf: account } })
   const listOwn = async (erasures: ReturnType<typeof createErasures>, fixture: Fixture) =>
     (await erasures.list()).filter(({ reason }) => reason === requestOf(fixture).reason)
@@ -147,7 +149,7 @@ describe('an erasure whose store fails', () => {
             pauses -= 1
           }
           const onErased = vi.fn<(account: string) => Promise<void>>()
-          const erasures = erasuresOn(faultyStore, fixture, { undisturbed, onErased })
+          const erasures = erasuresOn(faultyStore, fixture, { withDeliveriesPaused: undisturbed, onErased })
           const expectDone = async (): Promise<void> => {
             await expect.poll(() => listOwn(erasures, fixture), soon).toMatchObject([{ status: 'done', rooms: 2, events: 6 }])
           }
@@ -178,7 +180,7 @@ describe('an erasure whose store fails', () => {
     const { traces, sharedId } = await fill(fixture)
     const { faultyStore, repair } = withWriteFault(fixture.store, { write: 3, when: 'before', isLasting: true })
     const resumed = vi.fn<() => void>()
-    const erasures = erasuresOn(faultyStore, fixture, { undisturbed: (task) => task().then(resumed) })
+    const erasures = erasuresOn(faultyStore, fixture, { withDeliveriesPaused: (task) => task().then(resumed) })
     await expect(erasures.erase(requestOf(fixture))).rejects.toThrow('injected fault')
 
     const [running] = await listOwn(erasures, fixture)
@@ -213,7 +215,7 @@ describe('an erasure whose store fails', () => {
     await erasuresOn(faultyStore, fixture, { retryPolicy: noRetries }).erase(requestOf(fixture)).catch(ignoreFault)
     const erasures = erasuresOn(fixture.store, fixture)
     expect(await erasures.erase(requestOf(fixture))).toMatchObject({ rooms: 2, events: 6 })
-    await erasures.settled()
+    await erasures.waitForCompaction()
     expect(await listOwn(erasures, fixture)).toMatchObject([{ status: 'done' }])
     await expectErased(fixture, [fixture.account], 6)
     expect(fixture.forgotten.isRebuilt).toBe(true)
@@ -222,8 +224,8 @@ describe('an erasure whose store fails', () => {
   it('is taken over by another instance if its own instance is gone', async () => {
     const fixture = await openFixture()
     await fill(fixture)
-    // Only a store with `findRewritten` can have other instances.
-    const sharedStore = { findRewritten: async () => -1n, ...fixture.store }
+    // Only a store with `syncRewrites` can have other instances.
+    const sharedStore = { syncRewrites: async () => -1n, ...fixture.store }
     const survivor = erasuresOn(sharedStore, fixture, { takeoverCheckMs: 200 })
     await survivor.resume()
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })
@@ -253,7 +255,7 @@ describe('retention', () => {
       return { items, nextCursor: from + limit < roomIds.length ? String(from + limit) : null }
     }
     const directory = { waitFor: async () => true, listRooms } as never
-    const retention = createRetention({ ...parts, store, directory, days: 30, retryPolicy: quickRetries })
+    const retention = createRetention({ ...parts, store, roomIndex: directory, days: 30, retryPolicy: quickRetries })
     retention.start()
     onTestFinished(retention.stop)
     return retention
@@ -303,7 +305,7 @@ describe('retention', () => {
     await crashed.stop()
     await fixture.append('erasing', 'ErasureBegun', { erasureId: randomUUID() })
 
-    await createRetention({ ...parts, store, directory: {} as never, days: 0 }).resume()
+    await createRetention({ ...parts, store, roomIndex: {} as never, days: 0 }).resume()
     expectRecorded(await fixture.events(), 2)
   })
 })

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { linesOf, readTrust, verifyExport } from '#audit/export/verify'
-import { canonicalJson, hashLeaf } from '#audit'
+import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
+import { toCanonicalJson, hashLeaf } from '#audit'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
 import { eventually } from '../../support/eventually.js'
 import { filesWith, readFilesIn } from '../../support/files-with.js'
@@ -11,10 +11,10 @@ const ann = 'xyzzy'
 
 /** The verdict on an export. @param old a checkpoint from before */
 const verdictOn = async ({ url, secret, api }: World, query = '', old?: string) => {
-  const trust = readTrust((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
+  const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
   if (!trust.ok) throw new Error('the key cannot be read')
   const answer = await fetch(`${url}/v1/audit/export${query}`, { headers: { authorization: `Bearer ${secret}` } })
-  return verifyExport(linesOf(answer.body!), { ...trust, old })
+  return verifyExport(readExportLines(answer.body!), { ...trust, old })
 }
 
 describe('an account that is erased', () => {
@@ -210,7 +210,7 @@ describe('an account that is erased', () => {
     for (const { id } of erased) {
       const { recordedAt, erasure } = (await get(`/v1/audit/events/${id}`)).content.metadata
       const { leafHash, proof, ...place } = await get(`/v1/audit/proofs/inclusion?eventId=${id}`)
-      expect(leafHash).toBe(hashLeaf(canonicalJson({ commitment: erasure.commitment, recordedAt, v: 1 })).toString('base64'))
+      expect(leafHash).toBe(hashLeaf(toCanonicalJson({ commitment: erasure.commitment, recordedAt, v: 1 })).toString('base64'))
       const bytes = (text: string): Buffer => Buffer.from(text, 'base64')
       expect(verifyInclusion({ ...place, leafHash: bytes(leafHash), root: bytes(place.root), proof: proof.map(bytes) })).toBe(true)
     }

@@ -6,13 +6,13 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { SettingsError } from '#platform/settings'
-import { makeKeyFile, openNote, readRotation, readVerifier, type Verifier } from '#audit'
+import { createKeyFile, verifyNote, verifyRotation, parseNoteVerifier, type NoteVerifier } from '#audit'
 import { startDouble } from '../../double/index.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 import { runProgram } from '../../support/program.js'
 
-const verifierOf = (vkey: string): Verifier => {
-  const read = readVerifier(vkey)
+const verifierOf = (vkey: string): NoteVerifier => {
+  const read = parseNoteVerifier(vkey)
   if (!read.ok) throw new Error(read.why)
   return read.verifier
 }
@@ -79,13 +79,13 @@ describe('the key that signs', () => {
     expect(current.vkey).not.toBe(old.vkey)
     const [before, now, ...more] = await second.keys()
     expect([before.vkey, before.current, now.vkey, now.current, more]).toEqual([old.vkey, false, current.vkey, true, []])
-    const read = readRotation(now.statement, old)
+    const read = verifyRotation(now.statement, old)
     expect(read.ok && read.to.vkey).toBe(current.vkey)
-    expect(openNote(await second.text('checkpoints/latest'), [old, current])).toMatchObject({ ok: true })
+    expect(verifyNote(await second.text('checkpoints/latest'), [old, current])).toMatchObject({ ok: true })
     await stop()
     const third = await start()
     expect((await third.keys()).length).toBe(2)
-    expect(openNote(await third.text('checkpoints/latest'), [current])).toMatchObject({ ok: true })
+    expect(verifyNote(await third.text('checkpoints/latest'), [current])).toMatchObject({ ok: true })
     await stop()
 
     // The old key is no longer the ledger's, though it once was.
@@ -105,7 +105,7 @@ describe('the key that signs', () => {
     copyFileSync(key, kept)
 
     rmSync(key)
-    makeKeyFile(key)
+    createKeyFile(key)
     expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*holds another key .*rotate-key/)
     expect((await rotate()).code).toBe(0)
     expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*is no statement/)
@@ -124,7 +124,7 @@ describe('the key that signs', () => {
     [
       'a public key',
       /cannot be read: it is no PEM/,
-      (file) => writeFileSync(file, createPublicKey(makeKeyFile(`${file}.x`)).export({ type: 'spki', format: 'pem' })),
+      (file) => writeFileSync(file, createPublicKey(createKeyFile(`${file}.x`)).export({ type: 'spki', format: 'pem' })),
     ],
     [
       'a key of another kind',
@@ -158,7 +158,7 @@ describe('the key that signs', () => {
   it('given nothing to rotate, or a file of its own, then rotate-key says so, or takes that', async () => {
     expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE: .*is not there/) })
     const own = join(folder, 'own.pem')
-    makeKeyFile(own)
+    createKeyFile(own)
     chmodSync(own, 0o600)
     expect(await rotate('--key', own, '--remove-old')).toMatchObject({
       code: 0,

@@ -4,7 +4,7 @@ import { DatabaseSync } from 'node:sqlite'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { isFact, toRoomEvent } from '#room'
-import { createRoomStates } from '../../../libs/index/src/room-states.js'
+import { createRoomSnapshotStore } from '../../../libs/index/src/room-snapshots.js'
 import { referenceHistory } from '../../../libs/room/test/reference/history.js'
 import { referenceTrail } from '../../../libs/room/test/reference/owners.js'
 import { referenceRoom } from '../../../libs/room/test/reference/room.js'
@@ -39,7 +39,7 @@ describe('a room with a long past', () => {
   const openIndex = () => new DatabaseSync(join(world.folder, 'derived', 'directory.db'), { timeout: 60_000 })
   const summaryOf = (roomId: string) => {
     using db = openIndex()
-    return createRoomStates(db).read(roomId)
+    return createRoomSnapshotStore(db).read(roomId)
   }
 
   it('given lost, late and doubled callbacks and a restart, then room, owners and history are those of the reference model', async () => {
@@ -98,7 +98,7 @@ describe('a room with a long past', () => {
     const { roomId } = await summarisedRoom()
     const { state, ...place } = summaryOf(roomId)!
     using db = openIndex()
-    createRoomStates(db).write(roomId, { ...place, state: { ...state, life: { ...state.life!, life: 70 } } })
+    createRoomSnapshotStore(db).write(roomId, { ...place, state: { ...state, life: { ...state.life!, life: 70 } } })
     expect((await get(roomId)).life).toBeGreaterThanOrEqual(70)
     expect(await get(`${roomId}?at=${world.startedAt}`)).toMatchObject({ life: 8 })
     await expect.poll(() => get(roomId)).toMatchObject({ life: 8 })

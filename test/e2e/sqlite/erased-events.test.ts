@@ -4,8 +4,8 @@ import { DatabaseSync } from 'node:sqlite'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
-import { leafOf } from '#audit'
-import { checksumOf, type StoredRow } from '../../../libs/store/src/sqlite/soundness.js'
+import { toMerkleLeaf } from '#audit'
+import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/soundness.js'
 import { startReceiver } from '../../support/receiver.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
@@ -23,17 +23,17 @@ const eraseAnn = (folder: string): void => {
   const file = join(folder, 'room-ledger.db')
   const db = new DatabaseSync(file)
   const write = db.prepare('INSERT OR REPLACE INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?)')
-  const put = (row: Omit<StoredRow, 'checksum'>) => {
+  const put = (row: Omit<EventRow, 'checksum'>) => {
     const { position, stream, revision, id, type, data, metadata } = row
-    write.run(position, stream, revision, id, type, data, metadata, checksumOf(row))
+    write.run(position, stream, revision, id, type, data, metadata, computeRowChecksum(row))
   }
   const erasure = randomUUID()
-  const rows = db.prepare("SELECT * FROM events WHERE stream LIKE 'room-%' ORDER BY position").all() as unknown as StoredRow[]
+  const rows = db.prepare("SELECT * FROM events WHERE stream LIKE 'room-%' ORDER BY position").all() as unknown as EventRow[]
   for (const row of rows) {
     if (forget(row.data + row.stream) === row.data + row.stream) continue
     const data = JSON.parse(row.data) as JsonObject
     const { salt, callback: _, ...metadata } = JSON.parse(row.metadata) as JsonObject
-    const { commitment } = JSON.parse(leafOf({ ...row, data, metadata: { ...metadata, salt: salt! } }).leaf) as { commitment: string }
+    const { commitment } = JSON.parse(toMerkleLeaf({ ...row, data, metadata: { ...metadata, salt: salt! } }).leaf) as { commitment: string }
     const left = forget(JSON.stringify({ ...metadata, erasure: { id: erasure, commitment } }))
     put({ ...row, id: randomUUID(), stream: forget(row.stream), data: forget(row.data), metadata: left })
   }

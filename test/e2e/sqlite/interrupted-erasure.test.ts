@@ -1,6 +1,6 @@
 import { StatementSync } from 'node:sqlite'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { linesOf, readTrust, verifyExport } from '#audit/export/verify'
+import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { filesWith } from '../../support/files-with.js'
 import { createWorld, eventually } from '../../support/world.js'
 
@@ -48,10 +48,10 @@ it('finishes an erasure that a full disk interrupted, without a restart or anoth
   ])
   expect(filesWith(world.folder, account)).toEqual([])
 
-  const trust = readTrust((await world.api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
+  const trust = createTrustedKeyLookup((await world.api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
   if (!trust.ok) {
     throw new Error('The public key cannot be read.')
   }
   const exported = await fetch(`${world.url}/v1/audit/export`, { headers: { authorization: `Bearer ${world.secret}` } })
-  expect(await verifyExport(linesOf(exported.body!), trust)).toMatchObject({ ok: true, findings: [] })
+  expect(await verifyExport(readExportLines(exported.body!), trust)).toMatchObject({ ok: true, findings: [] })
 })

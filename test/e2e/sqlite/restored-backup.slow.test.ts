@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
-import { checksumOf, type StoredRow } from '../../../libs/store/src/sqlite/soundness.js'
+import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/soundness.js'
 import { callbackOf, openVendor } from '../../support/vendor-load.js'
 import { originForTests } from '../../support/audit-key.js'
 import { directoryForTest, httpsForTest, type SinkForTest } from '../../support/checkpoint-sinks.js'
@@ -145,10 +145,10 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
       .prepare(
         "SELECT position, stream, revision, id, type, data, metadata FROM events WHERE stream LIKE 'room-%' ORDER BY position LIMIT 1",
       )
-      .get() as unknown as StoredRow
+      .get() as unknown as EventRow
     const data = row.data.replace('"owner-0"', '"mallory"')
     expect(data).not.toBe(row.data)
-    db.prepare('UPDATE events SET data = ?, checksum = ? WHERE position = ?').run(data, checksumOf({ ...row, data }), row.position)
+    db.prepare('UPDATE events SET data = ?, checksum = ? WHERE position = ?').run(data, computeRowChecksum({ ...row, data }), row.position)
     db.close()
     rmSync(join(folder, 'derived', 'audit.db'))
     const altered = await start()

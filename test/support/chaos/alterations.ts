@@ -1,6 +1,6 @@
 import { createPrivateKey, generateKeyPairSync, randomUUID } from 'node:crypto'
-import { canonicalJson, leafOf, signNote } from '#audit'
-import { rowLine, type ExportEnd, type ExportHead, type ExportRow } from '#audit/export'
+import { toCanonicalJson, toMerkleLeaf, signNote } from '#audit'
+import { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from '#audit/export'
 import type { JsonObject } from '#store'
 import type { Dice } from '../../double/dice.js'
 import type { ExportFile } from './export-file.js'
@@ -36,7 +36,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
       const line = anyEvent(file, dice)
       const row = rowOf(file, line)
       return {
-        ...replaced(file, line, written({ ...row, content: canonicalJson(falsified(row.content, dice)) })),
+        ...replaced(file, line, written({ ...row, content: toCanonicalJson(falsified(row.content, dice)) })),
         what: `a field of line ${line}`,
       }
     },
@@ -88,7 +88,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
       return { pieces, says, what: 'signed by another key' }
     },
     'first line': (file, dice) => {
-      const head = JSON.parse(file.text(1)) as ExportHead
+      const head = JSON.parse(file.text(1)) as ExportHeader
       const edits: readonly object[] = [
         { ...head, size: head.size! - 1 },
         { ...head, origin: `${head.origin}0` },
@@ -136,9 +136,9 @@ const twoEvents = (file: ExportFile, dice: Dice): readonly [number, number] => {
 }
 
 const rowOf = (file: ExportFile, line: number): ExportRow => JSON.parse(file.text(line)) as ExportRow
-const endOf = (file: ExportFile): ExportEnd => JSON.parse(file.text(file.count)) as ExportEnd
+const endOf = (file: ExportFile): ExportFooter => JSON.parse(file.text(file.count)) as ExportFooter
 const lineOf = (value: object): Buffer => Buffer.from(`${JSON.stringify(value)}\n`)
-const written = (row: Parameters<typeof rowLine>[0]): Buffer => Buffer.from(`${rowLine(row)}\n`)
+const written = (row: Parameters<typeof formatExportRow>[0]): Buffer => Buffer.from(`${formatExportRow(row)}\n`)
 
 const replaced = (file: ExportFile, line: number, by: Buffer): Pick<Alteration, 'pieces' | 'says'> => ({
   pieces: [file.between(1, line), by, file.between(line + 1, file.count + 1)],
@@ -168,5 +168,5 @@ const falsified = (content: ExportRow['content'], dice: Dice): ExportRow['conten
 /** As somebody would write it who knows the form: commitment and leaf fit what it says. */
 const committed = ({ content, salt }: ExportRow, dice: Dice): Buffer => {
   const { data, metadata, ...rest } = falsified(content, dice)
-  return written(leafOf({ ...rest, data: data as JsonObject, metadata: { ...(metadata as JsonObject), salt: salt! } }))
+  return written(toMerkleLeaf({ ...rest, data: data as JsonObject, metadata: { ...(metadata as JsonObject), salt: salt! } }))
 }

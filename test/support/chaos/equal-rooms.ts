@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import type { Delivery } from '../../../apps/sandbox/src/callback-sender.js'
+import type { CallbackDelivery } from '../../../apps/sandbox/src/callback-sender.js'
 import type { Sandbox } from '../../../apps/sandbox/src/index.js'
 
 type Row = Readonly<Record<string, unknown>>
@@ -27,7 +27,7 @@ const shown = [
  * were, when a room was made or destroyed, why and with which totals, and how a destroyed room looked and who owned it at its end.
  * @param deliveries of this room's callbacks
  */
-export const inequalities = (ledger: Row, vendor: Row, deliveries: readonly Delivery[]): string[] => {
+export const inequalities = (ledger: Row, vendor: Row, deliveries: readonly CallbackDelivery[]): string[] => {
   const arrived = (...events: string[]): boolean => {
     const last = deliveries.findLast(({ command }) => events.some((event) => command === `Live.CallbackAfter${event}`))
     return last?.status === 'delivered'
@@ -63,16 +63,16 @@ const inOurSpelling = (totals: Row): Row =>
 
 /** Keeps what became of all callbacks of a sandbox, which itself remembers only the latest. */
 export const watchDeliveries = (sandbox: Sandbox) => {
-  const seen = new Set<Delivery>()
+  const seen = new Set<CallbackDelivery>()
   const look = (): void => sandbox.deliveries().forEach((delivery) => seen.add(delivery))
   const timer = setInterval(look, 100)
   return {
     /** By room, in the order of what happened. */
-    ofRooms: (): ReadonlyMap<string, Delivery[]> => {
+    ofRooms: (): ReadonlyMap<string, CallbackDelivery[]> => {
       look()
       return Map.groupBy([...seen], ({ roomId }) => roomId)
     },
-    all: (): readonly Delivery[] => [...seen],
+    all: (): readonly CallbackDelivery[] => [...seen],
     stop: (): void => clearInterval(timer),
   }
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import type { RecordedEvent } from '#store'
-import { openSqliteEventStore, StoreFileRefused } from '#store/sqlite'
+import { openSqliteEventStore, UnusableStoreFile } from '#store/sqlite'
 import { callbackOf, openVendor } from '../vendor-load.js'
 import { settingsFor } from '../settings-for.js'
 import { rollDice, type Dice } from '../../double/dice.js'
@@ -144,7 +144,7 @@ const storeRefuses = async (folder: string): Promise<Error | undefined> => {
     await (await openSqliteEventStore(join(folder, file))).close()
     return undefined
   } catch (error) {
-    if (error instanceof StoreFileRefused) return error
+    if (error instanceof UnusableStoreFile) return error
     throw error
   }
 }

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { KeyedMutex } from '#async'
-import { reconcile } from '#ledger'
+import { reconcileRoom } from '#ledger'
 import { createLiveEngine, problemForVendorCode, type VendorFailure } from '#live-engine'
 import { loadSettings, type Environment } from '#platform/settings'
-import { Refused } from '../run-command.js'
-import type { Failure, Service } from '../service.js'
-import { openLedgerHere } from '../stores.js'
+import { UserError } from '../run-command.js'
+import type { ServiceFailure, ServiceClient } from '../service-client.js'
+import { openLocalLedger } from '../stores.js'
 
 /** `unclear`: another attempt may bring an answer; `hopeless`: no room will have one. */
 interface Failed {
@@ -14,31 +14,31 @@ interface Failed {
   readonly retryAfterMs?: number | undefined
 }
 
-export type Adoption = { readonly outcome: 'adopted' | 'known' | 'absent' } | Failed
+export type AdoptionResult = { readonly outcome: 'adopted' | 'known' | 'absent' } | Failed
 
-export type ListedRooms = { readonly roomIds: readonly string[]; readonly next: string } | Failed
+export type RoomListResult = { readonly roomIds: readonly string[]; readonly next: string } | Failed
 
 export interface Adopter {
-  adopt(roomId: string): Promise<Adoption>
+  adopt(roomId: string): Promise<AdoptionResult>
   /** @param next empty for the first page, and after the last */
-  list(next: string): Promise<ListedRooms>
+  list(next: string): Promise<RoomListResult>
   close(): Promise<void>
 }
 
 /** Adopts rooms into the ledger that the settings name. @throws Refused, SettingsError */
-export const adoptDirectly = async (env: Environment): Promise<Adopter> => {
+export const createLocalAdopter = async (env: Environment): Promise<Adopter> => {
   if (!env['LIVE_BASE_URL'])
-    throw new Refused(
+    throw new UserError(
       'LIVE_BASE_URL is not set: name the vendor. The sandbox of `npm start` is known to the service alone: let that do it, with\n' +
         `  --service http://127.0.0.1:${env['PORT'] || 3000} --key-file ${join(env['DATA_DIR'] || 'data', 'sandbox-api-key')}`,
     )
   const settings = loadSettings(env)
-  const { store, ledger, now } = await openLedgerHere(settings, 'can adopt them: name it with --service URL and --key-file FILE.')
+  const { store, ledger, now } = await openLocalLedger(settings, 'can adopt them: name it with --service URL and --key-file FILE.')
   const live = createLiveEngine(settings.live)
   const parts = { live, now, ledger, roomMutex: new KeyedMutex() }
   return {
     adopt: async (roomId) => {
-      const result = await reconcile(parts, roomId)
+      const result = await reconcileRoom(parts, roomId)
       if (result.outcome !== 'looked') return failedHere(result.failure)
       return { outcome: !result.exists ? 'absent' : result.adopted ? 'adopted' : 'known' }
     },
@@ -66,7 +66,7 @@ const failedHere = (failure: VendorFailure): Failed => {
 /** Milliseconds of one call: the service itself waits for the vendor, and for its turn. */
 const timeoutMs = 120_000
 
-export const adoptThrough = ({ call }: Service): Adopter => ({
+export const createRemoteAdopter = ({ call }: ServiceClient): Adopter => ({
   adopt: async (roomId) => {
     const request = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) }
     const answer = await call(`/v1/rooms/${encodeURIComponent(roomId)}/reconcile`, request)
@@ -84,7 +84,7 @@ export const adoptThrough = ({ call }: Service): Adopter => ({
   close: async () => undefined,
 })
 
-const failedThere = ({ status, type, why, retryAfterMs }: Failure): Failed => {
+const failedThere = ({ status, type, why, retryAfterMs }: ServiceFailure): Failed => {
   const isHopeless = type === '/problems/vendor-configuration' || status === 401 || status === 403
   return { outcome: isHopeless ? 'hopeless' : retryAfterMs === undefined ? 'failed' : 'unclear', reason: why, retryAfterMs }
 }

@@ -1,8 +1,8 @@
-import { callbackAddress, callbackUrlOf, testCommand } from '#live-engine'
+import { addCallbackQuery, buildCallbackUrl, testCallbackCommand } from '#live-engine'
 import type { Settings } from '#platform/settings'
-import { fix, note, ok, type Finding } from '../doctor/finding.js'
-import { reasonOf } from '../run-command.js'
-import { send } from '../service.js'
+import { fixFinding, noteFinding, okFinding, type DoctorFinding } from '../doctor/finding.js'
+import { getErrorCode } from '../run-command.js'
+import { sendJsonRequest } from '../service-client.js'
 
 const timeoutMs = 5_000
 const page = 'docs/how-to/find-a-missing-callback.md'
@@ -19,18 +19,28 @@ interface Said {
  * ledger.
  * @param publicUrl of the service, without a slash at the end
  */
-export const sendTestCallback = async (publicUrl: string, live: Settings['live']): Promise<Finding> => {
+export const sendTestCallback = async (publicUrl: string, live: Settings['live']): Promise<DoctorFinding> => {
   const { sdkAppId, callbackTokens, callbackPathSecret } = live
   const signing = { token: callbackTokens[0], requestTime: Math.floor(Date.now() / 1000) }
-  const broken = (says: string): Finding => fix('test', `a callback to ${publicUrl} does not arrive: ${says}. See ${page}`)
+  const broken = (says: string): DoctorFinding => fixFinding('test', `a callback to ${publicUrl} does not arrive: ${says}. See ${page}`)
   try {
-    const address = callbackAddress(callbackUrlOf(publicUrl, callbackPathSecret), { sdkAppId, command: testCommand, ...signing })
-    const body = JSON.stringify({ CallbackCommand: testCommand })
-    const answer = await send(address, undefined, { method: 'POST', body, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) })
+    const address = addCallbackQuery(buildCallbackUrl(publicUrl, callbackPathSecret), {
+      sdkAppId,
+      command: testCallbackCommand,
+      ...signing,
+    })
+    const body = JSON.stringify({ CallbackCommand: testCallbackCommand })
+    const answer = await sendJsonRequest(address, undefined, {
+      method: 'POST',
+      body,
+      redirect: 'manual',
+      signal: AbortSignal.timeout(timeoutMs),
+    })
     const { ReceivedFrom: client, type = '', detail = '' } = (await answer.json().catch(() => ({}))) as Said
-    if (answer.ok && client !== undefined) return ok('test', `a callback to ${publicUrl} arrives; the service sees it come from ${client}`)
+    if (answer.ok && client !== undefined)
+      return okFinding('test', `a callback to ${publicUrl} arrives; the service sees it come from ${client}`)
     if (/from this address/.test(detail))
-      return note(
+      return noteFinding(
         'test',
         `${publicUrl} answers, but refuses callbacks from this machine: LIVE_CALLBACK_ALLOWED_IPS must name the vendor's addresses. GET /v1/callbacks shows whether it does`,
       )
@@ -40,7 +50,7 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
       return broken(`HTTP ${answer.status} redirects to ${moved}, which the vendor treats as a failure: connect with that address`)
     return broken(`HTTP ${answer.status} does not come from the service: check the proxy, its target and its paths`)
   } catch (error) {
-    const reason = reasonOf(error)
+    const reason = getErrorCode(error)
     if (/CERT|SSL|TLS|SIGNATURE|EPROTO/.test(reason))
       return broken(`TLS fails (${reason}): the certificate must be valid for the host, from a public authority, and served with its chain`)
     return broken(`there is no connection (${reason}): check the name, the port, firewalls, and that proxy and service run`)

@@ -1,6 +1,6 @@
 import { nonBlockingSwitch } from '#live-engine'
 import { isBeforeHookCommand } from '#room'
-import { note, type Finding } from './finding.js'
+import { noteFinding, type DoctorFinding } from './finding.js'
 
 const topic = 'before-hooks'
 
@@ -11,12 +11,12 @@ const listBeforeHooks = (commands: readonly string[]): readonly string[] =>
  * Explains how the before-hooks that the vendor sends to this ledger affect gifts.
  * @param commands the vendor's list of commands
  */
-export const checkBeforeHooks = (commands: readonly string[], forwardUrls: readonly string[]): readonly Finding[] => {
+export const checkBeforeHooks = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
   const isForwarded = forwardUrls.length > 0
   const isNonBlocking = commands.includes(nonBlockingSwitch)
   if (isForwarded && isNonBlocking) {
     const risk = `${nonBlockingSwitch} is on. If your backend charges for gifts, they go through unpaid while it or the ledger is down or slow.`
-    return [note(topic, `${risk} Use the vendor's console to turn the switch off.`)]
+    return [noteFinding(topic, `${risk} Use the vendor's console to turn the switch off.`)]
   }
 
   const hooks = listBeforeHooks(commands)
@@ -26,25 +26,27 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
   const waiting = `The vendor waits up to 2 s for the ledger's response to ${hooks.join(', ')}.`
   // The vendor's chat hooks (`Group.`) are not about gifts, and the switch is documented only for Live.
   if (!hooks.some((command) => command.startsWith('Live.'))) {
-    return [note(topic, `${waiting} While the ledger is down, the vendor applies its own rule for a failed hook.`)]
+    return [noteFinding(topic, `${waiting} While the ledger is down, the vendor applies its own rule for a failed hook.`)]
   }
   if (isForwarded) {
     const blocking = 'While the ledger or your backend is down, the vendor blocks every gift, so no gift goes through unpaid.'
-    return [note(topic, `${waiting} ${blocking}`)]
+    return [noteFinding(topic, `${waiting} ${blocking}`)]
   }
   const offer = `Nothing is forwarded, so no backend charges in this hook. To let gifts through during an outage, turn on ${nonBlockingSwitch} by running connect with --non-blocking.`
-  return [note(topic, `${waiting} While the ledger is down, the vendor blocks every gift. ${offer}`)]
+  return [noteFinding(topic, `${waiting} While the ledger is down, the vendor blocks every gift. ${offer}`)]
 }
 
 /**
  * Warns that the ledger is about to approve hooks that another backend decides today.
  * @param commands the commands that the vendor sends to that backend
  */
-export const checkHookTakeover = (commands: readonly string[], forwardUrls: readonly string[]): readonly Finding[] => {
+export const checkHookTakeover = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
   const hooks = listBeforeHooks(commands)
   if (hooks.length === 0 || forwardUrls.length > 0) {
     return []
   }
   const change = `Another backend responds to ${hooks.join(', ')} today. After this change, the ledger will approve every request.`
-  return [note(topic, `${change} If that backend charges for gifts, they will go through unpaid: set LIVE_CALLBACK_FORWARD_URL first.`)]
+  return [
+    noteFinding(topic, `${change} If that backend charges for gifts, they will go through unpaid: set LIVE_CALLBACK_FORWARD_URL first.`),
+  ]
 }

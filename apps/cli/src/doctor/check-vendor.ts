@@ -1,20 +1,20 @@
 import { classifyErrorCode, createLiveEngine, problemForVendorCode, remedyForVendorCode, type VendorFailure } from '#live-engine'
 import type { Settings } from '#platform/settings'
-import { fix, ok, skip, type Finding } from './finding.js'
+import { fixFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
 
 /** There should be no room of that id; if there is one, reading it does no harm. */
 const absentRoom = 'room-ledger-doctor'
 
 /** Signs a call and sends it: reads a room that is not there. */
-export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): Promise<Finding> => {
+export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): Promise<DoctorFinding> => {
   const live = createLiveEngine(settings)
   const answer = await live.getRoomInfo({ roomId: absentRoom }).finally(live.close)
-  const flaw = answer.outcome === 'ok' ? undefined : remedyFor(answer, settings)
-  return flaw === undefined ? ok('vendor', `${settings.baseUrl} answers, and takes the signature`) : fix('vendor', flaw)
+  const flaw = answer.outcome === 'ok' ? undefined : explainVendorFailure(answer, settings)
+  return flaw === undefined ? okFinding('vendor', `${settings.baseUrl} answers, and takes the signature`) : fixFinding('vendor', flaw)
 }
 
 /** The remedy for an answer; undefined where the vendor merely refuses the request. */
-export const remedyFor = (failure: VendorFailure, settings: Settings['live']): string | undefined => {
+export const explainVendorFailure = (failure: VendorFailure, settings: Settings['live']): string | undefined => {
   const { errorCode, errorInfo = '' } = failure.vendor ?? {}
   // A code of 0 without success is not an answer of the vendor's either.
   if (!errorCode) return unreachable('cause' in failure ? failure.cause : failure.outcome, settings)
@@ -44,23 +44,23 @@ const tolerableMs = 5_000
 const clockTimeoutMs = 5_000
 
 /** Compares the clock of this machine with the one that the vendor's server dates its answers by. */
-export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<Finding> => {
+export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<DoctorFinding> => {
   const asked = Date.now()
   const options = { method: 'HEAD', redirect: 'manual', signal: AbortSignal.timeout(clockTimeoutMs) } as const
   const answer = await fetch(live.baseUrl, options).catch(() => undefined)
   const date = Date.parse(answer?.headers.get('date') ?? '')
-  if (Number.isNaN(date)) return skip('clock', 'cannot be compared: there was no answer with a date')
+  if (Number.isNaN(date)) return skipFinding('clock', 'cannot be compared: there was no answer with a date')
   return compareClocks(date, asked, Date.now())
 }
 
 /** @param date as the server said it, to the second @param asked and @param answered by our clock; all Unix milliseconds */
-export const compareClocks = (date: number, asked: number, answered: number): Finding => {
+export const compareClocks = (date: number, asked: number, answered: number): DoctorFinding => {
   // Anywhere in that second, and at any moment between question and answer: only what lies outside of both is a difference.
   const ahead = Math.max(0, asked - (date + 1_000))
   const behind = Math.max(0, date - answered)
   const off = Math.max(ahead, behind)
-  if (off <= tolerableMs) return ok('clock', "agrees with the vendor's to within seconds")
+  if (off <= tolerableMs) return okFinding('clock', "agrees with the vendor's to within seconds")
   const seconds = Math.round(off / 1_000)
   const says = `is ${seconds} s ${ahead > 0 ? 'ahead of' : 'behind'} the vendor's: keep it in time with NTP`
-  return fix('clock', `${says}; signatures and callbacks are refused, and requests not recognised, where clocks differ`)
+  return fixFinding('clock', `${says}; signatures and callbacks are refused, and requests not recognised, where clocks differ`)
 }

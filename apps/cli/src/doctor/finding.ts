@@ -1,18 +1,19 @@
-import { oneLine } from '../run-command.js'
+import { toSingleLine } from '../run-command.js'
 
 /**
  * The result of a check. `note`: a decision that an operator should take; `skip`: it cannot be checked, and there is nothing to fix here.
  */
-export interface Finding {
+export interface DoctorFinding {
   readonly verdict: 'ok' | 'fix' | 'note' | 'skip'
-  readonly what: string
+  readonly topic: string
   /** The message; with `fix`, the remedy too. Never holds a secret. */
-  readonly says: string
+  readonly message: string
 }
 
-export const ok = (what: string, says: string): Finding => ({ verdict: 'ok', what, says })
-export const fix = (what: string, says: string): Finding => ({ verdict: 'fix', what, says })
-export const note = (what: string, says: string): Finding => ({ verdict: 'note', what, says })
-export const skip = (what: string, says: string): Finding => ({ verdict: 'skip', what, says })
+export const okFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'ok', topic: what, message: says })
+export const fixFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'fix', topic: what, message: says })
+export const noteFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'note', topic: what, message: says })
+export const skipFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'skip', topic: what, message: says })
 
-export const lineOf = ({ verdict, what, says }: Finding): string => `${verdict.padEnd(4)}  ${what.padEnd(12)}  ${oneLine(says)}\n`
+export const formatFinding = ({ verdict, topic: what, message: says }: DoctorFinding): string =>
+  `${verdict.padEnd(4)}  ${what.padEnd(12)}  ${toSingleLine(says)}\n`

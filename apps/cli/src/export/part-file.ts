@@ -1,9 +1,9 @@
 import { constants } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { tryParse } from '#formats'
-import { cutLines, type ExportEnd, type ExportHead, type ExportRow } from '#audit/export'
-import { Refused } from '../run-command.js'
+import { tryParseJson } from '#formats'
+import { splitLines, type ExportFooter, type ExportHeader, type ExportRow } from '#audit/export'
+import { UserError } from '../run-command.js'
 
 /** Only the owner reads the record. */
 const mode = 0o600
@@ -16,7 +16,7 @@ const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
  * @returns undefined when there is nothing
  * @throws Refused when it is not a file of the user's own: another user may have put it there, or a link to another file
  */
-export const openPart = async (path: string): Promise<FileHandle | undefined> => {
+export const openPartFile = async (path: string): Promise<FileHandle | undefined> => {
   const file = await open(path, O_RDWR | O_APPEND | O_NOFOLLOW | O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined
     throw error.code === 'ELOOP' ? refused(path, 'is a symbolic link') : error
@@ -33,15 +33,15 @@ export const openPart = async (path: string): Promise<FileHandle | undefined> =>
 }
 
 /** Makes the file. @throws Refused when something has that name: it is neither followed nor replaced */
-export const createPart = (path: string): Promise<FileHandle> =>
+export const createPartFile = (path: string): Promise<FileHandle> =>
   open(path, O_RDWR | O_APPEND | O_CREAT | O_EXCL | O_NOFOLLOW, mode).catch((error: NodeJS.ErrnoException) => {
     throw error.code === 'EEXIST' ? refused(path, 'was put there meanwhile') : error
   })
 
-const refused = (path: string, flaw: string): Refused =>
-  new Refused(`${path} ${flaw}: it is not written to. Remove it, or name another --out.`)
+const refused = (path: string, flaw: string): UserError =>
+  new UserError(`${path} ${flaw}: it is not written to. Remove it, or name another --out.`)
 
-export type Part = Awaited<ReturnType<typeof readPart>>
+export type PartialExport = Awaited<ReturnType<typeof readPartFile>>
 
 /**
  * Reads what an earlier attempt left of an NDJSON export, and removes an incomplete line at its end.
@@ -50,11 +50,11 @@ export type Part = Awaited<ReturnType<typeof readPart>>
  * id of its last event, undefined when the export is complete
  * @throws Refused when the file is of something else
  */
-export const readPart = async (file: FileHandle, path: string, filter: object) => {
-  let head: Partial<ExportHead> | undefined
+export const readPartFile = async (file: FileHandle, path: string, filter: object) => {
+  let head: Partial<ExportHeader> | undefined
   let last: Buffer | undefined
   let [lines, bytes] = [0, 0]
-  for await (const line of cutLines(file.createReadStream({ start: 0, autoClose: false }))) {
+  for await (const line of splitLines(file.createReadStream({ start: 0, autoClose: false }))) {
     if (!line.ended) break
     lines += 1
     bytes += line.bytes.length + 1
@@ -62,12 +62,12 @@ export const readPart = async (file: FileHandle, path: string, filter: object) =
     else last = Buffer.from(line.bytes)
   }
   if (!last) return undefined
-  const { checkpoint, content } = parse<ExportEnd & ExportRow>(last) ?? {}
+  const { checkpoint, content } = parse<ExportFooter & ExportRow>(last) ?? {}
   const after = checkpoint === undefined ? content?.id : undefined
   if (typeof head?.size !== 'number' || !isDeepStrictEqual(head.filter, filter) || (after === undefined && checkpoint === undefined))
-    throw new Refused(`${path} is not the beginning of this export: remove it, or ask for the same`)
+    throw new UserError(`${path} is not the beginning of this export: remove it, or ask for the same`)
   await file.truncate(bytes)
   return { size: head.size, events: checkpoint === undefined ? lines - 1 : lines - 2, bytes, after }
 }
 
-const parse = <Fields>(bytes: Buffer) => tryParse(bytes.toString()) as Partial<Fields> | undefined
+const parse = <Fields>(bytes: Buffer) => tryParseJson(bytes.toString()) as Partial<Fields> | undefined

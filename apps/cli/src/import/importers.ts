@@ -1,18 +1,18 @@
-import { createCallbackImport, createCallbackReceiver, createImportMark, type ImportResult } from '#ledger'
+import { createCallbackImporter, createCallbackReceiver, createImportTracker, type ImportResult } from '#ledger'
 import { createCallbackReader } from '#live-engine'
-import { loadSettings, namesVendor, nameOfStore, type Environment } from '#platform/settings'
-import { isPlausible } from '#room'
-import { retry } from '../retry.js'
-import { Refused } from '../run-command.js'
-import type { Service } from '../service.js'
+import { loadSettings, isVendorConfigured, describeEventStore, type Environment } from '#platform/settings'
+import { isPlausibleTime } from '#room'
+import { retryRequest } from '../retry.js'
+import { UserError } from '../run-command.js'
+import type { ServiceClient } from '../service-client.js'
 import { withSandboxDefaults } from '../settings.js'
-import { openLedgerHere } from '../stores.js'
+import { openLocalLedger } from '../stores.js'
 
 export interface Importer {
   /** The address of the ledger, without secrets. */
   readonly target: string
   /** The id of its first event, which distinguishes it from another at the same place. Undefined while it has none, or does not say. */
-  firstEvent(): Promise<string | undefined>
+  readFirstEventId(): Promise<string | undefined>
   /** Lines that are given to it together, and their characters. */
   readonly batch: { readonly count: number; readonly size: number }
   /** @returns what became of each line, in their order, when all of them are on disk. @throws Refused */
@@ -28,19 +28,19 @@ const withoutAccess = (env: Environment): Environment => ({
 })
 
 /** Imports into the ledger that the settings name. @throws Refused, SettingsError */
-export const importDirectly = async (env: Environment): Promise<Importer> => {
-  const settings = loadSettings(namesVendor(env) ? withoutAccess(env) : withSandboxDefaults(env))
+export const createLocalImporter = async (env: Environment): Promise<Importer> => {
+  const settings = loadSettings(isVendorConfigured(env) ? withoutAccess(env) : withSandboxDefaults(env))
   const { sdkAppId, adminAccount, callbackKeep: keep } = settings.live
-  const { store, ledger, now } = await openLedgerHere(settings, 'can import them: name it with --service URL and --key-file FILE.')
-  const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible })
+  const { store, ledger, now } = await openLocalLedger(settings, 'can import them: name it with --service URL and --key-file FILE.')
+  const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible: isPlausibleTime })
   // When the service has read what is new, it finds the rooms to ask the vendor about by itself.
-  const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, askAbout: () => undefined })
+  const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, scheduleReconcile: () => undefined })
   return {
     // The lines of a batch share their commits, and each of their rooms is read once.
     batch: { count: 10_000, size: 16_000_000 },
-    target: nameOfStore(settings.eventStore),
-    firstEvent: async () => (await Array.fromAsync(store.readAll({ limit: 1 })))[0]?.id,
-    importLines: createCallbackImport(receiver, createImportMark(store, now), now),
+    target: describeEventStore(settings.eventStore),
+    readFirstEventId: async () => (await Array.fromAsync(store.readAll({ limit: 1 })))[0]?.id,
+    importLines: createCallbackImporter(receiver, createImportTracker(store, now), now),
     close: () => store.close(),
   }
 }
@@ -51,21 +51,21 @@ const timeoutMs = 60_000
 /** With the waits between them, long enough for a restart of the service. */
 const tries = 10
 
-export const importThrough = ({ address, call }: Service): Importer => {
+export const createRemoteImporter = ({ address, call }: ServiceClient): Importer => {
   const send = async (lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]> => {
     const body = JSON.stringify({ lines, lineNumbers })
-    const answer = await retry(
+    const answer = await retryRequest(
       () => call('/v1/callbacks/import', { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) }),
       (answer) => (answer instanceof Response ? undefined : answer.retryAfterMs),
       tries,
     )
-    if (!(answer instanceof Response)) throw new Refused(answer.why)
+    if (!(answer instanceof Response)) throw new UserError(answer.why)
     return ((await answer.json()) as { results: readonly ImportResult[] }).results
   }
 
   return {
     target: address,
-    firstEvent: async () => undefined,
+    readFirstEventId: async () => undefined,
     batch: { count: 500, size: 120_000 },
     importLines: async (lines, lineNumbers) => {
       const fits = lines.map((line) => Buffer.byteLength(JSON.stringify(line)) <= maxBytes)

@@ -1,13 +1,13 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
-import { tryParse } from '#formats'
+import { tryParseJson } from '#formats'
 import type { ImportResult } from '#ledger'
-import { Refused } from '../run-command.js'
+import { UserError } from '../run-command.js'
 import type { Importer } from './importers.js'
 
-export type Tally = Readonly<Record<ImportResult['result'], number>>
+export type ImportCounts = Readonly<Record<ImportResult['result'], number>>
 
 /** How far an import is: everything up to here is on disk. */
-export interface Progress {
+export interface ImportProgress {
   readonly file: string
   readonly target: string
   readonly firstEvent?: string | undefined
@@ -15,16 +15,20 @@ export interface Progress {
   readonly bytes: number
   /** Size of the file with the rejected lines. Anything beyond it is written again. */
   readonly rejectedBytes: number
-  readonly tally: Tally
+  readonly tally: ImportCounts
 }
 
 /** The progress of an earlier run of the same import. @throws Refused when it was of another file or into another ledger */
-export const readProgress = async (file: string, identity: string, { target, firstEvent }: Importer): Promise<Progress | undefined> => {
+export const readImportProgress = async (
+  file: string,
+  identity: string,
+  { target, readFirstEventId: firstEvent }: Importer,
+): Promise<ImportProgress | undefined> => {
   const path = `${file}.progress`
   if (!existsSync(path)) return undefined
   const refused = (why: string) =>
-    new Refused(`${why}. Delete ${path} to begin at the first line: what is in the ledger already adds nothing.`)
-  const progress = tryParse(readFileSync(path, 'utf8')) as Progress | undefined
+    new UserError(`${why}. Delete ${path} to begin at the first line: what is in the ledger already adds nothing.`)
+  const progress = tryParseJson(readFileSync(path, 'utf8')) as ImportProgress | undefined
   if (!Number.isSafeInteger(progress?.bytes) || typeof progress?.tally !== 'object') throw refused(`${path} cannot be read`)
   if (progress.file !== identity) throw refused(`${file} has changed since its import was begun`)
   if (progress.target !== target) throw refused(`The import of ${file} was begun into ${progress.target}`)
@@ -34,20 +38,20 @@ export const readProgress = async (file: string, identity: string, { target, fir
 }
 
 /** Replaces what was there in one step. */
-export const writeProgress = (file: string, progress: Progress): void => {
+export const writeImportProgress = (file: string, progress: ImportProgress): void => {
   writeFileSync(`${file}.progress.new`, `${JSON.stringify(progress)}\n`, { mode: 0o600 })
   renameSync(`${file}.progress.new`, `${file}.progress`)
 }
 
-export const removeProgress = (file: string): void => rmSync(`${file}.progress`, { force: true })
+export const removeImportProgress = (file: string): void => rmSync(`${file}.progress`, { force: true })
 
-export type Rejected = Readonly<{ line: number; why: string; text: string }>
+export type RejectedLine = Readonly<{ line: number; why: string; text: string }>
 
 /**
  * The file with the rejected lines.
  * @param bytes that it holds of the lines that are done: the rest is of a run that was cut off, and comes again
  */
-export const openRejected = (file: string, bytes: number) => {
+export const openRejectedLinesFile = (file: string, bytes: number) => {
   const path = `${file}.rejected`
   /** 0 when the file was removed. */
   const size = (): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
@@ -56,7 +60,7 @@ export const openRejected = (file: string, bytes: number) => {
   return {
     path,
     bytes: size,
-    add: (rejected: readonly Rejected[]): void => {
+    add: (rejected: readonly RejectedLine[]): void => {
       if (rejected.length > 0) appendFileSync(path, rejected.map((one) => `${JSON.stringify(one)}\n`).join(''), { mode: 0o600 })
     },
   }

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer'
-import { tryParse } from '#formats'
-import { Refused } from '../run-command.js'
-import { readText } from './read-text.js'
+import { tryParseJson } from '#formats'
+import { UserError } from '../run-command.js'
+import { readTextChunks } from './read-text.js'
 
-export interface Line {
+export interface InputRecord {
   /** From 1; of a file that is not read by lines, that of the object. */
   readonly number: number
   readonly text: string
@@ -36,7 +36,7 @@ const createRecordBuffer = (noun: 'line' | 'object') => {
       length += piece.length
     },
     /** Returns the record, and begins the next one. */
-    take: (): Pick<Line, 'text' | 'why'> => {
+    take: (): Pick<InputRecord, 'text' | 'why'> => {
       const bytes = Buffer.concat(held)
       const isTooLong = length > maxLine
       const why = isTooLong ? `the ${noun} is longer than ${maxLine} bytes` : isUtf8(bytes) ? undefined : `the ${noun} is not valid UTF-8`
@@ -52,15 +52,15 @@ const feed = 0x0a
  * Reads a file line by line; memory holds one line at a time, and no more of it than a line may have.
  * @param from where to begin: bytes and lines that are done
  */
-export async function* readLines(file: string, from: { readonly bytes: number; readonly lines: number }): AsyncGenerator<Line> {
+export async function* readLines(file: string, from: { readonly bytes: number; readonly lines: number }): AsyncGenerator<InputRecord> {
   let { bytes: end, lines: number } = from
   const record = createRecordBuffer('line')
-  const take = (): Line => {
+  const take = (): InputRecord => {
     const { text, why } = record.take()
     number += 1
     return { number, text: text.replace(/^\uFEFF|[\r\u0085]+$/g, ''), end, why }
   }
-  for await (const chunk of readText(file, from.bytes)) {
+  for await (const chunk of readTextChunks(file, from.bytes)) {
     let start = 0
     for (let at; (at = chunk.indexOf(feed, start)) >= 0; start = at + 1) {
       record.add(chunk.subarray(start, at))
@@ -79,29 +79,32 @@ export async function* readLines(file: string, from: { readonly bytes: number; r
  * @param from where to begin: bytes and lines that are done
  * @throws Refused before anything is given, where objects cannot be told apart up to the end of the file
  */
-export const readRecords = async (file: string, from: { readonly bytes: number; readonly lines: number }): Promise<AsyncIterable<Line>> => {
+export const readRecords = async (
+  file: string,
+  from: { readonly bytes: number; readonly lines: number },
+): Promise<AsyncIterable<InputRecord>> => {
   if (await hasLines(file)) return readLines(file, from)
-  if (from.lines === 0) for await (const _ of readObjects(readText(file), file));
-  return behind(readObjects(readText(file), file), from.lines)
+  if (from.lines === 0) for await (const _ of readObjects(readTextChunks(file), file));
+  return behind(readObjects(readTextChunks(file), file), from.lines)
 }
 
-async function* behind(objects: AsyncIterable<Line>, last: number): AsyncGenerator<Line> {
+async function* behind(objects: AsyncIterable<InputRecord>, last: number): AsyncGenerator<InputRecord> {
   for await (const object of objects) if (object.number > last) yield object
 }
 
 const hasLines = async (file: string): Promise<boolean> => {
   for await (const { text, why } of readLines(file, { bytes: 0, lines: 0 })) {
     if (text.trim() === '') continue
-    const value = why === undefined ? tryParse(text) : undefined
+    const value = why === undefined ? tryParseJson(text) : undefined
     if (typeof value === 'object' && value !== null && !Array.isArray(value))
       return !lists.some((name) => Array.isArray((value as Readonly<Record<string, unknown>>)[name]))
     break
   }
   try {
     // If the first object is none, a line is broken, and the others may be good.
-    for await (const { text } of readObjects(beginningOf(readText(file)), file)) return tryParse(text) === undefined
+    for await (const { text } of readObjects(beginningOf(readTextChunks(file)), file)) return tryParseJson(text) === undefined
   } catch (error) {
-    if (!(error instanceof Refused)) throw error
+    if (!(error instanceof UserError)) throw error
   }
   return true
 }
@@ -127,9 +130,9 @@ const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket] = Buf
 const between = new Set(Buffer.from(' \t\r\n,\uFEFF\u0085\u2028\u2029'))
 
 /** Reads the outermost objects, whatever arrays they are in; memory holds one at a time. @param file its name, for messages @throws Refused */
-async function* readObjects(pieces: AsyncIterable<Buffer>, file: string): AsyncGenerator<Line> {
+async function* readObjects(pieces: AsyncIterable<Buffer>, file: string): AsyncGenerator<InputRecord> {
   const refuse = (why: string): never => {
-    throw new Refused(`${file} ${why}. Nothing of it is imported: repair it there, or write one JSON object a line.`)
+    throw new UserError(`${file} ${why}. Nothing of it is imported: repair it there, or write one JSON object a line.`)
   }
   let [end, number] = [0, 0]
   const record = createRecordBuffer('object')

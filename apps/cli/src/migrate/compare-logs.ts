@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto'
 import type { RecordedEvent } from '#store'
-import { canonicalJson } from '#audit'
-import type { Advance } from '../progress.js'
+import { toCanonicalJson } from '#audit'
+import type { AdvanceProgress } from '../progress.js'
 
 /** One event as it is hashed: all but its position, which each store counts in its own way. Two stores may write the same JSON differently. */
 const canonicalText = ({ stream, revision, id, type, data, metadata }: RecordedEvent): string =>
-  canonicalJson([stream, revision, id, type, data, metadata])
+  toCanonicalJson([stream, revision, id, type, data, metadata])
 
 /** How many events a log has, and the SHA-256 over all of them in order: the same in whatever store. */
-export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: Advance) => {
+export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: AdvanceProgress) => {
   const hash = createHash('sha256')
   let count = 0
   for await (const event of events) {
@@ -28,7 +28,7 @@ export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: A
 export const compareLogs = async (
   source: AsyncIterable<RecordedEvent>,
   target: AsyncIterable<RecordedEvent>,
-  advance: Advance = () => undefined,
+  advance: AdvanceProgress = () => undefined,
 ) => {
   const theirs = target[Symbol.asyncIterator]()
   let common = 0

@@ -1,8 +1,8 @@
 import { emittedPrefixes, evidenceStreams } from '#ledger'
 import type { EventStore, RecordedEvent } from '#store'
-import { inBatches } from '../in-batches.js'
-import type { Advance, InStep } from '../progress.js'
-import { Refused } from '../run-command.js'
+import { groupIntoBatches } from '../batches.js'
+import type { AdvanceProgress, RunWithProgress } from '../progress.js'
+import { UserError } from '../run-command.js'
 import { compareLogs, digestLog } from './compare-logs.js'
 
 /**
@@ -12,7 +12,7 @@ import { compareLogs, digestLog } from './compare-logs.js'
  * @throws Refused when the target holds anything in the ledger's streams that is not the beginning of the source
  * @throws StoreUnavailable a store cannot be reached any more; call it again
  */
-export const migrateLog = async (source: EventStore, target: EventStore, inStep: InStep) => {
+export const migrateLog = async (source: EventStore, target: EventStore, inStep: RunWithProgress) => {
   const sourceLog = (after = -1n) => only(source.readAll({ after }), (kind) => !derived.has(kind))
   const { count, kinds } = await inStep('Counting', undefined, (advance) => takeStock(sourceLog(), target.engine, advance))
   // A log without any stream of the ledger's is no ledger, and may come beside one.
@@ -25,7 +25,7 @@ export const migrateLog = async (source: EventStore, target: EventStore, inStep:
     compareLogs(sourceLog(), targetLog(), advance),
   )
   if (!isBeginning)
-    throw new Refused(`The target holds events of the ledger that are not the source's, and was left as it is. ${difference}`)
+    throw new UserError(`The target holds events of the ledger that are not the source's, and was left as it is. ${difference}`)
   if (difference) await inStep('Copying', count - common, (advance) => copyLog(sourceLog(position), target, advance))
 
   const [inSource, inTarget] = await inStep('Verifying', count * 2, (advance) =>
@@ -45,12 +45,12 @@ export const migrateLog = async (source: EventStore, target: EventStore, inStep:
 const secondLook = 'A second look found them the same: one was still being written to.'
 
 /** Counts the source, and checks that the target's engine can keep each event as it is, before anything is written. @throws Refused */
-const takeStock = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: Advance) => {
+const takeStock = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: AdvanceProgress) => {
   const kinds = new Set<string>()
   let count = 0
   for await (const event of source) {
     const obstacle = engine === 'eventstoredb' ? obstacleOnEventStoreDb(event) : undefined
-    if (obstacle) throw new Refused(`Nothing was written: ${obstacle}.`)
+    if (obstacle) throw new UserError(`Nothing was written: ${obstacle}.`)
     kinds.add(kindOf(event.stream))
     count += 1
     advance()
@@ -91,16 +91,16 @@ async function* only(events: AsyncIterable<RecordedEvent>, isWanted: (kind: stri
  * @throws Refused when another client writes to the target, or the target cannot take an event
  */
 export const copyLog = async (events: AsyncIterable<RecordedEvent>, target: EventStore, passed: (count: number) => void): Promise<void> => {
-  for await (const batch of batchesOf(events)) {
+  for await (const batch of batchByStream(events)) {
     const { stream, revision } = batch[0]!
     const toAppend = batch.map(({ id, type, data, metadata }) => ({ id, type, data, metadata }))
     const result = await target.append(stream, toAppend, revision === 0 ? 'noStream' : revision - 1).catch((error: unknown) => {
       if (!(error instanceof RangeError)) throw error
-      throw new Refused(`Stream ${stream}, from revision ${revision}: ${error.message}`, { cause: error })
+      throw new UserError(`Stream ${stream}, from revision ${revision}: ${error.message}`, { cause: error })
     })
-    if (!result.ok) throw new Refused(conflict(batch[0]!, result.actual))
+    if (!result.ok) throw new UserError(conflict(batch[0]!, result.actual))
     // EventStoreDB numbers a stream on that was deleted, though it takes it for none.
-    if (result.revision !== revision + batch.length - 1) throw new Refused(`Stream ${stream} was deleted at the target before.`)
+    if (result.revision !== revision + batch.length - 1) throw new UserError(`Stream ${stream} was deleted at the target before.`)
     passed(batch.length)
   }
 }
@@ -112,8 +112,8 @@ const conflict = ({ stream, revision }: RecordedEvent, actual: number): string =
     : `Stream ${stream}: the target has ${actual + 1} events, though only ${revision} were copied. Does a service write to it already? Stop it first.`
 
 /** Neighbours in the log that are neighbours in one stream. */
-export const batchesOf = (events: AsyncIterable<RecordedEvent>): AsyncIterable<readonly RecordedEvent[]> =>
-  inBatches(events, {
+export const batchByStream = (events: AsyncIterable<RecordedEvent>): AsyncIterable<readonly RecordedEvent[]> =>
+  groupIntoBatches(events, {
     // Well below what EventStoreDB takes in one append (1 MiB), also with what the wire adds.
     count: 500,
     size: 512 * 1024,

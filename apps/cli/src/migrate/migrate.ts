@@ -1,24 +1,24 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { EventStore } from '#store'
-import { nameOfStore, readEventStore, storeForms, type EventStoreSettings } from '#platform/settings'
+import { describeEventStore, parseEventStoreUrl, invalidEventStoreUrlMessage, type EventStoreSettings } from '#platform/settings'
 import { openStore } from '#ledger/open'
-import { createProgress } from '../progress.js'
+import { createProgressReporter } from '../progress.js'
 import { logger } from '../logger.js'
-import { print, Refused, resumable } from '../run-command.js'
-import { checkStoreSettings } from '../stores.js'
+import { print, UserError, withResumeHint } from '../run-command.js'
+import { checkStoreExists } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
 
 /** The command. Exit code 0 only when both logs were read again and found the same. */
-export const migrate = async (options: { readonly from: string; readonly to: string }): Promise<number> => {
-  const [from, to] = [storeIn('--from', options.from), storeIn('--to', options.to)]
+export const migrateStore = async (options: { readonly from: string; readonly to: string }): Promise<number> => {
+  const [from, to] = [parseStoreOption('--from', options.from), parseStoreOption('--to', options.to)]
   const { found, copied, source, target, difference } = await withStores(from, to, (source, target) =>
-    resumable(migrateLog(source, target, createProgress(process.stderr))),
+    withResumeHint(migrateLog(source, target, createProgressReporter(process.stderr))),
   )
-  const width = Math.max(nameOfStore(from).length, nameOfStore(to).length)
+  const width = Math.max(describeEventStore(from).length, describeEventStore(to).length)
   print(`${copied} events copied, ${found} were there before.\n`)
-  print(`from  ${nameOfStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)
-  print(`to    ${nameOfStore(to).padEnd(width)}  ${target.count} events  sha256 ${target.sha256}\n`)
+  print(`from  ${describeEventStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)
+  print(`to    ${describeEventStore(to).padEnd(width)}  ${target.count} events  sha256 ${target.sha256}\n`)
   if (difference === undefined) print('Verified: the same events in the same order.\n')
   else print(`NOT VERIFIED: the two logs differ. ${difference} Stop whatever writes to either of them, and run the same command again.\n`)
   return difference === undefined ? 0 : 1
@@ -27,9 +27,9 @@ export const migrate = async (options: { readonly from: string; readonly to: str
 type StoreOption = '--from' | '--to'
 
 /** The store that an option names. @throws Refused */
-export const storeIn = (option: StoreOption, address: string): EventStoreSettings => {
-  const store = readEventStore(address)
-  if (!store) throw new Refused(`${option} ${storeForms}`)
+export const parseStoreOption = (option: StoreOption, address: string): EventStoreSettings => {
+  const store = parseEventStoreUrl(address)
+  if (!store) throw new UserError(`${option} ${invalidEventStoreUrlMessage}`)
   return store
 }
 
@@ -44,9 +44,9 @@ export const withStores = async <Result>(
   to: EventStoreSettings,
   work: (source: EventStore, target: EventStore) => Promise<Result>,
 ): Promise<Result> => {
-  if (isSame(from, to)) throw new Refused(`--from and --to name the same store: ${nameOfStore(to)}`)
-  const flaw = checkStoreSettings(from)
-  if (flaw !== undefined) throw new Refused(`--from ${flaw}`)
+  if (isSame(from, to)) throw new UserError(`--from and --to name the same store: ${describeEventStore(to)}`)
+  const flaw = checkStoreExists(from)
+  if (flaw !== undefined) throw new UserError(`--from ${flaw}`)
   const source = await open('--from', from)
   try {
     const target = await open('--to', to)
@@ -64,7 +64,7 @@ const open = async (option: StoreOption, settings: EventStoreSettings): Promise<
     if (settings.kind === 'eventstoredb') await (await openStore(settings, { logger })).store.close()
     return (await openStore(settings, { logger, patience: patienceUnderWayMs })).store
   } catch (error) {
-    throw new Refused(`${option} ${nameOfStore(settings)}: ${(error as Error).message}`, { cause: error })
+    throw new UserError(`${option} ${describeEventStore(settings)}: ${(error as Error).message}`, { cause: error })
   }
 }
 

@@ -1,4 +1,4 @@
-import { send } from '../service.js'
+import { sendJsonRequest } from '../service-client.js'
 
 const showRoom = 'morning-show'
 const rooms = [
@@ -15,11 +15,11 @@ const rooms = [
  */
 export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined): Promise<string> => {
   if (apiKey === undefined) return showRoom
-  const found = (await (await send(`${serviceUrl}/v1/rooms?limit=1`, apiKey)).json()) as { items?: unknown[] }
+  const found = (await (await sendJsonRequest(`${serviceUrl}/v1/rooms?limit=1`, apiKey)).json()) as { items?: unknown[] }
   if (found.items?.length !== 0) return showRoom
 
   const post = async (url: string, secret: string | undefined, method: string, body: object): Promise<void> => {
-    await (await send(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=3' } })).text()
+    await (await sendJsonRequest(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=3' } })).text()
   }
   const command = (method: string, path: string, body: object) => post(`${serviceUrl}/v1/rooms${path}`, apiKey, method, body)
   const act = (action: object) => post(`${sandboxUrl}/_sandbox/act`, undefined, 'POST', action)
@@ -32,7 +32,7 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
   await act({ roomId: 'cooking-class', account: 'dora', action: 'enter' })
   await act({ roomId: 'book-club', account: 'anna', action: 'dissolve' })
   // As past callbacks come into any ledger: so none of them counts as late.
-  await post(`${serviceUrl}/v1/callbacks/import`, apiKey, 'POST', { lines: pastCallbacks(Date.now()) })
+  await post(`${serviceUrl}/v1/callbacks/import`, apiKey, 'POST', { lines: createDemoCallbacks(Date.now()) })
   return showRoom
 }
 
@@ -64,7 +64,7 @@ const dayMs = 24 * 60 * minuteMs
  * @param now Unix milliseconds
  * @returns lines for `POST /v1/callbacks/import`
  */
-export const pastCallbacks = (now: number): readonly string[] =>
+export const createDemoCallbacks = (now: number): readonly string[] =>
   broadcasts.flatMap(([roomId, daysAgo, begin, owners, [viewers, giftsSent, giftCoins, giftSenders, likes]]) => {
     const midnight = now - (now % dayMs) - daysAgo * dayMs
     let time = midnight + Date.parse(`1970-01-01T${begin}Z`)

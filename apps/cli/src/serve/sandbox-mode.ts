@@ -5,7 +5,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { join } from 'node:path'
-import { addressHere, assertFreePort, SettingsError, type Environment } from '#platform/settings'
+import { getLocalUrl, assertFreePort, SettingsError, type Environment } from '#platform/settings'
 import { withSandboxDefaults } from '../settings.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
@@ -28,7 +28,7 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
   if (!Number.isInteger(sandboxPort) || sandboxPort < 0 || sandboxPort > 65535)
     throw new SettingsError([{ variable: 'SANDBOX_PORT', message: 'must be a port, from 0 to 65535' }])
   await assertFreePort('SANDBOX_PORT', '127.0.0.1', sandboxPort)
-  const callbackUrlAt = (bound: number): string => `${addressHere(host, bound)}/callbacks/live`
+  const callbackUrlAt = (bound: number): string => `${getLocalUrl(host, bound)}/callbacks/live`
   const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
   const child = fork(sandboxEntry, {
     // The debugger's port belongs to the service.

@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises'
-import { makeOutputNonBlocking, namesVendor, SettingsError, type Environment } from '#platform/settings'
+import { makeOutputNonBlocking, isVendorConfigured, SettingsError, type Environment } from '#platform/settings'
 import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
-import { endWithNpm } from './end-with-npm.js'
+import { exitWhenNpmExits } from './exit-with-npm.js'
 import { enterSandboxMode, type CheckSettings } from './sandbox-mode.js'
-import { fail, print } from '../run-command.js'
+import { reportFailure, print } from '../run-command.js'
 
 /** The service's entry. It is another program: run in this process, so that signals and exit codes are its own, but never imported. */
 const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.url).href
@@ -39,7 +39,7 @@ export const serve = async (): Promise<void> => {
     if (isStopping) {
       return
     }
-    fail(error, error instanceof SettingsError ? badSettings : 1)
+    reportFailure(error, error instanceof SettingsError ? badSettings : 1)
     // Parts that have started already would keep the process alive.
     process.exit()
   }
@@ -50,12 +50,12 @@ export const serve = async (): Promise<void> => {
  * stand-in as the vendor: the service knows no difference.
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
-  endWithNpm()
+  exitWhenNpmExits()
   // Set by `bin/room-ledger.js` where it had to find another Node: it waits for this process, which ends with it.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()
   const { run, checkedSettings } = (await import(serviceEntry)) as ServiceProgram
-  const sandbox = namesVendor(env) ? undefined : await enterSandboxMode(env, checkedSettings)
+  const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, checkedSettings)
   onServiceStart()
   const [{ url }] = await Promise.all([run(sandbox?.env ?? env), sandbox?.ready])
   if (!sandbox) return

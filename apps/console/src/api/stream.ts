@@ -1,4 +1,4 @@
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import type { Schemas } from './client.js'
 
 type Event = Schemas['CloudEvent']
@@ -39,7 +39,7 @@ export const createStream = () => {
       const event = JSON.parse(data) as Event
       for (const { filter, onEvent } of listeners) if (passes(filter, event)) onEvent(event)
     }
-    for (const type of eventTypes) opened.addEventListener(`room-ledger.${type}`, tell)
+    for (const type of roomEventTypes) opened.addEventListener(`room-ledger.${type}`, tell)
   }
   /** @param address of the stream, to which a parameter can be added. @returns what ends the listening */
   return (address: string, listener: Listener): (() => void) => {

@@ -1,6 +1,13 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { fromBase64, isConsistent, keysFrom, openCheckpoint, readVerifier, type Checkpoint } from '#audit/verify'
+import {
+  decodeStrictBase64,
+  verifyConsistencyProof,
+  collectTrustedKeys,
+  verifyCheckpoint,
+  parseNoteVerifier,
+  type Checkpoint,
+} from '#audit/verify'
 import { addressOf, client, type Schemas } from '../api/client.js'
 import { download } from '../parts/download.js'
 import { Button, Loaded, Notice, Section } from '../parts/page.js'
@@ -92,12 +99,12 @@ const checkLog = async (): Promise<LogVerdict> => {
 
   const items = keys.data?.items ?? []
   const vkey = kept?.vkey ?? items.find(({ current }) => current)?.vkey ?? ''
-  const trusted = readVerifier(vkey)
+  const trusted = parseNoteVerifier(vkey)
   const statements = items.flatMap(({ statement }) => statement ?? [])
-  const verifiers = trusted.ok ? keysFrom(trusted.verifier, statements).map(({ verifier }) => verifier) : []
-  const opened = openCheckpoint(last.note, verifiers)
+  const verifiers = trusted.ok ? collectTrustedKeys(trusted.verifier, statements).map(({ verifier }) => verifier) : []
+  const opened = verifyCheckpoint(last.note, verifiers)
   if (!opened.ok) return { is: 'unsigned', last }
-  const older = kept && openCheckpoint(kept.note, verifiers)
+  const older = kept && verifyCheckpoint(kept.note, verifiers)
   if (older && !(older.ok && (await isContinued(older.checkpoint, opened.checkpoint)))) return { is: 'altered', last }
   localStorage.setItem(name, JSON.stringify({ vkey, note: last.note, createdAt: last.createdAt } satisfies Kept))
   return { is: kept ? 'consistent' : 'first', last }
@@ -107,6 +114,6 @@ const isContinued = async (from: Checkpoint, to: Checkpoint): Promise<boolean> =
   if (from.origin !== to.origin || from.size > to.size) return false
   const { data, error } = await client.GET('/v1/audit/proofs/consistency', { params: { query: { from: from.size, to: to.size } } })
   if (!data) throw error
-  const proof = data.proof.map((hash) => fromBase64(hash) ?? new Uint8Array())
-  return isConsistent({ from: from.size, to: to.size, fromRoot: from.root, toRoot: to.root, proof })
+  const proof = data.proof.map((hash) => decodeStrictBase64(hash) ?? new Uint8Array())
+  return verifyConsistencyProof({ from: from.size, to: to.size, fromRoot: from.root, toRoot: to.root, proof })
 }

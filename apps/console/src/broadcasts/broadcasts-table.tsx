@@ -1,5 +1,5 @@
 import { keepPreviousData } from '@tanstack/react-query'
-import { certainTimesOf, longestOwnerOf } from '#room'
+import { getKnownOwnerPeriods, findLongestOwner } from '#room'
 import { addressOf, api, type Schemas } from '../api/client.js'
 import { paged } from '../api/pages.js'
 import { useFilters } from '../parts/filters.js'
@@ -15,7 +15,7 @@ type Broadcast = Schemas['Broadcast']
 /** Seconds of a broadcast that the sums of a selection have: those within it, of the owner that is asked for. */
 const countedOf = (broadcast: Broadcast, { from, to, owner }: Selection): number => {
   const [begin, end] = [Date.parse(from), Date.parse(to)]
-  const times = certainTimesOf(broadcast).filter(({ account }) => owner === undefined || account === owner)
+  const times = getKnownOwnerPeriods(broadcast).filter(({ account }) => owner === undefined || account === owner)
   return times.reduce((sum, time) => sum + Math.max(0, Math.min(time.to ?? end, end) - Math.max(time.from, begin)), 0) / 1000
 }
 
@@ -36,7 +36,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     cell: (broadcast) => {
       if (broadcast.status === 'live') return <span className="quiet">–</span>
       const value = broadcast.statistics?.[name]
-      const leader = longestOwnerOf(certainTimesOf(broadcast))
+      const leader = findLongestOwner(getKnownOwnerPeriods(broadcast))
       const ended = broadcast.endedAt ?? broadcast.endedWithin?.by
       const elsewhere = owner !== undefined && leader !== owner ? texts.countsFor(leader) : ended && ended >= to && texts.countsLater
       if (!elsewhere || typeof value !== 'number') return <Figure value={value} />

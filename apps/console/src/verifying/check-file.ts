@@ -1,4 +1,12 @@
-import { linesOf, readTrust, reportOf, statementsIn, verifyExport, type Sentence, type Trust } from '#audit/export/verify'
+import {
+  readExportLines,
+  createTrustedKeyLookup,
+  describeVerdict,
+  parseRotationStatements,
+  verifyExport,
+  type VerifierMessage,
+  type TrustedKeyLookup,
+} from '#audit/export/verify'
 import type { FileVerdict, Task } from './file-verdict.js'
 
 /** Bytes that are in memory at a time. */
@@ -13,23 +21,23 @@ async function* piecesOf(file: File, onProgress: OnProgress): AsyncGenerator<Uin
   }
 }
 
-const refused = (is: Exclude<FileVerdict['is'], 'verified' | 'not-verified'>, sentence: Sentence): FileVerdict => ({
+const refused = (is: Exclude<FileVerdict['is'], 'verified' | 'not-verified'>, sentence: VerifierMessage): FileVerdict => ({
   is,
   sentences: [sentence],
 })
 
 const check = async ({ file, trusted }: Task, onProgress: OnProgress): Promise<FileVerdict> => {
   const { keys, checkpoint, rotations, allowUnsealed } = trusted
-  const statements = rotations === undefined ? [] : statementsIn(rotations)
+  const statements = rotations === undefined ? [] : parseRotationStatements(rotations)
   if (!statements) return refused('invalid-rotations', { code: 'invalid-rotations' })
-  const read = keys.map((key) => readTrust(key, statements))
+  const read = keys.map((key) => createTrustedKeyLookup(key, statements))
   const trusts = read.filter((key) => key.ok).map(({ trust }) => trust)
   const why = read.find((key) => !key.ok)?.why ?? ''
   if (trusts.length === 0) return refused('invalid-key', { code: 'invalid-key', values: { why } })
-  const trust: Trust = (origin) => trusts.flatMap((keysOf) => keysOf(origin))
-  const verdict = await verifyExport(linesOf(piecesOf(file, onProgress)), { trust, old: checkpoint, allowUnsealed })
+  const trust: TrustedKeyLookup = (origin) => trusts.flatMap((keysOf) => keysOf(origin))
+  const verdict = await verifyExport(readExportLines(piecesOf(file, onProgress)), { trust, old: checkpoint, allowUnsealed })
   if (!verdict.isExport) return refused('not-an-export', { code: 'not-an-export', values: { file: file.name } })
-  return { is: verdict.ok ? 'verified' : 'not-verified', verdict, sentences: reportOf(verdict) }
+  return { is: verdict.ok ? 'verified' : 'not-verified', verdict, sentences: describeVerdict(verdict) }
 }
 
 /** Verifies an export in the thread that calls it, by the code of `room-ledger verify`. The file is read piece by piece. */

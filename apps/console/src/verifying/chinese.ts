@@ -1,7 +1,7 @@
-import type { Words } from '#audit/export/verify'
+import type { VerifierMessageCatalog } from '#audit/export/verify'
 
 /** What the verifier says, in Chinese. Its English is in `libs/audit`. */
-export const chinese: Words = {
+export const chineseMessages: VerifierMessageCatalog = {
   line: '第 {line} 行',
   'line-of-event': '第 {line} 行（事件 {eventId}）',
   'checkpoint-in-line': '第 {line} 行的检查点',

@@ -1,4 +1,4 @@
-import type { Sentence, Verdict } from '#audit/export/verify'
+import type { VerifierMessage, ExportVerdict } from '#audit/export/verify'
 
 export interface Trusted {
   /** Public keys of the ledger, each as a verifier string or PEM. One that is valid is enough. */
@@ -13,8 +13,8 @@ export interface Trusted {
 
 /** `verified` and `not-verified` come with the verdict; with the others nothing was verified, and the only sentence says why. */
 export type FileVerdict =
-  | { readonly is: 'verified' | 'not-verified'; readonly verdict: Verdict; readonly sentences: readonly Sentence[] }
-  | { readonly is: 'not-an-export' | 'invalid-key' | 'invalid-rotations' | 'unreadable'; readonly sentences: readonly Sentence[] }
+  | { readonly is: 'verified' | 'not-verified'; readonly verdict: ExportVerdict; readonly sentences: readonly VerifierMessage[] }
+  | { readonly is: 'not-an-export' | 'invalid-key' | 'invalid-rotations' | 'unreadable'; readonly sentences: readonly VerifierMessage[] }
 
 /** What the verifying thread is started with. */
 export interface Task {

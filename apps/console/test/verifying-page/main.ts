@@ -1,5 +1,5 @@
-import { say } from '#audit/export/verify'
-import { chinese } from '../../src/verifying/chinese.js'
+import { formatVerifierMessage } from '#audit/export/verify'
+import { chineseMessages } from '../../src/verifying/chinese.js'
 import { verifyFile, type Trusted } from '../../src/verifying/verify-file.js'
 
 /** Verifies the file that was chosen, and says how long the page could not answer at the longest: ms, 0 for less than 50. */
@@ -17,8 +17,15 @@ const verifyChosen = async (trusted: Trusted, abortAt = Infinity) => {
   const startedAt = performance.now()
   const { is, sentences } = await verifyFile(file, trusted, tell, controller.signal)
   const took = performance.now() - startedAt
-  const english = sentences.map((sentence) => say(sentence))
-  return { is, english, chinese: sentences.map((sentence) => say(sentence, chinese)), progress, took, maxTask: Math.max(0, ...tasks) }
+  const english = sentences.map((sentence) => formatVerifierMessage(sentence))
+  return {
+    is,
+    english,
+    chinese: sentences.map((sentence) => formatVerifierMessage(sentence, chineseMessages)),
+    progress,
+    took,
+    maxTask: Math.max(0, ...tasks),
+  }
 }
 
 export type VerifyChosen = typeof verifyChosen

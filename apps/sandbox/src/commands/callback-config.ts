@@ -1,26 +1,26 @@
-import { fitsBytes, limits } from '#live-engine/wire'
+import { fitsByteLimit, vendorLimits } from '#live-engine/wire'
 import type { CallbackTarget } from '../callback-sender.js'
-import { illegal, Refusal } from '../refusal.js'
+import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import { isHttpUrl } from '../settings.js'
-import { isStrings } from '../read-json.js'
+import { isStringArray } from '../read-json.js'
 
 type Config = (target: CallbackTarget, body: Record<string, unknown>) => object | void
 
 const configure: Config = (target, { Url: url, CallbackCommandList: commands }) => {
-  if (typeof url !== 'string' || !isHttpUrl(url)) throw illegal('Url must begin with http:// or https://')
-  if (!isStrings(commands)) throw illegal('CallbackCommandList must be an array of strings')
+  if (typeof url !== 'string' || !isHttpUrl(url)) throw invalidParameterError('Url must begin with http:// or https://')
+  if (!isStringArray(commands)) throw invalidParameterError('CallbackCommandList must be an array of strings')
   Object.assign(target, { url, commands })
 }
 const assertConfigured = ({ url }: CallbackTarget): void => {
-  if (url === undefined) throw new Refusal(100301, 'callback configuration does not exist')
+  if (url === undefined) throw new VendorApiError(100301, 'callback configuration does not exist')
 }
 
 /** The commands of `v4/live_config/`, by the last part of their path. */
-export const configCommands: ReadonlyMap<string, Config> = new Map(
+export const configCommandHandlers: ReadonlyMap<string, Config> = new Map(
   Object.entries<Config>({
     // The first time only.
     set_callback: (target, body) => {
-      if (target.url !== undefined) throw new Refusal(100300, 'callback configuration already exists')
+      if (target.url !== undefined) throw new VendorApiError(100300, 'callback configuration already exists')
       configure(target, body)
     },
     update_callback: (target, body) => {
@@ -35,13 +35,13 @@ export const configCommands: ReadonlyMap<string, Config> = new Map(
     set_callback_token: (target, body) => {
       const kept = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
       const { Token: token, IsTokenEnable: tokenEnabled } = { ...kept, ...body }
-      if (typeof token !== 'string' || token === '' || !fitsBytes(token, limits.callbackTokenBytes))
-        throw illegal(`Token must be a string of 1 to ${limits.callbackTokenBytes} bytes`)
-      if (typeof tokenEnabled !== 'boolean') throw illegal('IsTokenEnable must be a boolean')
+      if (typeof token !== 'string' || token === '' || !fitsByteLimit(token, vendorLimits.callbackTokenBytes))
+        throw invalidParameterError(`Token must be a string of 1 to ${vendorLimits.callbackTokenBytes} bytes`)
+      if (typeof tokenEnabled !== 'boolean') throw invalidParameterError('IsTokenEnable must be a boolean')
       Object.assign(target, { token, tokenEnabled })
     },
     get_callback_token: ({ token, tokenEnabled }) => {
-      if (token === undefined) throw new Refusal(100302, 'token configuration does not exist')
+      if (token === undefined) throw new VendorApiError(100302, 'token configuration does not exist')
       return { Token: token, IsTokenEnable: tokenEnabled }
     },
   }),

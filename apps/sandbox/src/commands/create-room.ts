@@ -1,25 +1,25 @@
 import { callbackCommands } from '#live-engine/wire'
-import { illegal, Refusal } from '../refusal.js'
-import { createFields, readInfo, readRoomId } from '../rooms/info-rules.js'
-import { show, type Actor, type Room, type RoomInfo } from '../rooms/room.js'
-import { readAccount, sendCallback, type Action, type World } from '../rooms/world.js'
-import { isObject } from '../read-json.js'
+import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
+import { creatableFields, readRoomInfoFields, readRoomId } from '../rooms/info-rules.js'
+import { toVendorRoomInfo, type SandboxActor, type SandboxRoom, type SandboxRoomInfo } from '../rooms/room.js'
+import { readAccount, sendCallback, type CommandHandler, type SandboxContext } from '../rooms/context.js'
+import { isJsonObject } from '../read-json.js'
 
 const shownByCreate = `RoomId RoomName RoomType Owner_Account MaxMemberCount IsMessageDisabled CustomInfo IsSeatEnabled TakeSeatMode
   MaxSeatCount CreateTime IsPublicVisible CoverURL Category`
 
 /** `create_room` (tc 1071/76885). */
-export const createRoom: Action = (world, actor, { RoomInfo: given }) => {
-  if (!isObject(given)) throw illegal('RoomInfo is missing')
+export const createRoom: CommandHandler = (world, actor, { RoomInfo: given }) => {
+  if (!isJsonObject(given)) throw invalidParameterError('RoomInfo is missing')
   const roomId = readRoomId(given['RoomId'])
-  if (typeof given['RoomType'] !== 'string') throw illegal('RoomType is missing')
-  if (given['RoomType'] !== 'Live') throw new Refusal(100015, 'RoomType must be Live')
-  if (given['SeatTemplate'] === undefined || given['SeatTemplate'] === '') throw illegal('SeatTemplate is missing')
-  const info = readInfo(given, createFields)
+  if (typeof given['RoomType'] !== 'string') throw invalidParameterError('RoomType is missing')
+  if (given['RoomType'] !== 'Live') throw new VendorApiError(100015, 'RoomType must be Live')
+  if (given['SeatTemplate'] === undefined || given['SeatTemplate'] === '') throw invalidParameterError('SeatTemplate is missing')
+  const info = readRoomInfoFields(given, creatableFields)
   const owner = readAccount(world, given['Owner_Account'] === undefined ? actor.account : given['Owner_Account'], 'Owner_Account')
   assertIdFree(world, actor, roomId, owner)
-  const at = world.rooms.stamp(roomId)
-  const room: Room = {
+  const at = world.rooms.nextEventTime(roomId)
+  const room: SandboxRoom = {
     roomId,
     life: world.rooms.nextLife(roomId),
     createdAt: at,
@@ -38,25 +38,26 @@ export const createRoom: Action = (world, actor, { RoomInfo: given }) => {
   }
   world.rooms.add(room)
   // EventTime stands at top level, as the table has it; the vendor's samples also show it left out or inside RoomInfo.
-  sendCallback(world, actor, room, callbackCommands.created, { RoomInfo: show(room, shownByCreate) }, at)
+  sendCallback(world, actor, room, callbackCommands.created, { RoomInfo: toVendorRoomInfo(room, shownByCreate) }, at)
 }
 
 /**
  * The id's guard (100012) stands before all else: two creates within a second are too frequent whatever stands at the id.
  * The documents do not say if 100010 means the caller or the requested owner: either will do here.
  */
-function assertIdFree(world: World, actor: Actor, roomId: string, owner: string): void {
-  const last = world.rooms.lastCreated(roomId)
+function assertIdFree(world: SandboxContext, actor: SandboxActor, roomId: string, owner: string): void {
+  const last = world.rooms.lastCreatedAt(roomId)
   if (last !== undefined && world.now() - last < world.settings.createIntervalMs)
-    throw new Refusal(100012, 'room is created too frequently')
+    throw new VendorApiError(100012, 'room is created too frequently')
   const room = world.rooms.get(roomId)
   if (!room) return
-  if (room.owner === owner || room.owner === actor.account) throw new Refusal(100010, 'room id has been used and the operator is its owner')
-  throw new Refusal(100003, 'room id already exists')
+  if (room.owner === owner || room.owner === actor.account)
+    throw new VendorApiError(100010, 'room id has been used and the operator is its owner')
+  throw new VendorApiError(100003, 'room id already exists')
 }
 
 /** Defaults of the create page where it names one; 300 members is the figure of the vendor's sample. */
-const defaults = (roomId: string, seatTemplate: string): RoomInfo => ({
+const defaults = (roomId: string, seatTemplate: string): SandboxRoomInfo => ({
   RoomName: roomId,
   MaxMemberCount: 300,
   IsMessageDisabled: false,

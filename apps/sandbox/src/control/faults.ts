@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { isObject, isStrings } from '../read-json.js'
+import { isJsonObject, isStringArray } from '../read-json.js'
 
 /** Deliberate faults. Everything but `delayMs`, `retry` and the code is a probability from 0 to 1. */
 interface FaultSettings {
@@ -40,7 +40,7 @@ export const noFaults: FaultSettings = {
 
 type RestFault = { kind: 'none' | 'timeout' | 'acceptThenTimeout' | 'acceptWithoutEffect' | 'http502' } | { kind: 'failWith'; code: number }
 
-export function createFaults() {
+export function createFaultInjector() {
   let present = noFaults
   let roll = createDice(present.seed)
   return {
@@ -71,7 +71,7 @@ export function createFaults() {
       return { kind: 'none' }
     },
     /** A random order for what was held back; never the old one if there are two or more. */
-    mix<Item>(items: readonly Item[], roomId: string): Item[] {
+    shuffle<Item>(items: readonly Item[], roomId: string): Item[] {
       const mixed = items
         .map((item) => ({ item, order: roll(`mix:${roomId}`) }))
         .toSorted((a, b) => a.order - b.order)
@@ -81,7 +81,7 @@ export function createFaults() {
     },
   }
 }
-export type Faults = ReturnType<typeof createFaults>
+export type FaultInjector = ReturnType<typeof createFaultInjector>
 
 /**
  * Random numbers in [0, 1) that repeat for the same seed (mulberry32). Each named stream runs by itself: the faults of one room do not
@@ -112,7 +112,7 @@ const whole =
 const code = whole(Number.MAX_SAFE_INTEGER, 1)
 const refusal: Read = (value) => {
   if (value === null) return null
-  const { code: given, probability: share = 1, ...more } = isObject(value) ? value : { code: value }
+  const { code: given, probability: share = 1, ...more } = isJsonObject(value) ? value : { code: value }
   const read = { code: code(given), probability: probability(share) }
   return Object.keys(more).length > 0 || Object.values(read).includes(undefined) ? undefined : read
 }
@@ -125,7 +125,7 @@ const groups: Readonly<Record<'callbacks' | 'rest', Readonly<Record<string, Read
     acceptWithoutEffect: probability,
     http502: probability,
     failWith: refusal,
-    commands: (value) => (value === null || isStrings(value) ? value : undefined),
+    commands: (value) => (value === null || isStringArray(value) ? value : undefined),
   },
 }
 const topLevel = { seed: whole(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER), ...groups.callbacks, ...groups.rest }
@@ -135,11 +135,11 @@ const topLevel = { seed: whole(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER)
  * top; other faults are off.
  * @returns the settings, or what is wrong, by name
  */
-export function readFaults(body: Record<string, unknown>): { settings: FaultSettings } | { errors: Record<string, string> } {
+export function parseFaultSettings(body: Record<string, unknown>): { settings: FaultSettings } | { errors: Record<string, string> } {
   const errors: Record<string, string> = {}
   const values = new Map<string, unknown>()
   const take = (from: unknown, readers: Readonly<Record<string, Read>>, group = '') => {
-    if (!isObject(from)) return void (errors[group] = 'must be an object')
+    if (!isJsonObject(from)) return void (errors[group] = 'must be an object')
     for (const [name, value] of Object.entries(from)) {
       const path = group === '' ? name : `${group}.${name}`
       const read = Object.hasOwn(readers, name) ? readers[name]!(value) : undefined

@@ -1,10 +1,10 @@
 import { systemOperator } from '#live-engine/wire'
 import { endRoom } from '../commands/change-room.js'
-import type { Actor, Room } from './room.js'
-import type { World } from './world.js'
+import type { SandboxActor, SandboxRoom } from './room.js'
+import type { SandboxContext } from './context.js'
 
 /** The three waits of live-engine §6 in ms; null = that rule is off. The vendor's own ranges are not enforced, so that a test need not wait. */
-export interface Timers {
+export interface AutoDestroyTimers {
   /** Rule 1: somebody had entered, then the room is empty for so long. Vendor: on, 30 minutes. */
   readonly afterNoUsersMs: number | null
   /** Rule 2: the owner left and did not come back. Vendor: off. */
@@ -13,10 +13,10 @@ export interface Timers {
   readonly afterOwnerOfflineMs: number | null
 }
 
-export const defaultTimers: Timers = { afterNoUsersMs: 30 * 60_000, afterOwnerLeaveMs: null, afterOwnerOfflineMs: null }
+export const defaultTimers: AutoDestroyTimers = { afterNoUsersMs: 30 * 60_000, afterOwnerLeaveMs: null, afterOwnerOfflineMs: null }
 
 /** Reads the body of `PUT /_sandbox/timers`; other timers get their default. */
-export function readTimers(body: Record<string, unknown>): { timers: Timers } | { errors: Record<string, string> } {
+export function parseTimers(body: Record<string, unknown>): { timers: AutoDestroyTimers } | { errors: Record<string, string> } {
   const errors: Record<string, string> = {}
   for (const [name, value] of Object.entries(body)) {
     if (!Object.hasOwn(defaultTimers, name)) errors[name] = 'is not a known timer'
@@ -32,7 +32,7 @@ const MAX_TIMER_MS = 2 ** 31 - 1
  * When the platform ends a room by itself (live-engine §6), in Unix ms; Infinity = not foreseen. A room that nobody ever
  * entered stays. Bots in a room exempt it from rule 1, an owner who is a bot from rules 2 and 3.
  */
-function dueAt(room: Room, timers: Timers): number {
+function dueAt(room: SandboxRoom, timers: AutoDestroyTimers): number {
   const ownerIsBot = room.bots.includes(room.owner)
   const waits: (readonly [since: number | null, wait: number | null, exempt: boolean])[] = [
     [room.emptySince, timers.afterNoUsersMs, room.bots.length > 0],
@@ -43,7 +43,7 @@ function dueAt(room: Room, timers: Timers): number {
 }
 
 /** Ends rooms as they fall due. All three causes look alike from outside: DestroyBySystem by @TIM#SYSTEM. */
-export function createAutoDestroy(world: World, timers: Timers, ended: () => void) {
+export function createAutoDestroy(world: SandboxContext, timers: AutoDestroyTimers, ended: () => void) {
   let alarm: NodeJS.Timeout | undefined
   let alarmAt = Infinity
 
@@ -56,7 +56,7 @@ export function createAutoDestroy(world: World, timers: Timers, ended: () => voi
 
   const sweep = () => {
     alarmAt = Infinity
-    for (const room of world.rooms.living()) {
+    for (const room of world.rooms.active()) {
       const due = dueAt(room, timers)
       if (due > world.now()) set(due)
       else {
@@ -68,10 +68,10 @@ export function createAutoDestroy(world: World, timers: Timers, ended: () => voi
 
   return {
     /** Something changed (a room or the timers): looks again soon when the next room falls due. Thousands of changes are one sweep. */
-    look: () => set(world.now() + 5),
+    scheduleSweep: () => set(world.now() + 5),
     stop: () => clearTimeout(alarm),
   }
 }
 
 /** ClientIP and OptPlatform of a system destroy are not documented; the list of platforms has `Unknown` for such cases. */
-const platform: Actor = { account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', answered: Promise.resolve() }
+const platform: SandboxActor = { account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', responseSent: Promise.resolve() }

@@ -1,15 +1,15 @@
-import { memberStateChanged } from '#live-engine/wire'
-import { Refusal } from '../refusal.js'
-import type { Actor, Room } from './room.js'
-import { inRoom, readAccount, sendCallback, type World } from './world.js'
+import { memberStateChangedCommand } from '#live-engine/wire'
+import { VendorApiError } from '../vendor-api-error.js'
+import type { SandboxActor, SandboxRoom } from './room.js'
+import { withRoom, readAccount, sendCallback, type SandboxContext } from './context.js'
 
-const member = (room: Room, account: string) => room.members.find((one) => one.account === account)
-const notMember = () => new Refusal(100005, 'not a member of the room')
+const member = (room: SandboxRoom, account: string) => room.members.find((one) => one.account === account)
+const notMember = () => new VendorApiError(100005, 'not a member of the room')
 
 /** Every entry counts as a view, repeated ones too. Entering once more while inside is a second entry (another device). */
-export const enter = inRoom((world, actor, room) => {
+export const enterRoom = withRoom((world, actor, room) => {
   const known = member(room, actor.account)
-  if (!known && room.members.length >= room.info.MaxMemberCount) throw new Refusal(100008, 'room is full')
+  if (!known && room.members.length >= room.info.MaxMemberCount) throw new VendorApiError(100008, 'room is full')
   if (known) known.online = true
   else room.members.push({ account: actor.account, online: true })
   room.entries += 1
@@ -17,7 +17,7 @@ export const enter = inRoom((world, actor, room) => {
   announce(world, actor, room, 'Enter')
 })
 
-export const leave = inRoom((world, actor, room) => {
+export const leaveRoom = withRoom((world, actor, room) => {
   if (!member(room, actor.account)) throw notMember()
   room.members = room.members.filter((one) => one.account !== actor.account)
   if (actor.account === room.owner) {
@@ -28,7 +28,7 @@ export const leave = inRoom((world, actor, room) => {
 })
 
 const heartbeat = (isHeard: boolean) =>
-  inRoom((world, actor, room) => {
+  withRoom((world, actor, room) => {
     const known = member(room, actor.account)
     if (!known) throw notMember()
     if (known.online === isHeard) return
@@ -41,12 +41,17 @@ const heartbeat = (isHeard: boolean) =>
 export const loseHeartbeat = heartbeat(false)
 export const resumeHeartbeat = heartbeat(true)
 
-const announce = (world: World, actor: Actor, room: Room, cause: 'Enter' | 'Leave' | 'HeartbeatInterrupt' | 'HeartbeatRecover') => {
+const announce = (
+  world: SandboxContext,
+  actor: SandboxActor,
+  room: SandboxRoom,
+  cause: 'Enter' | 'Leave' | 'HeartbeatInterrupt' | 'HeartbeatRecover',
+) => {
   // A room in which only lost members are left counts as empty.
   const someone = room.members.some((one) => one.online)
   room.emptySince = someone ? null : (room.emptySince ?? world.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
-  sendCallback(world, actor, room, memberStateChanged, {
+  sendCallback(world, actor, room, memberStateChangedCommand, {
     // The one callback without an operator.
     Operator_Account: undefined,
     RoomId: room.roomId,
@@ -58,7 +63,7 @@ const announce = (world: World, actor: Actor, room: Room, cause: 'Enter' | 'Leav
 
 /** Bots come and go without a callback (trtc 69079 names none). */
 const bot = (change: (bots: string[], account: string) => string[]) =>
-  inRoom((world, _actor, room, body) => {
+  withRoom((world, _actor, room, body) => {
     const account = readAccount(world, body['Robot_Account'], 'Robot_Account')
     const exempt = room.bots.length > 0
     room.bots = change(room.bots, account)

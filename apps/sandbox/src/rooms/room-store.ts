@@ -1,13 +1,13 @@
-import type { Room } from './room.js'
+import type { SandboxRoom } from './room.js'
 
 /** Destroyed rooms that stay readable for the control plane; older ones are forgotten. */
 const DESTROYED_KEPT = 10_000
 
 /** The vendor-side truth: the living rooms by id, and those that were destroyed. */
-export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
-  const rooms = new Map<string, Room>()
-  let destroyed: Room[] = []
-  const newest = new Map<string, Room>()
+export function createRoomStore(now: () => number, kept: readonly SandboxRoom[] = []) {
+  const rooms = new Map<string, SandboxRoom>()
+  let destroyed: SandboxRoom[] = []
+  const newest = new Map<string, SandboxRoom>()
 
   for (const room of kept) {
     if ((newest.get(room.roomId)?.life ?? 0) <= room.life) newest.set(room.roomId, room)
@@ -16,14 +16,14 @@ export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
   }
 
   return {
-    get: (roomId: string): Room | undefined => rooms.get(roomId),
-    living: (): Room[] => [...rooms.values()],
-    destroyed: (): readonly Room[] => destroyed,
-    add(room: Room): void {
+    get: (roomId: string): SandboxRoom | undefined => rooms.get(roomId),
+    active: (): SandboxRoom[] => [...rooms.values()],
+    destroyed: (): readonly SandboxRoom[] => destroyed,
+    add(room: SandboxRoom): void {
       rooms.set(room.roomId, room)
       newest.set(room.roomId, room)
     },
-    markDestroyed(room: Room): void {
+    markDestroyed(room: SandboxRoom): void {
       rooms.delete(room.roomId)
       destroyed.push(room)
       if (destroyed.length <= DESTROYED_KEPT * 1.1) return
@@ -33,24 +33,24 @@ export function createRoomStore(now: () => number, kept: readonly Room[] = []) {
     /** Life number that a new room of this id would have: 1, 2, … */
     nextLife: (roomId: string): number => (newest.get(roomId)?.life ?? 0) + 1,
     /** When the id was last created, in Unix ms. */
-    lastCreated: (roomId: string): number | undefined => newest.get(roomId)?.createdAt,
+    lastCreatedAt: (roomId: string): number | undefined => newest.get(roomId)?.createdAt,
     /**
      * The EventTime for something that happens to this room id now. Never the same twice for one id, so that the order of
      * events can always be read from their times, also when two fall into one millisecond.
      */
-    stamp(roomId: string): number {
+    nextEventTime(roomId: string): number {
       const at = Math.max(now(), (newest.get(roomId)?.lastEventAt ?? 0) + 1)
       const room = rooms.get(roomId)
       if (room) room.lastEventAt = at
       return at
     },
     /** Forgets an account as the vendor does with one that is deleted: it leaves the rooms there are, and those that it was in are gone. */
-    forget(account: string): void {
+    deleteAccount(account: string): void {
       for (const room of rooms.values()) {
         room.admins = room.admins.filter((admin) => admin !== account)
         room.members = room.members.filter((member) => member.account !== account)
       }
-      const isGone = (room: Room): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
+      const isGone = (room: SandboxRoom): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
       for (const { roomId } of destroyed.filter(isGone)) if (!rooms.has(roomId)) newest.delete(roomId)
       destroyed = destroyed.filter((room) => !isGone(room))
     },

@@ -1,25 +1,34 @@
 import type { VendorRoomInfo } from '#live-engine/wire'
 
 type NotSettable = 'RoomId' | 'RoomType' | 'Owner_Account' | 'CreateTime' | 'ViewCount'
-/** The attributes of a room, in the wire's own names and units. */
-export type RoomInfo = Required<Omit<VendorRoomInfo, NotSettable>> & { readonly IsCloudRecordEnabled?: boolean }
+/**
+ * The attributes of a room, in the wire's own names and units.
+ * @schemaName RoomInfo
+ */
+export type SandboxRoomInfo = Required<Omit<VendorRoomInfo, NotSettable>> & { readonly IsCloudRecordEnabled?: boolean }
 
-/** The account that does something, and its client. `platform` is the callback's OptPlatform. */
-export interface Actor {
+/**
+ * The account that does something, and its client. `platform` is the callback's OptPlatform.
+ * @schemaName Actor
+ */
+export interface SandboxActor {
   readonly account: string
   readonly platform: string
   readonly clientIp: string
   /** Settles when the caller has its answer: no callback leaves before it. */
-  readonly answered: Promise<void>
+  readonly responseSent: Promise<void>
 }
 
-/** One life of a room id. Moments are Unix milliseconds. Plain JSON, so that it can be kept in a file. */
-export interface Room {
+/**
+ * One life of a room id. Moments are Unix milliseconds. Plain JSON, so that it can be kept in a file.
+ * @schemaName Room
+ */
+export interface SandboxRoom {
   readonly roomId: string
   readonly life: number
   readonly createdAt: number
   owner: string
-  info: RoomInfo
+  info: SandboxRoomInfo
   admins: string[]
   metadata: { Key: string; Value: string }[]
   /** `online` is false from the moment the vendor notices a lost heartbeat until it is back. */
@@ -37,12 +46,12 @@ export interface Room {
 }
 
 /** A room's totals, as `destroy_room` and its callback report them. The sandbox has neither gifts nor likes. */
-export function statistic(room: Room) {
+export function getRoomStatistics(room: SandboxRoom) {
   return { TotalViewers: room.entries, TotalGiftsSent: 0, TotalGiftCoins: 0, TotalUniqueGiftSenders: 0, TotalLikesReceived: 0 }
 }
 
 /** The part of a room that an answer or a callback shows. @param fields their names on the wire, in the order of the vendor's page */
-export function show(room: Room, fields: string): VendorRoomInfo {
+export function toVendorRoomInfo(room: SandboxRoom, fields: string): VendorRoomInfo {
   const { roomId, info, owner, createdAt, entries } = room
   const all = {
     ...info,
@@ -58,10 +67,10 @@ export function show(room: Room, fields: string): VendorRoomInfo {
 const time = (at: number) => new Date(at).toISOString()
 
 /** Our spelling of an attribute's name on the wire. */
-export const ourName = (name: string): string => name[0]!.toLowerCase() + name.slice(1).replace('URL', 'Url')
+export const toLedgerFieldName = (name: string): string => name[0]!.toLowerCase() + name.slice(1).replace('URL', 'Url')
 
 /** Everything the sandbox knows of a room, in the spelling of our own API, so that it can be laid beside the ledger's answer. */
-export function describe(room: Room) {
+export function describeSandboxRoom(room: SandboxRoom) {
   const { roomId, life, owner, admins, info, metadata, members, bots, entries, destroyed } = room
   return {
     roomId,
@@ -69,12 +78,12 @@ export function describe(room: Room) {
     status: destroyed ? 'destroyed' : 'active',
     owner,
     admins,
-    info: Object.fromEntries(Object.entries(info).map(([name, value]) => [ourName(name), value])),
+    info: Object.fromEntries(Object.entries(info).map(([name, value]) => [toLedgerFieldName(name), value])),
     metadata: Object.fromEntries(metadata.map(({ Key, Value }) => [Key, Value])),
     members,
     bots,
     viewCount: entries,
-    statistics: statistic(room),
+    statistics: getRoomStatistics(room),
     createdAt: time(room.createdAt),
     updatedAt: time(room.lastEventAt),
     destroyedAt: destroyed && time(destroyed.at),

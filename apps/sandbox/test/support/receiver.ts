@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-export interface Received {
+export interface ReceivedRequest {
   path: string
   query: Record<string, string>
   headers: IncomingMessage['headers']
@@ -13,8 +13,8 @@ export interface Received {
 }
 
 /** A server that takes callbacks, as the service would. */
-export async function startReceiver(answer: (received: Received) => number | Promise<number> = () => 200) {
-  const received: Received[] = []
+export async function startReceiver(answer: (received: ReceivedRequest) => number | Promise<number> = () => 200) {
+  const received: ReceivedRequest[] = []
   const connections = new Map<unknown, number>()
   const server = createServer((request, response) => {
     const chunks: Buffer[] = []
@@ -22,7 +22,7 @@ export async function startReceiver(answer: (received: Received) => number | Pro
     request.on('end', async () => {
       const url = new URL(request.url ?? '', 'http://receiver')
       if (!connections.has(request.socket)) connections.set(request.socket, connections.size + 1)
-      const one: Received = {
+      const one: ReceivedRequest = {
         path: url.pathname,
         query: Object.fromEntries(url.searchParams),
         headers: request.headers,
@@ -48,7 +48,7 @@ export async function startReceiver(answer: (received: Received) => number | Pro
   }
 }
 
-export type Receiver = Awaited<ReturnType<typeof startReceiver>>
+export type TestReceiver = Awaited<ReturnType<typeof startReceiver>>
 
 /** Asks again and again until the answer is there. */
 export async function eventually<T>(ask: () => T | undefined | false | Promise<T | undefined | false>, deadlineMs = 60_000): Promise<T> {

@@ -1,7 +1,7 @@
 import { signUserSig } from '#live-engine/wire'
 import { createSandbox, SANDBOX_SECRET_KEY, type Sandbox, type SandboxOptions } from '../../src/index.js'
 
-export interface Answer {
+export interface VendorEnvelope {
   ActionStatus: string
   ErrorCode: number
   ErrorInfo: string
@@ -19,7 +19,7 @@ export interface CallOptions {
   signal?: AbortSignal
 }
 
-export function userSig(
+export function createUserSig(
   parts: { sdkAppId?: number; identifier?: string; key?: string; issuedAt?: number; lifetime?: number } = {},
 ): string {
   return signUserSig({
@@ -32,8 +32,8 @@ export function userSig(
 }
 
 /** A client of the vendor's wire, with a signature of its own. */
-export function vendorAt(url: string) {
-  const usersig = userSig()
+export function createVendorClient(url: string) {
+  const usersig = createUserSig()
   const raw = (command: string, body: unknown, options: CallOptions = {}): Promise<Response> => {
     const query = new URLSearchParams()
     const parameters = { sdkappid: '1400000000', identifier: 'administrator', usersig, random: '42', contenttype: 'json', ...options.query }
@@ -46,10 +46,10 @@ export function vendorAt(url: string) {
       signal: options.signal,
     })
   }
-  const call = async (command: string, body: unknown = {}, options: CallOptions = {}): Promise<Answer> => {
+  const call = async (command: string, body: unknown = {}, options: CallOptions = {}): Promise<VendorEnvelope> => {
     const response = await raw(command, body, options)
     if (response.status !== 200) throw new Error(`HTTP ${response.status} for ${command}`)
-    return (await response.json()) as Answer
+    return (await response.json()) as VendorEnvelope
   }
   const control = async (method: string, path: string, body?: unknown) => {
     const response = await fetch(`${url}/_sandbox/${path}`, { method, body: body === undefined ? undefined : JSON.stringify(body) })
@@ -71,11 +71,11 @@ export function vendorAt(url: string) {
   }
 }
 
-export type Vendor = ReturnType<typeof vendorAt>
+export type VendorClient = ReturnType<typeof createVendorClient>
 
 /** A sandbox on a free port, and its client. */
-export async function startSandbox(options: SandboxOptions = {}): Promise<{ sandbox: Sandbox; vendor: Vendor }> {
+export async function startSandbox(options: SandboxOptions = {}): Promise<{ sandbox: Sandbox; vendor: VendorClient }> {
   const sandbox = createSandbox({ createIntervalMs: 0, ...options })
   const url = await sandbox.listen(0)
-  return { sandbox, vendor: vendorAt(url) }
+  return { sandbox, vendor: createVendorClient(url) }
 }

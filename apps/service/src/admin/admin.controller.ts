@@ -4,7 +4,7 @@ import { RequireScopes, type ApiKeys } from '#platform'
 import type { Projections } from '#store/projections'
 import { paginate, ShortListDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
-import { lagOf } from '../common/lag.js'
+import { calculateLag } from '../common/lag.js'
 import { API_KEYS, PROJECTIONS } from '../infrastructure/tokens.js'
 import { StatusService, type ServiceStatus } from './status.service.js'
 
@@ -45,7 +45,7 @@ export class AdminController {
       ...projection,
       position: String(projection.position),
       head: String(projection.head),
-      lag: lagOf(projection),
+      lag: calculateLag(projection),
     }))
     return unwrapOrThrow(paginate(items, options))
   }

@@ -1,16 +1,16 @@
 import { statSync } from 'node:fs'
 import { Inject, Injectable } from '@nestjs/common'
-import type { AuditLog, Auditor } from '#audit'
-import type { Directory } from '#index'
-import type { Retention, Settlement } from '#ledger'
+import type { AuditLog, CheckpointSigner } from '#audit'
+import type { RoomIndex } from '#index'
+import type { Retention, Reconciler } from '#ledger'
 import type { LiveEngine } from '#live-engine'
-import { inTime, productionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
+import { withTimeout, buildProductionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import type { Projections } from '#store/projections'
 import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
 import { CallbackMonitor } from '../callbacks/callback-monitor.js'
 import { MissingCallbacksService } from '../callbacks/missing-callbacks.service.js'
-import { lagBehindLog, lagOf } from '../common/lag.js'
+import { lagBehindLog, calculateLag } from '../common/lag.js'
 import { version } from '../common/package-files.js'
 import { singleFlight } from '../common/single-flight.js'
 import { DeliveryStatusService } from '../deliveries/delivery-status.service.js'
@@ -38,11 +38,11 @@ export class StatusService {
     @Inject(SETTINGS) private readonly settings: Settings,
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(PROJECTIONS) private readonly projections: Projections,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
-    @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: Auditor,
-    @Inject(RECONCILER) private readonly reconciler: Settlement,
+    @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: CheckpointSigner,
+    @Inject(RECONCILER) private readonly reconciler: Reconciler,
     @Inject(RETENTION) private readonly retention: Retention,
     private readonly storeHealth: StoreHealthCheck,
     private readonly vendorHealth: VendorHealthCheck,
@@ -51,7 +51,7 @@ export class StatusService {
     private readonly callbackMonitor: CallbackMonitor,
     private readonly missingCallbacks: MissingCallbacksService,
   ) {
-    this.checklist = productionChecklist(settings)
+    this.checklist = buildProductionChecklist(settings)
   }
 
   async load() {
@@ -115,7 +115,7 @@ export class StatusService {
       name: projection.name,
       status: projection.status,
       stateReason: projection.stateReason,
-      lag: lagOf(projection),
+      lag: calculateLag(projection),
       rebuilding: !projection.caughtUp,
     }))
   }
@@ -156,11 +156,11 @@ export class StatusService {
 }
 
 const isHealthy = async (healthCheck: HealthCheck): Promise<boolean> => {
-  const result = await inTime(healthCheckTimeoutMs, () => healthCheck.check()).catch(() => undefined)
+  const result = await withTimeout(healthCheckTimeoutMs, () => healthCheck.check()).catch(() => undefined)
   return result?.ok === true
 }
 
-const describeProgress = ({ position, caughtUp }: ReturnType<Directory['status']>, head: bigint) => ({
+const describeProgress = ({ position, caughtUp }: ReturnType<RoomIndex['status']>, head: bigint) => ({
   lag: lagBehindLog(position, head),
   rebuilding: !caughtUp,
 })

@@ -2,7 +2,7 @@ import { Controller, Get, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { type Authenticated, RequireScopes } from '#platform'
+import { type AuthenticatedRequest, RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
 import { ListAccessesDto } from './dto/list-accesses.dto.js'
@@ -24,7 +24,7 @@ export class AccessLogController {
     description:
       'Each request was recorded before its response was sent, or before it changed anything. One page scans at most 20,000 entries, so it may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.',
   })
-  async listAccesses(@Query() query: ListAccessesDto, @Req() request: Authenticated, @Res() reply: FastifyReply): Promise<void> {
+  async listAccesses(@Query() query: ListAccessesDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { format, limit, cursor, ...filter } = query
     if (format === 'csv') {
       const lines = unwrapOrThrow(await this.queryBus.execute(new ExportAccessesQuery(filter, limit, cursor)))

@@ -1,13 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { AccessLog } from '#ledger'
 import {
-  type Authenticated,
-  createFailedAttempts,
-  type FailedAttempts,
+  type AuthenticatedRequest,
+  createFailedAuthLimiter,
+  type FailedAuthLimiter,
   LOGGER,
   type Logger,
   type Problem,
-  type RouteRules,
+  type GuardRoutesOptions,
   type Scope,
 } from '#platform'
 import { ErasedNamesService } from '../erasure/erased-names.service.js'
@@ -32,9 +32,9 @@ const consolePageRoutes = [
 
 /** Writes every request that needs `audit:read` or `admin` to the access log. The route guard calls it. */
 @Injectable()
-export class AccessRecorder implements NonNullable<RouteRules['accessLog']> {
+export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
   readonly scopes: readonly Scope[] = ['audit:read', 'admin']
-  private readonly rejectedAttempts: FailedAttempts
+  private readonly rejectedAttempts: FailedAuthLimiter
 
   constructor(
     @Inject(ACCESS_LOG) private readonly accessLog: AccessLog,
@@ -42,7 +42,7 @@ export class AccessRecorder implements NonNullable<RouteRules['accessLog']> {
     @Inject(LOGGER) rootLogger: Logger,
   ) {
     const logger = rootLogger.child({ context: 'audit' })
-    this.rejectedAttempts = createFailedAttempts({
+    this.rejectedAttempts = createFailedAuthLimiter({
       onTooMany: (credential) =>
         logger.warn(
           { credential },
@@ -57,13 +57,13 @@ export class AccessRecorder implements NonNullable<RouteRules['accessLog']> {
    * @param rejection Set if the credential is valid but lacks the scope. Because entries are permanent, at most 100 rejections are recorded
    * per credential per minute.
    */
-  async record(request: Authenticated, rejection?: Problem): Promise<void> {
+  async record(request: AuthenticatedRequest, rejection?: Problem): Promise<void> {
     if (!rejection && unrecordedRoutes.includes(request.routeOptions.url!)) {
       return
     }
     const requester = request.requester ?? request.identified!
     // Once the limit is reached, `count` returns a different problem.
-    if (rejection && this.rejectedAttempts.count(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
+    if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
       return
     }
     const access = {
@@ -75,18 +75,18 @@ export class AccessRecorder implements NonNullable<RouteRules['accessLog']> {
     if (rejection || !isRead(request)) {
       return this.accessLog.record(access, rejection?.status)
     }
-    request.recordAnswer = (status) => {
+    request.recordResponse = (status) => {
       // If recording fails, the resulting error response must not try to record the access again.
-      delete request.recordAnswer
+      delete request.recordResponse
       return this.accessLog.record(access, status)
     }
   }
 }
 
-const isRead = ({ method }: Authenticated): boolean => method === 'GET' || method === 'HEAD'
+const isRead = ({ method }: AuthenticatedRequest): boolean => method === 'GET' || method === 'HEAD'
 
 /** Returns true if a console page made the request on its own. A filter by room or account means that a person asked for it. */
-const isAutomaticRead = (request: Authenticated): boolean => {
+const isAutomaticRead = (request: AuthenticatedRequest): boolean => {
   // Only a browser that is signed in to the console gets here without an Authorization header.
   const isFromConsole = request.headers.authorization === undefined
   const isFiltered = nameParameters.some((name) => name in (request.query as object))

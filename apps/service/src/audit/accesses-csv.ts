@@ -1,7 +1,7 @@
-import { csvRow } from '#formats'
-import type { PresentedAccess } from '#ledger'
+import { formatCsvRow } from '#formats'
+import type { AccessLogEntry } from '#ledger'
 
-const columns: Readonly<Record<string, (access: PresentedAccess) => unknown>> = {
+const columns: Readonly<Record<string, (access: AccessLogEntry) => unknown>> = {
   at: ({ at }) => at,
   by: ({ by }) => by.id,
   byKind: ({ by }) => by.kind,
@@ -16,11 +16,11 @@ const columns: Readonly<Record<string, (access: PresentedAccess) => unknown>> = 
 }
 
 /** Yields a header and then one RFC 4180 row per access, up to `limit` accesses. */
-export async function* writeAccessesCsv(accesses: AsyncIterable<PresentedAccess>, limit = Infinity): AsyncGenerator<string> {
-  yield csvRow(Object.keys(columns))
+export async function* writeAccessesCsv(accesses: AsyncIterable<AccessLogEntry>, limit = Infinity): AsyncGenerator<string> {
+  yield formatCsvRow(Object.keys(columns))
   let rowCount = 0
   for await (const access of accesses) {
-    yield csvRow(Object.values(columns).map((readValue) => readValue(access)))
+    yield formatCsvRow(Object.values(columns).map((readValue) => readValue(access)))
     rowCount += 1
     if (rowCount === limit) {
       return

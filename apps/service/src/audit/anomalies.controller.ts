@@ -1,7 +1,7 @@
 import { Body, Controller, Get, Param, Post, Query } from '@nestjs/common'
 import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import type { AnomaliesFound } from '#ledger'
+import type { AnomalyListPage } from '#ledger'
 import { CurrentRequester, type Requester, RequireScopes } from '#platform'
 import type { Review } from '#room'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
@@ -28,7 +28,7 @@ export class AnomaliesController {
     description:
       'An anomaly is something in the record that needs an explanation. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If `lateMs` is not 60000 and there is no `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.',
   })
-  async listAnomalies(@Query() query: ListAnomaliesDto): Promise<AnomaliesFound & IndexLag> {
+  async listAnomalies(@Query() query: ListAnomaliesDto): Promise<AnomalyListPage & IndexLag> {
     return unwrapOrThrow(await this.queryBus.execute(new ListAnomaliesQuery(query)))
   }
 

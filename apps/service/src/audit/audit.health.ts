@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { AuditLog, Auditor } from '#audit'
+import type { AuditLog, CheckpointSigner } from '#audit'
 import type { HealthCheck } from '#platform'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
@@ -13,7 +13,7 @@ export class AuditHealthCheck implements HealthCheck {
 
   constructor(
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
-    @Inject(CHECKPOINT_SIGNER) private readonly signer: Auditor,
+    @Inject(CHECKPOINT_SIGNER) private readonly signer: CheckpointSigner,
   ) {}
 
   async check(): ReturnType<HealthCheck['check']> {

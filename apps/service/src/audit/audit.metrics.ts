@@ -1,6 +1,6 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
-import type { AuditLog, Auditor } from '#audit'
-import { gauge } from '#platform'
+import type { AuditLog, CheckpointSigner } from '#audit'
+import { registerGauge } from '#platform'
 import type { EventStore } from '#store'
 import { lagBehindLog } from '../common/lag.js'
 import { Clock } from '../infrastructure/clock.js'
@@ -13,29 +13,33 @@ export class AuditMetrics implements OnModuleInit {
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
-    @Inject(CHECKPOINT_SIGNER) private readonly signer: Auditor,
+    @Inject(CHECKPOINT_SIGNER) private readonly signer: CheckpointSigner,
     private readonly clock: Clock,
   ) {}
 
   onModuleInit(): void {
     const lagUnit = this.store.engine === 'eventstoredb' ? 'bytes of the log' : 'events'
 
-    gauge('room_ledger_audit_size', 'Number of events in the Merkle tree', () => this.auditLog.status().size)
-    gauge(
+    registerGauge('room_ledger_audit_size', 'Number of events in the Merkle tree', () => this.auditLog.status().size)
+    registerGauge(
       'room_ledger_audit_lag',
       `How far the Merkle tree is behind the head of the log, in ${lagUnit}; 0 if it has caught up. Absent while the store is unavailable`,
       async () => lagBehindLog(this.auditLog.status().position, await this.store.head()),
     )
-    gauge(
+    registerGauge(
       'room_ledger_audit_checkpoint_age_seconds',
       'Age of the latest checkpoint that this instance knows of, whichever instance signed it. Absent before the first checkpoint',
       () => this.checkpointAgeSeconds(),
     )
-    gauge('room_ledger_audit_refused', '1 if this instance refuses to sign checkpoints (/health/ready gives the reason), otherwise 0', () =>
-      this.signer.status().refused ? 1 : 0,
+    registerGauge(
+      'room_ledger_audit_refused',
+      '1 if this instance refuses to sign checkpoints (/health/ready gives the reason), otherwise 0',
+      () => (this.signer.status().refused ? 1 : 0),
     )
-    gauge('room_ledger_audit_sink_failing', '1 if checkpoints are not reaching the sink; 0 if they are, or if no sink is configured', () =>
-      this.signer.status().sinkFailure === undefined ? 0 : 1,
+    registerGauge(
+      'room_ledger_audit_sink_failing',
+      '1 if checkpoints are not reaching the sink; 0 if they are, or if no sink is configured',
+      () => (this.signer.status().sinkFailure === undefined ? 0 : 1),
     )
   }
 

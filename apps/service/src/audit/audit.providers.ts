@@ -1,7 +1,14 @@
 import type { Provider } from '@nestjs/common'
-import { type AuditLog, type Auditor, createAuditor, openCheckpointStream, openSink } from '#audit'
-import type { Directory } from '#index'
-import { type AccessLog, type Anomalies, createAccessLog, createAnomalies, createReviews, type Reviews } from '#ledger'
+import { type AuditLog, type CheckpointSigner, createCheckpointSigner, openCheckpointStream, openCheckpointSink } from '#audit'
+import type { RoomIndex } from '#index'
+import {
+  type AccessLog,
+  type AnomalyLister,
+  createAccessLog,
+  createAnomalyLister,
+  createReviewRecorder,
+  type ReviewRecorder,
+} from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
@@ -21,15 +28,15 @@ export const auditProviders: readonly Provider[] = [
       signingKey: SigningKey,
       clock: Clock,
       rootLogger: Logger,
-    ): Auditor => {
+    ): CheckpointSigner => {
       const logger = rootLogger.child({ context: 'audit' })
       const { checkpointSink, checkpointIntervalMs } = settings.audit
-      return createAuditor({
+      return createCheckpointSigner({
         auditLog,
         store,
         privateKey: signingKey.privateKey,
         verifier: signingKey.verifier,
-        sink: checkpointSink === undefined ? undefined : openSink(checkpointSink),
+        sink: checkpointSink === undefined ? undefined : openCheckpointSink(checkpointSink),
         intervalMs: checkpointIntervalMs,
         now: clock.now,
         logger,
@@ -50,12 +57,12 @@ export const auditProviders: readonly Provider[] = [
   {
     provide: ANOMALY_FINDER,
     inject: [EVENT_STORE, ROOM_INDEX],
-    useFactory: (store: EventStore, roomIndex: Directory): Anomalies => createAnomalies(store, roomIndex),
+    useFactory: (store: EventStore, roomIndex: RoomIndex): AnomalyLister => createAnomalyLister(store, roomIndex),
   },
   {
     provide: REVIEW_RECORDER,
     inject: [SETTINGS, EVENT_STORE, Clock],
-    useFactory: (settings: Settings, store: EventStore, clock: Clock): Reviews =>
-      createReviews(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }),
+    useFactory: (settings: Settings, store: EventStore, clock: Clock): ReviewRecorder =>
+      createReviewRecorder(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }),
   },
 ]

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { type AuditLog, type Auditor, CheckpointRefused, type CheckpointStream, type SignedCheckpoint } from '#audit'
+import { type AuditLog, type CheckpointSigner, CheckpointRefused, type CheckpointStream, type SignedCheckpoint } from '#audit'
 import { isRefusal } from '#ledger'
 import type { ApiRefusal } from '../common/errors/refusals.js'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
@@ -12,7 +12,7 @@ const catchUpTimeoutMs = 10_000
 @Injectable()
 export class CheckpointsService {
   constructor(
-    @Inject(CHECKPOINT_SIGNER) private readonly signer: Auditor,
+    @Inject(CHECKPOINT_SIGNER) private readonly signer: CheckpointSigner,
     @Inject(CHECKPOINT_STREAM) private readonly checkpointStream: CheckpointStream,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
   ) {}

@@ -1,4 +1,4 @@
-import type { Authenticated } from '#platform'
+import type { AuthenticatedRequest } from '#platform'
 
 /** A request as the access log stores it. */
 export interface AccessDescription {
@@ -26,7 +26,7 @@ const erasedPlaceholder = '[unknown]'
 const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
 
 /** Describes a request for the access log, with a bounded size and without secrets. */
-export const describeAccess = ({ method, url, routeOptions, query, headers }: Authenticated): AccessDescription => {
+export const describeAccess = ({ method, url, routeOptions, query, headers }: AuthenticatedRequest): AccessDescription => {
   const bearerToken = /^Bearer +(\S+)/i.exec(headers.authorization ?? '')?.[1]
   const isSecret = (name: string, value: string): boolean =>
     secretParameterPattern.test(name) || (bearerToken !== undefined && value.includes(bearerToken))

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { type AuditLog, type CheckpointStream, findEvent } from '#audit'
+import { type AuditLog, type CheckpointStream, findEventById } from '#audit'
 import { isRefusal } from '#ledger'
 import type { EventStore, RecordedEvent } from '#store'
 import type { ApiRefusal } from '../common/errors/refusals.js'
@@ -32,7 +32,7 @@ export class EventLookupService {
     if (isRefusal(index)) {
       return index
     }
-    const event = await findEvent({ store: this.store, log: this.auditLog, checkpoints: this.checkpointStream }, eventId)
+    const event = await findEventById({ store: this.store, log: this.auditLog, checkpoints: this.checkpointStream }, eventId)
     return event ?? { refused: 'not-under-tree', eventId }
   }
 }

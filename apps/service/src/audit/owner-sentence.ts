@@ -1,4 +1,4 @@
-import type { Interval, OwnerAnswer, Within } from '#room'
+import type { TimeInterval, OwnerLookupResult, TimeBounds } from '#room'
 import type { TimeFormatter } from './time-formatter.js'
 
 export type Language = 'en' | 'zh'
@@ -11,11 +11,11 @@ interface OwnerLookup {
   readonly knownAt?: string | undefined
 }
 
-type IntervalEnd = Pick<Interval, 'until' | 'untilWithin'>
+type IntervalEnd = Pick<TimeInterval, 'until' | 'untilWithin'>
 
 /** States who owned a room, in one or two sentences. They claim only what is known, because any number of changes may be unreported. */
 export const describeOwner = (
-  ownership: OwnerAnswer,
+  ownership: OwnerLookupResult,
   lookup: OwnerLookup,
   formatTime: TimeFormatter,
   language: Language = 'en',
@@ -29,10 +29,10 @@ export const describeOwner = (
   return knownAt === undefined ? sentence.charAt(0).toUpperCase() + sentence.slice(1) : `As known at ${formatTime(knownAt)}: ${sentence}`
 }
 
-const describeInEnglish = (ownership: OwnerAnswer, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
-  const formatBounds = ({ after, by }: Within): string =>
+const describeInEnglish = (ownership: OwnerLookupResult, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
+  const formatBounds = ({ after, by }: TimeBounds): string =>
     after === null ? `by ${formatTime(by)}` : `between ${formatTime(after)} and ${formatTime(by)}`
-  const formatStart = ({ since, sinceWithin }: Interval): string => {
+  const formatStart = ({ since, sinceWithin }: TimeInterval): string => {
     if (since !== null) {
       return formatTime(since)
     }
@@ -82,10 +82,10 @@ const describeInEnglish = (ownership: OwnerAnswer, { roomId, at, knownAt }: Owne
   }
 }
 
-const describeInChinese = (ownership: OwnerAnswer, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
-  const formatBounds = ({ after, by }: Within): string =>
+const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }: OwnerLookup, formatTime: TimeFormatter): string => {
+  const formatBounds = ({ after, by }: TimeBounds): string =>
     after === null ? `${formatTime(by)} 之前` : `${formatTime(after)} 与 ${formatTime(by)} 之间`
-  const formatStart = ({ since, sinceWithin }: Interval): string => {
+  const formatStart = ({ since, sinceWithin }: TimeInterval): string => {
     if (since !== null) {
       return formatTime(since)
     }

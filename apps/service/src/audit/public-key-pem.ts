@@ -1,3 +1,3 @@
-import type { Verifier } from '#audit'
+import type { NoteVerifier } from '#audit'
 
-export const toPem = ({ publicKey }: Verifier): string => publicKey.export({ type: 'spki', format: 'pem' }).toString()
+export const toPem = ({ publicKey }: NoteVerifier): string => publicKey.export({ type: 'spki', format: 'pem' }).toString()

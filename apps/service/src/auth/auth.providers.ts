@@ -1,30 +1,30 @@
 import type { Provider } from '@nestjs/common'
 import {
-  createFailedAttempts,
-  createIdentify,
+  createFailedAuthLimiter,
+  createCredentialResolver,
   createSealedCookie,
-  createSessions,
+  createSessionManager,
   loadCodeFlow,
   loadOidc,
   LOGGER,
-  onceAMinute,
+  createThrottledReporter,
   type ApiKeys,
   type CodeFlow,
-  type FlowSecrets,
-  type Identify,
+  type CodeFlowSecrets,
+  type CredentialResolver,
   type Logger,
   type SealedCookie,
-  type Sessions,
+  type SessionManager,
   type Settings,
 } from '#platform'
 import type { SigningKey } from '../infrastructure/signing-key.js'
 import { API_KEYS, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
-import { IDENTIFY, OIDC_SIGN_IN, SESSIONS } from './tokens.js'
+import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 export interface OidcSignIn {
   readonly flow: CodeFlow
   /** Holds the state of a sign-in while the browser is at the issuer. `to` is the path to open afterward. */
-  readonly pendingCookie: SealedCookie<FlowSecrets & { readonly to: string }>
+  readonly pendingCookie: SealedCookie<CodeFlowSecrets & { readonly to: string }>
 }
 
 /** Cookies are encrypted with a key derived from the signing key, which all instances share and nobody else has. */
@@ -32,23 +32,25 @@ const cookieSecret = ({ privateKey }: SigningKey): Buffer => privateKey.export({
 
 export const authProviders: Provider[] = [
   {
-    provide: IDENTIFY,
+    provide: CREDENTIAL_RESOLVER,
     inject: [SETTINGS, API_KEYS, LOGGER],
-    useFactory: async ({ oidc, keysInQuery }: Settings, apiKeys: ApiKeys | undefined, rootLogger: Logger): Promise<Identify> => {
+    useFactory: async ({ oidc, keysInQuery }: Settings, apiKeys: ApiKeys | undefined, rootLogger: Logger): Promise<CredentialResolver> => {
       const logger = rootLogger.child({ context: 'auth' })
-      const issuer = oidc && (await loadOidc()).createOidc(oidc.issuer, oidc.audience)
-      const failedAttempts = createFailedAttempts({
+      const issuer = oidc && (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience)
+      const failedAttempts = createFailedAuthLimiter({
         onTooMany: (client) => logger.warn({ client }, 'Too many invalid credentials from one client'),
       })
-      const onRefused = onceAMinute((reason, client, count) => logger.warn({ reason, client, count }, `Credential rejected: ${reason}`))
-      return createIdentify(apiKeys, issuer, failedAttempts, { keysInQuery, onRefused })
+      const onRefused = createThrottledReporter((reason, client, count) =>
+        logger.warn({ reason, client, count }, `Credential rejected: ${reason}`),
+      )
+      return createCredentialResolver(apiKeys, issuer, failedAttempts, { keysInQuery, onRejected: onRefused })
     },
   },
   {
-    provide: SESSIONS,
+    provide: SESSION_MANAGER,
     inject: [SETTINGS, API_KEYS, SIGNING_KEY],
-    useFactory: ({ oidc, publicUrl }: Settings, apiKeys: ApiKeys | undefined, signingKey: SigningKey): Sessions =>
-      createSessions({ secret: cookieSecret(signingKey), apiKeys, oidc, publicUrl }),
+    useFactory: ({ oidc, publicUrl }: Settings, apiKeys: ApiKeys | undefined, signingKey: SigningKey): SessionManager =>
+      createSessionManager({ secret: cookieSecret(signingKey), apiKeys, oidc, publicUrl }),
   },
   {
     provide: OIDC_SIGN_IN,

@@ -1,12 +1,21 @@
 import { Controller, Get, Inject, Query, Req, Res } from '@nestjs/common'
 import { ApiExcludeController } from '@nestjs/swagger'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { LOGGER, onceAMinute, Problem, Public, type FlowSecrets, type Identify, type Logger, type Sessions } from '#platform'
+import {
+  LOGGER,
+  createThrottledReporter,
+  Problem,
+  Public,
+  type CodeFlowSecrets,
+  type CredentialResolver,
+  type Logger,
+  type SessionManager,
+} from '#platform'
 import { html } from '../common/html.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
 import type { OidcSignIn } from './auth.providers.js'
 import { BeginOidcDto } from './dto/begin-oidc.dto.js'
-import { IDENTIFY, OIDC_SIGN_IN, SESSIONS } from './tokens.js'
+import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 /** How long a user may spend at the issuer. */
 const signInTimeoutMs = 10 * 60_000
@@ -16,14 +25,14 @@ const signInTimeoutMs = 10 * 60_000
 @Public()
 @Controller('session/oidc')
 export class OidcController {
-  private readonly logFailure = onceAMinute((reason, client, count) =>
+  private readonly logFailure = createThrottledReporter((reason, client, count) =>
     this.logger.warn({ context: 'oidc', reason, client, count }, `Sign-in failed: ${reason}`),
   )
 
   constructor(
     @Inject(OIDC_SIGN_IN) private readonly oidcSignIn: OidcSignIn | undefined,
-    @Inject(IDENTIFY) private readonly identify: Identify,
-    @Inject(SESSIONS) private readonly sessions: Sessions,
+    @Inject(CREDENTIAL_RESOLVER) private readonly identify: CredentialResolver,
+    @Inject(SESSION_MANAGER) private readonly sessions: SessionManager,
     @Inject(LOGGER) private readonly logger: Logger,
     private readonly publicUrl: PublicUrl,
   ) {}
@@ -64,7 +73,7 @@ export class OidcController {
     }
   }
 
-  private async exchangeCodeForToken(query: Readonly<Record<string, string>>, secrets: FlowSecrets, clientIp: string): Promise<string> {
+  private async exchangeCodeForToken(query: Readonly<Record<string, string>>, secrets: CodeFlowSecrets, clientIp: string): Promise<string> {
     const callbackUrl = new URL(`${this.redirectUri}?${new URLSearchParams(query)}`)
     const { flow } = this.requireOidc()
     const token = await flow.finish(callbackUrl, secrets).catch((error: Error & { error?: string }) => {

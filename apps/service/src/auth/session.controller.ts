@@ -1,13 +1,13 @@
 import { Body, Controller, Delete, Get, HttpCode, Inject, Post, Req, Res } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { invalid, Public, type Identify, type Session, type Sessions, type Settings } from '#platform'
+import { invalidFieldProblem, Public, type CredentialResolver, type Session, type SessionManager, type Settings } from '#platform'
 import { version } from '../common/package-files.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
 import type { OidcSignIn } from './auth.providers.js'
 import { SignInDto } from './dto/sign-in.dto.js'
-import { IDENTIFY, OIDC_SIGN_IN, SESSIONS } from './tokens.js'
+import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 /** Who is signed in to the console. */
 interface SessionState {
@@ -33,8 +33,8 @@ const presentUser = ({ kind, id, scopes, mayActFor, expiresAt }: Session) => ({
 export class SessionController {
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
-    @Inject(IDENTIFY) private readonly identify: Identify,
-    @Inject(SESSIONS) private readonly sessions: Sessions,
+    @Inject(CREDENTIAL_RESOLVER) private readonly identify: CredentialResolver,
+    @Inject(SESSION_MANAGER) private readonly sessions: SessionManager,
     @Inject(OIDC_SIGN_IN) private readonly oidcSignIn: OidcSignIn | undefined,
     private readonly publicUrl: PublicUrl,
   ) {}
@@ -57,9 +57,9 @@ export class SessionController {
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SessionState> {
-    this.sessions.refuseForeign(request)
+    this.sessions.rejectCrossSite(request)
     if ((apiKey === undefined) === (token === undefined)) {
-      throw invalid('apiKey', 'or token must be there, and not both')
+      throw invalidFieldProblem('apiKey', 'or token must be there, and not both')
     }
     const credential = await this.identify({ client: request.ip, authorization: `Bearer ${apiKey ?? token}` })
     return this.presentSession(this.sessions.begin(request, reply, credential))
@@ -69,7 +69,7 @@ export class SessionController {
   @HttpCode(204)
   @ApiOperation({ summary: 'Sign out' })
   signOut(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): void {
-    this.sessions.refuseForeign(request)
+    this.sessions.rejectCrossSite(request)
     this.sessions.end(request, reply)
   }
 

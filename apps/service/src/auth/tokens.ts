@@ -1,8 +1,8 @@
 /** `Identify`: resolves an API key, access token, or session to its credential. */
-export const IDENTIFY = Symbol('IDENTIFY')
+export const CREDENTIAL_RESOLVER = Symbol('IDENTIFY')
 
 /** `Sessions`: the console's session cookies. */
-export const SESSIONS = Symbol('SESSIONS')
+export const SESSION_MANAGER = Symbol('SESSIONS')
 
 /** `OidcSignIn`, or undefined if `OIDC_CLIENT_ID` is not set. */
 export const OIDC_SIGN_IN = Symbol('OIDC_SIGN_IN')

@@ -1,4 +1,4 @@
-import { csvRow } from '#formats'
+import { formatCsvRow } from '#formats'
 import type { Broadcast } from '#room'
 
 const columns: { readonly [name: string]: (broadcast: Broadcast) => unknown } = {
@@ -28,10 +28,10 @@ const columns: { readonly [name: string]: (broadcast: Broadcast) => unknown } = 
 
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */
 export async function* broadcastsToCsv(pages: Iterable<readonly Broadcast[]>, withByteOrderMark = false): AsyncGenerator<string> {
-  yield `${withByteOrderMark ? '\uFEFF' : ''}${csvRow(Object.keys(columns))}`
+  yield `${withByteOrderMark ? '\uFEFF' : ''}${formatCsvRow(Object.keys(columns))}`
   for (const page of pages) {
     for (const broadcast of page) {
-      yield csvRow(Object.values(columns).map((readCell) => readCell(broadcast)))
+      yield formatCsvRow(Object.values(columns).map((readCell) => readCell(broadcast)))
     }
   }
 }

@@ -2,7 +2,7 @@ import { Controller, Get, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { invalid, RequireScopes, type Authenticated } from '#platform'
+import { invalidFieldProblem, RequireScopes, type AuthenticatedRequest } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
 import { ListBroadcastsDto } from './dto/list-broadcasts.dto.js'
@@ -27,7 +27,7 @@ export class BroadcastsController {
   })
   async listBroadcasts(
     @Query() { format, bom, ...options }: ListBroadcastsDto,
-    @Req() request: Authenticated,
+    @Req() request: AuthenticatedRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
     if (format === 'csv') {
@@ -35,7 +35,7 @@ export class BroadcastsController {
       return this.downloads.send(request, reply, lines, attachmentHeaders('broadcasts.csv'))
     }
     if (bom !== undefined) {
-      throw invalid('bom', 'goes with format=csv alone', 'bom goes with format=csv alone.')
+      throw invalidFieldProblem('bom', 'goes with format=csv alone', 'bom goes with format=csv alone.')
     }
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new ListBroadcastsQuery(options))))
   }

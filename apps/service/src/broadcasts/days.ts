@@ -1,4 +1,4 @@
-import type { Stretch } from '#index'
+import type { TimeBucket } from '#index'
 
 const dayMs = 24 * 3_600_000
 /** An upper bound on how much a clock change can lengthen a day. */
@@ -9,10 +9,10 @@ const maxClockChangeMs = 4 * 3_600_000
  * @param zone An IANA name, or an offset such as `+08:00`.
  * @returns One period per day, with a date such as `2026-03-29` as its key, or undefined if there are more than `maxDays`.
  */
-export const splitIntoDays = (from: number, to: number, zone: string, maxDays: number): readonly Stretch[] | undefined => {
+export const splitIntoDays = (from: number, to: number, zone: string, maxDays: number): readonly TimeBucket[] | undefined => {
   // The Swedish locale formats dates as ISO 8601 does.
   const dateFormat = new Intl.DateTimeFormat('sv', { year: 'numeric', month: '2-digit', day: '2-digit', timeZone: zone })
-  const days: Stretch[] = []
+  const days: TimeBucket[] = []
   let start = from
   while (start < to) {
     if (days.length === maxDays) {

@@ -1,7 +1,7 @@
-import type { BeforeHookRelay, HookResponse, SentOn } from '#feed/deliveries'
+import type { BeforeHookRelay, HookResponse, ForwardedCallback } from '#feed/deliveries'
 import type { BeforeHookRecorder } from '#ledger'
-import { callbackAcknowledgement, callbackPath, type CallbackReader, type ReadCallback, type SentCallback } from '#live-engine'
-import { Problem, type ProblemParts } from '#platform'
+import { callbackAcknowledgement, callbackPath, type CallbackReader, type ParsedCallback, type RawCallback } from '#live-engine'
+import { Problem, type ProblemOptions } from '#platform'
 import { decompressBody } from './decompress-body.js'
 
 /** Shutdown must end within 10 s, and requests in flight may already have used 7 s. */
@@ -13,7 +13,7 @@ const approval: HookResponse = {
   body: Buffer.from(JSON.stringify(callbackAcknowledgement)),
 }
 
-const relayProblems: Readonly<Record<'unreachable' | 'timeout', ProblemParts>> = {
+const relayProblems: Readonly<Record<'unreachable' | 'timeout', ProblemOptions>> = {
   unreachable: {
     type: 'forward-target-unreachable',
     detail: 'The first target in LIVE_CALLBACK_FORWARD_URL is unreachable or sent an invalid response. The hook is not retried.',
@@ -26,9 +26,9 @@ const relayProblems: Readonly<Record<'unreachable' | 'timeout', ProblemParts>> =
 
 export interface BeforeHookRequest {
   /** The verified sender and the decompressed body. */
-  readonly callback: SentCallback
+  readonly callback: RawCallback
   /** The query, headers, and body exactly as the vendor sent them. */
-  readonly original: SentOn
+  readonly original: ForwardedCallback
   readonly requestId: string
 }
 
@@ -64,7 +64,7 @@ export class BeforeHookService {
 
   private async relayAndRecord({ callback, original, requestId }: BeforeHookRequest): Promise<BeforeHookOutcome> {
     const receivedAt = this.now()
-    const hook: ReadCallback = this.read({ ...callback, receivedAt }, receivedAt)
+    const hook: ParsedCallback = this.read({ ...callback, receivedAt }, receivedAt)
     if (hook.kind === 'refused') {
       throw new Problem({ type: 'invalid-request', detail: `The body cannot be used: ${hook.why}.` })
     }

@@ -3,15 +3,15 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, onErrorHookHandler,
 import { ConcurrencyLimiter, type Slot } from '#async'
 import { callbackPath, type VerifiedSender } from '#live-engine'
 import {
-  bodyLimit,
-  createFailedAttempts,
+  maxBodyBytes,
+  createFailedAuthLimiter,
   LOGGER,
-  logQuietly,
-  markRoutes,
+  logAtDebugLevel,
+  RouteFlags,
   Problem,
   sendProblem,
   toProblem,
-  type FailedAttempts,
+  type FailedAuthLimiter,
   type Logger,
   type Settings,
 } from '#platform'
@@ -42,7 +42,7 @@ export interface IncomingCallback {
 }
 
 /** Marks a route as the vendor's webhook. It needs no API key, gets its body as bytes, and has its own in-flight limit. */
-export const CallbackRoute = (): ClassDecorator => markRoutes({ access: 'public', rawBody: true, unbounded: true })
+export const CallbackRoute = (): ClassDecorator => RouteFlags({ access: 'public', rawBody: true, unbounded: true })
 
 /** Injects the `IncomingCallback`. */
 export const VerifiedCallback = createParamDecorator((_: unknown, context: ExecutionContext): IncomingCallback => {
@@ -78,7 +78,7 @@ export class CallbackAuth {
   /** Before-hooks wait for a forward target instead of the store. Their separate limit keeps a slow store from blocking gifts. */
   private readonly beforeHookLimiter = new ConcurrencyLimiter({ maxTotal: 2_000, maxWeight: 64 * mebibyte })
   /** Rate-limits clients that keep sending a wrong `Sign` or path secret. */
-  private readonly failedAttempts: FailedAttempts
+  private readonly failedAttempts: FailedAuthLimiter
   private readonly verifySender: SenderVerifier
 
   constructor(
@@ -87,7 +87,7 @@ export class CallbackAuth {
     private readonly monitor: CallbackMonitor,
   ) {
     this.verifySender = createSenderVerifier(settings.live)
-    this.failedAttempts = createFailedAttempts({
+    this.failedAttempts = createFailedAuthLimiter({
       onTooMany: (client) => logger.warn({ context: 'callbacks', client }, 'Too many callbacks with an invalid signature from one client'),
     })
   }
@@ -113,7 +113,7 @@ export class CallbackAuth {
       }
       this.monitor.recordRejected(error, request)
       const isAuthFailure = error.status === 401 || error.status === 403
-      void sendProblem(reply, isAuthFailure ? this.failedAttempts.count(request.ip, error) : error, callbackPath)
+      void sendProblem(reply, isAuthFailure ? this.failedAttempts.recordFailure(request.ip, error) : error, callbackPath)
       return
     }
     // The contract ignores a callback's Content-Type, but Fastify would reject a malformed one.
@@ -131,7 +131,7 @@ export class CallbackAuth {
     const limiter = isBeforeHookCommand(sender.command) ? this.beforeHookLimiter : this.callbackLimiter
     const slot = limiter.tryAcquire({ weight: expectedBodyBytes(request) })
     if (!slot.acquired) {
-      logQuietly(reply.raw)
+      logAtDebugLevel(reply.raw)
       throw new Problem({ type: 'overloaded', detail: 'Too many callbacks at once. This one was not recorded.' })
     }
     reply.raw.once('close', slot.release)
@@ -142,7 +142,7 @@ export class CallbackAuth {
 /** A body that is compressed or has no Content-Length may grow to the limit. */
 const expectedBodyBytes = ({ headers }: FastifyRequest): number => {
   if (headers['content-encoding'] !== undefined) {
-    return bodyLimit
+    return maxBodyBytes
   }
-  return Math.min(bodyLimit, Number(headers['content-length'] ?? bodyLimit) || 0)
+  return Math.min(maxBodyBytes, Number(headers['content-length'] ?? maxBodyBytes) || 0)
 }

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { FastifyRequest } from 'fastify'
-import { callbackUrlOf, canonicalCommand, neededCommands } from '#live-engine'
-import { counter, histogram, LOGGER, onceAMinute, type Logger, type Problem, type Settings } from '#platform'
+import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands } from '#live-engine'
+import { registerCounter, registerHistogram, LOGGER, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
 import { Clock } from '../infrastructure/clock.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
 import { ArrivalLog } from './arrival-log.js'
@@ -10,9 +10,9 @@ import { ArrivalLog } from './arrival-log.js'
  * The results are `recorded`, `duplicate`, `ignored`, `kept`, `quarantined`, `test` (sent by the CLI), `refused` (not authenticated, too
  * large, or not JSON), and `failed` (over the in-flight limit, or the store was unavailable and the callback may not be recorded).
  */
-const callbacksTotal = counter('live_callbacks_total', 'Callbacks received, by result', ['result'])
+const callbacksTotal = registerCounter('live_callbacks_total', 'Callbacks received, by result', ['result'])
 
-const callbackLag = histogram(
+const callbackLag = registerHistogram(
   'room_ledger_callback_lag_seconds',
   "Time from the vendor's event time until the callback was recorded. Imported and replayed callbacks are excluded",
   [],
@@ -56,8 +56,8 @@ export class CallbackMonitor {
     private readonly arrivals: ArrivalLog,
     private readonly clock: Clock,
   ) {
-    this.neverReceived = new Set(neededCommands(settings.live))
-    this.logRejection = onceAMinute((reason, sender, count) =>
+    this.neverReceived = new Set(listRequiredCommands(settings.live))
+    this.logRejection = createThrottledReporter((reason, sender, count) =>
       logger.warn({ context: 'callbacks', reason, sender, count }, `Callback rejected: ${reason}`),
     )
   }
@@ -80,7 +80,7 @@ export class CallbackMonitor {
     }
     this.arrivals.add({ at, command: command?.slice(0, maxCommandLength) ?? null, sender, result, delayMs })
     if (command !== undefined) {
-      this.neverReceived.delete(canonicalCommand(command))
+      this.neverReceived.delete(toCanonicalCommand(command))
     }
   }
 
@@ -101,7 +101,7 @@ export class CallbackMonitor {
     const { publicUrl, live } = this.settings
     const { values } = await callbacksTotal.get()
     return {
-      address: callbackUrlOf(publicUrl ?? requestOrigin, live.callbackPathSecret && '{LIVE_CALLBACK_PATH_SECRET}'),
+      address: buildCallbackUrl(publicUrl ?? requestOrigin, live.callbackPathSecret && '{LIVE_CALLBACK_PATH_SECRET}'),
       since: this.startedAt,
       lastReceived: this.last,
       results: Object.fromEntries(values.map(({ labels, value }) => [String(labels.result), value])),

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { findCallbackFlaws, type LiveEngine } from '#live-engine'
+import { findCallbackConfigProblems, type LiveEngine } from '#live-engine'
 import type { HealthCheck, HealthResult, Settings } from '#platform'
 import { memoizeFor } from '../common/single-flight.js'
 import { LIVE_ENGINE, SETTINGS } from '../infrastructure/tokens.js'
@@ -25,7 +25,7 @@ export class CallbacksHealthCheck implements HealthCheck {
   async check(): Promise<HealthResult> {
     const { live, publicUrl } = this.settings
     const response = await this.readVendorConfig()
-    const [misconfiguration] = response.outcome === 'ok' ? findCallbackFlaws(response.config, { ...live, publicUrl }) : []
+    const [misconfiguration] = response.outcome === 'ok' ? findCallbackConfigProblems(response.config, { ...live, publicUrl }) : []
     const { lastHour, callbacksMissing } = this.missingCallbacks.summarize()
     const connectionState = response.outcome === 'ok' ? 'connected' : 'unknown'
     const state = misconfiguration ?? (callbacksMissing ? 'callbacks-missing' : connectionState)

@@ -3,17 +3,17 @@ import type { Provider } from '@nestjs/common'
 import { BeforeHookRelay } from '#feed/deliveries'
 import {
   BeforeHookRecorder,
-  createCallbackImport,
+  createCallbackImporter,
   createCallbackReceiver,
   createQuarantine,
   type CallbackReceiver,
-  type ImportMark,
+  type ImportTracker,
   type RoomLedger,
-  type Settlement,
+  type Reconciler,
 } from '#ledger'
 import { createCallbackReader, type CallbackReader } from '#live-engine'
 import { LOGGER, type Logger, type Settings } from '#platform'
-import { isPlausible } from '#room'
+import { isPlausibleTime } from '#room'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
@@ -27,18 +27,31 @@ export const callbackProviders: Provider[] = [
     provide: CALLBACK_READER,
     inject: [SETTINGS],
     useFactory: ({ live }: Settings) =>
-      createCallbackReader({ sdkAppId: live.sdkAppId, adminAccount: live.adminAccount, keep: live.callbackKeep, isPlausible }),
+      createCallbackReader({
+        sdkAppId: live.sdkAppId,
+        adminAccount: live.adminAccount,
+        keep: live.callbackKeep,
+        isPlausible: isPlausibleTime,
+      }),
   },
   {
     provide: CALLBACK_RECEIVER,
     inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, CALLBACK_READER, RECONCILER, Clock],
-    useFactory: ({ live }: Settings, store: EventStore, ledger: RoomLedger, read: CallbackReader, reconciler: Settlement, clock: Clock) =>
-      createCallbackReceiver({ ledger, store, read, now: clock.now, sdkAppId: live.sdkAppId, askAbout: reconciler.askAbout }),
+    useFactory: ({ live }: Settings, store: EventStore, ledger: RoomLedger, read: CallbackReader, reconciler: Reconciler, clock: Clock) =>
+      createCallbackReceiver({
+        ledger,
+        store,
+        read,
+        now: clock.now,
+        sdkAppId: live.sdkAppId,
+        scheduleReconcile: reconciler.scheduleReconcile,
+      }),
   },
   {
     provide: CALLBACK_IMPORT,
     inject: [CALLBACK_RECEIVER, IMPORT_MARK, Clock],
-    useFactory: (receiver: CallbackReceiver, importMark: ImportMark, clock: Clock) => createCallbackImport(receiver, importMark, clock.now),
+    useFactory: (receiver: CallbackReceiver, importMark: ImportTracker, clock: Clock) =>
+      createCallbackImporter(receiver, importMark, clock.now),
   },
   {
     provide: QUARANTINE,

@@ -1,6 +1,6 @@
 import { promisify } from 'node:util'
 import { gunzip, inflate, inflateRaw } from 'node:zlib'
-import { bodyLimit, Problem } from '#platform'
+import { maxBodyBytes, Problem } from '#platform'
 
 type Decompress = (body: Buffer, options: { maxOutputLength: number }) => Promise<Buffer>
 
@@ -30,7 +30,7 @@ export const decompressBody = async (body: Buffer, contentEncoding = ''): Promis
     })
   }
   try {
-    return await decompress(body, { maxOutputLength: bodyLimit })
+    return await decompress(body, { maxOutputLength: maxBodyBytes })
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') {
       throw new Problem({ type: 'payload-too-large', detail: 'The decompressed body is larger than 256 KiB.' })

@@ -1,6 +1,6 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
-import type { Directory } from '#index'
-import { gauge } from '#platform'
+import type { RoomIndex } from '#index'
+import { registerGauge } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 import { CallbackMonitor } from './callback-monitor.js'
 
@@ -21,32 +21,32 @@ const oneHourAgo = (): string => new Date(Date.now() - hourMs).toISOString()
 @Injectable()
 export class MissingCallbacksService implements OnModuleInit {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly monitor: CallbackMonitor,
   ) {}
 
   onModuleInit(): void {
-    gauge(
+    registerGauge(
       'room_ledger_unreported_changes',
       'Changes that reconciliation found in the last hour and that no callback reported, across all instances',
-      () => this.roomIndex.unreported(oneHourAgo()).changes,
+      () => this.roomIndex.summarizeUnreported(oneHourAgo()).changes,
     )
-    gauge(
+    registerGauge(
       'room_ledger_unreported_owner_changes',
       'Owner changes that reconciliation found in the last hour and that neither a callback nor a command explains',
-      () => this.roomIndex.unreported(oneHourAgo()).unexplainedOwners,
+      () => this.roomIndex.summarizeUnreported(oneHourAgo()).unexplainedOwners,
     )
   }
 
   summarize(): UnreportedChanges {
-    const { changes: lastHour, foundAt: lastFoundAt, callbackAt } = this.roomIndex.unreported(oneHourAgo())
+    const { changes: lastHour, foundAt: lastFoundAt, callbackAt } = this.roomIndex.summarizeUnreported(oneHourAgo())
     const callbackTimes = [callbackAt ?? '', this.monitor.lastReceived?.at ?? '']
     const isSilentSinceLastChange = lastFoundAt !== null && callbackTimes.every((time) => time < lastFoundAt)
     return { lastHour, lastFoundAt, callbacksMissing: lastHour > 0 || isSilentSinceLastChange }
   }
 
   /** Returns the unreported changes of the last hour, newest first. */
-  list(): ReturnType<Directory['listUnreported']> {
+  list(): ReturnType<RoomIndex['listUnreported']> {
     return this.roomIndex.listUnreported(oneHourAgo(), maxListed)
   }
 }

@@ -1,7 +1,7 @@
 import { Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common'
 import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import type { Page, QuarantinedCallback, Replayed } from '#ledger'
+import type { Page, QuarantinedCallback, ReplayResult } from '#ledger'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
 import { defaultPageSize, PageDto } from '../common/dto/read.dto.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
@@ -27,7 +27,7 @@ export class QuarantineController {
   @Post(':eventId/replay')
   @HttpCode(200)
   @ApiOperation({ summary: 'Replay a quarantined callback' })
-  async replayCallback(@Param('eventId') eventId: string, @CurrentRequester() requester: Requester): Promise<Replayed> {
+  async replayCallback(@Param('eventId') eventId: string, @CurrentRequester() requester: Requester): Promise<ReplayResult> {
     return unwrapOrThrow(await this.commandBus.execute(new ReplayCallbackCommand(eventId, requester)))
   }
 }

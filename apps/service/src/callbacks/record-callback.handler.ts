@@ -1,8 +1,8 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { Forwarding } from '#feed/deliveries'
+import type { CallbackForwarder } from '#feed/deliveries'
 import type { CallbackReceiver } from '#ledger'
-import { callbackAcknowledgement, testCommand } from '#live-engine'
+import { callbackAcknowledgement, testCallbackCommand } from '#live-engine'
 import { Problem } from '#platform'
 import { isBeforeHook } from '#room'
 import { FORWARDING } from '../deliveries/tokens.js'
@@ -35,7 +35,7 @@ const acknowledgment: CallbackResponse = { status: 200, headers: jsonHeaders, bo
 export class RecordCallbackHandler implements ICommandHandler<RecordCallbackCommand> {
   constructor(
     @Inject(CALLBACK_RECEIVER) private readonly receiver: CallbackReceiver,
-    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+    @Inject(FORWARDING) private readonly forwarding: CallbackForwarder,
     @Inject(TRACING) private readonly tracing: Tracing | undefined,
     private readonly beforeHooks: BeforeHookService,
     private readonly monitor: CallbackMonitor,
@@ -43,7 +43,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
 
   async execute({ callback }: RecordCallbackCommand): Promise<CallbackResponse> {
     const { sender, rawBody, contentEncoding } = callback
-    if (sender.command === testCommand) {
+    if (sender.command === testCallbackCommand) {
       return this.acknowledgeTest(callback)
     }
     const body = contentEncoding === undefined ? rawBody : await decompressBody(rawBody, contentEncoding)
@@ -60,7 +60,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
     const request = original && body !== rawBody ? { ...original, packed: rawBody.toString('base64') } : original
     const forwardImmediately = (): void => {
       if (original) {
-        this.forwarding.passOn({ ...original, body: rawBody })
+        this.forwarding.forwardUnrecorded({ ...original, body: rawBody })
       }
     }
 
@@ -82,7 +82,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
       return acknowledgment
     }
     if (receipt.operationId !== undefined) {
-      this.tracing?.causedBy(receipt.operationId)
+      this.tracing?.linkToOperation(receipt.operationId)
     }
     return { ...acknowledgment, headers: { ...jsonHeaders, 'ledger-position': receipt.position } }
   }
@@ -101,7 +101,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
 
   /** `room-ledger doctor` and `room-ledger connect` send a test callback to check that the URL reaches this service. */
   private acknowledgeTest({ clientIp }: IncomingCallback): CallbackResponse {
-    this.monitor.recordReceived({ kind: 'test' }, testCommand, clientIp)
+    this.monitor.recordReceived({ kind: 'test' }, testCallbackCommand, clientIp)
     return { ...acknowledgment, body: JSON.stringify({ ...callbackAcknowledgement, ReceivedFrom: clientIp }) }
   }
 }

@@ -1,7 +1,7 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
 import { createCallbackVerifier, type SenderRefusal, type VerifiedSender } from '#live-engine'
-import { isWithin, Problem, type ProblemParts, type Settings } from '#platform'
+import { isIpInRanges, Problem, type ProblemOptions, type Settings } from '#platform'
 
 /**
  * Checks the IP address, the path secret, `SdkAppid`, and `Sign`, in that order. It needs only the URL, not the body.
@@ -13,7 +13,7 @@ export const createSenderVerifier = (settings: Settings['live']): SenderVerifier
   const { callbackAllowedIps, callbackPathSecret } = settings
   const verifyQuery = createCallbackVerifier(settings)
   return ({ ip, params, query }) => {
-    if (callbackAllowedIps && !isWithin(callbackAllowedIps, ip)) {
+    if (callbackAllowedIps && !isIpInRanges(callbackAllowedIps, ip)) {
       throw new Problem({ type: 'forbidden', detail: 'Callbacks from this address are not accepted.' })
     }
     const { pathSecret = '' } = params as { readonly pathSecret?: string }
@@ -28,7 +28,7 @@ export const createSenderVerifier = (settings: Settings['live']): SenderVerifier
   }
 }
 
-const problemsByRefusal: Readonly<Record<Exclude<SenderRefusal['refused'], 'doubled'>, ProblemParts>> = {
+const problemsByRefusal: Readonly<Record<Exclude<SenderRefusal['refused'], 'doubled'>, ProblemOptions>> = {
   'other-application': { type: 'forbidden', detail: 'SdkAppid is missing, or is not that of this ledger.' },
   'sign-missing': { type: 'unauthorized', detail: 'Sign and RequestTime are required: callback authentication is on.' },
   'sign-stale': { type: 'unauthorized', detail: 'RequestTime is more than 60 seconds off: check both clocks.' },

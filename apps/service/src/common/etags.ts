@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import type { JsonText } from '#formats'
+import type { SerializedJson } from '#formats'
 import { memoizeByObject } from './memoize.js'
 import type { PresentedRoom } from './room.presenter.js'
 
@@ -18,7 +18,7 @@ export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSo
 }
 
 /** Returns the `ETag` of a list page. It is a hash of the page, so changes to other rooms do not affect it. It never satisfies `If-Match`. */
-export const listEtag = memoizeByObject((page: JsonText<unknown>) => `"list.${hash('sha256', page.text).slice(0, 24)}"`)
+export const listEtag = memoizeByObject((page: SerializedJson<unknown>) => `"list.${hash('sha256', page.text).slice(0, 24)}"`)
 
 /** Returns the revision in an unquoted entity tag, or undefined if the tag is not a room's. */
 export const parseRoomEtag = (tag: string): number | undefined => {

@@ -1,4 +1,4 @@
-import { gauges } from '#platform'
+import { registerLabeledGauge } from '#platform'
 
 /**
  * Declares a gauge with one label.
@@ -10,7 +10,7 @@ export const labeledGauge = (
   label: string,
   read: () => Promise<readonly (readonly [string, number | undefined])[]>,
 ): void => {
-  gauges(name, help, [label], async () =>
+  registerLabeledGauge(name, help, [label], async () =>
     (await read()).flatMap(([key, value]) => (value === undefined ? [] : { labels: { [label]: key }, value })),
   )
 }

@@ -1,6 +1,6 @@
 import { Param } from '@nestjs/common'
 import { ApiParam } from '@nestjs/swagger'
-import { invalid } from '#platform'
+import { invalidFieldProblem } from '#platform'
 
 /**
  * Injects a percent-decoded path parameter, validates it, and describes it in the OpenAPI document.
@@ -12,7 +12,7 @@ export const PathParameter =
     const transform = (value: string): string => {
       const message = validate(value)
       if (message !== undefined) {
-        throw invalid(name, message)
+        throw invalidFieldProblem(name, message)
       }
       return value
     }

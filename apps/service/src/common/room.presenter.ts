@@ -1,6 +1,6 @@
-import { JsonText } from '#formats'
-import { positionIn, type Refusal } from '#ledger'
-import { asOf, viewOfRoom, type RoomInfo, type RoomState, type RoomView, type Standpoint, type Uncertain } from '#room'
+import { SerializedJson } from '#formats'
+import { encodeRoomPosition, type Refusal } from '#ledger'
+import { getRoomStateAsOf, toRoomView, type RoomInfo, type RoomState, type RoomView, type AsOf, type UncertainField } from '#room'
 import { memoizeByObject } from './memoize.js'
 
 export interface PresentedRoom extends NonNullable<ReturnType<typeof toResponse>> {}
@@ -15,12 +15,12 @@ type NullableRoomInfo = { readonly [Field in keyof RoomInfo]: RoomInfo[Field] | 
  * Returns the room as `GET /v1/rooms/{roomId}` shows it, or undefined if the room has no facts.
  * @param uncertain The fields whose value is unknown. They are shown as null.
  */
-export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly Uncertain[] = []): PresentedRoom | undefined =>
+export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly UncertainField[] = []): PresentedRoom | undefined =>
   uncertain.length > 0 ? toResponse(roomId, state, uncertain) : toCachedResponse(state, roomId)
 
 /** Returns the room as it was at a point in time, given its full current state. */
-export const roomAsOf = (roomId: string, currentState: RoomState, standpoint: Standpoint): PresentedRoom | Refusal => {
-  const { state, uncertain } = asOf(currentState, standpoint)
+export const roomAsOf = (roomId: string, currentState: RoomState, standpoint: AsOf): PresentedRoom | Refusal => {
+  const { state, uncertain } = getRoomStateAsOf(currentState, standpoint)
   const room = presentRoom(roomId, state, uncertain)
   if (room) {
     return room
@@ -28,13 +28,13 @@ export const roomAsOf = (roomId: string, currentState: RoomState, standpoint: St
   return currentState.life ? { refused: 'room-not-known-at', roomId, standpoint } : { refused: 'unknown-room', roomId }
 }
 
-export const serializeRoom = memoizeByObject((room: PresentedRoom) => new JsonText(room))
+export const serializeRoom = memoizeByObject((room: PresentedRoom) => new SerializedJson(room))
 
 /** Every event produces a new state object, so a response can be cached for as long as its state is alive. */
 const toCachedResponse = memoizeByObject((state: RoomState, roomId: string) => toResponse(roomId, state, []))
 
-const toResponse = (roomId: string, state: RoomState, uncertain: readonly Uncertain[]) => {
-  const room = viewOfRoom(roomId, state)
+const toResponse = (roomId: string, state: RoomState, uncertain: readonly UncertainField[]) => {
+  const room = toRoomView(roomId, state)
   if (!room) {
     return undefined
   }
@@ -42,13 +42,13 @@ const toResponse = (roomId: string, state: RoomState, uncertain: readonly Uncert
   return {
     ...view,
     ...nullOutUncertainFields(room, uncertain),
-    position: positionIn(roomId, room.revision),
+    position: encodeRoomPosition(roomId, room.revision),
     pendingOperations,
     ...(uncertain.length > 0 && { uncertain }),
   }
 }
 
-const nullOutUncertainFields = ({ status, owner, info }: RoomView, uncertain: readonly Uncertain[]) => {
+const nullOutUncertainFields = ({ status, owner, info }: RoomView, uncertain: readonly UncertainField[]) => {
   const uncertainFields = new Set(uncertain.map(({ field }) => field))
   const infoEntries = Object.entries(info).map(([field, value]) => [field, uncertainFields.has(field) ? null : value])
   return {

@@ -1,7 +1,7 @@
 // Both checks are informational, because an instance can serve rooms while deliveries fail. `/health/ready` is public, so they report
 // counts and never name a webhook or backend.
 import { Inject, Injectable } from '@nestjs/common'
-import type { Forwarding } from '#feed/deliveries'
+import type { CallbackForwarder } from '#feed/deliveries'
 import type { HealthCheck } from '#platform'
 import { DeliveryStatusService } from './delivery-status.service.js'
 import { FORWARDING } from './tokens.js'
@@ -26,7 +26,7 @@ export class ForwardsHealthCheck implements HealthCheck {
 
   constructor(
     private readonly status: DeliveryStatusService,
-    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+    @Inject(FORWARDING) private readonly forwarding: CallbackForwarder,
   ) {}
 
   /** `/health/ready` includes this check only if a backend is configured. */

@@ -1,18 +1,18 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
-import type { Forwarding } from '#feed/deliveries'
-import { counter } from '#platform'
+import type { CallbackForwarder } from '#feed/deliveries'
+import { registerCounter } from '#platform'
 import { labeledGauge } from '../common/labeled-gauge.js'
 import { DeliveryStatusService } from './delivery-status.service.js'
 import { FORWARDING } from './tokens.js'
 import { countByState } from './webhook-status.js'
 
-const forwardAttempts = counter(
+const forwardAttempts = registerCounter(
   'room_ledger_forwards_total',
   'Attempts to forward a callback, by result: taken (accepted), failed (will be retried), or lost (not recorded, so not retried)',
   ['target', 'result'],
 )
 
-const webhookAttempts = counter(
+const webhookAttempts = registerCounter(
   'room_ledger_webhook_attempts_total',
   'Webhook delivery attempts, by result: taken (accepted) or failed (will be retried)',
   ['webhook', 'result'],
@@ -28,7 +28,7 @@ const secondsSince = (time: string | undefined): number => (time === undefined ?
 export class DeliveriesMetrics implements OnModuleInit {
   constructor(
     private readonly status: DeliveryStatusService,
-    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+    @Inject(FORWARDING) private readonly forwarding: CallbackForwarder,
   ) {}
 
   onModuleInit(): void {
@@ -61,7 +61,7 @@ export class DeliveriesMetrics implements OnModuleInit {
       'How long the oldest recorded callback has waited for a backend to accept it, or 0 if there is none. Absent while the store is unavailable',
       'target',
       async () => {
-        const backends = await this.forwarding.waiting()
+        const backends = await this.forwarding.measureLag()
         return backends.map(({ name, seconds }) => [name, seconds])
       },
     )

@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import type { Provider } from '@nestjs/common'
-import { createConsumers, type Consumers, type Feed } from '#feed'
+import { createConsumerStore, type ConsumerStore, type Feed } from '#feed'
 import {
   BeforeHookRelay,
-  createForwarding,
-  createPost,
-  createWebhooks,
+  createCallbackForwarder,
+  createDeliveryClient,
+  createWebhookDispatcher,
   forwardStreams,
   webhookStreams,
-  type Forwarding,
+  type CallbackForwarder,
 } from '#feed/deliveries'
 import { callbackStreams } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
@@ -41,13 +41,13 @@ export const deliveriesProviders: Provider[] = [
   {
     provide: WEBHOOK_CONSUMERS,
     inject: [EVENT_STORE, FEED, Clock],
-    useFactory: (store: EventStore, feed: Feed, clock: Clock): Consumers =>
-      createConsumers({ store, locate: feed.locate, now: clock.now, streams: webhookStreams }),
+    useFactory: (store: EventStore, feed: Feed, clock: Clock): ConsumerStore =>
+      createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: webhookStreams }),
   },
   {
     provide: WEBHOOK_HTTP_CLIENT,
     inject: [SETTINGS],
-    useFactory: (settings: Settings): WebhookHttpClient => createPost(settings.deliveryAllow),
+    useFactory: (settings: Settings): WebhookHttpClient => createDeliveryClient(settings.deliveryAllow),
   },
   {
     provide: WEBHOOKS,
@@ -55,17 +55,17 @@ export const deliveriesProviders: Provider[] = [
     useFactory: (
       settings: Settings,
       feed: Feed,
-      consumers: Consumers,
+      consumers: ConsumerStore,
       httpClient: WebhookHttpClient,
       instanceId: string | undefined,
       logger: Logger,
     ): Webhooks => {
-      return createWebhooks({
+      return createWebhookDispatcher({
         consumers,
         feed,
         post: httpClient.post,
         sdkAppId: settings.live.sdkAppId,
-        me: instanceId,
+        instanceId,
         logger: logger.child({ context: 'webhooks' }),
         onAttempt: countWebhookAttempt,
       })
@@ -81,14 +81,14 @@ export const deliveriesProviders: Provider[] = [
       clock: Clock,
       instanceId: string | undefined,
       logger: Logger,
-    ): Forwarding => {
-      return createForwarding({
+    ): CallbackForwarder => {
+      return createCallbackForwarder({
         store,
-        consumers: createConsumers({ store, locate: feed.locate, now: clock.now, streams: forwardStreams }),
+        consumers: createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: forwardStreams }),
         prefixes: callbackStreams,
-        since: feed.since,
+        since: feed.locateTime,
         urls: settings.live.callbackForwardUrls,
-        me: instanceId,
+        instanceId,
         logger: logger.child({ context: 'forwarding' }),
         onAttempt: countForwardAttempt,
       })

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Forwarding } from '#feed/deliveries'
+import type { CallbackForwarder } from '#feed/deliveries'
 import { FORWARDING, WEBHOOK_HTTP_CLIENT, WEBHOOKS, type WebhookHttpClient, type Webhooks } from './tokens.js'
 
 /** Starts, stops, and pauses webhook deliveries and callback forwarding. No other class does. */
@@ -8,7 +8,7 @@ export class DeliveriesService {
   constructor(
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
     @Inject(WEBHOOK_HTTP_CLIENT) private readonly httpClient: WebhookHttpClient,
-    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+    @Inject(FORWARDING) private readonly forwarding: CallbackForwarder,
   ) {}
 
   /**
@@ -35,6 +35,6 @@ export class DeliveriesService {
    * If calls overlap, deliveries resume after the last task.
    */
   withDeliveriesPaused(task: () => Promise<void>): Promise<void> {
-    return this.webhooks.pausedFor(() => this.forwarding.pausedFor(task))
+    return this.webhooks.pauseDuring(() => this.forwarding.pauseDuring(task))
   }
 }

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Forwarding } from '#feed/deliveries'
+import type { CallbackForwarder } from '#feed/deliveries'
 import { FORWARDING } from './tokens.js'
 import { WebhookRegistry } from './webhook-registry.service.js'
 import { countByState, findFailing, toWebhookStatus, type WebhookStatus } from './webhook-status.js'
@@ -12,7 +12,7 @@ const maxForwardDelaySeconds = 60
 export class DeliveryStatusService {
   constructor(
     private readonly registry: WebhookRegistry,
-    @Inject(FORWARDING) private readonly forwarding: Forwarding,
+    @Inject(FORWARDING) private readonly forwarding: CallbackForwarder,
   ) {}
 
   async webhookStatuses(): Promise<readonly WebhookStatus[]> {
@@ -28,7 +28,7 @@ export class DeliveryStatusService {
 
   /** Returns the `forwards` field of `GET /v1/status`. */
   async forwardSummary(): Promise<{ backends: number; behind: number }> {
-    const backends = await this.forwarding.waiting()
+    const backends = await this.forwarding.measureLag()
     const delayedBackends = backends.filter(({ seconds }) => seconds > maxForwardDelaySeconds)
     return { backends: backends.length, behind: delayedBackends.length }
   }

@@ -1,9 +1,9 @@
 import { Body, Controller, Delete, Get, HttpCode, Post, Query } from '@nestjs/common'
 import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import type { Attempt } from '#feed/deliveries'
+import type { DeliveryAttempt } from '#feed/deliveries'
 import type { Page } from '#ledger'
-import { CurrentRequester, RequireOneScope, type Requester } from '#platform'
+import { CurrentRequester, RequireAnyScope, type Requester } from '#platform'
 import { defaultPageSize } from '../common/dto/read.dto.js'
 import { ShortListDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
@@ -29,7 +29,7 @@ import { ListWebhooksQuery } from './queries/list-webhooks.handler.js'
  * Each webhook belongs to the credential that created it, and administrators can manage all webhooks.
  */
 @ApiTags('webhooks')
-@RequireOneScope('events:read', 'admin')
+@RequireAnyScope('events:read', 'admin')
 @Controller('v1/webhooks')
 export class OutgoingWebhooksController {
   constructor(
@@ -123,7 +123,7 @@ export class OutgoingWebhooksController {
   @Post(':name/test')
   @HttpCode(200)
   @ApiOperation({ summary: 'Send a `room-ledger.Test` event and return the result' })
-  async testWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<Attempt> {
+  async testWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<DeliveryAttempt> {
     return unwrapOrThrow(await this.commandBus.execute(new TestWebhookCommand(name, requester)))
   }
 

@@ -1,13 +1,13 @@
-import { failingLanes, settingsOf, standingOf, type Attempt } from '#feed/deliveries'
-import { roomIdOf, type Requester } from '#room'
+import { listFailingLanes, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
+import { parseRoomStreamName, type Requester } from '#room'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 import { calculateBacklog } from './webhook-status.js'
 
 /** Returns a webhook as the API shows it, without its secrets. */
-export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly Attempt[]) => {
+export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly DeliveryAttempt[]) => {
   const { name, from, types, createdAt, createdBy } = webhook.registration
-  const { url, roomId, batch, state, why } = settingsOf(webhook.registration)
-  const deliveryState = standingOf(webhook)
+  const { url, roomId, batch, state, why } = getWebhookSettings(webhook.registration)
+  const deliveryState = getDeliveryState(webhook)
   const backlog = calculateBacklog(webhook)
   return {
     name,
@@ -29,8 +29,8 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     lag: backlog.lag ?? null,
     oldestWaiting: backlog.since ?? null,
     /** Rooms whose next event the receiver has not accepted, longest wait first. They do not delay other rooms. */
-    waitingRooms: failingLanes(deliveryState).map((room) => ({
-      roomId: roomIdOf(room.lane),
+    waitingRooms: listFailingLanes(deliveryState).map((room) => ({
+      roomId: parseRoomStreamName(room.lane),
       /** The room's events are delivered up to this cursor. */
       position: room.after,
       since: room.since,

@@ -1,15 +1,22 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Consumers, Feed, Found, Place, Registration } from '#feed'
-import { amend, resumed, skip, type Attempt, type NotSkipped, type settingsOf } from '#feed/deliveries'
+import type { ConsumerStore, Feed, ConsumerRecord, FeedLocation, ConsumerRegistration } from '#feed'
+import {
+  updateDeliveryState,
+  resetRetries,
+  skipDelivery,
+  type DeliveryAttempt,
+  type SkipFailureReason,
+  type getWebhookSettings,
+} from '#feed/deliveries'
 import type { Requester } from '#platform'
 import { SubscriberRegistry } from '../feed/subscriber-registry.js'
 import { FEED } from '../feed/tokens.js'
 import { presentWebhook, type PresentedWebhook } from './present-webhook.js'
 import { WEBHOOK_CONSUMERS } from './tokens.js'
 
-type WebhookSecrets = ReturnType<typeof settingsOf>['secrets']
-type SkippedEvent = Parameters<typeof skip>[1]
-type SkipDeps = Parameters<typeof skip>[2]
+type WebhookSecrets = ReturnType<typeof getWebhookSettings>['secrets']
+type SkippedEvent = Parameters<typeof skipDelivery>[1]
+type SkipDeps = Parameters<typeof skipDelivery>[2]
 
 /** The number of recent progress records that are searched for delivery attempts. */
 const maxProgressRecords = 100
@@ -19,53 +26,55 @@ const recentAttemptCount = 5
 /** The stored settings and progress of the outgoing webhooks. Every method can throw `StoreUnavailable`. */
 @Injectable()
 export class WebhookRegistry extends SubscriberRegistry {
-  constructor(@Inject(FEED) feed: Feed, @Inject(WEBHOOK_CONSUMERS) consumers: Consumers) {
+  constructor(@Inject(FEED) feed: Feed, @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore) {
     super('webhook', feed, consumers)
   }
 
   /** Finds a webhook without checking who can access it. */
-  find(name: string): Promise<Found | undefined> {
+  find(name: string): Promise<ConsumerRecord | undefined> {
     return this.consumers.find(name)
   }
 
   /** Loads the webhook's lag and recent attempts, and returns it as the API shows it. */
-  async describe(webhook: Found): Promise<PresentedWebhook> {
+  async describe(webhook: ConsumerRecord): Promise<PresentedWebhook> {
     const webhookWithLag = await this.withLag(webhook)
     const recentAttempts = await this.listAttempts(webhook.registration, recentAttemptCount)
     return presentWebhook(webhookWithLag, recentAttempts)
   }
 
   /** Returns the most recent delivery attempts, newest first. */
-  async listAttempts(registration: Registration, limit: number): Promise<readonly Attempt[]> {
-    const records = await this.consumers.past(registration, maxProgressRecords)
+  async listAttempts(registration: ConsumerRegistration, limit: number): Promise<readonly DeliveryAttempt[]> {
+    const records = await this.consumers.readHistory(registration, maxProgressRecords)
     const attempts = records.flatMap((record) => {
-      const deliveryState = record['standing'] as { attempts?: readonly Attempt[] } | undefined
+      const deliveryState = record['standing'] as { attempts?: readonly DeliveryAttempt[] } | undefined
       return (deliveryState?.attempts ?? []).toReversed()
     })
     return attempts.slice(0, limit)
   }
 
   async pause(name: string, requester: Requester): Promise<void> {
-    await this.consumers.change(name, { state: 'paused', why: null }, { ...requester })
+    await this.consumers.updatePushSettings(name, { state: 'paused', why: null }, { ...requester })
   }
 
   /** Activates the webhook, and makes its pending retries due immediately. */
   async resume(name: string, requester: Requester): Promise<void> {
     const now = new Date().toISOString()
-    await amend(this.consumers, name, (deliveryState) => resumed(deliveryState, now))
-    await this.consumers.change(name, { state: 'active', why: null }, { ...requester })
+    await updateDeliveryState(this.consumers, name, (deliveryState) => resetRetries(deliveryState, now))
+    await this.consumers.updatePushSettings(name, { state: 'active', why: null }, { ...requester })
   }
 
-  async seek(name: string, to: Place): Promise<void> {
+  async seek(name: string, to: FeedLocation): Promise<void> {
     await this.consumers.seek(name, to)
   }
 
   /** Marks the event's room as delivered up to that event. Returns the reason if the event cannot be skipped. */
-  skip(name: string, event: SkippedEvent, deps: Omit<SkipDeps, 'now'>): Promise<NotSkipped | undefined> {
-    return amend(this.consumers, name, (deliveryState) => skip(deliveryState, event, { ...deps, now: new Date().toISOString() }))
+  skip(name: string, event: SkippedEvent, deps: Omit<SkipDeps, 'now'>): Promise<SkipFailureReason | undefined> {
+    return updateDeliveryState(this.consumers, name, (deliveryState) =>
+      skipDelivery(deliveryState, event, { ...deps, now: new Date().toISOString() }),
+    )
   }
 
   async replaceSecrets(name: string, secrets: WebhookSecrets, requester: Requester): Promise<void> {
-    await this.consumers.change(name, { secrets }, { ...requester })
+    await this.consumers.updatePushSettings(name, { secrets }, { ...requester })
   }
 }

@@ -1,4 +1,4 @@
-import { failingLanes, settingsOf, standingOf } from '#feed/deliveries'
+import { listFailingLanes, getWebhookSettings, getDeliveryState } from '#feed/deliveries'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 
 export interface WebhookBacklog {
@@ -15,7 +15,7 @@ export interface WebhookStatus extends WebhookBacklog {
 }
 
 export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): WebhookBacklog => {
-  const delayedRooms = Object.values(standingOf({ progress }).lanes)
+  const delayedRooms = Object.values(getDeliveryState({ progress }).lanes)
   const waitingTimes = [waiting?.oldest, ...delayedRooms.map((room) => room.since)].filter((time) => time !== undefined)
   const [since] = waitingTimes.toSorted()
   const lag = waiting && delayedRooms.reduce((total, room) => total + room.waiting, waiting.count)
@@ -23,8 +23,8 @@ export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): Webhoo
 }
 
 export const toWebhookStatus = (webhook: ConsumerWithLag): WebhookStatus => {
-  const { state } = settingsOf(webhook.registration)
-  const isFailing = state === 'active' && failingLanes(standingOf(webhook)).length > 0
+  const { state } = getWebhookSettings(webhook.registration)
+  const isFailing = state === 'active' && listFailingLanes(getDeliveryState(webhook)).length > 0
   return { name: webhook.registration.name, state: isFailing ? 'failing' : state, ...calculateBacklog(webhook) }
 }
 

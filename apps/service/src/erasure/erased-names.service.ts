@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import type { Erasures } from '#ledger'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 import { ERASURES } from './tokens.js'
@@ -9,7 +9,7 @@ import { ERASURES } from './tokens.js'
 export class ErasedNamesService {
   constructor(
     @Inject(ERASURES) private readonly erasures: Erasures,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
   /** The ledger does not record who was erased. After any erasure, every unknown room ID or account may therefore be an erased one. */

@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
 import { PeriodicTask } from '#async'
 import type { AuditLog } from '#audit'
-import type { Directory } from '#index'
-import type { FollowsLog } from '#index/derived'
+import type { RoomIndex } from '#index'
+import type { Projector } from '#index/derived'
 import { LOGGER, type Logger } from '#platform'
 import { markPersonalData, type EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
@@ -19,7 +19,7 @@ const catchUpTimeoutMs = 5_000
 /** An erasure is assumed to be complete once no further rewrite has been seen for this long. */
 const quietPeriodMs = 10_000
 
-type ReadModel = Pick<FollowsLog, 'rewrite' | 'rebuild' | 'compact'>
+type ReadModel = Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>
 
 /**
  * Applies the erasures of other instances that share an EventStoreDB. Every instance polls the store for rewritten events. The erasing
@@ -29,7 +29,7 @@ type ReadModel = Pick<FollowsLog, 'rewrite' | 'rebuild' | 'compact'>
  */
 @Injectable()
 export class ErasureSync {
-  private readonly readModels: readonly (ReadModel & Pick<FollowsLog, 'waitFor'>)[]
+  private readonly readModels: readonly (ReadModel & Pick<Projector, 'waitFor'>)[]
   /** Read models that start empty cannot contain erased data. */
   private readonly startedEmpty: boolean
   private readonly pollTask: PeriodicTask
@@ -46,7 +46,7 @@ export class ErasureSync {
 
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,
-    @Inject(ROOM_INDEX) roomIndex: Directory,
+    @Inject(ROOM_INDEX) roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) auditLog: AuditLog,
     @Inject(LOGGER) logger: Logger,
     private readonly caches: CacheRegistry,
@@ -62,7 +62,7 @@ export class ErasureSync {
   }
 
   get isEnabled(): boolean {
-    return this.store.findRewritten !== undefined
+    return this.store.syncRewrites !== undefined
   }
 
   /**
@@ -88,7 +88,7 @@ export class ErasureSync {
     }
     this.onErasureApplied = onErasureApplied
     if (this.startedEmpty) {
-      this.lastRewrite = await this.store.findRewritten!()
+      this.lastRewrite = await this.store.syncRewrites!()
     }
     await this.poll()
     this.pollTask.start()
@@ -124,7 +124,7 @@ export class ErasureSync {
 
   private async poll(): Promise<void> {
     const startedAt = performance.now()
-    const position = await this.store.findRewritten!()
+    const position = await this.store.syncRewrites!()
     if (position > this.lastRewrite) {
       this.lastRewrite = position
       this.uncompactedSince = performance.now()

@@ -1,6 +1,6 @@
 import type { Provider } from '@nestjs/common'
 import type { Feed } from '#feed'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import { createErasures, createRetention } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { markPersonalData, type EventStore } from '#store'
@@ -31,12 +31,12 @@ export const erasureProviders: Provider[] = [
       createErasures({
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-        cursors: feed.cursors,
-        derived: erasureSync.readModelsToRewrite,
-        undisturbed: (task) => deliveries.withDeliveriesPaused(task),
+        loadCursorEncoder: feed.getCursorEncoder,
+        derivedFiles: erasureSync.readModelsToRewrite,
+        withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
         onRewritten: () => caches.clearAll(),
         onErased: (account) => eraseFromSandbox(settings, account, logger),
-        stopping: shutdown.signal,
+        shutdownSignal: shutdown.signal,
         logger: logger.child({ context: 'erasure' }),
       }),
   },
@@ -46,7 +46,7 @@ export const erasureProviders: Provider[] = [
     useFactory: (
       settings: Settings,
       store: EventStore,
-      roomIndex: Directory,
+      roomIndex: RoomIndex,
       erasureSync: ErasureSync,
       caches: CacheRegistry,
       clock: Clock,
@@ -56,8 +56,8 @@ export const erasureProviders: Provider[] = [
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
         days: settings.retentionDays,
-        directory: roomIndex,
-        derived: erasureSync.readModelsToRewrite,
+        roomIndex,
+        derivedFiles: erasureSync.readModelsToRewrite,
         onRewritten: () => caches.clearAll(),
         logger: logger.child({ context: 'retention' }),
       }),

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { remainingAfterErasure } from '#feed/deliveries'
+import { listUnerasedCopies } from '#feed/deliveries'
 import type { Erasures, RecordedErasure, Retention } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
@@ -38,7 +38,7 @@ export class ErasureService {
   /** Describes what an operator must still do after an erasure, one sentence per step. */
   remainingSteps(): Promise<readonly string[]> {
     const keepsOriginals = this.settings.eventStore.kind === 'eventstoredb'
-    return remainingAfterErasure({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
+    return listUnerasedCopies({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
   }
 
   /** Pausing makes the deliveries drop the events that they had already read. Listing reloads the erasure records. */

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Consumers, Feed, Moved, Place } from '#feed'
+import type { ConsumerStore, Feed, ConsumerMoveResult, FeedLocation } from '#feed'
 import type { ApiRefusal } from '../common/errors/refusals.js'
 import { SubscriberRegistry } from './subscriber-registry.js'
 import { FEED, FEED_CONSUMERS } from './tokens.js'
@@ -9,27 +9,27 @@ export type ConsumerPosition = Readonly<Record<'name' | 'position' | 'delivered'
 /** The named consumers: clients that pull events from the feed, and whose position the service stores. */
 @Injectable()
 export class ConsumerService extends SubscriberRegistry {
-  constructor(@Inject(FEED) feed: Feed, @Inject(FEED_CONSUMERS) consumers: Consumers) {
+  constructor(@Inject(FEED) feed: Feed, @Inject(FEED_CONSUMERS) consumers: ConsumerStore) {
     super('consumer', feed, consumers)
   }
 
   /** Marks all events up to and including `upTo` as processed. */
-  async acknowledge(name: string, upTo: Place): Promise<ConsumerPosition | ApiRefusal> {
+  async acknowledge(name: string, upTo: FeedLocation): Promise<ConsumerPosition | ApiRefusal> {
     return toPosition(name, await this.consumers.acknowledge(name, upTo))
   }
 
   /** Moves the consumer forward or backward. */
-  async seek(name: string, to: Place): Promise<ConsumerPosition | ApiRefusal> {
+  async seek(name: string, to: FeedLocation): Promise<ConsumerPosition | ApiRefusal> {
     return toPosition(name, await this.consumers.seek(name, to))
   }
 
   /** Records that the consumer is about to receive the events between two positions, which allows it to acknowledge them. */
-  async recordDelivery(name: string, from: Place, upTo: Place): Promise<ConsumerPosition | ApiRefusal> {
-    return toPosition(name, await this.consumers.delivering(name, upTo, from))
+  async recordDelivery(name: string, from: FeedLocation, upTo: FeedLocation): Promise<ConsumerPosition | ApiRefusal> {
+    return toPosition(name, await this.consumers.markDelivered(name, upTo, from))
   }
 }
 
-const toPosition = (name: string, result: Moved): ConsumerPosition | ApiRefusal => {
+const toPosition = (name: string, result: ConsumerMoveResult): ConsumerPosition | ApiRefusal => {
   if (result.ok) {
     return { name, position: result.acked, delivered: result.delivered }
   }

@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify'
 import { PeriodicTask } from '#async'
-import { counter, Problem, type Authenticated } from '#platform'
+import { registerCounter, Problem, type AuthenticatedRequest } from '#platform'
 import { CredentialQuota } from '../common/streaming/credential-quota.js'
 import { respondToHead, streamResponse, type StreamOutcome } from '../common/streaming/stream-response.js'
 
@@ -20,7 +20,7 @@ export interface EventStreamSenderOptions {
   readonly onError?: (error: unknown) => void
 }
 
-const endedStreams = counter('room_ledger_feed_streams_total', 'Event streams that have ended, by reason', ['end'])
+const endedStreams = registerCounter('room_ledger_feed_streams_total', 'Event streams that have ended, by reason', ['end'])
 
 const endLabels: Readonly<Record<StreamOutcome['reason'], string>> = {
   complete: 'service',
@@ -62,7 +62,7 @@ export class EventStreamSender {
    * Sends the stream until it ends, or until the client disconnects, stalls, or loses its credential.
    * @throws Problem 429 or 503, before anything is sent, if there are too many streams.
    */
-  async send(request: Authenticated, reply: FastifyReply, stream: EventStream): Promise<void> {
+  async send(request: AuthenticatedRequest, reply: FastifyReply, stream: EventStream): Promise<void> {
     // A HEAD request would otherwise wait for the end of an endless stream.
     if (request.method === 'HEAD') {
       return respondToHead(reply, streamHeaders)
@@ -93,10 +93,10 @@ export class EventStreamSender {
     }
   }
 
-  private createCredentialCheck(request: Authenticated, onRevoked: () => void): PeriodicTask {
+  private createCredentialCheck(request: AuthenticatedRequest, onRevoked: () => void): PeriodicTask {
     return new PeriodicTask({
       intervalMs: this.options.reauthenticateIntervalMs ?? 15_000,
-      run: () => request.authenticateAgain?.(),
+      run: () => request.reauthenticate?.(),
       onError: (error) => {
         // A token issuer that is temporarily unreachable (503) does not revoke the credential.
         if (error instanceof Problem && error.status < 500) {

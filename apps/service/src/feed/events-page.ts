@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify'
-import type { CloudEvent, Page } from '#feed'
+import type { CloudEvent, FeedPage } from '#feed'
 
 export interface EventsPage {
   readonly events: readonly CloudEvent[]
@@ -8,7 +8,7 @@ export interface EventsPage {
 }
 
 /** Sends an `EventsPage`. The events are already serialized, and parsing them only to serialize them again would double the work. */
-export const sendEventsPage = (reply: FastifyReply, { events, place }: Page): void => {
+export const sendEventsPage = (reply: FastifyReply, { events, place }: FeedPage): void => {
   const body = `{"events":[${events.join(',')}],"cursor":${JSON.stringify(place.cursor)}}`
   void reply.header('Content-Type', 'application/json; charset=utf-8').send(body)
 }

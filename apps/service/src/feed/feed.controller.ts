@@ -2,7 +2,7 @@ import { Controller, Get, Headers, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { KeyInQuery, RequireScopes, type Authenticated } from '#platform'
+import { AllowKeyInQuery, RequireScopes, type AuthenticatedRequest } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { createDisconnectSignal } from './disconnect-signal.js'
 import { ListEventsDto } from './dto/list-events.dto.js'
@@ -31,7 +31,7 @@ export class FeedController {
     sendEventsPage(reply, page)
   }
 
-  @KeyInQuery()
+  @AllowKeyInQuery()
   @Get('stream')
   @ApiOperation({
     summary: 'Stream events as they are recorded',
@@ -40,7 +40,7 @@ export class FeedController {
   async streamEvents(
     @Query() params: StreamEventsDto,
     @Headers('last-event-id') lastEventIdHeader: string | undefined,
-    @Req() request: Authenticated,
+    @Req() request: AuthenticatedRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const stream = unwrapOrThrow(await this.queryBus.execute(new StreamEventsQuery(params, lastEventIdHeader)))

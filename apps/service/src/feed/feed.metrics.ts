@@ -1,5 +1,5 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common'
-import { gauge } from '#platform'
+import { registerGauge } from '#platform'
 import { labeledGauge } from '../common/labeled-gauge.js'
 import { ConsumerService } from './consumer.service.js'
 import { EventStreamSender } from './event-stream-sender.js'
@@ -12,8 +12,8 @@ export class FeedMetrics implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    gauge('room_ledger_feed_streams', 'Open event streams', () => this.streams.openCount)
-    gauge(
+    registerGauge('room_ledger_feed_streams', 'Open event streams', () => this.streams.openCount)
+    registerGauge(
       'room_ledger_feed_streams_behind',
       'Open event streams whose client has not read everything that was sent',
       () => this.streams.backloggedCount,

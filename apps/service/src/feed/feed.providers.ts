@@ -1,6 +1,6 @@
 import type { Provider } from '@nestjs/common'
-import { checkpointStream } from '#audit'
-import { createConsumers, createFeed, type Consumers, type Feed } from '#feed'
+import { checkpointStreamName } from '#audit'
+import { createConsumerStore, createFeed, type ConsumerStore, type Feed } from '#feed'
 import { LOGGER, type Logger } from '#platform'
 import type { EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
@@ -17,18 +17,19 @@ export const feedProviders: Provider[] = [
     useFactory: (store: EventStore, publicUrl: PublicUrl, caches: CacheRegistry, logger: Logger): Feed => {
       const feed = createFeed({
         store,
-        marks: checkpointStream,
-        address: () => publicUrl.value,
+        timeIndexStream: checkpointStreamName,
+        baseUrl: () => publicUrl.value,
         logger: logger.child({ context: 'feed' }),
       })
-      caches.register(feed.forget)
+      caches.register(feed.clearCache)
       return feed
     },
   },
   {
     provide: FEED_CONSUMERS,
     inject: [EVENT_STORE, FEED, Clock],
-    useFactory: (store: EventStore, feed: Feed, clock: Clock): Consumers => createConsumers({ store, locate: feed.locate, now: clock.now }),
+    useFactory: (store: EventStore, feed: Feed, clock: Clock): ConsumerStore =>
+      createConsumerStore({ store, locate: feed.locate, now: clock.now }),
   },
   {
     provide: EventStreamSender,

@@ -1,6 +1,6 @@
 import { Controller, Get, Header, Param } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import { eventSchema, eventSchemas } from '#feed'
+import { findEventSchema, eventSchemas } from '#feed'
 import { Problem, Public } from '#platform'
 import { readApiDocument } from '../common/package-files.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
@@ -32,7 +32,7 @@ export class SchemasController {
   @Header('Content-Type', 'application/schema+json; charset=utf-8')
   @ApiOperation({ summary: 'Get the JSON Schema of the `data` of an event type' })
   getSchema(@Param('type') type: string, @Param('version') version: string): Readonly<Record<string, unknown>> {
-    const schema = eventSchema(type, version)
+    const schema = findEventSchema(type, version)
     if (!schema) {
       throw new Problem({ type: 'not-found', detail: 'There is no such type of event, or none of that version.' })
     }

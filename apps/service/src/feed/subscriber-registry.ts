@@ -1,8 +1,16 @@
 import { forEachConcurrent } from '#async'
-import { ownerOf, type Budget, type Consumers, type Feed, type Found, type Registration, type Waiting } from '#feed'
+import {
+  getConsumerOwner,
+  type BacklogBudget,
+  type ConsumerStore,
+  type Feed,
+  type ConsumerRecord,
+  type ConsumerRegistration,
+  type ConsumerBacklog,
+} from '#feed'
 import type { Page } from '#ledger'
-import { holdsScope, type Requester } from '#platform'
-import { decodeCursor, encodeCursor } from '#store'
+import { hasScope, type Requester } from '#platform'
+import { decodeListCursor, encodeListCursor } from '#store'
 import { defaultPageSize } from '../common/dto/read.dto.js'
 import type { ShortListDto } from '../common/dto/short-list.js'
 import type { ApiRefusal } from '../common/errors/refusals.js'
@@ -11,22 +19,22 @@ import { singleFlight } from '../common/single-flight.js'
 /** A consumer pulls its events, and a webhook has them pushed. Both are stored as consumers, in separate streams. */
 export type SubscriberKind = 'consumer' | 'webhook'
 
-type ConsumerWithProgress = Pick<Found, 'registration' | 'progress'>
+type ConsumerWithProgress = Pick<ConsumerRecord, 'registration' | 'progress'>
 
 export interface ConsumerWithLag extends ConsumerWithProgress {
   /** The unacknowledged events. Undefined if the consumer's position refers to an event that is not in this ledger. */
-  readonly waiting: Waiting | undefined
+  readonly waiting: ConsumerBacklog | undefined
 }
 
 /** Limits the work of counting one subscriber's lag. */
-const singleLagBudget: Budget = { events: 100_000, ms: 2_000 }
+const singleLagBudget: BacklogBudget = { events: 100_000, ms: 2_000 }
 /** Limits the work of counting the lag of a whole list. */
-const listLagBudget: Budget = { events: 20_000, ms: 1_000 }
+const listLagBudget: BacklogBudget = { events: 20_000, ms: 1_000 }
 const maxConcurrentReads = 20
 
 /** A subscriber belongs to the credential that created it. Administrators can access all subscribers. */
-const canAccess = (registration: Registration, requester: Requester): boolean =>
-  ownerOf(registration) === ownerOf({ createdBy: { ...requester } }) || holdsScope(requester, 'admin')
+const canAccess = (registration: ConsumerRegistration, requester: Requester): boolean =>
+  getConsumerOwner(registration) === getConsumerOwner({ createdBy: { ...requester } }) || hasScope(requester, 'admin')
 
 /** Maps the items with bounded concurrency and keeps their order. */
 const mapConcurrent = async <Item, Result>(items: readonly Item[], load: (item: Item) => Promise<Result>): Promise<Result[]> => {
@@ -46,28 +54,31 @@ export abstract class SubscriberRegistry {
   protected constructor(
     private readonly kind: SubscriberKind,
     private readonly feed: Feed,
-    protected readonly consumers: Consumers,
+    protected readonly consumers: ConsumerStore,
   ) {}
 
   /** Returns all subscribers, sorted by name. */
-  list(): Promise<readonly Registration[]> {
+  list(): Promise<readonly ConsumerRegistration[]> {
     return this.consumers.list()
   }
 
   /** Returns one page of the subscribers that the requester can access, sorted by name. */
-  async listAccessible({ limit = defaultPageSize, cursor }: ShortListDto, requester: Requester): Promise<Page<Registration> | ApiRefusal> {
+  async listAccessible(
+    { limit = defaultPageSize, cursor }: ShortListDto,
+    requester: Requester,
+  ): Promise<Page<ConsumerRegistration> | ApiRefusal> {
     const registrations = await this.list()
-    const [afterName] = cursor === undefined ? [''] : (decodeCursor(cursor, ['text']) ?? [])
+    const [afterName] = cursor === undefined ? [''] : (decodeListCursor(cursor, ['text']) ?? [])
     if (afterName === undefined) {
       return { refused: 'bad-cursor' }
     }
     const remaining = registrations.filter((registration) => registration.name > afterName && canAccess(registration, requester))
     const items = remaining.slice(0, limit)
-    return { items, nextCursor: remaining.length > limit ? encodeCursor(items.at(-1)!.name) : null }
+    return { items, nextCursor: remaining.length > limit ? encodeListCursor(items.at(-1)!.name) : null }
   }
 
   /** Returns the subscriber, or a refusal if it does not exist or the requester cannot access it. */
-  async findAccessible(name: string, requester: Requester): Promise<Found | ApiRefusal> {
+  async findAccessible(name: string, requester: Requester): Promise<ConsumerRecord | ApiRefusal> {
     const subscriber = await this.consumers.find(name)
     if (!subscriber) {
       return { refused: `unknown-${this.kind}`, name }
@@ -80,9 +91,9 @@ export abstract class SubscriberRegistry {
    * @param hasConflict Compares further settings that must match those of an existing subscriber.
    */
   async register(
-    settings: Omit<Registration, 'id' | 'createdAt' | 'createdBy'>,
+    settings: Omit<ConsumerRegistration, 'id' | 'createdAt' | 'createdBy'>,
     requester: Requester,
-    hasConflict?: (existing: Registration) => boolean,
+    hasConflict?: (existing: ConsumerRegistration) => boolean,
   ): Promise<'new' | 'same' | ApiRefusal> {
     const { name } = settings
     const conflict: ApiRefusal = { refused: `${this.kind}-exists`, name }
@@ -107,27 +118,27 @@ export abstract class SubscriberRegistry {
     return this.consumers.remove(name, { ...requester })
   }
 
-  async withLag(subscriber: Found): Promise<ConsumerWithLag> {
+  async withLag(subscriber: ConsumerRecord): Promise<ConsumerWithLag> {
     const [subscriberWithLag] = await this.countLag([subscriber], singleLagBudget)
     return subscriberWithLag!
   }
 
-  async withLagForEach(registrations: readonly Registration[]): Promise<readonly ConsumerWithLag[]> {
+  async withLagForEach(registrations: readonly ConsumerRegistration[]): Promise<readonly ConsumerWithLag[]> {
     const subscribers = await mapConcurrent(registrations, async (registration) => ({
       registration,
-      progress: await this.consumers.progressOf(registration),
+      progress: await this.consumers.readProgress(registration),
     }))
     return this.countLag(subscribers, listLagBudget)
   }
 
-  private async countLag(subscribers: readonly ConsumerWithProgress[], budget: Budget): Promise<readonly ConsumerWithLag[]> {
+  private async countLag(subscribers: readonly ConsumerWithProgress[], budget: BacklogBudget): Promise<readonly ConsumerWithLag[]> {
     const ranges = await mapConcurrent(subscribers, async ({ registration: { types, target }, progress }) => {
       const located = await this.feed.locate(progress.acked)
       return located.ok ? { from: located.place, types, roomId: target?.['roomId'] as string | undefined } : undefined
     })
     const validRanges = ranges.filter((range) => range !== undefined)
     // There is one count per valid range, in the same order.
-    const counts = (await this.feed.waiting(validRanges, budget)).values()
+    const counts = (await this.feed.countBacklog(validRanges, budget)).values()
     return subscribers.map((subscriber, index) => ({ ...subscriber, waiting: ranges[index] && counts.next().value }))
   }
 }

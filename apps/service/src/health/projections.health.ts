@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { HealthCheck, HealthResult } from '#platform'
 import { StoreUnavailable } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import { lagOf } from '../common/lag.js'
+import { calculateLag } from '../common/lag.js'
 import { singleFlight } from '../common/single-flight.js'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
@@ -34,7 +34,7 @@ export class ProjectionsHealthCheck implements HealthCheck {
     const isDownTooLong = this.downSince !== undefined && performance.now() - this.downSince > gracePeriodMs
     const entries = statuses.map(({ name, status, stateReason, ...progress }) => [
       name,
-      { status, stateReason, caughtUp: progress.caughtUp, lag: lagOf(progress) },
+      { status, stateReason, caughtUp: progress.caughtUp, lag: calculateLag(progress) },
     ])
     return { ok: !isDownTooLong, detail: Object.fromEntries(entries) }
   }

@@ -1,10 +1,10 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
-import type { Directory } from '#index'
-import { gauge } from '#platform'
+import type { RoomIndex } from '#index'
+import { registerGauge } from '#platform'
 import type { EventStore } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { labeledGauge } from '../common/labeled-gauge.js'
-import { lagBehindLog, lagOf } from '../common/lag.js'
+import { lagBehindLog, calculateLag } from '../common/lag.js'
 import { singleFlight } from '../common/single-flight.js'
 import { EVENT_STORE, PROJECTIONS, ROOM_INDEX } from '../infrastructure/tokens.js'
 
@@ -15,23 +15,23 @@ export class ReadModelMetrics implements OnModuleInit {
 
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(PROJECTIONS) private readonly projections: Projections,
   ) {}
 
   onModuleInit(): void {
-    this.projectionGauge('room_ledger_projection_lag', 'Events that a projection has not processed yet', lagOf)
+    this.projectionGauge('room_ledger_projection_lag', 'Events that a projection has not processed yet', calculateLag)
     this.projectionGauge('room_ledger_projection_running', '1 if the projection is running, 0 if it is faulted or stopped', ({ status }) =>
       status === 'Running' ? 1 : 0,
     )
     this.projectionGauge(
       'room_ledger_projection_progress_ratio',
       'The fraction of the log that a projection has processed, from 0 to 1. It shows the progress of a rebuild',
-      (projection) => 1 - lagOf(projection) / (Number(projection.head) + 1),
+      (projection) => 1 - calculateLag(projection) / (Number(projection.head) + 1),
     )
 
     const unit = this.store.engine === 'eventstoredb' ? 'bytes of the log' : 'events'
-    gauge(
+    registerGauge(
       'room_ledger_directory_lag',
       `How far the room index is behind the end of the log, in ${unit}. Absent while the store is unavailable`,
       async () => {

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import type { HealthCheck, HealthResult } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 
@@ -8,7 +8,7 @@ import { ROOM_INDEX } from '../infrastructure/tokens.js'
 export class RoomIndexHealthCheck implements HealthCheck {
   readonly name = 'directory'
 
-  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: Directory) {}
+  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
 
   async check(): Promise<HealthResult> {
     const { caughtUp, position } = this.roomIndex.status()

@@ -43,7 +43,7 @@ const sharedProviders: Provider[] = [
     useFactory: ({ store, projections }: Resources, caches: CacheRegistry): Projections => {
       // On SQLite, the projections run in this process and cache their entries. EventStoreDB's projections only ever see the original
       // events, so rebuilding them would not remove anything.
-      if (!store.findRewritten) {
+      if (!store.syncRewrites) {
         for (const { name } of projectionDefinitions) {
           caches.register(() => void projections.rebuild(name))
         }

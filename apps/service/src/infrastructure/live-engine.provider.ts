@@ -1,16 +1,16 @@
 import type { Provider } from '@nestjs/common'
 import { createLiveEngine, remedyForVendorCode, type LiveEngine } from '#live-engine'
-import { counter, LOGGER, type Logger, type Settings } from '#platform'
+import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import { LIVE_ENGINE, SETTINGS, TRACING } from './tokens.js'
 import type { Tracing } from './tracing/tracing.js'
 
-const vendorCalls = counter(
+const vendorCalls = registerCounter(
   'room_ledger_vendor_calls_total',
   'Calls to the vendor, including retries, by API and outcome (ok, refused, throttled, configuration, unknown)',
   ['api', 'outcome'],
 )
 
-const unsentVendorCalls = counter(
+const unsentVendorCalls = registerCounter(
   'room_ledger_vendor_calls_held_total',
   'Vendor calls that were not sent, by API and cause: busy (the queue was full) or away (the vendor was unreachable)',
   ['api', 'cause'],
@@ -22,11 +22,11 @@ export const liveEngineProvider: Provider<LiveEngine> = {
   useFactory: (settings: Settings, tracing: Tracing | undefined, logger: Logger) =>
     createLiveEngine({
       ...settings.live,
-      onAnswer: (api, outcome, durationMs) => {
+      onAttempt: (api, outcome, durationMs) => {
         vendorCalls.inc({ api, outcome })
-        tracing?.vendorAnswered(api, outcome, durationMs)
+        tracing?.recordVendorCall(api, outcome, durationMs)
       },
-      onHeld: (api, cause) => unsentVendorCalls.inc({ api, cause }),
+      onNotSent: (api, cause) => unsentVendorCalls.inc({ api, cause }),
       onConfigurationFault: ({ command, errorCode, errorInfo }) => {
         const remedy = remedyForVendorCode(errorCode) ?? 'run room-ledger doctor for details'
         logger.error(

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { addressHere, type Settings } from '#platform'
+import { getLocalUrl, type Settings } from '#platform'
 import { SETTINGS } from './tokens.js'
 
 /** The URL at which clients reach the service. */
@@ -8,7 +8,7 @@ export class PublicUrl {
   private listeningUrl: string
 
   constructor(@Inject(SETTINGS) private readonly settings: Settings) {
-    this.listeningUrl = addressHere(settings.host, settings.port)
+    this.listeningUrl = getLocalUrl(settings.host, settings.port)
   }
 
   /** Has no trailing slash. Read it on each use, because with `PORT=0` the port is not known until the service listens. */

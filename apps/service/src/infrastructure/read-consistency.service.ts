@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Directory } from '#index'
-import { createFreshness, maxWaitMs, type Freshness, type Refusal, type RoomLedger } from '#ledger'
+import type { RoomIndex } from '#index'
+import { createPositionWaiter, maxCatchUpWaitMs, type PositionWaiter, type Refusal, type RoomLedger } from '#ledger'
 import type { EventStore } from '#store'
 import { lagBehindLog } from '../common/lag.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
@@ -18,14 +18,14 @@ export interface RecordedUntil {
 /** Gives queries read-your-writes consistency (`minPosition`), and reports when the room index is behind. */
 @Injectable()
 export class ReadConsistencyService {
-  private readonly waitForPosition: Freshness
+  private readonly waitForPosition: PositionWaiter
 
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {
-    this.waitForPosition = createFreshness({ store, ledger, directory: roomIndex })
+    this.waitForPosition = createPositionWaiter({ store, ledger, roomIndex })
   }
 
   /** Waits until the store contains `minPosition`. Returns a refusal if the position is invalid or is not reached in time. */
@@ -41,7 +41,7 @@ export class ReadConsistencyService {
   /** Returns the `indexLag` field of a list response. It queries the store only if the index is known to be behind. */
   async indexLag(): Promise<IndexLag> {
     const { position, caughtUp } = this.roomIndex.status()
-    if (caughtUp && position >= this.ledger.newest()) {
+    if (caughtUp && position >= this.ledger.lastWrittenPosition()) {
       return {}
     }
     const head = await this.store.head()
@@ -55,7 +55,7 @@ export class ReadConsistencyService {
       return {}
     }
     // If the index were behind, the next poll would skip the events that it has not processed yet.
-    if (!(await this.roomIndex.catchUp(maxWaitMs))) {
+    if (!(await this.roomIndex.catchUp(maxCatchUpWaitMs))) {
       return { refused: 'not-caught-up' }
     }
     return { recordedUntil: this.roomIndex.recordedUntil() ?? recordedSince }

@@ -1,7 +1,7 @@
 import type { AuditLog } from '#audit'
-import type { Directory } from '#index'
-import { moveDerivedFiles, removeDerivedFile } from '#index/derived'
-import { namingStoreIfUnavailable, openLedger } from '#ledger/open'
+import type { RoomIndex } from '#index'
+import { moveLegacyDerivedFiles, removeDerivedFile } from '#index/derived'
+import { withStoreSettingHint, openLedger } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
@@ -16,7 +16,7 @@ import { openSigningKey, type SigningKey } from './signing-key.js'
 export interface Resources {
   readonly store: EventStore
   readonly projections: Projections
-  readonly roomIndex: Directory
+  readonly roomIndex: RoomIndex
   readonly auditLog: AuditLog
   readonly signingKey: SigningKey
   /** Closes the readers first and the store last. */
@@ -32,7 +32,7 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
   try {
     const signingKey = await openSigningKey(settings, store, logger.child({ context: 'audit' }))
     // Earlier releases kept these files directly in DATA_DIR.
-    moveDerivedFiles(dataDir, ['directory', 'audit'])
+    moveLegacyDerivedFiles(dataDir, ['directory', 'audit'])
     removeDerivedFile(dataDir, 'projections')
     const [readSide] = await Promise.all([
       startReadSide({ eventStore, dataDir }, store, logger.child({ context: 'read-side' })),
@@ -48,6 +48,6 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
     return { store, projections, roomIndex, auditLog, signingKey, close }
   } catch (error) {
     await store.close()
-    throw namingStoreIfUnavailable(error)
+    throw withStoreSettingHint(error)
   }
 }

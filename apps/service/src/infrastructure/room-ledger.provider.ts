@@ -1,12 +1,12 @@
 import type { Provider } from '@nestjs/common'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import { createRoomLedger, type OnConfirmed, type RoomLedger } from '#ledger'
-import { histogram, LOGGER, type Logger, type Settings } from '#platform'
+import { registerHistogram, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from './clock.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from './tokens.js'
 
-const confirmationTime = histogram(
+const confirmationTime = registerHistogram(
   'room_ledger_confirmation_seconds',
   'Time from the request of an operation until a fact confirmed it, by kind and by source of the fact (callback, reconciliation)',
   ['kind', 'source'],
@@ -19,11 +19,11 @@ const measureConfirmation: OnConfirmed = ({ kind, requestedAt }, { source, recor
 export const roomLedgerProvider: Provider<RoomLedger> = {
   provide: ROOM_LEDGER,
   inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, Clock, LOGGER],
-  useFactory: (settings: Settings, store: EventStore, roomIndex: Directory, clock: Clock, logger: Logger) =>
+  useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, clock: Clock, logger: Logger) =>
     createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
       // An erasure gives the index a new file ID, which invalidates the cached rooms. They therefore need no entry in `CacheRegistry`.
       cacheEpoch: roomIndex.fileId,
-      loadSnapshot: roomIndex.storedRoom,
+      loadSnapshot: roomIndex.loadSnapshot,
       onSnapshotMismatch: roomIndex.repairRoom,
       onTruncated: (stream, revision) =>
         logger.error(

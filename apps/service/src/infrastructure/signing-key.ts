@@ -1,13 +1,13 @@
 import { createPublicKey, type KeyObject } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import type { Logger } from 'pino'
-import { adoptKey, makeKeyFile, readAdoptedKeys, readKeyFile, rotationFileOf, verifierOf, type Verifier } from '#audit'
+import { adoptKey, createKeyFile, readAdoptedKeys, readKeyFile, getRotationFilePath, createNoteVerifier, type NoteVerifier } from '#audit'
 import type { EventStore } from '#store'
 import { SettingsError, type Settings } from '#platform/settings'
 
 export interface SigningKey {
   readonly privateKey: KeyObject
-  readonly verifier: Verifier
+  readonly verifier: NoteVerifier
 }
 
 type Parts = Pick<Settings, 'audit' | 'eventStore' | 'ledgerOrigin' | 'sandbox'>
@@ -22,7 +22,7 @@ export const openSigningKey = async (settings: Parts, store: EventStore, logger:
   const read = readKeyFile(file)
   if (!read.ok && read.problem !== 'missing') throw refuse(`${file} ${read.why}`)
   const privateKey = read.ok ? read.privateKey : await makeKey(settings, store, logger)
-  const verifier = verifierOf(settings.ledgerOrigin, createPublicKey(privateKey))
+  const verifier = createNoteVerifier(settings.ledgerOrigin, createPublicKey(privateKey))
   if (process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0)
     logger.warn({ file }, `${keySetting}: other users can access the signing key ${file}. Run: chmod 600 ${file}`)
   const adopted = await adoptKey({ store, verifier, statements: readStatements(file), now: () => new Date().toISOString() })
@@ -34,7 +34,7 @@ export const openSigningKey = async (settings: Parts, store: EventStore, logger:
   throw refuse(
     problem === 'other-key'
       ? `${says}: name that one, or let it vouch for the new one (room-ledger rotate-key, docs/how-to/rotate-the-audit-key.md)`
-      : `${says}, and ${rotationFileOf(file)} is no statement of that one for this one (docs/how-to/rotate-the-audit-key.md)`,
+      : `${says}, and ${getRotationFilePath(file)} is no statement of that one for this one (docs/how-to/rotate-the-audit-key.md)`,
   )
 }
 
@@ -53,7 +53,7 @@ const makeKey = async ({ audit, eventStore, sandbox }: Parts, store: EventStore,
       `${file} is not there, and all instances need the same: openssl genpkey -algorithm ed25519 -out ${file} && chmod 600 ${file}`,
     )
   try {
-    const key = makeKeyFile(file)
+    const key = createKeyFile(file)
     logger.info({ file }, `Created the checkpoint signing key ${file}. Keep a copy of it in a safe place`)
     return key
   } catch (error) {
@@ -63,10 +63,10 @@ const makeKey = async ({ audit, eventStore, sandbox }: Parts, store: EventStore,
 
 const readStatements = (file: string): string | undefined => {
   try {
-    return readFileSync(rotationFileOf(file), 'utf8')
+    return readFileSync(getRotationFilePath(file), 'utf8')
   } catch (error) {
     const { code = 'unknown reason' } = error as NodeJS.ErrnoException
     if (code === 'ENOENT') return undefined
-    throw refuse(`${rotationFileOf(file)}, which lies beside it, cannot be read (${code})`)
+    throw refuse(`${getRotationFilePath(file)}, which lies beside it, cannot be read (${code})`)
   }
 }

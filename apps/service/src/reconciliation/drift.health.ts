@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { Settlement } from '#ledger'
+import type { Reconciler } from '#ledger'
 import type { HealthCheck, HealthResult } from '#platform'
 import { RECONCILER } from './tokens.js'
 
@@ -9,7 +9,7 @@ export class DriftHealthCheck implements HealthCheck {
   readonly name = 'drift'
   readonly informational = true
 
-  constructor(@Inject(RECONCILER) private readonly reconciler: Settlement) {}
+  constructor(@Inject(RECONCILER) private readonly reconciler: Reconciler) {}
 
   async check(): Promise<HealthResult> {
     const { state } = await this.reconciler.driftHold.read()

@@ -1,19 +1,21 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
-import type { LookResult, Settlement } from '#ledger'
-import { counter, gauge } from '#platform'
+import type { DriftCheckResult, Reconciler } from '#ledger'
+import { registerCounter, registerGauge } from '#platform'
 import { RECONCILER } from './tokens.js'
 
-const driftChecks = counter(
+const driftChecks = registerCounter(
   'room_ledger_drift_looks_total',
   'Rooms that the drift scan checked, by result: same, different, missing (not recorded yet), skipped, refused, unanswered',
   ['result'],
 )
 
-const driftFacts = counter('room_ledger_drift_facts_total', 'Facts that the drift scan found and that no callback had reported, by type', [
-  'type',
-])
+const driftFacts = registerCounter(
+  'room_ledger_drift_facts_total',
+  'Facts that the drift scan found and that no callback had reported, by type',
+  ['type'],
+)
 
-export const countDriftCheck = (result: LookResult, factTypes: readonly string[]): void => {
+export const countDriftCheck = (result: DriftCheckResult, factTypes: readonly string[]): void => {
   driftChecks.inc({ result })
   for (const type of factTypes) {
     driftFacts.inc({ type })
@@ -22,17 +24,17 @@ export const countDriftCheck = (result: LookResult, factTypes: readonly string[]
 
 @Injectable()
 export class DriftMetrics implements OnModuleInit {
-  constructor(@Inject(RECONCILER) private readonly reconciler: Settlement) {}
+  constructor(@Inject(RECONCILER) private readonly reconciler: Reconciler) {}
 
   onModuleInit(): void {
     // An alert can detect the first increase only if the series already exists.
     driftChecks.inc({ result: 'different' }, 0)
-    gauge(
+    registerGauge(
       'room_ledger_drift_held',
       '1 if the drift scan is on hold until an administrator decides about missing rooms (POST /v1/drift), otherwise 0. Absent while the store is unavailable',
       async () => ((await this.reconciler.driftHold.read()).state === 'held' ? 1 : 0),
     )
-    gauge(
+    registerGauge(
       'room_ledger_drift_round_seconds',
       'Duration of the last drift scan over all active rooms. Absent until the first scan ends',
       () => {

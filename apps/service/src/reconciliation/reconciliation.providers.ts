@@ -1,7 +1,7 @@
 import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
-import type { Directory } from '#index'
-import { createImportMark, createSettlement, type ImportMark, type RoomLedger } from '#ledger'
+import type { RoomIndex } from '#index'
+import { createImportTracker, createReconciler, type ImportTracker, type RoomLedger } from '#ledger'
 import { maxQueueMs, type LiveEngine } from '#live-engine'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
@@ -14,7 +14,7 @@ export const reconciliationProviders: Provider[] = [
   {
     provide: IMPORT_MARK,
     inject: [EVENT_STORE, Clock],
-    useFactory: (store: EventStore, clock: Clock) => createImportMark(store, clock.now),
+    useFactory: (store: EventStore, clock: Clock) => createImportTracker(store, clock.now),
   },
   {
     provide: RECONCILER,
@@ -23,17 +23,17 @@ export const reconciliationProviders: Provider[] = [
       settings: Settings,
       store: EventStore,
       ledger: RoomLedger,
-      roomIndex: Directory,
+      roomIndex: RoomIndex,
       roomMutex: KeyedMutex,
       live: LiveEngine,
-      importMark: ImportMark,
+      importMark: ImportTracker,
       clock: Clock,
       logger: Logger,
     ) =>
-      createSettlement({
+      createReconciler({
         store,
         ledger,
-        directory: roomIndex,
+        roomIndex,
         roomMutex,
         live,
         now: clock.now,
@@ -42,7 +42,7 @@ export const reconciliationProviders: Provider[] = [
         // A call waits for the rate limiter, and its last retry may start one timeout after the first attempt.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
         reconcileRate: settings.reconcileRate,
-        onLook: countDriftCheck,
+        onCheck: countDriftCheck,
         logger: logger.child({ context: 'reconciliation' }),
       }),
   },

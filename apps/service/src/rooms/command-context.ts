@@ -1,5 +1,5 @@
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common'
-import { invalid, readEntityTags, readPreferences, type Authenticated, type Problem } from '#platform'
+import { invalidFieldProblem, parseEntityTags, parsePreferHeader, type AuthenticatedRequest, type Problem } from '#platform'
 import type { Requester } from '#room'
 import { parseRoomEtag } from '../common/etags.js'
 
@@ -13,7 +13,7 @@ export interface CommandContext {
   readonly waitMs: number
 }
 
-type RequestHeaders = Authenticated['headers']
+type RequestHeaders = AuthenticatedRequest['headers']
 
 const maxWaitSeconds = 30
 
@@ -22,7 +22,7 @@ const maxWaitSeconds = 30
  * @throws Problem 400 for an invalid `Idempotency-Key` or `If-Match`. An invalid `Prefer` is ignored, as RFC 7240 requires.
  */
 export const Context = createParamDecorator((_: unknown, context: ExecutionContext): CommandContext => {
-  const { headers, requester } = context.switchToHttp().getRequest<Authenticated>()
+  const { headers, requester } = context.switchToHttp().getRequest<AuthenticatedRequest>()
   const idempotencyKey = headers['idempotency-key'] as string | undefined
   if (idempotencyKey !== undefined && !/^[\x21-\x7e]{1,255}$/.test(idempotencyKey)) {
     throw invalidHeader('Idempotency-Key', 'must be 1 to 255 visible ASCII characters')
@@ -45,7 +45,7 @@ export const appliedPreferences = (headers: RequestHeaders, status: number): str
 }
 
 const parseIfMatch = (header: string): readonly (number | '*')[] => {
-  const tags = readEntityTags(header)
+  const tags = parseEntityTags(header)
   if (tags === undefined) {
     throw invalidHeader('If-Match', 'must be * or entity tags in double quotes')
   }
@@ -57,7 +57,7 @@ const parseIfMatch = (header: string): readonly (number | '*')[] => {
 }
 
 /** Node joins repeated `Prefer` headers into one string. */
-const parsePrefer = ({ prefer }: RequestHeaders) => readPreferences(prefer as string | undefined)
+const parsePrefer = ({ prefer }: RequestHeaders) => parsePreferHeader(prefer as string | undefined)
 
 /** `wait` is an upper bound, so a value above our maximum is honored by waiting for the maximum. */
 const preferredWaitSeconds = (headers: RequestHeaders): number | undefined => {
@@ -65,4 +65,4 @@ const preferredWaitSeconds = (headers: RequestHeaders): number | undefined => {
   return /^\d+$/.test(wait) ? Math.min(Number(wait), maxWaitSeconds) : undefined
 }
 
-const invalidHeader = (header: string, message: string): Problem => invalid(header, message, `${header} ${message}`)
+const invalidHeader = (header: string, message: string): Problem => invalidFieldProblem(header, message, `${header} ${message}`)

@@ -1,13 +1,13 @@
-import { positionIn } from '#ledger'
+import { encodeRoomPosition } from '#ledger'
 import { Problem } from '#platform'
 import { acceptedButNotDone, type Operation } from '#room'
-import { vendorProblem } from '../common/errors/vendor-problem.js'
+import { toVendorProblem } from '../common/errors/vendor-problem.js'
 
 export interface PresentedOperation extends ReturnType<typeof presentOperation> {}
 
 export const presentOperation = (operation: Operation) => {
   const { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, vendor, confirmation, cause } = operation
-  const position = positionIn(roomId, operation.revision)
+  const position = encodeRoomPosition(roomId, operation.revision)
   return { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, position, vendor, confirmation, cause }
 }
 
@@ -26,7 +26,7 @@ export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operati
   }
   // An operation has a cause only if the ledger rejected it. The vendor's error code, if any, was then not a rejection.
   if (cause === null && vendor?.errorCode !== undefined) {
-    return vendorProblem(vendor, { operationId, headers })
+    return toVendorProblem(vendor, { operationId, headers })
   }
   return new Problem({
     type: 'not-as-requested',

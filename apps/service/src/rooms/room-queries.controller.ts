@@ -2,9 +2,9 @@ import { Controller, Get, Headers, Query, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import type { JsonText } from '#formats'
+import type { SerializedJson } from '#formats'
 import type { OwnersPage } from '#ledger'
-import { isKnown, RequireScopes } from '#platform'
+import { matchesIfNoneMatch, RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { RoomIdParam } from '../common/path-parameter.js'
 import { GetRoomHistoryDto } from './dto/get-room-history.dto.js'
@@ -32,7 +32,7 @@ export class RoomQueriesController {
     @Query() options: ListRoomsDto,
     @Headers('if-none-match') ifNoneMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<JsonText<RoomsPage> | undefined> {
+  ): Promise<SerializedJson<RoomsPage> | undefined> {
     const page = unwrapOrThrow(await this.queryBus.execute(new ListRoomsQuery(options)))
     return respondIfModified(reply, ifNoneMatch, listEtag(page), page)
   }
@@ -48,7 +48,7 @@ export class RoomQueriesController {
     @Query() options: GetRoomDto,
     @Headers('if-none-match') ifNoneMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<JsonText<PresentedRoom> | undefined> {
+  ): Promise<SerializedJson<PresentedRoom> | undefined> {
     const room = unwrapOrThrow(await this.queryBus.execute(new GetRoomQuery(roomId, options)))
     void reply.header('Ledger-Position', room.position)
     // A past view can have the current revision. Used in If-Match, its ETag would let a command pass that should fail.
@@ -60,13 +60,13 @@ export class RoomQueriesController {
 
   @Get(':roomId/history')
   @ApiOperation({ summary: "Get a room's history, field by field, in recording order" })
-  async getRoomHistory(@RoomIdParam() roomId: string, @Query() options: GetRoomHistoryDto): Promise<JsonText<HistoryPage>> {
+  async getRoomHistory(@RoomIdParam() roomId: string, @Query() options: GetRoomHistoryDto): Promise<SerializedJson<HistoryPage>> {
     return unwrapOrThrow(await this.queryBus.execute(new GetRoomHistoryQuery(roomId, options)))
   }
 
   @Get(':roomId/owners')
   @ApiOperation({ summary: "Get a room's owner trail, in chronological order" })
-  async getRoomOwners(@RoomIdParam() roomId: string, @Query() options: PageAsOfDto): Promise<JsonText<OwnersPage>> {
+  async getRoomOwners(@RoomIdParam() roomId: string, @Query() options: PageAsOfDto): Promise<SerializedJson<OwnersPage>> {
     return unwrapOrThrow(await this.queryBus.execute(new GetOwnerTrailQuery(roomId, options)))
   }
 
@@ -80,7 +80,7 @@ export class RoomQueriesController {
 /** Sets the `ETag` and returns the body. If the client already has this version, it sets the status 304 and returns no body. */
 const respondIfModified = <Body>(reply: FastifyReply, ifNoneMatch: string | undefined, etag: string, body: Body): Body | undefined => {
   void reply.header('ETag', etag)
-  if (ifNoneMatch !== undefined && isKnown(ifNoneMatch, etag)) {
+  if (ifNoneMatch !== undefined && matchesIfNoneMatch(ifNoneMatch, etag)) {
     void reply.status(304)
     return undefined
   }

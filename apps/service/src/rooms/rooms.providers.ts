@@ -1,8 +1,8 @@
 import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
-import { createOperationRunner, createPageMemory, type OperationRunner, type PageMemory, type RoomLedger, type Settlement } from '#ledger'
+import { createOperationRunner, createPageCache, type OperationRunner, type PageCache, type RoomLedger, type Reconciler } from '#ledger'
 import type { LiveEngine } from '#live-engine'
-import { counter, LOGGER, type Logger, type Settings } from '#platform'
+import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
@@ -11,7 +11,7 @@ import { EVENT_STORE, LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../
 import { RECONCILER } from '../reconciliation/tokens.js'
 import { OPERATION_RUNNER, PAGE_CACHE } from './tokens.js'
 
-const unrecordedOutcomes = counter(
+const unrecordedOutcomes = registerCounter(
   'room_ledger_operation_outcomes_unrecorded_total',
   'Vendor responses to commands that could not be recorded because the store was unavailable, by kind of operation',
   ['kind'],
@@ -26,7 +26,7 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
     ledger: RoomLedger,
     roomMutex: KeyedMutex,
     live: LiveEngine,
-    reconciler: Settlement,
+    reconciler: Reconciler,
     clock: Clock,
     shutdown: ShutdownSignal,
     logger: Logger,
@@ -38,8 +38,8 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
       live,
       now: clock.now,
       requireReason: settings.requireReason,
-      askAbout: reconciler.askAbout,
-      stopping: shutdown.signal,
+      scheduleReconcile: reconciler.scheduleReconcile,
+      shutdownSignal: shutdown.signal,
       onOutcomeNotRecorded: ({ operationId, kind }, error) => {
         unrecordedOutcomes.inc({ kind })
         logger.error(
@@ -50,11 +50,11 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
     }),
 }
 
-export const pageCacheProvider: Provider<PageMemory> = {
+export const pageCacheProvider: Provider<PageCache> = {
   provide: PAGE_CACHE,
   inject: [CacheRegistry],
   useFactory: (caches: CacheRegistry) => {
-    const pageCache = createPageMemory()
+    const pageCache = createPageCache()
     caches.register(() => pageCache.clear())
     return pageCache
   },

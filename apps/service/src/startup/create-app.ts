@@ -2,31 +2,31 @@ import 'reflect-metadata'
 import { NestFactory } from '@nestjs/core'
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify'
 import {
-  basePathOf,
-  checkRequests,
+  getBasePath,
+  registerRequestChecks,
   createAuthenticator,
-  createConnections,
-  createRequestsInWork,
+  createConnectionManager,
+  createRequestLimiter,
   fastifyOptions,
   guardRoutes,
-  isWithin,
-  nameWholeLocations,
+  isIpInRanges,
+  useAbsoluteLocations,
   NestLoggerAdapter,
   observeRequests,
   registerStrictJson,
   serveOpenApi,
-  type Connections,
-  type Identify,
-  type Sessions,
+  type ConnectionManager,
+  type CredentialResolver,
+  type SessionManager,
   type Settings,
 } from '#platform'
 import { AppModule } from '../app.module.js'
 import { AccessRecorder } from '../audit/access-recorder.service.js'
-import { IDENTIFY, SESSIONS } from '../auth/tokens.js'
+import { CREDENTIAL_RESOLVER, SESSION_MANAGER } from '../auth/tokens.js'
 import { CallbackAuth } from '../callbacks/callback-auth.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { consoleDirectory, readApiDocument } from '../common/package-files.js'
-import { consolePages, showUnknownPages } from '../console/pages.plugin.js'
+import { createConsolePlugin, createConsoleNotFoundHook } from '../console/console.plugin.js'
 import { ErasureSync } from '../erasure/erasure-sync.service.js'
 import type { InfrastructureOptions } from '../infrastructure/infrastructure.module.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
@@ -44,8 +44,8 @@ export interface App {
 /** Creates the Nest application on Fastify and installs the hooks that run before the controllers. It does not listen yet. */
 export const createApp = async (options: InfrastructureOptions): Promise<App> => {
   const { settings, logger } = options
-  const basePath = basePathOf(settings.publicUrl)
-  const connections = createConnections()
+  const basePath = getBasePath(settings.publicUrl)
+  const connections = createConnectionManager()
   const app = await NestFactory.create<NestFastifyApplication>(AppModule.forRoot(options), createAdapter(settings, connections), {
     logger: new NestLoggerAdapter(logger),
     // `registerStrictJson` parses the bodies.
@@ -54,9 +54,9 @@ export const createApp = async (options: InfrastructureOptions): Promise<App> =>
   })
 
   const fastify = app.getHttpAdapter().getInstance()
-  checkRequests(fastify, showUnknownPages(consoleDirectory, basePath))
+  registerRequestChecks(fastify, createConsoleNotFoundHook(consoleDirectory, basePath))
   if (basePath !== '') {
-    nameWholeLocations(fastify, settings.publicUrl!)
+    useAbsoluteLocations(fastify, settings.publicUrl!)
   }
   installAuthentication(app, settings)
   registerStrictJson(fastify)
@@ -71,7 +71,7 @@ export const createApp = async (options: InfrastructureOptions): Promise<App> =>
   const http: HttpServer = {
     listen: async () => {
       await app.init()
-      await fastify.register(consolePages(consoleDirectory, basePath))
+      await fastify.register(createConsolePlugin(consoleDirectory, basePath))
       closeExtraListeners = await listen(app, settings.port, settings.host)
       return app.getUrl()
     },
@@ -83,7 +83,7 @@ export const createApp = async (options: InfrastructureOptions): Promise<App> =>
   return { lifecycle: app.get(LifecycleService), http }
 }
 
-const createAdapter = ({ trustedProxies }: Settings, connections: Connections): FastifyAdapter =>
+const createAdapter = ({ trustedProxies }: Settings, connections: ConnectionManager): FastifyAdapter =>
   new FastifyAdapter({
     ...fastifyOptions,
     serverFactory: connections.serverFactory,
@@ -92,7 +92,7 @@ const createAdapter = ({ trustedProxies }: Settings, connections: Connections): 
     forceCloseConnections: 'idle',
     // The service has no Nest middleware.
     skipMiddie: true,
-    trustProxy: trustedProxies ? (ip: string) => isWithin(trustedProxies, ip) : false,
+    trustProxy: trustedProxies ? (ip: string) => isIpInRanges(trustedProxies, ip) : false,
   })
 
 /** Authentication uses Fastify hooks instead of Nest guards, so that a request is rejected before its body is read. */
@@ -104,12 +104,12 @@ const installAuthentication = (app: NestFastifyApplication, settings: Settings):
       unwrapOrThrow({ refused: 'not-caught-up' } as const)
     }
   }
-  guardRoutes(fastify, createAuthenticator(app.get<Identify>(IDENTIFY)), {
-    session: app.get<Sessions>(SESSIONS).authenticate,
+  guardRoutes(fastify, createAuthenticator(app.get<CredentialResolver>(CREDENTIAL_RESOLVER)), {
+    session: app.get<SessionManager>(SESSION_MANAGER).authenticate,
     metrics: settings.metricsScope,
     docs: settings.docsScope,
-    admit: createRequestsInWork(),
-    onKnown: erasureSync.isEnabled ? waitForErasures : undefined,
+    admit: createRequestLimiter(),
+    onIdentified: erasureSync.isEnabled ? waitForErasures : undefined,
     accessLog: app.get(AccessRecorder),
   })
   app.get(CallbackAuth).install(fastify)

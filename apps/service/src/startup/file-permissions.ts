@@ -1,10 +1,10 @@
 import { chmodSync } from 'node:fs'
 import type { Logger } from '#platform/logging'
-import { openToOthers, type Settings } from '#platform/settings'
+import { findExposedFiles, type Settings } from '#platform/settings'
 
 /** Restricts files that other users can access, because the ledger contains personal data and the key signs checkpoints. */
 export const restrictFilePermissions = (settings: Settings, logger: Logger): void => {
-  for (const { path, mode, wanted } of openToOthers(settings)) {
+  for (const { path, mode, wanted } of findExposedFiles(settings)) {
     const finding = `${path} was accessible to other users (mode ${mode.toString(8)})`
     try {
       chmodSync(path, wanted)

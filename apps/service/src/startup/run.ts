@@ -1,15 +1,15 @@
-import { makeOutputNonBlocking, plainText, SettingsError, type Environment } from '#platform/settings'
-import { checkedSettings } from './checked-settings.js'
+import { makeOutputNonBlocking, escapeControlCharacters, SettingsError, type Environment } from '#platform/settings'
+import { checkedSettings } from './verify-settings.js'
 import type { RunningService } from './start.js'
 
-export { checkedSettings } from './checked-settings.js'
+export { checkedSettings } from './verify-settings.js'
 
 /** sysexits' EX_CONFIG. */
 const badSettings = 78
 const maxStopMs = 9000
 
 const fail = (error: unknown): never => {
-  process.stderr.write(`${plainText((error as Error).message)}\n`)
+  process.stderr.write(`${escapeControlCharacters((error as Error).message)}\n`)
   process.exit(error instanceof SettingsError ? badSettings : 1)
 }
 
@@ -38,6 +38,6 @@ export const run = async (env: Environment): Promise<RunningService> => {
 /** Loading the framework takes a second: a mistake in the settings is reported before it. */
 const start = async (env: Environment): Promise<RunningService> => {
   const settings = await checkedSettings(env)
-  const { startWith } = await import('./start.js')
-  return startWith(settings)
+  const { startWithSettings } = await import('./start.js')
+  return startWithSettings(settings)
 }

@@ -1,8 +1,8 @@
-import { namingStoreIfUnavailable } from '#ledger/open'
+import { withStoreSettingHint } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
 import { openApiKeys, type ApiKeys, type Environment, type Settings } from '#platform/settings'
 import { openResources } from '../infrastructure/resources.js'
-import { checkedSettings } from './checked-settings.js'
+import { checkedSettings } from './verify-settings.js'
 import { restrictFilePermissions } from './file-permissions.js'
 
 export interface RunningService {
@@ -20,10 +20,10 @@ const importApp = () => import('./create-app.js')
  * Starts the service with the variables described in docs/reference/settings.md.
  * @throws SettingsError that lists all invalid settings, or an Error if the store cannot be opened.
  */
-export const startService = async (env: Environment): Promise<RunningService> => startWith(await checkedSettings(env))
+export const startService = async (env: Environment): Promise<RunningService> => startWithSettings(await checkedSettings(env))
 
 /** Starts the service with settings that `checkedSettings` has validated. `LifecycleService` has the order of the remaining steps. */
-export const startWith = async (settings: Settings): Promise<RunningService> => {
+export const startWithSettings = async (settings: Settings): Promise<RunningService> => {
   const logger = createLogger(settings.logLevel)
   const apiKeys = settings.apiKeysFile === undefined ? undefined : openApiKeys(settings.apiKeysFile, { isSandbox: settings.sandbox })
   restrictFilePermissions(settings, logger)
@@ -41,7 +41,7 @@ export const startWith = async (settings: Settings): Promise<RunningService> => 
     }
     return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop: () => lifecycle.stop(http) }
   } catch (error) {
-    throw namingStoreIfUnavailable(error)
+    throw withStoreSettingHint(error)
   }
 }
 

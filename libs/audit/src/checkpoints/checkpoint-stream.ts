@@ -1,7 +1,7 @@
-import { bisect, type EventStore, type RecordedEvent } from '#store'
-import { writeAt } from '../own-streams.js'
+import { bisectStream, type EventStore, type RecordedEvent } from '#store'
+import { appendAuditRecord } from '../audit-records.js'
 
-export const checkpointStream = 'auditCheckpoints'
+export const checkpointStreamName = 'auditCheckpoints'
 
 /** A signed statement: the tree of the first `size` events has this root. */
 export interface SignedCheckpoint {
@@ -21,12 +21,12 @@ export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 /** Each method throws `StoreUnavailable`. */
 export const openCheckpointStream = (store: EventStore) => {
   const page = async (limit: number, from?: number): Promise<readonly SignedCheckpoint[]> => {
-    const events = store.readStream(checkpointStream, { direction: 'backwards', limit, ...(from !== undefined && { from }) })
+    const events = store.readStream(checkpointStreamName, { direction: 'backwards', limit, ...(from !== undefined && { from }) })
     return (await Array.fromAsync(events)).map(asCheckpoint)
   }
   /** The last one of this many events or fewer. */
   const atMost = async (size: number): Promise<SignedCheckpoint | undefined> => {
-    const firstLarger = await bisect(store, checkpointStream, (event) => asCheckpoint(event).size <= size)
+    const firstLarger = await bisectStream(store, checkpointStreamName, (event) => asCheckpoint(event).size <= size)
     return firstLarger === 0 ? undefined : (await page(1, firstLarger - 1))[0]
   }
   return {
@@ -39,13 +39,18 @@ export const openCheckpointStream = (store: EventStore) => {
       return found?.size === size ? found : undefined
     },
     positionOf: async (revision: number): Promise<bigint> => {
-      const [event] = await Array.fromAsync(store.readStream(checkpointStream, { from: revision, limit: 1 }))
+      const [event] = await Array.fromAsync(store.readStream(checkpointStreamName, { from: revision, limit: 1 }))
       return event?.position ?? -1n
     },
     /** @returns false when another checkpoint has this revision */
     add: ({ size, root, note, createdAt, revision }: SignedCheckpoint, keyId: string): Promise<boolean> => {
       const data = { size, root: root.toString('base64'), note, keyId }
-      return writeAt(store, checkpointStream, revision, { type: 'CheckpointSigned', data, recordedAt: createdAt, identity: note })
+      return appendAuditRecord(store, checkpointStreamName, revision, {
+        type: 'CheckpointSigned',
+        data,
+        recordedAt: createdAt,
+        identity: note,
+      })
     },
   }
 }

@@ -9,20 +9,20 @@ import type { Checkpoint } from '../notes/checkpoint.js'
  * - `key-replaced`: another key was adopted while this process ran.
  * - `behind`: the tree has not read the whole log in time.
  */
-export type RefusalKind = 'inconsistent' | 'sink-away' | 'key-replaced' | 'behind'
+export type CheckpointRefusalKind = 'inconsistent' | 'sink-away' | 'key-replaced' | 'behind'
 
 /** The message is for an operator: plain words, no secret. */
 export class CheckpointRefused extends Error {
   override readonly name = 'CheckpointRefused'
   constructor(
-    readonly kind: RefusalKind,
+    readonly kind: CheckpointRefusalKind,
     message: string,
   ) {
     super(message)
   }
 }
 
-export type Remembered = Pick<Checkpoint, 'size' | 'root'>
+export type TreeHead = Pick<Checkpoint, 'size' | 'root'>
 
 /** Milliseconds to wait for the tree to have what is in the log. */
 const timeoutMs = 10_000
@@ -34,7 +34,7 @@ const timeoutMs = 10_000
 export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
   let isRebuilt = false
 
-  const findFlaw = async (memories: Readonly<Record<string, Remembered | undefined>>): Promise<string | undefined> => {
+  const findFlaw = async (memories: Readonly<Record<string, TreeHead | undefined>>): Promise<string | undefined> => {
     const isCaughtUp = await auditLog.catchUp(timeoutMs)
     const { size: has } = auditLog.status()
     if (!isCaughtUp) throw new CheckpointRefused('behind', `the tree has not read the whole log yet; it has ${has} events`)
@@ -49,7 +49,7 @@ export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
     return undefined
   }
   /** @param memories what each remembers, by its name in messages @throws CheckpointRefused @throws StoreUnavailable */
-  return async (memories: Readonly<Record<string, Remembered | undefined>>): Promise<void> => {
+  return async (memories: Readonly<Record<string, TreeHead | undefined>>): Promise<void> => {
     let flaw = await findFlaw(memories)
     if (flaw !== undefined && !isRebuilt) {
       logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${flaw}`)

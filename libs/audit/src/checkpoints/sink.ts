@@ -1,6 +1,6 @@
 import { mkdir, open, readFile, stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { replaceFile } from '../replace-file.js'
+import { replaceFileAtomically } from '../replace-file.js'
 
 /** A place outside of the store that remembers checkpoints, out of reach of somebody who restores or alters the store. */
 export interface CheckpointSink {
@@ -17,7 +17,7 @@ export interface CheckpointSink {
 }
 
 /** @param place a directory, or an address that begins with https:// */
-export const openSink = (place: string): CheckpointSink => (/^https:\/\//i.test(place) ? httpsSink(place) : directorySink(place))
+export const openCheckpointSink = (place: string): CheckpointSink => (/^https:\/\//i.test(place) ? httpsSink(place) : directorySink(place))
 
 /** The files of a checkpoint, in the order in which they are written. */
 const filesOf = (size: number) => [`checkpoint-${size}.txt`, 'latest.txt']
@@ -43,7 +43,7 @@ const directorySink = (place: string): CheckpointSink => {
     put: async (size, note) => {
       try {
         await mkdir(folder, { recursive: true, mode: 0o700 })
-        for (const name of filesOf(size)) await replaceFile(join(folder, name), note)
+        for (const name of filesOf(size)) await replaceFileAtomically(join(folder, name), note)
         if (process.platform === 'win32') return
         // Makes the new names in the folder durable.
         const directory = await open(folder, 'r')

@@ -10,14 +10,14 @@ hashes.sha512 = sha512
 export type Bytes = Uint8Array
 export type PublicKey = Uint8Array
 
-export const viewOf = (bytes: Uint8Array): Bytes => bytes
-export const joined = (parts: readonly Uint8Array[]): Bytes => concatBytes(...parts)
-export const areEqual = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && a.every((byte, at) => byte === b[at])
+export const asBytes = (bytes: Uint8Array): Bytes => bytes
+export const joinBytes = (parts: readonly Uint8Array[]): Bytes => concatBytes(...parts)
+export const areBytesEqual = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && a.every((byte, at) => byte === b[at])
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-export const bytesOf = (text: string): Bytes => encoder.encode(text)
-export const textOf = (bytes: Uint8Array): string | undefined => {
+export const encodeUtf8 = (text: string): Bytes => encoder.encode(text)
+export const decodeUtf8 = (bytes: Uint8Array): string | undefined => {
   try {
     return decoder.decode(bytes)
   } catch {
@@ -41,16 +41,16 @@ export const decodeBase64 = (text: string): Bytes | undefined => {
   }
 }
 
-const dataOf = (piece: string | Uint8Array): Uint8Array => (typeof piece === 'string' ? bytesOf(piece) : piece)
+const dataOf = (piece: string | Uint8Array): Uint8Array => (typeof piece === 'string' ? encodeUtf8(piece) : piece)
 export const sha256 = (data: string | Uint8Array): Bytes => hashOf(dataOf(data))
 
-export interface Sum {
-  update(piece: string | Uint8Array): Sum
+export interface Sha256Hasher {
+  update(piece: string | Uint8Array): Sha256Hasher
   digest(): Bytes
 }
-export const createSum = (): Sum => {
+export const createSha256Hasher = (): Sha256Hasher => {
   const begun = hashOf.create()
-  const sum: Sum = {
+  const sum: Sha256Hasher = {
     update: (piece) => {
       begun.update(dataOf(piece))
       return sum
@@ -60,7 +60,7 @@ export const createSum = (): Sum => {
   return sum
 }
 
-export const publicKeyOf = (raw: Uint8Array): PublicKey => raw
-export const rawKeyOf = (key: PublicKey): Bytes | undefined => (key.length === 32 ? key : undefined)
-export const isSignedBy = (key: PublicKey, body: Uint8Array, signature: Uint8Array): boolean =>
+export const importPublicKey = (raw: Uint8Array): PublicKey => raw
+export const exportRawPublicKey = (key: PublicKey): Bytes | undefined => (key.length === 32 ? key : undefined)
+export const verifySignature = (key: PublicKey, body: Uint8Array, signature: Uint8Array): boolean =>
   signature.length === 64 && verify(signature, body, key, { zip215: false })

@@ -1,4 +1,4 @@
-import { roomStreamOf } from '#room'
+import { toRoomStreamName } from '#room'
 import type { RecordedEvent } from '#store/event'
 
 /** Selects the events of an export; absent = all. */
@@ -17,35 +17,42 @@ export interface ExportFilter {
 
 type Content = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
 
-export const isFiltered = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
+export const hasExportFilter = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
 
 /** One room without any other filter: then a hole in the revisions of its stream is a hole in the export. */
-export const isWholeRoom = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !isFiltered(others)
+export const selectsWholeRoom = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !hasExportFilter(others)
 
 /** Tests an event against the filter. An event without a time is in no export that asks for a time. */
-export const matches = ({ roomId, account, from, to, types }: ExportFilter, { stream, type, data, metadata }: Content): boolean => {
-  if (roomId !== undefined && stream !== roomStreamOf(roomId)) return false
+export const matchesExportFilter = (
+  { roomId, account, from, to, types }: ExportFilter,
+  { stream, type, data, metadata }: Content,
+): boolean => {
+  if (roomId !== undefined && stream !== toRoomStreamName(roomId)) return false
   if (types && !types.includes(type)) return false
   const at = metadata['occurredAt']
   if (from !== undefined && !(typeof at === 'string' && at >= from)) return false
   if (to !== undefined && !(typeof at === 'string' && at < to)) return false
   if (account === undefined) return true
   const paths = ['owner', 'from', 'to', 'lastInfo.owner', 'parameters.owner', 'parameters.newOwner']
-  const admins = fieldOf(data, 'admins')
-  const named = [...paths.map((path) => fieldOf(data, path)), fieldOf(metadata, 'actor.id'), ...(Array.isArray(admins) ? admins : [])]
+  const admins = getFieldAtPath(data, 'admins')
+  const named = [
+    ...paths.map((path) => getFieldAtPath(data, path)),
+    getFieldAtPath(metadata, 'actor.id'),
+    ...(Array.isArray(admins) ? admins : []),
+  ]
   return named.includes(account)
 }
 
 /** A field of a JSON value by its path, such as `actor.id`; undefined where there is none. */
-export const fieldOf = (value: unknown, path: string): unknown =>
+export const getFieldAtPath = (value: unknown, path: string): unknown =>
   path.split('.').reduce((inner, name) => (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name], value)
 
 /**
  * The commitments in the record of an erasure (docs/reference/audit-format.md); undefined for any other event. `remains`: base64 of the
  * SHA-256 of what is left of each event.
  */
-export const recordOf = ({ data, metadata }: Pick<Content, 'data' | 'metadata'>) => {
-  const [erasureId, remains] = [fieldOf(data, 'erasureId'), fieldOf(metadata, 'remains')]
+export const parseErasureRecord = ({ data, metadata }: Pick<Content, 'data' | 'metadata'>) => {
+  const [erasureId, remains] = [getFieldAtPath(data, 'erasureId'), getFieldAtPath(metadata, 'remains')]
   return typeof erasureId === 'string' && Array.isArray(remains) ? { erasureId, remains: remains as readonly unknown[] } : undefined
 }
 
@@ -53,19 +60,19 @@ export const recordOf = ({ data, metadata }: Pick<Content, 'data' | 'metadata'>)
  * Chooses the events of an export, given each in recorded order. An export that holds an erased event also holds the records of
  * that erasure that come later, whatever its types, times and account: only they show that nobody emptied the event by hand.
  */
-export const createSelection = (filter: ExportFilter) => {
+export const createExportSelector = (filter: ExportFilter) => {
   /** Erasures of events that were taken, and whether a record of each was. */
   const erasures = new Map<unknown, boolean>()
   const isNeeded = (event: Content): boolean => {
-    const record = recordOf(event)
-    return record !== undefined && erasures.has(record.erasureId) && matches({ roomId: filter.roomId }, event)
+    const record = parseErasureRecord(event)
+    return record !== undefined && erasures.has(record.erasureId) && matchesExportFilter({ roomId: filter.roomId }, event)
   }
   return {
     takes: (event: Content): boolean => {
       const isRecord = isNeeded(event)
-      if (!isRecord && !matches(filter, event)) return false
-      if (isRecord) erasures.set(fieldOf(event.data, 'erasureId'), true)
-      const erasure = fieldOf(event.metadata, 'erasure.id')
+      if (!isRecord && !matchesExportFilter(filter, event)) return false
+      if (isRecord) erasures.set(getFieldAtPath(event.data, 'erasureId'), true)
+      const erasure = getFieldAtPath(event.metadata, 'erasure.id')
       if (typeof erasure === 'string' && !erasures.has(erasure)) erasures.set(erasure, false)
       return true
     },

@@ -1,15 +1,15 @@
-import { sha256, toBase64, areEqual } from '#audit/crypto'
-import type { Checkpoint, Leaf } from '#audit/verify'
+import { sha256, toBase64, areBytesEqual } from '#audit/crypto'
+import type { Checkpoint, MerkleLeaf } from '#audit/verify'
 import type { RecordedEvent } from '#store/event'
 import type { ExportFilter } from './filter.js'
 
 // The lines of an export: docs/reference/export-format.md.
 
 /** Versions of the format that the verifier reads. The second can hold erased events; ledgers without erasures write the first. */
-export const exportVersions: readonly number[] = [1, 2]
+export const supportedExportVersions: readonly number[] = [1, 2]
 
 /** The first line: the request. */
-export interface ExportHead {
+export interface ExportHeader {
   readonly roomLedgerExport: number
   readonly filtered: boolean
   readonly filter: ExportFilter
@@ -38,7 +38,7 @@ export interface ExportRow {
 }
 
 /** The last line. A file without it was cut off. */
-export interface ExportEnd {
+export interface ExportFooter {
   /** Signed note of the tree that the export was made at. */
   readonly checkpoint: string
   /** How many events there are before this line. */
@@ -50,7 +50,7 @@ export interface ExportEnd {
 }
 
 /** The text of an event's line, without its line break. It has one spelling only, so that no byte can be altered unnoticed. */
-export const rowLine = (row: Omit<ExportRow, 'content'> & Pick<Leaf, 'content'>): string => {
+export const formatExportRow = (row: Omit<ExportRow, 'content'> & Pick<MerkleLeaf, 'content'>): string => {
   const { leaf, salt, erasure, content, index, proof } = row
   const opening = erasure === undefined ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`
   const place = index === undefined ? '' : `,"index":${index},"proof":${JSON.stringify(proof)}`
@@ -64,20 +64,20 @@ export const rowLine = (row: Omit<ExportRow, 'content'> & Pick<Leaf, 'content'>)
  * @param lines SHA-256 over every byte before the last line
  * @param hints what `leaves` in the last line holds
  */
-export const sealBody = (
+export const formatSealBody = (
   { origin, size }: Pick<Checkpoint, 'origin' | 'size'>,
   events: number,
   lines: Uint8Array,
   hints: Uint8Array,
-): string => [origin, `export 1 of ${size} leaves`, `events ${events}`, `sha256 ${toBase64(lines)}`, leavesLine(hints)].join('\n')
+): string => [origin, `export 1 of ${size} leaves`, `events ${events}`, `sha256 ${toBase64(lines)}`, formatLeavesLine(hints)].join('\n')
 
-export const leavesLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
+export const formatLeavesLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
 
 /** Bytes of each leaf's hash that an export lists in its last line. */
 const hintSize = 4
 
 /** Collects the first bytes of the hash of each leaf. They are all that is held in memory for each event. */
-export const createHints = () => {
+export const createLeafHintList = () => {
   let held = new Uint8Array(1024 * hintSize)
   let length = 0
   return {
@@ -100,8 +100,8 @@ export const createHints = () => {
  * compared. Both are the first bytes of each leaf's hash.
  * @returns its place, from 0, and what was done there; undefined when there is none
  */
-export const firstDifference = (listed: Uint8Array, found: Uint8Array) => {
-  if (areEqual(listed, found)) return undefined
+export const findFirstLeafDifference = (listed: Uint8Array, found: Uint8Array) => {
+  if (areBytesEqual(listed, found)) return undefined
   const [expected, actual] = [numbersIn(listed), numbersIn(found)]
   const differs = expected.findIndex((hint, place) => hint !== actual[place])
   const place = differs < 0 ? expected.length : differs

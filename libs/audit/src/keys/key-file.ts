@@ -1,9 +1,9 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { rotationStatement } from '../notes/sign.js'
-import { verifierOf } from '../notes/verifier.js'
-import { replaceFile } from '../replace-file.js'
+import { signRotationStatement } from '../notes/sign.js'
+import { createNoteVerifier } from '../notes/verifier.js'
+import { replaceFileAtomically } from '../replace-file.js'
 
 /**
  * Reads an Ed25519 private key (PEM, PKCS#8, without a password).
@@ -29,12 +29,12 @@ export const readKeyFile = (file: string) => {
 }
 
 /** Keeps the former key's statement until the ledger has adopted the new key. */
-export const rotationFileOf = (keyFile: string): string => `${keyFile}.rotation`
+export const getRotationFilePath = (keyFile: string): string => `${keyFile}.rotation`
 
 const pemOf = (privateKey: KeyObject): string => privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
 
 /** Makes a key in a file that only its owner can read. @throws Error when the file exists, or cannot be written */
-export const makeKeyFile = (file: string): KeyObject => {
+export const createKeyFile = (file: string): KeyObject => {
   const { privateKey } = generateKeyPairSync('ed25519')
   mkdirSync(dirname(file), { recursive: true })
   // Complete under another name first: a crash leaves no half of a key. A link never replaces a file.
@@ -67,19 +67,19 @@ interface RotationRequest {
 export const rotateKeyFile = async ({ file, origin, at, removeOld }: RotationRequest) => {
   const read = readKeyFile(file)
   if (!read.ok) return { ok: false, why: `${file} ${read.why}` } as const
-  const from = verifierOf(origin, createPublicKey(read.privateKey))
+  const from = createNoteVerifier(origin, createPublicKey(read.privateKey))
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
-  const to = verifierOf(origin, publicKey)
+  const to = createNoteVerifier(origin, publicKey)
 
-  const rotationFile = rotationFileOf(file)
+  const rotationFile = getRotationFilePath(file)
   const oldPublicFile = `${file}.${from.keyId}.pub`
   const oldPrivateFile = removeOld ? undefined : `${file}.${from.keyId}.old`
-  await replaceFile(oldPublicFile, from.publicKey.export({ type: 'spki', format: 'pem' }).toString())
-  if (oldPrivateFile !== undefined) await replaceFile(oldPrivateFile, pemOf(read.privateKey))
+  await replaceFileAtomically(oldPublicFile, from.publicKey.export({ type: 'spki', format: 'pem' }).toString())
+  if (oldPrivateFile !== undefined) await replaceFileAtomically(oldPrivateFile, pemOf(read.privateKey))
   // The statement of an earlier rotation is kept: its key may not have been adopted yet.
   const earlier = existsSync(rotationFile) ? readFileSync(rotationFile, 'utf8') : ''
-  const statement = rotationStatement({ origin, from: from.vkey, to: to.vkey, at }, { name: origin, privateKey: read.privateKey })
-  await replaceFile(rotationFile, earlier + statement)
-  await replaceFile(file, pemOf(privateKey))
+  const statement = signRotationStatement({ origin, from: from.vkey, to: to.vkey, at }, { name: origin, privateKey: read.privateKey })
+  await replaceFileAtomically(rotationFile, earlier + statement)
+  await replaceFileAtomically(file, pemOf(privateKey))
   return { ok: true, from, to, rotationFile, oldPublicFile, oldPrivateFile } as const
 }

@@ -1,12 +1,12 @@
 import type { EventStore } from '#store'
-import { readVerifier, type Verifier } from '../notes/verifier.js'
-import { writeAt } from '../own-streams.js'
-import { keysFrom, type VouchedKey } from '../notes/rotation.js'
+import { parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
+import { appendAuditRecord } from '../audit-records.js'
+import { collectTrustedKeys, type TrustedKey } from '../notes/rotation.js'
 
 const keyStream = 'auditKeys'
 
 interface AdoptedKey {
-  readonly verifier: Verifier
+  readonly verifier: NoteVerifier
   /** In which the key before vouches for this one; null for the first. */
   readonly statement: string | null
   /** RFC 3339. */
@@ -17,7 +17,7 @@ interface AdoptedKey {
 export const readAdoptedKeys = async (store: EventStore): Promise<readonly AdoptedKey[]> => {
   const keys: AdoptedKey[] = []
   for await (const { data, metadata } of store.readStream(keyStream)) {
-    const read = readVerifier(String(data['vkey']))
+    const read = parseNoteVerifier(String(data['vkey']))
     if (!read.ok) continue
     const statement = typeof data['statement'] === 'string' ? data['statement'] : null
     keys.push({ verifier: read.verifier, statement, adoptedAt: String(metadata['recordedAt']) })
@@ -27,7 +27,7 @@ export const readAdoptedKeys = async (store: EventStore): Promise<readonly Adopt
 
 interface Adoption {
   readonly store: EventStore
-  readonly verifier: Verifier
+  readonly verifier: NoteVerifier
   /** The text of the file of statements beside the key, if there is one: one statement after another. */
   readonly statements: string | undefined
   /** RFC 3339. */
@@ -53,7 +53,7 @@ export const adoptKey = async ({ store, verifier, statements, now }: Adoption) =
     const { vkey } = next.verifier
     const data = { vkey, statement: next.statement ?? null }
     // The next look shows the adopted key, whichever instance wrote it.
-    await writeAt(store, keyStream, keys.length, { type: 'AuditKeyAdopted', data, recordedAt: now(), identity: vkey })
+    await appendAuditRecord(store, keyStream, keys.length, { type: 'AuditKeyAdopted', data, recordedAt: now(), identity: vkey })
   }
   throw new Error(`${keyStream} keeps changing`)
 }
@@ -62,8 +62,8 @@ export const adoptKey = async ({ store, verifier, statements, now }: Adoption) =
 const beginning = /^(?=room-ledger key rotation v1$)/m
 
 /** The key after `current` on the way to the wanted one; undefined when no statements lead there. */
-const nextOnTheWay = (current: Verifier, wanted: Verifier, statements: string): VouchedKey | undefined => {
-  let key = keysFrom(current, statements.split(beginning)).find(({ verifier }) => verifier.vkey === wanted.vkey)
+const nextOnTheWay = (current: NoteVerifier, wanted: NoteVerifier, statements: string): TrustedKey | undefined => {
+  let key = collectTrustedKeys(current, statements.split(beginning)).find(({ verifier }) => verifier.vkey === wanted.vkey)
   while (key?.by?.by) key = key.by
   return key
 }

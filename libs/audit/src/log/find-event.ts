@@ -1,6 +1,6 @@
 import type { EventStore, RecordedEvent } from '#store'
 import type { CheckpointStream } from '../checkpoints/checkpoint-stream.js'
-import { isCovered } from '../leaf.js'
+import { isStreamCovered } from '../leaf.js'
 import type { AuditLog } from './audit-log.js'
 
 interface Parts {
@@ -15,7 +15,7 @@ interface Parts {
  * @returns undefined for what is not in the tree (yet)
  * @throws StoreUnavailable
  */
-export const findEvent = async ({ store, log, checkpoints }: Parts, eventId: string): Promise<RecordedEvent | undefined> => {
+export const findEventById = async ({ store, log, checkpoints }: Parts, eventId: string): Promise<RecordedEvent | undefined> => {
   const index = log.indexOf(eventId)
   if (index === undefined) return undefined
   const isBefore = ({ id }: RecordedEvent): boolean => (log.indexOf(id) ?? Infinity) < index
@@ -24,7 +24,7 @@ export const findEvent = async ({ store, log, checkpoints }: Parts, eventId: str
     const after = mark < 0 ? -1n : await checkpoints.positionOf(mark)
     for await (const event of store.readAll({ after, prefixes: log.streams })) {
       if (event.id === eventId) return event
-      if (isCovered(log.streams, event.stream) && !isBefore(event)) break
+      if (isStreamCovered(log.streams, event.stream) && !isBefore(event)) break
     }
     if (mark < 0) return undefined
   }

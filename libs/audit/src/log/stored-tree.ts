@@ -1,11 +1,11 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { RecordedEvent, Rewriting } from '#store'
-import { logCheckpointWriter, type DerivedTables } from '#index/derived'
+import type { RecordedEvent, RewriteSummary } from '#store'
+import { createLogCheckpointWriter, type DerivedFileSchema } from '#index/derived'
 import { inTransaction } from '#store/sqlite-file'
-import { isCovered, leafOf } from '../leaf.js'
-import { createGrowingTree, hashLeaf, hashSize, isCount, storedCount } from '../merkle/tree.js'
+import { isStreamCovered, toMerkleLeaf } from '../leaf.js'
+import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countStoredNodes } from '../merkle/tree.js'
 
-export const auditTables: DerivedTables = {
+export const auditTables: DerivedFileSchema = {
   formatVersion: 1,
   tables: `
   CREATE TABLE tree (size INTEGER NOT NULL) STRICT;
@@ -19,7 +19,7 @@ export const auditTables: DerivedTables = {
 const nodesPerRow = 128
 
 /** Reads the tree as the file holds it. Nodes never change, so a size that was read once stays true while the tree grows. */
-export const readStoredTree = (db: DatabaseSync) => {
+export const createStoredTreeReader = (db: DatabaseSync) => {
   const findSize = db.prepare('SELECT size FROM tree')
   const findRow = db.prepare('SELECT hashes FROM nodes WHERE chunk = ?')
   const findPlace = db.prepare('SELECT place FROM places WHERE event_id = ?')
@@ -41,7 +41,8 @@ export const readStoredTree = (db: DatabaseSync) => {
      * @throws RangeError
      */
     within: (wanted: number): number => {
-      if (!isCount(wanted) || (wanted > lastSize && wanted > size())) throw new RangeError(`the tree has ${size()} leaves, not ${wanted}`)
+      if (!isNonNegativeInteger(wanted) || (wanted > lastSize && wanted > size()))
+        throw new RangeError(`the tree has ${size()} leaves, not ${wanted}`)
       return wanted
     },
     /** @throws RangeError when there is no such node */
@@ -59,15 +60,15 @@ export const readStoredTree = (db: DatabaseSync) => {
  * Lets the tree in the file grow.
  * @param streams whose events are leaves, as in `AuditLogOptions`
  */
-export const growStoredTree = (db: DatabaseSync, streams: readonly string[]) => {
+export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly string[]) => {
   const writeSize = db.prepare('UPDATE tree SET size = ?')
   // An id that stands twice in a log is found where it stood first.
   const addPlace = db.prepare('INSERT OR IGNORE INTO places VALUES (?, ?)')
   const renamePlace = db.prepare('UPDATE OR REPLACE places SET event_id = ? WHERE event_id = ?')
   const putRow = db.prepare('INSERT OR REPLACE INTO nodes VALUES (?, ?)')
-  const writeCheckpoint = logCheckpointWriter(db)
-  const { size, readNode, readRow } = readStoredTree(db)
-  let tree = createGrowingTree(size(), readNode)
+  const writeCheckpoint = createLogCheckpointWriter(db)
+  const { size, readNode, readRow } = createStoredTreeReader(db)
+  let tree = createIncrementalTree(size(), readNode)
 
   const addNodes = (stored: number, nodes: readonly Buffer[]): void => {
     let [row, before] = [Math.floor(stored / nodesPerRow), stored % nodesPerRow]
@@ -82,12 +83,12 @@ export const growStoredTree = (db: DatabaseSync, streams: readonly string[]) => 
   const grow = (events: readonly RecordedEvent[]): void => {
     try {
       inTransaction(db, () => {
-        const stored = storedCount(tree.size())
+        const stored = countStoredNodes(tree.size())
         const nodes: Buffer[] = []
         for (const event of events) {
-          if (!isCovered(streams, event.stream)) continue
+          if (!isStreamCovered(streams, event.stream)) continue
           addPlace.run(keyOf(event.id), tree.size())
-          for (const node of tree.append(hashLeaf(leafOf(event).leaf))) nodes.push(node)
+          for (const node of tree.append(hashLeaf(toMerkleLeaf(event).leaf))) nodes.push(node)
         }
         addNodes(stored, nodes)
         writeSize.run(tree.size())
@@ -95,14 +96,14 @@ export const growStoredTree = (db: DatabaseSync, streams: readonly string[]) => 
       })
     } catch (error) {
       // The tree in memory has grown already, the stored one has not.
-      if (db.isOpen) tree = createGrowingTree(size(), readNode)
+      if (db.isOpen) tree = createIncrementalTree(size(), readNode)
       throw error
     }
   }
   return {
-    take: grow,
+    writeBatch: grow,
     /** Events have other ids now; their leaves are the same. */
-    rewrite: ({ ids }: Rewriting): void =>
+    rewrite: ({ ids }: RewriteSummary): void =>
       inTransaction(db, () => {
         for (const [before, now] of ids) renamePlace.run(keyOf(now), keyOf(before))
       }),

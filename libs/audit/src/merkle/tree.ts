@@ -1,4 +1,4 @@
-import { joined, sha256, type Bytes } from '#audit/crypto'
+import { joinBytes, sha256, type Bytes } from '#audit/crypto'
 
 // RFC 6962 §2.1: leaves and nodes begin with another byte, so that none can be passed off as the other.
 const leafPrefix = Uint8Array.of(0)
@@ -9,10 +9,10 @@ export const hashSize = 32
 export const emptyRoot: Bytes = sha256('')
 
 /** SHA-256 of 0x00 and the leaf's bytes; a text counts as UTF-8. */
-export const hashLeaf = (leaf: string | Uint8Array): Bytes => sha256(typeof leaf === 'string' ? `\0${leaf}` : joined([leafPrefix, leaf]))
+export const hashLeaf = (leaf: string | Uint8Array): Bytes => sha256(typeof leaf === 'string' ? `\0${leaf}` : joinBytes([leafPrefix, leaf]))
 
 /** SHA-256 of 0x01 and both children. */
-export const hashNode = (left: Uint8Array, right: Uint8Array): Bytes => sha256(joined([nodePrefix, left, right]))
+export const hashNode = (left: Uint8Array, right: Uint8Array): Bytes => sha256(joinBytes([nodePrefix, left, right]))
 
 /**
  * The nodes of the tree that are final, in the order in which they become so: each leaf, then the parents that it
@@ -20,43 +20,44 @@ export const hashNode = (left: Uint8Array, right: Uint8Array): Bytes => sha256(j
  *
  * @returns the node that is stored at this place, 32 bytes
  */
-export type ReadNode = (storedIndex: number) => Bytes
+export type MerkleNodeReader = (storedIndex: number) => Bytes
 
 /** How many nodes a tree of this size has stored: every leaf, and a parent for each complete pair. */
-export const storedCount = (size: number): number => 2 * size - ones(size)
+export const countStoredNodes = (size: number): number => 2 * size - ones(size)
 
 /**
  * The index of a stored node. @param level 0 for leaves @param n its number in the level, from 0: it covers the leaves from n × 2^level on
  */
-export const storedIndex = (level: number, n: number): number => storedCount((n + 1) * 2 ** level - 1) + level
+export const getStoredNodeIndex = (level: number, n: number): number => countStoredNodes((n + 1) * 2 ** level - 1) + level
 
 /** The root of the first `size` leaves (RFC 6962 §2.1). */
-export const rootAt = (size: number, readNode: ReadNode): Bytes => (size === 0 ? emptyRoot : rangeRoot(0, size, readNode))
+export const computeRoot = (size: number, readNode: MerkleNodeReader): Bytes =>
+  size === 0 ? emptyRoot : computeRangeRoot(0, size, readNode)
 
 /** The root of the leaves from `start` to before `end`, where `start` is a multiple of the power of two that holds them. */
-export const rangeRoot = (start: number, end: number, readNode: ReadNode): Bytes => {
+export const computeRangeRoot = (start: number, end: number, readNode: MerkleNodeReader): Bytes => {
   const size = end - start
-  const split = splitOf(size)
-  if (split * 2 === size || size === 1) return readNode(storedIndex(Math.log2(size), start / size))
-  return hashNode(rangeRoot(start, start + split, readNode), rangeRoot(start + split, end, readNode))
+  const split = getSplitPoint(size)
+  if (split * 2 === size || size === 1) return readNode(getStoredNodeIndex(Math.log2(size), start / size))
+  return hashNode(computeRangeRoot(start, start + split, readNode), computeRangeRoot(start + split, end, readNode))
 }
 
 // Sizes go up to 2^53: bitwise operators stop at 2^32, and logarithms are not exact.
 
 /** The largest power of two below the size: so many leaves are to the left. */
-export const splitOf = (size: number): number => 2 ** ((size - 1).toString(2).length - 1)
+export const getSplitPoint = (size: number): number => 2 ** ((size - 1).toString(2).length - 1)
 
 const ones = (size: number): number => size.toString(2).replaceAll('0', '').length
 
 /** True if a number can be the size of a tree, or the place of a leaf. */
-export const isCount = (n: number): boolean => Number.isSafeInteger(n) && n >= 0
+export const isNonNegativeInteger = (n: number): boolean => Number.isSafeInteger(n) && n >= 0
 
 /**
  * A tree that grows by one leaf at a time in O(log n). It holds only the roots of its complete subtrees, at most 53.
  * @param size leaves that are stored already. Default: none
  * @param readNode needed when there are some
  */
-export const createGrowingTree = (size = 0, readNode?: ReadNode) => {
+export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => {
   const peaks = peakPlaces(size).map((place) => readNode!(place))
   return {
     size: (): number => size,
@@ -76,6 +77,6 @@ export const createGrowingTree = (size = 0, readNode?: ReadNode) => {
 const peakPlaces = (size: number): number[] => {
   const places: number[] = []
   for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2))
-    if (rest % 2 === 1) places.unshift(storedIndex(level, rest - 1))
+    if (rest % 2 === 1) places.unshift(getStoredNodeIndex(level, rest - 1))
   return places
 }

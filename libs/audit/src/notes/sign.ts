@@ -1,9 +1,9 @@
 import { createPublicKey, sign, type KeyObject } from 'node:crypto'
-import { isBody } from './note.js'
-import { heading, parseRotation, type Rotation } from './rotation.js'
-import { verifierOf } from './verifier.js'
+import { isValidNoteBody } from './note.js'
+import { rotationHeader, parseRotation, type KeyRotation } from './rotation.js'
+import { createNoteVerifier } from './verifier.js'
 
-export interface Signer {
+export interface NoteSigner {
   readonly name: string
   /** Ed25519. */
   readonly privateKey: KeyObject
@@ -15,9 +15,9 @@ export interface Signer {
  * @param body ends with a newline, holds no other control characters
  * @throws TypeError when the body or the name of the key cannot be in a note
  */
-export const signNote = (body: string, { name, privateKey }: Signer): string => {
-  if (!isBody(body)) throw new TypeError('the text of a note ends with a newline and has no other control characters')
-  const { keyId } = verifierOf(name, createPublicKey(privateKey))
+export const signNote = (body: string, { name, privateKey }: NoteSigner): string => {
+  if (!isValidNoteBody(body)) throw new TypeError('the text of a note ends with a newline and has no other control characters')
+  const { keyId } = createNoteVerifier(name, createPublicKey(privateKey))
   const signature = Buffer.concat([Buffer.from(keyId, 'hex'), sign(null, Buffer.from(body), privateKey)])
   return `${body}\n\u2014 ${name} ${signature.toString('base64')}\n`
 }
@@ -28,10 +28,10 @@ export const signNote = (body: string, { name, privateKey }: Signer): string => 
  * @param old the key that `from` names
  * @throws TypeError when it is another, or a field cannot be in a statement
  */
-export const rotationStatement = ({ origin, from, to, at }: Rotation, old: Signer): string => {
-  const body = `${[heading, origin, from, to, at].join('\n')}\n`
+export const signRotationStatement = ({ origin, from, to, at }: KeyRotation, old: NoteSigner): string => {
+  const body = `${[rotationHeader, origin, from, to, at].join('\n')}\n`
   if (!parseRotation(body)) throw new TypeError('no statement of rotation can be made of these fields')
-  if (verifierOf(old.name, createPublicKey(old.privateKey)).vkey !== from)
+  if (createNoteVerifier(old.name, createPublicKey(old.privateKey)).vkey !== from)
     throw new TypeError('a rotation is signed by the key that it is from')
   return signNote(body, old)
 }

@@ -12,13 +12,13 @@ describe('the form for a browser', () => {
     fc.assert(
       fc.property(bytes, bytes, (a, b) => {
         expect(hex(inBrowser.sha256(a))).toBe(hex(inNode.sha256(a)))
-        expect(hex(inBrowser.createSum().update(a).update('é').update(b).digest())).toBe(
-          hex(inNode.createSum().update(a).update('é').update(b).digest()),
+        expect(hex(inBrowser.createSha256Hasher().update(a).update('é').update(b).digest())).toBe(
+          hex(inNode.createSha256Hasher().update(a).update('é').update(b).digest()),
         )
-        expect(hex(inBrowser.joined([a, b]))).toBe(hex(inNode.joined([a, b])))
-        expect(inBrowser.areEqual(a, b)).toBe(inNode.areEqual(a, b))
-        expect(inBrowser.areEqual(a, Uint8Array.from(a))).toBe(true)
-        expect(inBrowser.textOf(a)).toBe(inNode.textOf(a))
+        expect(hex(inBrowser.joinBytes([a, b]))).toBe(hex(inNode.joinBytes([a, b])))
+        expect(inBrowser.areBytesEqual(a, b)).toBe(inNode.areBytesEqual(a, b))
+        expect(inBrowser.areBytesEqual(a, Uint8Array.from(a))).toBe(true)
+        expect(inBrowser.decodeUtf8(a)).toBe(inNode.decodeUtf8(a))
         expect(inBrowser.toBase64(a)).toBe(inNode.toBase64(a))
         expect(hex(inBrowser.decodeBase64(inBrowser.toBase64(a)))).toBe(hex(a))
       }),
@@ -28,8 +28,8 @@ describe('the form for a browser', () => {
   it('given any text, then its bytes and their text are the same', () => {
     fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom('a', '\n', 'é', '事', '😀', '\uD800') }), (text) => {
-        expect(hex(inBrowser.bytesOf(text))).toBe(hex(inNode.bytesOf(text)))
-        expect(inBrowser.textOf(inBrowser.bytesOf(`\uFEFF${text}`))).toBe(inNode.textOf(inNode.bytesOf(`\uFEFF${text}`)))
+        expect(hex(inBrowser.encodeUtf8(text))).toBe(hex(inNode.encodeUtf8(text)))
+        expect(inBrowser.decodeUtf8(inBrowser.encodeUtf8(`\uFEFF${text}`))).toBe(inNode.decodeUtf8(inNode.encodeUtf8(`\uFEFF${text}`)))
         expect(hex(inBrowser.sha256(text))).toBe(hex(inNode.sha256(text)))
       }),
     )
@@ -38,18 +38,18 @@ describe('the form for a browser', () => {
 
   it('given a signature, then it is valid for its text and its key alone', () => {
     const [{ privateKey, publicKey }, other] = [generateKeyPairSync('ed25519'), generateKeyPairSync('ed25519')]
-    const body = inNode.bytesOf('a text\n')
+    const body = inNode.encodeUtf8('a text\n')
     const signature = sign(null, body, privateKey)
     const altered = signature.with(7, signature[7]! ^ 1)
     for (const form of [inNode, inBrowser] as const) {
-      const [key, otherKey] = [publicKey, other.publicKey].map((one) => form.publicKeyOf(inNode.rawKeyOf(one)!) as never)
-      const isValid = (key: never, text: Uint8Array, by: Uint8Array): boolean => form.isSignedBy(key, text, by)
+      const [key, otherKey] = [publicKey, other.publicKey].map((one) => form.importPublicKey(inNode.exportRawPublicKey(one)!) as never)
+      const isValid = (key: never, text: Uint8Array, by: Uint8Array): boolean => form.verifySignature(key, text, by)
       expect(isValid(key!, body, signature)).toBe(true)
       expect(isValid(otherKey!, body, signature)).toBe(false)
-      expect(isValid(key!, inNode.bytesOf('a test\n'), signature)).toBe(false)
+      expect(isValid(key!, inNode.encodeUtf8('a test\n'), signature)).toBe(false)
       expect(isValid(key!, body, altered)).toBe(false)
       expect(isValid(key!, body, signature.subarray(1))).toBe(false)
-      expect(hex(form.rawKeyOf(key!))).toBe(hex(inNode.rawKeyOf(publicKey)))
+      expect(hex(form.exportRawPublicKey(key!))).toBe(hex(inNode.exportRawPublicKey(publicKey)))
     }
   })
 })

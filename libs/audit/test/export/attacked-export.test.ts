@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
-import type { ExportEnd, ExportHead, ExportRow } from '../../src/export/index.js'
-import { eventsOf, ledgerOf } from './support/export-fixture.js'
+import type { ExportFooter, ExportHeader, ExportRow } from '../../src/export/index.js'
+import { buildEvents, createFakeLedger } from './support/export-fixture.js'
 
-const ledger = ledgerOf(eventsOf(30))
+const ledger = createFakeLedger(buildEvents(30))
 const bySize = async (size: number) => ledger.export({ roomId: 'r1' }, { size })
 const room = await bySize(30)
 const earlier = await bySize(20)
 const named = await ledger.export({ account: 'account-5' })
 
 interface Parts {
-  head: ExportHead
+  head: ExportHeader
   rows: ExportRow[]
-  end: ExportEnd
+  end: ExportFooter
 }
 const partsOf = (text: string): Parts => {
   const [head, ...rows] = text

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { writeCsv } from '../../src/export/index.js'
-import { eventNo, ledgerOf, origin } from './support/export-fixture.js'
+import { buildNumberedEvent, createFakeLedger, origin } from './support/export-fixture.js'
 
 const csvOf = async (data: object, bom = false): Promise<string> => {
-  const ledger = ledgerOf([eventNo(0, 'room-r', 0, { data: data as never })])
+  const ledger = createFakeLedger([buildNumberedEvent(0, 'room-r', 0, { data: data as never })])
   const request = { filter: {}, checkpoint: { size: 1, origin, note: ledger.checkpoint() } }
   return (await Array.fromAsync(writeCsv(ledger, request, bom))).join('')
 }

@@ -1,22 +1,32 @@
 import { hash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import type { JsonObject, RecordedEvent } from '#store'
-import { leafOf } from '#audit'
-import { reportOf, say, writeCsv, writeNdjson, type ExportFilter, type ExportRow } from '../../src/export/index.js'
-import { createErasedLines } from '../../src/export/verify/erasures.js'
-import { ErasedSince } from '../../src/export/write/select-leaves.js'
-import { emptied, eventNo, eventsOf, ledgerOf, newKey, origin, signerOf, withErasure, type Ledger } from './support/export-fixture.js'
+import { toMerkleLeaf } from '#audit'
+import { describeVerdict, formatVerifierMessage, writeCsv, writeNdjson, type ExportFilter, type ExportRow } from '../../src/export/index.js'
+import { createErasedLineTable } from '../../src/export/verify/erasures.js'
+import { ErasedAfterCheckpoint } from '../../src/export/write/select-leaves.js'
+import {
+  redactEvent,
+  buildNumberedEvent,
+  buildEvents,
+  createFakeLedger,
+  generateKey,
+  origin,
+  createSigner,
+  withErasure,
+  type FakeLedger,
+} from './support/export-fixture.js'
 
-const signer = signerOf(newKey())
-const before = eventsOf(24)
+const signer = createSigner(generateKey())
+const before = buildEvents(24)
 const isOfRoom = (stream: string) => (event: RecordedEvent) => event.stream === stream
 const isEven = ({ revision }: RecordedEvent): boolean => revision % 2 === 0
 const events = withErasure(before, isEven)
-const ledger = ledgerOf(events, signer)
+const ledger = createFakeLedger(events, signer)
 
-const said = async (of: Ledger, filter: ExportFilter = {}): Promise<readonly string[]> => {
+const said = async (of: FakeLedger, filter: ExportFilter = {}): Promise<readonly string[]> => {
   const verdict = await of.verify(await of.export(filter))
-  return reportOf(verdict).map((sentence) => say(sentence))
+  return describeVerdict(verdict).map((sentence) => formatVerifierMessage(sentence))
 }
 const typesIn = (text: string): readonly string[] => rowsIn(text).map(({ content }) => content.type)
 const rowsIn = (text: string): ExportRow[] =>
@@ -28,7 +38,7 @@ const rowsIn = (text: string): ExportRow[] =>
 
 describe('an export of a ledger with erased events', () => {
   it('given checkpoints signed before, then they hold, and the verdict says how many events were erased, and when', async () => {
-    const old = ledgerOf(before, signer).checkpoint()
+    const old = createFakeLedger(before, signer).checkpoint()
     const text = await ledger.export()
     expect(text).toMatch(/^\{"roomLedgerExport":2,/)
     expect(await ledger.verify(text, { old })).toMatchObject({ ok: true, findings: [] })
@@ -37,17 +47,17 @@ describe('an export of a ledger with erased events', () => {
     expect([salt, erasure, JSON.parse(leaf).commitment]).toEqual([
       undefined,
       (content.metadata['erasure'] as JsonObject)['id'],
-      JSON.parse(leafOf(before[0]!).leaf).commitment,
+      JSON.parse(toMerkleLeaf(before[0]!).leaf).commitment,
     ])
   })
 
   it('given a checkpoint before the first erasure, then the export is that of a ledger without one', async () => {
     const size = before.length
-    const earlier = ledgerOf(
+    const earlier = createFakeLedger(
       withErasure(before, () => false),
       signer,
     )
-    expect(await earlier.export({}, { size })).toBe(await ledgerOf(before, signer).export())
+    expect(await earlier.export({}, { size })).toBe(await createFakeLedger(before, signer).export())
   })
 
   it.each<[string, ExportFilter]>([
@@ -71,15 +81,15 @@ describe('an export of a ledger with erased events', () => {
   it('given events that were erased again, records too, then both erasures are on record', async () => {
     const again = withErasure(events, isOfRoom('room-r1'), 2)
     expect(again.some(({ type, metadata }) => type === 'SubjectErased' && metadata['salt'] === undefined)).toBe(true)
-    const notes = await said(ledgerOf(again, signer))
+    const notes = await said(createFakeLedger(again, signer))
     expect(notes).toContain('8 events were erased on 2026-03-01.')
     expect(notes).toContain('9 events were erased on 2026-03-02.')
     const narrow = { roomId: 'r1', types: ['OwnerChanged'] }
-    expect((await said(ledgerOf(again, signer), narrow))[0]).toMatch(/^Verified/)
+    expect((await said(createFakeLedger(again, signer), narrow))[0]).toMatch(/^Verified/)
   })
 
   it('given erasures on many days, then the last ten have a sentence each', async () => {
-    let many: readonly RecordedEvent[] = eventsOf(36)
+    let many: readonly RecordedEvent[] = buildEvents(36)
     for (let n = 1; n <= 12; n += 1)
       many = withErasure(
         many,
@@ -87,7 +97,7 @@ describe('an export of a ledger with erased events', () => {
         n,
         new Date(Date.UTC(2026, 0, n)).toISOString(),
       )
-    const notes = (await said(ledgerOf(many))).filter((note) => note.includes('erased'))
+    const notes = (await said(createFakeLedger(many))).filter((note) => note.includes('erased'))
     expect([notes.length, notes[0], notes[1]]).toEqual([
       11,
       '6 events were erased before 2026-01-03.',
@@ -96,7 +106,7 @@ describe('an export of a ledger with erased events', () => {
   })
 
   it('given an event that was emptied by hand, then its line is named, in every export that holds it', async () => {
-    const forged = ledgerOf(events.with(3, emptied(events[3]!, eventNo(-1, '', 0).id)), signer)
+    const forged = createFakeLedger(events.with(3, redactEvent(events[3]!, buildNumberedEvent(-1, '', 0).id)), signer)
     for (const filter of [{}, { roomId: 'r0' }, { types: ['OwnerChanged'] }]) {
       const { findings } = await forged.verify(await forged.export(filter))
       expect(findings).toMatchObject([{ kind: 'altered', message: expect.stringContaining('emptied without an erasure on record') }])
@@ -106,20 +116,20 @@ describe('an export of a ledger with erased events', () => {
 
   it('given an erasure after its checkpoint, then no export ends as if it were whole', async () => {
     for (const filter of [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }])
-      await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedSince)
+      await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedAfterCheckpoint)
   })
 
   it('given an erasure that is under way, whose record is still to come, then no export accuses anybody of it', async () => {
-    const erasureId = eventNo(-3, '', 0).id
-    const halfway = ledgerOf(events.with(3, emptied(events[3]!, erasureId)), signer)
-    const readStream: Ledger['store']['readStream'] = (stream, options) =>
+    const erasureId = buildNumberedEvent(-3, '', 0).id
+    const halfway = createFakeLedger(events.with(3, redactEvent(events[3]!, erasureId)), signer)
+    const readStream: FakeLedger['store']['readStream'] = (stream, options) =>
       stream === 'erasing' ? begun() : halfway.store.readStream(stream, options)
     const begun = async function* () {
-      yield eventNo(99, 'erasing', 0, { data: { erasureId } })
+      yield buildNumberedEvent(99, 'erasing', 0, { data: { erasureId } })
     }
     const request = { filter: {}, checkpoint: { size: events.length, origin, note: '' } }
     const source = { ...halfway, store: { ...halfway.store, readStream } }
-    await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedSince)
+    await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedAfterCheckpoint)
   })
 
   it('given a room whose erased events are not found in the tree yet, then its export does not end as if there were none', async () => {
@@ -128,11 +138,12 @@ describe('an export of a ledger with erased events', () => {
       log: { ...ledger.log, indexOf: (id: string) => (id === events[7]!.id ? undefined : ledger.log.indexOf(id)) },
     }
     const request = { filter: { roomId: 'r1' }, checkpoint: { size: events.length, origin, note: '' } }
-    for (const write of [writeCsv, writeNdjson]) await expect(Array.fromAsync(write(source, request))).rejects.toThrow(ErasedSince)
+    for (const write of [writeCsv, writeNdjson])
+      await expect(Array.fromAsync(write(source, request))).rejects.toThrow(ErasedAfterCheckpoint)
   })
 
   it('given thousands of erased events, then each is found again, once, and the others stay in order', () => {
-    const lines = createErasedLines()
+    const lines = createErasedLineTable()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
     for (const [n, hash] of hashes.entries()) lines.add(hash, n + 2)
     const settled = hashes.filter((hash, n) => n % 5 !== 0 && lines.settle(hash))
@@ -157,6 +168,6 @@ describe('an export of a ledger with erased events', () => {
     const request = { filter: { types: ['OwnerChanged'] }, checkpoint: { size: events.length, origin, note: '' } }
     const lines = (await Array.fromAsync(writeCsv(ledger, request))).join('').trimEnd().split('\r\n')
     expect(lines).toHaveLength(1 + before.length)
-    expect(lines.filter((line) => line.includes(`Erased by the erasure ${eventNo(-1, '', 0).id}.`))).toHaveLength(12)
+    expect(lines.filter((line) => line.includes(`Erased by the erasure ${buildNumberedEvent(-1, '', 0).id}.`))).toHaveLength(12)
   })
 })

@@ -1,9 +1,17 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { UnknownPlace, writeNdjson } from '../../src/export/index.js'
+import { ResumePointNotFound, writeNdjson } from '../../src/export/index.js'
 import { LedgerAltered } from '../../src/export/write/select-leaves.js'
-import { openCheckpoint } from '#audit'
-import { eventNo, eventsOf, ledgerOf, newKey, origin, signerOf, trusting } from './support/export-fixture.js'
+import { verifyCheckpoint } from '#audit'
+import {
+  buildNumberedEvent,
+  buildEvents,
+  createFakeLedger,
+  generateKey,
+  origin,
+  createSigner,
+  trustSigner,
+} from './support/export-fixture.js'
 import { verifyInclusion } from '../support/verify-proofs.js'
 
 const sha256 = (...parts: (Buffer | string)[]): Buffer => {
@@ -27,11 +35,11 @@ const linesOfText = (text: string) =>
 
 describe('an export', () => {
   it('given events, then it has a first line, a line for each event, and a last line whose root follows from the leaves with SHA-256 alone', async () => {
-    const ledger = ledgerOf(eventsOf(13))
+    const ledger = createFakeLedger(buildEvents(13))
     const [head, ...rows] = linesOfText(await ledger.export())
     const end = rows.pop()
     expect(head).toMatchObject({ roomLedgerExport: 1, filtered: false, filter: {}, size: 13, origin })
-    expect(rows.map(({ content }) => content.id)).toEqual(eventsOf(13).map(({ id }) => id))
+    expect(rows.map(({ content }) => content.id)).toEqual(buildEvents(13).map(({ id }) => id))
     const root = rootOf(rows.map(({ leaf }) => sha256(Buffer.from([0]), leaf)))
     expect(end.checkpoint.split('\n').slice(0, 3)).toEqual([origin, '13', root.toString('base64')])
     expect(end.events).toBe(13)
@@ -43,10 +51,10 @@ describe('an export', () => {
   })
 
   it('given a filter, then each event has its place and its proof', async () => {
-    const ledger = ledgerOf(eventsOf(20))
+    const ledger = createFakeLedger(buildEvents(20))
     const [head, ...rows] = linesOfText(await ledger.export({ roomId: 'r1' }))
     const { checkpoint, events } = rows.pop()
-    const opened = openCheckpoint(checkpoint, trusting(ledger.signer)(origin))
+    const opened = verifyCheckpoint(checkpoint, trustSigner(ledger.signer)(origin))
     if (!opened.ok) throw new Error(opened.problem)
     expect(head).toMatchObject({ filtered: true, filter: { roomId: 'r1' } })
     expect(events).toBe(7)
@@ -69,7 +77,11 @@ describe('an export', () => {
     ['a beginning', { from: '2030-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2030-01-01T00:00:00.000Z' } }],
     ['an end', { to: '2010-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2009-12-31T23:59:59.999Z' } }],
   ])('given a filter for %s, then only that event is exported', async (_, filter, more) => {
-    const ledger = ledgerOf([...eventsOf(4), eventNo(4, 'room-x', 0, more as never), eventNo(5, 'room-y', 0)])
+    const ledger = createFakeLedger([
+      ...buildEvents(4),
+      buildNumberedEvent(4, 'room-x', 0, more as never),
+      buildNumberedEvent(5, 'room-y', 0),
+    ])
     const text = await ledger.export(filter)
     expect(
       linesOfText(text)
@@ -80,15 +92,16 @@ describe('an export', () => {
   })
 
   it('given an earlier checkpoint, then only the events under it are exported', async () => {
-    const ledger = ledgerOf(eventsOf(9))
+    const ledger = createFakeLedger(buildEvents(9))
     expect(linesOfText(await ledger.export({}, { size: 5 }))).toHaveLength(7)
     expect(linesOfText(await ledger.export({ roomId: 'r0' }, { size: 5 })).slice(1, -1)).toHaveLength(2)
   })
 
   it('given events of streams that the tree does not cover, then they are left out', async () => {
-    const ledger = ledgerOf(eventsOf(3))
+    const ledger = createFakeLedger(buildEvents(3))
     const readAll = async function* () {
-      for (const event of eventsOf(3)) yield* [eventNo(99, 'roomHistory-r0', 0), event, eventNo(98, 'auditAccessX', 0)]
+      for (const event of buildEvents(3))
+        yield* [buildNumberedEvent(99, 'roomHistory-r0', 0), event, buildNumberedEvent(98, 'auditAccessX', 0)]
     }
     const request = { filter: {}, checkpoint: { size: 3, origin, note: ledger.checkpoint() } }
     const lines = await Array.fromAsync(writeNdjson({ ...ledger, store: { ...ledger.store, readAll } }, request))
@@ -96,7 +109,7 @@ describe('an export', () => {
   })
 
   it('given an event to continue after, then both parts together are the whole export', async () => {
-    const ledger = ledgerOf(eventsOf(12))
+    const ledger = createFakeLedger(buildEvents(12))
     for (const filter of [{}, { roomId: 'r2' }]) {
       const whole = await ledger.export(filter)
       const lines = whole.split(/(?<=\n)/)
@@ -104,30 +117,32 @@ describe('an export', () => {
       const after = JSON.parse(had.at(-1)!).content.id
       expect(had.join('') + (await ledger.export(filter, { after }))).toBe(whole)
     }
-    await expect(ledger.export({ roomId: 'r2' }, { after: eventsOf(1)[0]!.id })).rejects.toThrow(UnknownPlace)
+    await expect(ledger.export({ roomId: 'r2' }, { after: buildEvents(1)[0]!.id })).rejects.toThrow(ResumePointNotFound)
   })
 
   it('given a store that does not match the tree, then the export ends before its last line', async () => {
-    const ledger = ledgerOf(eventsOf(6))
-    const altered = eventsOf(6).with(3, eventNo(3, 'room-r0', 1, { data: { to: 'somebody else' } }))
-    const source = { ...ledger, store: ledgerOf(altered).store }
+    const ledger = createFakeLedger(buildEvents(6))
+    const altered = buildEvents(6).with(3, buildNumberedEvent(3, 'room-r0', 1, { data: { to: 'somebody else' } }))
+    const source = { ...ledger, store: createFakeLedger(altered).store }
     const request = { filter: {}, checkpoint: { size: 6, origin, note: ledger.checkpoint() } }
     const lines: string[] = []
     await expect(async () => {
       for await (const line of writeNdjson(source, request)) lines.push(line)
     }).rejects.toThrow(LedgerAltered)
     expect(await ledger.verify(lines.join(''))).toMatchObject({ ok: false, findings: [{ kind: 'truncated' }] })
-    const shorter = { ...ledger, store: ledgerOf(eventsOf(5)).store }
+    const shorter = { ...ledger, store: createFakeLedger(buildEvents(5)).store }
     await expect(Array.fromAsync(writeNdjson(shorter, request))).rejects.toThrow(LedgerAltered)
   })
 
   it('given events with any content, then it is verified', async () => {
     const odd = [
-      eventNo(0, 'room-ü 💥', 0, { data: { '10': 1, '9': 2, __proto__x: '\u2028\u0000\ud800', deep: [[[{}]]], n: 1e21, m: -1.5e-7 } }),
-      eventNo(1, 'auditAccess', 0, { id: 'no uuid', metadata: { salt: 'not base64', recordedAt: 5 } }),
-      eventNo(2, 'erasures', 0, { data: JSON.parse('{"__proto__":{"a":1},"":null}') }),
+      buildNumberedEvent(0, 'room-ü 💥', 0, {
+        data: { '10': 1, '9': 2, __proto__x: '\u2028\u0000\ud800', deep: [[[{}]]], n: 1e21, m: -1.5e-7 },
+      }),
+      buildNumberedEvent(1, 'auditAccess', 0, { id: 'no uuid', metadata: { salt: 'not base64', recordedAt: 5 } }),
+      buildNumberedEvent(2, 'erasures', 0, { data: JSON.parse('{"__proto__":{"a":1},"":null}') }),
     ]
-    const ledger = ledgerOf(odd, signerOf(newKey()))
+    const ledger = createFakeLedger(odd, createSigner(generateKey()))
     expect(await ledger.verify(await ledger.export())).toMatchObject({ ok: true, events: 3, findings: [] })
     const again = (await ledger.export({}, { sealed: false }))
       .trimEnd()

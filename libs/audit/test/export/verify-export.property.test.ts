@@ -1,16 +1,16 @@
 import { hash } from 'node:crypto'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { canonicalJson, leafOf } from '#audit'
-import { rowLine, type ExportEnd, type ExportFilter, type ExportRow } from '../../src/export/index.js'
-import { firstDifference } from '../../src/export/format.js'
-import { emptied, eventNo, eventsOf, ledgerOf, withErasure } from './support/export-fixture.js'
+import { toCanonicalJson, toMerkleLeaf } from '#audit'
+import { formatExportRow, type ExportFooter, type ExportFilter, type ExportRow } from '../../src/export/index.js'
+import { findFirstLeafDifference } from '../../src/export/format.js'
+import { redactEvent, buildNumberedEvent, buildEvents, createFakeLedger, withErasure } from './support/export-fixture.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
-const ledger = ledgerOf(eventsOf(24, 4))
+const ledger = createFakeLedger(buildEvents(24, 4))
 const filters: readonly ExportFilter[] = [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }, { account: 'account-5' }]
-const erased = ledgerOf(
-  withErasure(eventsOf(24, 4), ({ revision }) => revision % 2 === 0),
+const erased = createFakeLedger(
+  withErasure(buildEvents(24, 4), ({ revision }) => revision % 2 === 0),
   ledger.signer,
 )
 const texts = await Promise.all([ledger, erased].flatMap((one) => filters.map((filter) => one.export(filter))))
@@ -36,8 +36,8 @@ const changes: Readonly<Record<string, Change>> = {
   },
   invent: (rows, at) => {
     const model = JSON.parse(rows[0]!) as ExportRow
-    const invented = leafOf(eventNo(4711, 'room-r1', 3, { data: { from: 'account-5' } }))
-    rows.splice(at, 0, rowLine({ ...model, ...invented }))
+    const invented = toMerkleLeaf(buildNumberedEvent(4711, 'room-r1', 3, { data: { from: 'account-5' } }))
+    rows.splice(at, 0, formatExportRow({ ...model, ...invented }))
     return { kinds: ['inserted', 'altered', 'proof', 'filter'], lines: [lineOf(at)] }
   },
   move: (rows, at, other) => {
@@ -47,9 +47,9 @@ const changes: Readonly<Record<string, Change>> = {
   },
   rewrite: (rows, at) => {
     const row = JSON.parse(rows[at]!) as ExportRow
-    const { data, metadata, ...rest } = row.content as never as ReturnType<typeof eventNo>
-    const forged = leafOf({ ...rest, data: { ...data, to: 'mallory' }, metadata: { ...metadata, salt: row.salt! } })
-    rows[at] = rowLine({ ...row, ...forged })
+    const { data, metadata, ...rest } = row.content as never as ReturnType<typeof buildNumberedEvent>
+    const forged = toMerkleLeaf({ ...rest, data: { ...data, to: 'mallory' }, metadata: { ...metadata, salt: row.salt! } })
+    rows[at] = formatExportRow({ ...row, ...forged })
     return { kinds: ['altered', 'proof', 'filter'], lines: [lineOf(at)] }
   },
   falsify: (rows, at) => {
@@ -116,10 +116,10 @@ describe('any alteration of an export', () => {
 /** Alterations of events that were erased, of their records, and of others; each gives what then stands in place of the row. */
 const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | undefined>> = {
   'a byte': ({ content, ...row }, n) => {
-    const text = canonicalJson(content)
+    const text = toCanonicalJson(content)
     const at = n % text.length
     const byte = text[at] === 'x' ? 'y' : 'x'
-    return rowLine({ ...row, content: text.slice(0, at) + byte + text.slice(at + 1) })
+    return formatExportRow({ ...row, content: text.slice(0, at) + byte + text.slice(at + 1) })
   },
   'the commitment': (row, n) => {
     if (row.erasure === undefined) return undefined
@@ -128,19 +128,19 @@ const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | 
   },
   'the erasure of an event or of a record': (row, n) => {
     const id = row.erasure ?? row.content.data['erasureId']
-    return typeof id === 'string' ? JSON.stringify(row).replaceAll(id, eventNo(n, '', 0).id) : undefined
+    return typeof id === 'string' ? JSON.stringify(row).replaceAll(id, buildNumberedEvent(n, '', 0).id) : undefined
   },
   'the content of an event that nobody erased': ({ salt, content, index, proof }) => {
     if (salt === undefined) return undefined
-    const event = emptied({ ...content, metadata: { ...content.metadata, salt }, position: 0n }, eventNo(-1, '', 0).id)
-    return rowLine({ ...leafOf(event), index, proof } as never)
+    const event = redactEvent({ ...content, metadata: { ...content.metadata, salt }, position: 0n }, buildNumberedEvent(-1, '', 0).id)
+    return formatExportRow({ ...toMerkleLeaf(event), index, proof } as never)
   },
 }
 
 describe('any alteration of an export with erased events, without seal and list of leaves', () => {
   const bare = filters.map(async (filter) => {
     const [head, ...rows] = (await erased.export(filter, { sealed: false })).trimEnd().split('\n')
-    const { checkpoint, events } = JSON.parse(rows.pop()!) as ExportEnd
+    const { checkpoint, events } = JSON.parse(rows.pop()!) as ExportFooter
     return { head: head!, rows, end: (removed: number) => JSON.stringify({ checkpoint, events: events - removed }) }
   })
   const verify = (lines: readonly string[]) => erased.verify(lines.join('\n'), { allowUnsealed: true })
@@ -184,7 +184,7 @@ describe('the first difference of two lists of leaves', () => {
   it('given any two, then it is the first place at which they differ', () => {
     fc.assert(
       fc.property(numbers, numbers, (listed, found) => {
-        const difference = firstDifference(hints(listed), hints(found))
+        const difference = findFirstLeafDifference(hints(listed), hints(found))
         const length = Math.max(listed.length, found.length)
         const place = Array.from({ length }, (_, place) => place).find((place) => listed[place] !== found[place])
         expect(difference?.place).toBe(place)
@@ -202,12 +202,12 @@ describe('the first difference of two lists of leaves', () => {
     ['moved', [1, 4, 3, 2, 5]],
     ['moved', [1, 3, 4, 5, 2]],
   ])('given that one was %s, then it says so (%j)', (kind, found) => {
-    expect(firstDifference(hints(Uint32Array.of(1, 2, 3, 4, 5)), hints(Uint32Array.from(found)))).toEqual({ place: 1, kind })
+    expect(findFirstLeafDifference(hints(Uint32Array.of(1, 2, 3, 4, 5)), hints(Uint32Array.from(found)))).toEqual({ place: 1, kind })
   })
 
   it('given one more or one less at the end, then it says so', () => {
     const [some, more] = [hints(Uint32Array.of(1, 2)), hints(Uint32Array.of(1, 2, 3))]
-    expect([firstDifference(some, more), firstDifference(more, some)]).toEqual([
+    expect([findFirstLeafDifference(some, more), findFirstLeafDifference(more, some)]).toEqual([
       { place: 2, kind: 'inserted' },
       { place: 2, kind: 'removed' },
     ])

@@ -1,13 +1,22 @@
 import { createPublicKey } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { readTrust, rowLine, say } from '../../src/export/index.js'
-import { hashLeaf, leafOf, rotationStatement, signNote, verifierOf } from '#audit'
-import { eventNo, eventsOf, ledgerOf, newKey, origin, signerOf, trusting, vkeyOfSigner } from './support/export-fixture.js'
+import { createTrustedKeyLookup, formatExportRow, formatVerifierMessage } from '../../src/export/index.js'
+import { hashLeaf, toMerkleLeaf, signRotationStatement, signNote, createNoteVerifier } from '#audit'
+import {
+  buildNumberedEvent,
+  buildEvents,
+  createFakeLedger,
+  generateKey,
+  origin,
+  createSigner,
+  trustSigner,
+  getVerifierString,
+} from './support/export-fixture.js'
 
-const ledger = ledgerOf(eventsOf(30))
+const ledger = createFakeLedger(buildEvents(30))
 const whole = await ledger.export()
 const room = await ledger.export({ roomId: 'r1' })
-const idOf = (n: number): string => eventsOf(30)[n]!.id
+const idOf = (n: number): string => buildEvents(30)[n]!.id
 
 type Lines = string[]
 /** Lines, counted from 1 as the findings do. */
@@ -20,7 +29,7 @@ const alterEnd = (text: string, change: (end: { checkpoint: string; events: numb
   alter(text, (lines) => void (lines[lines.length - 1] = JSON.stringify(change(JSON.parse(lines.at(-1)!)))))
 
 /** A row of an invented event, with a valid commitment and leaf. */
-const invented = (n: number, revision = 0): string => rowLine(leafOf(eventNo(1000 + n, 'room-r1', revision)))
+const invented = (n: number, revision = 0): string => formatExportRow(toMerkleLeaf(buildNumberedEvent(1000 + n, 'room-r1', revision)))
 
 const found = async (text: string | Buffer, options = {}) => {
   const { ok, findings } = await ledger.verify(text, options)
@@ -32,7 +41,7 @@ describe('verifying an export', () => {
   it('given what the ledger wrote, then there is nothing to find', async () => {
     expect(await ledger.verify(whole)).toMatchObject({ ok: true, count: 0, events: 30, filtered: false, checkpoint: { size: 30, origin } })
     expect(await ledger.verify(room)).toMatchObject({ ok: true, count: 0, events: 10, filtered: true })
-    const empty = ledgerOf([])
+    const empty = createFakeLedger([])
     expect(await empty.verify(await empty.export())).toMatchObject({ ok: true, events: 0 })
     expect(await ledger.verify(await ledger.export({ account: 'nobody' }))).toMatchObject({ ok: true, events: 0 })
   })
@@ -43,20 +52,20 @@ describe('verifying an export', () => {
   })
 
   it('given an altered content whose commitment and leaf were computed again, then its line is named', async () => {
-    const event = eventNo(5, 'room-r2', 1, { data: { to: 'mallory' } })
-    expect(await found(alter(whole, (lines) => void (lines[7] = rowLine(leafOf(event)))))).toEqual([
+    const event = buildNumberedEvent(5, 'room-r2', 1, { data: { to: 'mallory' } })
+    expect(await found(alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))))).toEqual([
       ['altered', 7],
       ['root', undefined],
     ])
   })
 
   it('given a list of leaves that was altered to match an altered event, then the root still shows it', async () => {
-    const event = eventNo(5, 'room-r2', 1, { data: { to: 'mallory' } })
+    const event = buildNumberedEvent(5, 'room-r2', 1, { data: { to: 'mallory' } })
     const text = alterEnd(
-      alter(whole, (lines) => void (lines[7] = rowLine(leafOf(event)))),
+      alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))),
       (end) => {
         const list = Buffer.from(end.leaves, 'base64')
-        hashLeaf(leafOf(event).leaf).copy(list, 5 * 4, 0, 4)
+        hashLeaf(toMerkleLeaf(event).leaf).copy(list, 5 * 4, 0, 4)
         return { ...end, leaves: list.toString('base64') }
       },
     )
@@ -149,8 +158,8 @@ describe('verifying an export', () => {
   })
 
   it('given a checkpoint of another key, another ledger, or an altered one, then each has its own sentence', async () => {
-    const other = ledgerOf(eventsOf(30), signerOf(newKey()))
-    const elsewhere = ledgerOf(eventsOf(30), signerOf(newKey(), 'other.example/1'))
+    const other = createFakeLedger(buildEvents(30), createSigner(generateKey()))
+    const elsewhere = createFakeLedger(buildEvents(30), createSigner(generateKey(), 'other.example/1'))
     const message = async (text: string, options = {}) => (await ledger.verify(text, options)).findings[0]!
     expect(await message(await other.export())).toMatchObject({
       kind: 'key',
@@ -172,48 +181,50 @@ describe('verifying an export', () => {
   it('given a public key without a name, then it is taken for the key of the ledger in the export', async () => {
     const pem = createPublicKey(ledger.signer.privateKey).export({ type: 'spki', format: 'pem' }) as string
     const trustIn = (name?: string) => {
-      const read = readTrust(pem, [], name)
+      const read = createTrustedKeyLookup(pem, [], name)
       if (!read.ok) throw new Error(read.why)
       return read.trust
     }
     expect(await found(whole, { trust: trustIn() })).toEqual([])
     expect(await found(whole, { trust: trustIn('other.example/1') })).toContainEqual(['origin', 32])
-    expect(readTrust('nonsense').ok).toBe(false)
-    expect(readTrust('-----BEGIN nonsense').ok).toBe(false)
+    expect(createTrustedKeyLookup('nonsense').ok).toBe(false)
+    expect(createTrustedKeyLookup('-----BEGIN nonsense').ok).toBe(false)
   })
 
   it('given an old key and the statements of rotation, then what the newest one signed is verified', async () => {
-    const keys = [signerOf(newKey()), signerOf(newKey()), ledger.signer]
+    const keys = [createSigner(generateKey()), createSigner(generateKey()), ledger.signer]
     const at = '2026-01-01T00:00:00.000Z'
     const statements = [1, 0].map((n) =>
-      rotationStatement({ origin, from: vkeyOfSigner(keys[n]!), to: vkeyOfSigner(keys[n + 1]!), at }, keys[n]!),
+      signRotationStatement({ origin, from: getVerifierString(keys[n]!), to: getVerifierString(keys[n + 1]!), at }, keys[n]!),
     )
-    expect(await found(whole, { trust: trusting(keys[0]!, statements) })).toEqual([])
-    expect(await found(whole, { trust: trusting(keys[0]!, statements.slice(1)) })).toContainEqual(['key', 32])
+    expect(await found(whole, { trust: trustSigner(keys[0]!, statements) })).toEqual([])
+    expect(await found(whole, { trust: trustSigner(keys[0]!, statements.slice(1)) })).toContainEqual(['key', 32])
     const forged = statements.map((note) =>
-      note.replace(verifierOf(origin, createPublicKey(keys[1]!.privateKey)).vkey, vkeyOfSigner(signerOf(newKey()))),
+      note.replace(createNoteVerifier(origin, createPublicKey(keys[1]!.privateKey)).vkey, getVerifierString(createSigner(generateKey()))),
     )
-    expect(await found(whole, { trust: trusting(keys[0]!, forged) })).toContainEqual(['key', 32])
+    expect(await found(whole, { trust: trustSigner(keys[0]!, forged) })).toContainEqual(['key', 32])
   })
 
   it('given an older checkpoint, then the export must be its continuation', async () => {
     for (const size of [0, 1, 16, 17, 30]) expect(await found(whole, { old: ledger.checkpoint(size) })).toEqual([])
-    const other = ledgerOf(eventsOf(40).with(3, eventNo(77, 'room-r0', 1)), ledger.signer)
+    const other = createFakeLedger(buildEvents(40).with(3, buildNumberedEvent(77, 'room-r0', 1)), ledger.signer)
     expect(await found(whole, { old: other.checkpoint(3) })).toEqual([])
     for (const size of [4, 29, 30]) expect(await found(whole, { old: other.checkpoint(size) })).toEqual([['inconsistent', undefined]])
     expect(await found(whole, { old: other.checkpoint(31) })).toEqual([['inconsistent', undefined]])
     expect(await found(whole, { old: 'nonsense' })).toEqual([['key', undefined]])
-    expect(await found(whole, { old: ledgerOf(eventsOf(30)).checkpoint(4) })).toEqual([['key', undefined]])
+    expect(await found(whole, { old: createFakeLedger(buildEvents(30)).checkpoint(4) })).toEqual([['key', undefined]])
   })
 
   it('given a filtered export, then the notes say what it does not prove', async () => {
     const { notes } = await ledger.verify(room, { old: ledger.checkpoint(4) })
-    expect(notes.map((note) => say(note)).join('\n')).toMatch(
+    expect(notes.map((note) => formatVerifierMessage(note)).join('\n')).toMatch(
       /not that no other event fits[^]*from 0 to 9 without a hole[^]*sealed[^]*cannot show/,
     )
     const some = await ledger.verify(await ledger.export({ roomId: 'r1', types: ['OwnerChanged'] }))
     expect(some.notes.map(({ code }) => code)).toEqual(['filtered', 'sealed'])
-    expect(await found(room, { old: ledgerOf(eventsOf(40), ledger.signer).checkpoint(31) })).toEqual([['inconsistent', undefined]])
+    expect(await found(room, { old: createFakeLedger(buildEvents(40), ledger.signer).checkpoint(31) })).toEqual([
+      ['inconsistent', undefined],
+    ])
   })
 
   it('given a filtered export that was altered, then the line is named', async () => {
@@ -230,7 +241,7 @@ describe('verifying an export', () => {
     expect(await found(alter(room, (lines) => void lines.splice(5, 0, invented(0))))).toContainEqual([
       'altered',
       5,
-      eventNo(1000, '', 0).id,
+      buildNumberedEvent(1000, '', 0).id,
     ])
   })
 
@@ -299,7 +310,7 @@ describe('verifying an export', () => {
   })
 
   it('given a byte that is not UTF-8, then its line is named', async () => {
-    const odd = ledgerOf([eventNo(0, 'room-\ufffd', 0)])
+    const odd = createFakeLedger([buildNumberedEvent(0, 'room-\ufffd', 0)])
     const bytes = Buffer.from(await odd.export())
     bytes[bytes.indexOf(Buffer.from('\ufffd'))] = 0xff
     expect((await odd.verify(bytes)).findings[0]).toMatchObject({ kind: 'altered', line: 2 })

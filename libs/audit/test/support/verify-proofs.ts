@@ -1,4 +1,4 @@
-import { inclusionRoot } from '../../src/index.js'
+import { computeRootFromProof } from '../../src/index.js'
 
 export interface InclusionClaim {
   readonly index: number
@@ -10,4 +10,4 @@ export interface InclusionClaim {
 
 /** Whether the proof leads from the leaf to the root (RFC 6962 §2.1.1). A malformed one does not. */
 export const verifyInclusion = ({ index, size, leafHash, proof, root }: InclusionClaim): boolean =>
-  inclusionRoot(index, size, leafHash, proof)?.equals(root) ?? false
+  computeRootFromProof(index, size, leafHash, proof)?.equals(root) ?? false

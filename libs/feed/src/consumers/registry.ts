@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Json, JsonObject, RecordedEvent } from '#store'
-import { decodeCursor } from '../cursor.js'
+import { decodeFeedCursor } from '../cursor.js'
 
 /** Consumers at a time. */
 export const maxConsumers = 1_000
 /** Of one credential: fewer, so that none can keep the others out. */
-export const maxConsumersEach = 100
+export const maxConsumersPerOwner = 100
 
 /** A consumer as it was asked for. Earlier consumers of the same name do not count. */
-export interface Registration {
+export interface ConsumerRegistration {
   /** Tells it from others of the same name: the id of the event that it began with. */
   readonly id: string
   readonly name: string
@@ -27,15 +27,15 @@ export interface Registration {
   readonly push?: JsonObject | undefined
 }
 
-export type Registry = ReadonlyMap<string, Registration>
+export type ConsumerRegistry = ReadonlyMap<string, ConsumerRegistration>
 
 /** A registration before it is recorded; the event adds the rest. */
-export type Wanted = Omit<Registration, 'id' | 'createdAt'>
+export type RegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt'>
 
-export const evolveRegistry = (registry: Registry, events: readonly RecordedEvent[]): Registry => {
+export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
   for (const { id, type, data, metadata } of events) {
-    const { name, from, cursor, types, target, push, by = null } = data as unknown as Wanted & { readonly by?: Json }
+    const { name, from, cursor, types, target, push, by = null } = data as unknown as RegistrationRequest & { readonly by?: Json }
     if (type === 'ConsumerRegistered')
       next.set(name, { id, name, from, cursor, types, target, push, createdAt: String(metadata['recordedAt']), createdBy: by })
     const known = next.get(name)
@@ -46,29 +46,31 @@ export const evolveRegistry = (registry: Registry, events: readonly RecordedEven
 }
 
 /** The owner of a consumer: the credential that registered it, whatever person it acted for. */
-export const ownerOf = ({ createdBy }: Pick<Registration, 'createdBy'>): string => {
+export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'createdBy'>): string => {
   const { kind, id } = (createdBy ?? {}) as { readonly kind?: Json; readonly id?: Json }
   return JSON.stringify([kind, id])
 }
 
 /** Checks whether a consumer may be registered, or exists with the same settings. */
 export const checkRegistration = (
-  registry: Registry,
-  { name, from, cursor, types, target, createdBy }: Wanted,
+  registry: ConsumerRegistry,
+  { name, from, cursor, types, target, createdBy }: RegistrationRequest,
 ): 'new' | 'same' | 'exists' | 'too-many' | 'too-many-of-one' => {
   const known = registry.get(name)
   if (known) {
     // An erasure rewrites the cursors that are kept, and not those that clients have: `cursor` is what theirs means now.
-    const isSame = from === known.from || (decodeCursor(from) !== undefined && placeIn(cursor) === placeIn(known.from))
+    const isSame = from === known.from || (decodeFeedCursor(from) !== undefined && placeIn(cursor) === placeIn(known.from))
     return isSame && known.types?.join() === types?.join() && isDeepStrictEqual(known.target, target) ? 'same' : 'exists'
   }
   if (registry.size >= maxConsumers) return 'too-many'
-  const owner = ownerOf({ createdBy })
-  return [...registry.values()].filter((other) => ownerOf(other) === owner).length < maxConsumersEach ? 'new' : 'too-many-of-one'
+  const owner = getConsumerOwner({ createdBy })
+  return [...registry.values()].filter((other) => getConsumerOwner(other) === owner).length < maxConsumersPerOwner
+    ? 'new'
+    : 'too-many-of-one'
 }
 
 /** The same for a cursor of an earlier release. */
 const placeIn = (cursor: string): string => {
-  const found = decodeCursor(cursor)
+  const found = decodeFeedCursor(cursor)
   return found ? `${found.revision}@${found.roomId}` : cursor
 }

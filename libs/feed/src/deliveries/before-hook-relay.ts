@@ -1,7 +1,7 @@
 import { Agent, request } from 'undici'
-import type { SentOn } from './callback-source.js'
-import { nameOf, withQuery } from './forward-target.js'
-import type { ForwardResult } from './pass-on.js'
+import type { ForwardedCallback } from './callback-source.js'
+import { getForwardTargetName, appendQuery } from './forward-target.js'
+import type { ForwardResult } from './best-effort-forwarder.js'
 
 /** The vendor waits 2 s for our response. The timeout covers connecting, sending, and reading the whole response. */
 const timeoutMs = 1_900
@@ -38,13 +38,13 @@ export class BeforeHookRelay {
     // Separate connection pools keep a hanging target, or a backlog of recorded callbacks, from delaying a hook.
     this.targets = [...new Set(urls)].map((url) => ({
       url,
-      name: nameOf(url),
+      name: getForwardTargetName(url),
       agent: new Agent({ connections: maxConnections, allowH2: false }),
     }))
   }
 
   /** @returns the result of the first target, without waiting for the others; undefined if there are no targets */
-  async send(hook: SentOn): Promise<RelayResult | undefined> {
+  async send(hook: ForwardedCallback): Promise<RelayResult | undefined> {
     const results = this.targets.map((target) => {
       const result = this.sendTo(target, hook).finally(() => this.inFlight.delete(result))
       this.inFlight.add(result)
@@ -59,7 +59,7 @@ export class BeforeHookRelay {
     await Promise.all(this.targets.map(({ agent }) => agent.destroy()))
   }
 
-  private async sendTo(target: Target, hook: SentOn): Promise<RelayResult> {
+  private async sendTo(target: Target, hook: ForwardedCallback): Promise<RelayResult> {
     const abort = new AbortController()
     // undici does not reject an aborted request that is still connecting, so the timeout needs its own promise.
     const timeout = Promise.withResolvers<'timeout'>()
@@ -77,8 +77,8 @@ export class BeforeHookRelay {
   }
 }
 
-const post = async ({ url, agent }: Target, { query, headers, body }: SentOn, signal: AbortSignal): Promise<HookResponse> => {
-  const response = await request(withQuery(url, query), { dispatcher: agent, method: 'POST', headers, body, signal })
+const post = async ({ url, agent }: Target, { query, headers, body }: ForwardedCallback, signal: AbortSignal): Promise<HookResponse> => {
+  const response = await request(appendQuery(url, query), { dispatcher: agent, method: 'POST', headers, body, signal })
   const responseBody = await readBody(response.body)
   if (response.statusCode > 599) {
     throw new Error(`${response.statusCode} is not a valid HTTP status.`)

@@ -1,18 +1,18 @@
-import { bisect, type EventStore, type RecordedEvent } from '#store'
+import { bisectStream, type EventStore, type RecordedEvent } from '#store'
 import { isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
-import type { Item, Source } from './source.js'
+import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 
 /** A callback as it is passed on. */
-export interface SentOn extends Pick<CallbackRequest, 'query' | 'headers'> {
+export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'headers'> {
   /** As received, still compressed if it was. */
   readonly body: string | Uint8Array
 }
 
 /** The time of recording goes with it: a room that was erased, or is not kept any longer, has another stream. */
-export const cursorOf = ({ stream, revision, metadata }: Pick<RecordedEvent, 'stream' | 'revision' | 'metadata'>): string =>
+export const toCallbackCursor = ({ stream, revision, metadata }: Pick<RecordedEvent, 'stream' | 'revision' | 'metadata'>): string =>
   `${Date.parse(String(metadata['recordedAt']))}.${revision}@${stream}`
 /** A callback as people see it: without the time. */
-export const shown = (cursor: string): string => cursor.replace(/^\d+\.(?=\d+@)/, '')
+export const toDisplayCursor = (cursor: string): string => cursor.replace(/^\d+\.(?=\d+@)/, '')
 
 /** @returns undefined if it is not a cursor of a callback. Shown cursors, and those of earlier releases, have no time */
 const readCursor = (cursor: string) => {
@@ -22,9 +22,9 @@ const readCursor = (cursor: string) => {
     : { stream, revision: Number(revision), recordedAt: time === undefined ? undefined : Number(time) }
 }
 /** The cursor before the first callback. */
-export const first = 'start'
+export const callbackStartCursor = 'start'
 
-export interface RecordedCallbacks {
+export interface CallbackSourceDeps {
   readonly store: EventStore
   /** Streams that hold callbacks. */
   readonly prefixes: readonly string[]
@@ -33,24 +33,24 @@ export interface RecordedCallbacks {
 }
 
 /** The event that a cursor names; undefined if the ledger does not hold it. */
-export const eventAt = async (store: EventStore, cursor: string): Promise<RecordedEvent | undefined> => {
+export const readEventAtCursor = async (store: EventStore, cursor: string): Promise<RecordedEvent | undefined> => {
   const named = readCursor(cursor)
   return named && (await Array.fromAsync(store.readStream(named.stream, { from: named.revision, limit: 1 })))[0]
 }
 
 /** @returns position of what a cursor names, or of something before it; undefined if the ledger does not hold it */
-export const locateCallback = async ({ store, since }: RecordedCallbacks, cursor: string): Promise<bigint | undefined> => {
-  if (cursor === first) return -1n
-  const event = await eventAt(store, cursor)
+export const locateCallback = async ({ store, since }: CallbackSourceDeps, cursor: string): Promise<bigint | undefined> => {
+  if (cursor === callbackStartCursor) return -1n
+  const event = await readEventAtCursor(store, cursor)
   if (event) return event.position
   const recordedAt = readCursor(cursor)?.recordedAt
   return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
 }
 
 /** The recorded callbacks, with the query and headers of each. Each stream is a lane. */
-export const callbackSource = (callbacks: RecordedCallbacks): Source<SentOn> => {
+export const createCallbackSource = (callbacks: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
   const { store, prefixes } = callbacks
-  let last = { cursor: first, position: -1n }
+  let last = { cursor: callbackStartCursor, position: -1n }
   const locate = async (cursor: string): Promise<bigint> => {
     if (cursor === last.cursor) return last.position
     const position = await locateCallback(callbacks, cursor)
@@ -62,7 +62,7 @@ export const callbackSource = (callbacks: RecordedCallbacks): Source<SentOn> => 
     const { stream, revision } = readCursor(after) ?? {}
     if (stream === lane) return revision! + 1
     const position = await locate(after)
-    return bisect(store, lane, (event) => event.position <= position)
+    return bisectStream(store, lane, (event) => event.position <= position)
   }
   /** Skips events that are not forwarded, so that an empty answer means the end of the lane. */
   const readLane = async (lane: string, after: string, limit: number) => {
@@ -70,7 +70,7 @@ export const callbackSource = (callbacks: RecordedCallbacks): Source<SentOn> => 
     for (;;) {
       const events = await Array.fromAsync(store.readStream(lane, { from, limit }))
       const items = events.flatMap(toItem)
-      if (items.length > 0 || events.length < limit) return { items, cursor: events.length > 0 ? cursorOf(events.at(-1)!) : after }
+      if (items.length > 0 || events.length < limit) return { items, cursor: events.length > 0 ? toCallbackCursor(events.at(-1)!) : after }
       from += events.length
     }
   }
@@ -88,13 +88,13 @@ export const callbackSource = (callbacks: RecordedCallbacks): Source<SentOn> => 
       let events = await read()
       if (events.length === 0 && waitMs > 0 && (await wait(position, waitMs, signal))) events = await read()
       const reached = events.at(-1)
-      if (reached) last = { cursor: cursorOf(reached), position: reached.position }
+      if (reached) last = { cursor: toCallbackCursor(reached), position: reached.position }
       return { items: events.flatMap(toItem), cursor: reached ? last.cursor : after }
     },
   }
 }
 
-const toItem = (event: RecordedEvent): readonly Item<SentOn>[] => {
+const toItem = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[] => {
   const { request, body, command } = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
   if (!request || body === undefined || command === undefined) {
     return []
@@ -105,5 +105,5 @@ const toItem = (event: RecordedEvent): readonly Item<SentOn>[] => {
   }
   const { packed, ...came } = request
   const payload = { ...came, body: packed === undefined ? body : Buffer.from(packed, 'base64') }
-  return [{ lane: event.stream, revision: event.revision, cursor: cursorOf(event), payload }]
+  return [{ lane: event.stream, revision: event.revision, cursor: toCallbackCursor(event), payload }]
 }

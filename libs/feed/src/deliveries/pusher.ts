@@ -1,14 +1,20 @@
 import { pauseFor } from '#store'
-import { createProgress } from './progress.js'
-import type { Item, Outcome, Source } from './source.js'
-import { failedAgain, isResting, recovered, type RetryDelays, type Standing } from './standing.js'
+import { createDeliveryTracker } from './delivery-tracker.js'
+import type { DeliveryItem, DeliveryOutcome, DeliverySource } from './delivery-source.js'
+import {
+  recordDeliveryFailure,
+  isTargetThrottled,
+  expediteRetriesAfterOutage,
+  type RetryDelays,
+  type DeliveryState,
+} from './delivery-state.js'
 
 export interface PusherOptions<Payload> {
   /** Stores the standing. @returns false if another writer has changed it, and has taken over. @throws StoreUnavailable */
-  readonly keep: (standing: Standing) => Promise<boolean>
-  readonly source: Source<Payload>
+  readonly saveState: (standing: DeliveryState) => Promise<boolean>
+  readonly source: DeliverySource<Payload>
   /** Delivers items of one lane, or of several where `batch` is more than 1. Does not throw. */
-  readonly send: (items: readonly Item<Payload>[]) => Promise<Outcome>
+  readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<DeliveryOutcome>
   /** Called once, and awaited, when the target answers 410 or a failure has lasted for `giveUpMs`. Without it, 410 is a failure like any other. */
   readonly onEnd?: (end: 'gone' | 'failed') => void | Promise<void>
   /** Items in one delivery. Default: 1. */
@@ -24,7 +30,7 @@ const pageSize = 500
 const atOnce = 32
 /** Lanes that may wait. At this limit nothing new is sent until some have caught up, which bounds what must be stored. */
 const maxWaiting = 100
-export const isFull = ({ lanes }: Standing): boolean => Object.keys(lanes).length >= maxWaiting
+export const hasMaxWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaiting
 /** Milliseconds between checks of the lanes that wait. */
 const lookEvery = 250
 /** Milliseconds between writes. Other instances take over when nothing was written for longer. */
@@ -36,13 +42,17 @@ const maxPause = 2_000
  * @returns the last standing
  * @throws StoreUnavailable items since the last write are delivered again
  */
-export const push = async <Payload>(begun: Standing, options: PusherOptions<Payload>, stopping: AbortSignal): Promise<Standing> => {
-  const { source, send, keep, onEnd, batch = 1, retryDelays, giveUpMs = Infinity } = options
+export const runPusher = async <Payload>(
+  begun: DeliveryState,
+  options: PusherOptions<Payload>,
+  stopping: AbortSignal,
+): Promise<DeliveryState> => {
+  const { source, send, saveState: keep, onEnd, batch = 1, retryDelays, giveUpMs = Infinity } = options
   const ending = new AbortController()
   const signal = AbortSignal.any([stopping, ending.signal])
   const failure = Promise.withResolvers<never>()
   const keeper = createKeeper(async (standing) => (await keep(standing)) || ending.abort(), failure.reject, signal)
-  const progress = createProgress<Payload>(begun, keeper.save)
+  const progress = createDeliveryTracker<Payload>(begun, keeper.save)
   const busy = new Map<string, Promise<void>>()
   /** Lanes that failed, in a batch perhaps because of others. They are sent by themselves until they succeed. */
   const alone = new Set(Object.keys(begun.lanes))
@@ -54,17 +64,17 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
   }
   /** Milliseconds since 1970 of the first failure after the last success. At the start no success is known. */
   let failedSince: number | undefined = 0
-  const succeed = (items: readonly Item<Payload>[]): void => {
+  const succeed = (items: readonly DeliveryItem<Payload>[]): void => {
     const since = failedSince
     if (since !== undefined && Date.now() - since >= retryDelays.first)
-      progress.schedule((standing) => recovered(standing, since, timeNow()))
+      progress.schedule((standing) => expediteRetriesAfterOutage(standing, since, timeNow()))
     failedSince = undefined
     for (const { lane } of items) alone.delete(lane)
     progress.taken(items)
   }
   // Lanes that failed together are tried together, and stored with one write.
   const chance = Math.random()
-  const fail = (items: readonly Item<Payload>[], { why, retryAfter }: Extract<Outcome, { ok: false }>): void => {
+  const fail = (items: readonly DeliveryItem<Payload>[], { why, retryAfter }: Extract<DeliveryOutcome, { ok: false }>): void => {
     failedSince ??= Date.now()
     if (retryAfter !== undefined) progress.rest(new Date(Date.now() + retryAfter).toISOString())
     for (const { lane } of items) alone.add(lane)
@@ -72,13 +82,13 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
     // If several lanes were sent together, the failing one is unknown: each is tried by itself, at once.
     if (items.some(({ lane }) => lane !== first!.lane)) return
     progress.failed(first!, timeNow(), (before) => {
-      const failing = failedAgain(before, why, Date.now(), retryDelays, chance, retryAfter)
+      const failing = recordDeliveryFailure(before, why, Date.now(), retryDelays, chance, retryAfter)
       if (Date.now() - Date.parse(failing.since) > giveUpMs) end('failed')
       return failing
     })
   }
   /** @returns whether they were taken */
-  const deliver = async (items: readonly Item<Payload>[]): Promise<boolean> => {
+  const deliver = async (items: readonly DeliveryItem<Payload>[]): Promise<boolean> => {
     const outcome = await send(items)
     if (outcome.ok) succeed(items)
     else fail(items, outcome)
@@ -96,21 +106,21 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
       if (read.items.length > 0 || read.cursor === after) progress.caughtUp(lane)
       else progress.nothingUpTo(lane, read.cursor)
     }
-    for (let from = 0; from < items.length && !signal.aborted && !isResting(progress.standing(), timeNow()); from += batch)
+    for (let from = 0; from < items.length && !signal.aborted && !isTargetThrottled(progress.standing(), timeNow()); from += batch)
       if (!(await deliver(items.slice(from, from + batch)))) return
   }
 
   /** Items that can be sent now, in recorded order: those of free lanes, up to a batch. */
-  const next = (): readonly Item<Payload>[] => {
+  const next = (): readonly DeliveryItem<Payload>[] => {
     const now = timeNow()
     const standing = progress.standing()
-    const chosen: Item<Payload>[] = []
+    const chosen: DeliveryItem<Payload>[] = []
     const left = new Set(busy.keys())
     for (const item of progress.held.keys()) {
       const { lane } = item
       if (left.has(lane)) continue
       const waits = standing.lanes[lane]
-      const isReady = waits ? waits.waiting === 0 && waits.retryAt <= now : !isFull(standing)
+      const isReady = waits ? waits.waiting === 0 && waits.retryAt <= now : !hasMaxWaitingLanes(standing)
       const first = chosen[0]?.lane ?? lane
       if (isReady && (lane === first || !(alone.has(lane) || alone.has(first)))) chosen.push(item)
       else left.add(lane)
@@ -132,7 +142,7 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
   }
   const sendMore = (): void => {
     const now = timeNow()
-    if (signal.aborted || isResting(progress.standing(), now)) return
+    if (signal.aborted || isTargetThrottled(progress.standing(), now)) return
     const waiting = Object.entries(progress.standing().lanes)
     // Lanes that wait come first, but have half of the places: a target may hang for all of them.
     let places = atOnce / 2 - waiting.filter(([lane]) => busy.has(lane)).length
@@ -147,7 +157,7 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
       if (items.length === 0) break
       occupy(new Set(items.map(({ lane }) => lane)), deliver(items))
     }
-    if (progress.held.size < pageSize && !isFull(progress.standing())) roomToRead.resolve()
+    if (progress.held.size < pageSize && !hasMaxWaitingLanes(progress.standing())) roomToRead.resolve()
   }
 
   const readOn = async (): Promise<void> => {
@@ -186,8 +196,8 @@ export const push = async <Payload>(begun: Standing, options: PusherOptions<Payl
 const timeNow = (): string => new Date().toISOString()
 
 /** Writes a standing as it changes, until the signal aborts. Changes during a write, or the pause after it, share the next one. */
-const createKeeper = (keep: (standing: Standing) => Promise<unknown>, onError: (error: unknown) => void, signal: AbortSignal) => {
-  let next: Standing | undefined
+const createKeeper = (keep: (standing: DeliveryState) => Promise<unknown>, onError: (error: unknown) => void, signal: AbortSignal) => {
+  let next: DeliveryState | undefined
   let writing: Promise<void> | undefined
   let pause = new AbortController()
   const write = async (): Promise<void> => {
@@ -203,7 +213,7 @@ const createKeeper = (keep: (standing: Standing) => Promise<unknown>, onError: (
     writing = undefined
   }
   return {
-    save: (standing: Standing): void => {
+    save: (standing: DeliveryState): void => {
       next = standing
       writing ??= write().catch(onError)
     },

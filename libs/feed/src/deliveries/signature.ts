@@ -7,10 +7,10 @@ const prefix = 'whsec_'
 const sizes = { min: 24, max: 64 }
 
 /** A new secret, in the format that Standard Webhooks libraries accept. */
-export const newSecret = (): string => prefix + randomBytes(32).toString('base64')
+export const generateWebhookSecret = (): string => prefix + randomBytes(32).toString('base64')
 
 /** @returns what is wrong with a secret; undefined if it is valid */
-export const secretProblem = (secret: string): string | undefined => {
+export const validateWebhookSecret = (secret: string): string | undefined => {
   const size = Buffer.from(secret.slice(prefix.length), 'base64').length
   const isWellFormed = secret.startsWith(prefix) && /^[A-Za-z0-9+/]+={0,2}$/.test(secret.slice(prefix.length))
   if (!isWellFormed) return `must be ${prefix} and base64`
@@ -22,7 +22,7 @@ export const secretProblem = (secret: string): string | undefined => {
  * @param id the same for each attempt
  * @param at seconds since 1970
  */
-export const signedHeaders = (secrets: readonly string[], id: string, at: number, body: string): Record<string, string> => ({
+export const createSignatureHeaders = (secrets: readonly string[], id: string, at: number, body: string): Record<string, string> => ({
   'webhook-id': id,
   'webhook-timestamp': String(at),
   'webhook-signature': secrets.map((secret) => `v1,${signatureOf(secret, `${id}.${at}.${body}`)}`).join(' '),

@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '#store'
-import { passedLanes, waitingFrom, type Standing } from './standing.js'
+import { getLanesWithBacklog, createWaitingLane, type DeliveryState } from './delivery-state.js'
 
 /** An event that is never taken. It is skipped with all earlier ones of its stream. */
 interface Skipped extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
@@ -18,27 +18,31 @@ interface SkipOptions {
 }
 
 /** Other streams that a skip may leave behind: each has a place of its own from then on. */
-export const maxPassed = 200
+export const maxStreamsPassedBySkip = 200
 
 /** `lost`: the place is not to be found. `too-far`: too many streams would be passed. */
-export type NotSkipped = 'lost' | 'too-far'
+export type SkipFailureReason = 'lost' | 'too-far'
 
 /**
  * Skips an event. If it is ahead of the place, the place moves to it, and the events of other streams in between wait.
  * @returns the same standing where the event is not to be delivered any more
  */
-export const skip = async (standing: Standing, skipped: Skipped, options: SkipOptions): Promise<Standing | NotSkipped> => {
+export const skipDelivery = async (
+  standing: DeliveryState,
+  skipped: Skipped,
+  options: SkipOptions,
+): Promise<DeliveryState | SkipFailureReason> => {
   const { locate, after, rest, now } = options
   const { stream, revision, position, cursor } = skipped
   const place = await locate(standing.place)
   if (place === undefined) return 'lost'
   const isAhead = position > place
-  const lanes = new Map(Object.entries(passedLanes(standing)))
+  const lanes = new Map(Object.entries(getLanesWithBacklog(standing)))
   if (isAhead) {
-    const max = lanes.size + maxPassed + 1
+    const max = lanes.size + maxStreamsPassedBySkip + 1
     for await (const event of after(place)) {
       if (event.position > position) break
-      const lane = lanes.get(event.stream) ?? waitingFrom(standing.place, now)
+      const lane = lanes.get(event.stream) ?? createWaitingLane(standing.place, now)
       if (event.revision > lane.upTo) lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
       if (lanes.size > max) return 'too-far'
     }
@@ -51,7 +55,7 @@ export const skip = async (standing: Standing, skipped: Skipped, options: SkipOp
       if (event.revision > lane.upTo) break
       left += 1
     }
-  if (left > 0) lanes.set(stream, { ...waitingFrom(cursor, now), upTo: lane.upTo, waiting: left })
+  if (left > 0) lanes.set(stream, { ...createWaitingLane(cursor, now), upTo: lane.upTo, waiting: left })
   else lanes.delete(stream)
   return { ...standing, place: isAhead ? cursor : standing.place, lanes: Object.fromEntries(lanes) }
 }

@@ -3,10 +3,10 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { createClock } from '#store'
-import { createConsumers, createFeed } from '#feed'
+import { createConsumerStore, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
-import { recorded, write } from '../given.js'
-import { createForwarding, forwardStreams } from '../../src/deliveries/index.js'
+import { buildEvent, appendEvents } from '../fixtures.js'
+import { createCallbackForwarder, forwardStreams } from '../../src/deliveries/index.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
 const closing: (() => Promise<unknown>)[] = []
@@ -33,11 +33,11 @@ const given = async (answer: (body: string) => number, { isStarted = true } = {}
   })
   const store = createMemoryStore()
   const { timestamp: now } = createClock()
-  const { locate, since } = createFeed({ store })
-  const consumers = createConsumers({ store, locate, now, streams: forwardStreams })
+  const { locate, locateTime: since } = createFeed({ store })
+  const consumers = createConsumerStore({ store, locate, now, streams: forwardStreams })
   const parts = { store, consumers, prefixes: ['room-'], since }
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/im?app=ours`
-  const forwarding = createForwarding({ ...parts, urls: [url], me: undefined, logger: silentLogger })
+  const forwarding = createCallbackForwarder({ ...parts, urls: [url], instanceId: undefined, logger: silentLogger })
   await forwarding.register()
   if (isStarted) {
     forwarding.start()
@@ -51,8 +51,8 @@ const given = async (answer: (body: string) => number, { isStarted = true } = {}
       body,
       request: { query: 'Sign=a', headers: {} },
     }
-    const event = recorded('RoomUpdated', { id: `00000000-0000-4000-8000-00000000000${id}` })
-    await write(store, `room-${room}`, { ...event, metadata: { ...event.metadata, callback } })
+    const event = buildEvent('RoomUpdated', { id: `00000000-0000-4000-8000-00000000000${id}` })
+    await appendEvents(store, `room-${room}`, { ...event, metadata: { ...event.metadata, callback } })
   }
   return { taken, asked, consumers, forwarding, record, name: forwarding.targets[0]! }
 }
@@ -63,7 +63,7 @@ describe('callbacks that are passed on', () => {
     await record('a', 'one', 1)
     await record('a', 'two', 2)
     await expect.poll(() => taken).toEqual(['/im?app=ours&Sign=a one', '/im?app=ours&Sign=a two'])
-    await expect.poll(forwarding.waiting).toMatchObject([{ seconds: 0 }])
+    await expect.poll(forwarding.measureLag).toMatchObject([{ seconds: 0 }])
   })
 
   it('given one that is never taken, then others are; it is listed, and when it is skipped, its room goes on', async () => {
@@ -106,7 +106,7 @@ describe('callbacks that are passed on', () => {
 
   it('forwards an unrecorded callback', async () => {
     const { forwarding, taken } = await given(() => 200)
-    forwarding.passOn({ query: '', headers: {}, body: 'a member entered' })
+    forwarding.forwardUnrecorded({ query: '', headers: {}, body: 'a member entered' })
     await expect.poll(() => taken.at(-1)).toMatch('a member entered')
   })
 
@@ -130,9 +130,9 @@ describe('pausing forwarding', () => {
 
   it('resumes once, after the outer of two nested pauses', async () => {
     const { forwarding, loopStarts, record, taken } = await setUp()
-    await forwarding.pausedFor(async () => {
+    await forwarding.pauseDuring(async () => {
       loopStarts.mockClear()
-      await forwarding.pausedFor(noTask)
+      await forwarding.pauseDuring(noTask)
       expect(loopStarts).not.toHaveBeenCalled()
       await record('a', 'one', 1)
     })
@@ -143,11 +143,11 @@ describe('pausing forwarding', () => {
   it('resumes once, after the last of two overlapping pauses, even if the first one fails', async () => {
     const { forwarding, loopStarts } = await setUp()
     const secondTask = Promise.withResolvers<void>()
-    const first = forwarding.pausedFor(async () => {
+    const first = forwarding.pauseDuring(async () => {
       loopStarts.mockClear()
       throw new Error('failed')
     })
-    const second = forwarding.pausedFor(() => secondTask.promise)
+    const second = forwarding.pauseDuring(() => secondTask.promise)
     await expect(first).rejects.toThrow('failed')
     expect(loopStarts).not.toHaveBeenCalled()
     secondTask.resolve()
@@ -157,8 +157,8 @@ describe('pausing forwarding', () => {
 
   it('starts one loop if pauses come before and during the start', async () => {
     const { forwarding, loopStarts } = await setUp({ isStarted: false })
-    await forwarding.pausedFor(noTask)
-    await forwarding.pausedFor(async () => {
+    await forwarding.pauseDuring(noTask)
+    await forwarding.pauseDuring(async () => {
       forwarding.start()
       expect(loopStarts).not.toHaveBeenCalled()
     })

@@ -1,13 +1,13 @@
-import { push } from '../../src/deliveries/pusher.js'
-import { begin, type Standing } from '../../src/deliveries/standing.js'
-import type { Event, growingLog, troubledTarget } from './simulation.js'
+import { runPusher } from '../../src/deliveries/pusher.js'
+import { createDeliveryState, type DeliveryState } from '../../src/deliveries/delivery-state.js'
+import type { SimulatedEvent, createGrowingLog, createFlakyTarget } from './simulation.js'
 
 /** `replaced`: another instance has written. `storeless`: the store cannot be written any more. */
-export type Ending = 'stopped' | 'killed' | 'replaced' | 'storeless'
+export type InstanceFailure = 'stopped' | 'killed' | 'replaced' | 'storeless'
 
 export interface InstancesOptions {
-  readonly log: ReturnType<typeof growingLog>
-  readonly target: ReturnType<typeof troubledTarget>
+  readonly log: ReturnType<typeof createGrowingLog>
+  readonly target: ReturnType<typeof createFlakyTarget>
   readonly batch: number
   /** Lets simulated time pass. */
   readonly pass: (ms: number) => Promise<unknown>
@@ -15,13 +15,13 @@ export interface InstancesOptions {
 
 /** Instances that deliver one after another, each from what is stored, and the rules that they break. */
 export const createInstances = ({ log, target, batch, pass }: InstancesOptions) => {
-  let kept = begin('0')
+  let kept = createDeliveryState('0')
   let sent = 0
   const broken = new Set<string>()
-  const leftOut = new Set<Event>()
+  const leftOut = new Set<SimulatedEvent>()
 
   /** What the place has passed has arrived, or waits, and is counted. */
-  const check = ({ place, lanes }: Standing): void => {
+  const check = ({ place, lanes }: DeliveryState): void => {
     const done = new Set([...target.arrived, ...leftOut].map(({ payload }) => payload))
     const waiting = new Map<string, number>()
     for (const { lane, payload } of log.events) {
@@ -36,13 +36,13 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
 
   const start = () => {
     const stopping = new AbortController()
-    let ending: Ending | undefined
+    let ending: InstanceFailure | undefined
     let underWay = 0
     /** Since when there is work without a write. */
     let silentSince = Date.now()
     const failing = new Set(Object.keys(kept.lanes).filter((lane) => kept.lanes[lane]!.failures > 0))
 
-    const send = async (items: readonly Event[]) => {
+    const send = async (items: readonly SimulatedEvent[]) => {
       sent += 1
       const lanes = new Set(items.map(({ lane }) => lane))
       if (lanes.size > 1 && [...lanes].some((lane) => failing.has(lane))) broken.add('a batch holds an event of a room that waits')
@@ -56,7 +56,7 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
         else if (lanes.size === 1) failing.add(lane)
       return outcome
     }
-    const keep = async (standing: Standing) => {
+    const keep = async (standing: DeliveryState) => {
       if (ending === 'storeless') throw new Error('store unavailable')
       if (ending !== undefined) return false
       check(standing)
@@ -65,9 +65,9 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
       return true
     }
     const retryDelays = { first: 1_000, max: 8_000 }
-    const done = push(kept, { source: log.source, send, keep, onEnd: () => undefined, batch, retryDelays }, stopping.signal)
+    const done = runPusher(kept, { source: log.source, send, saveState: keep, onEnd: () => undefined, batch, retryDelays }, stopping.signal)
     done.catch((error: Error) => ending === 'storeless' || broken.add(error.message))
-    return async (how: Ending): Promise<void> => {
+    return async (how: InstanceFailure): Promise<void> => {
       ending = how
       if (how === 'stopped' || how === 'killed') stopping.abort()
       // Longer than an answer takes.
@@ -80,10 +80,10 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
   return {
     start,
     broken,
-    standing: (): Standing => kept,
+    standing: (): DeliveryState => kept,
     sent: () => sent,
-    change: (to: Standing): void => void (kept = to),
-    skip: async (event: Event): Promise<void> => {
+    change: (to: DeliveryState): void => void (kept = to),
+    skip: async (event: SimulatedEvent): Promise<void> => {
       const next = await log.skip(event, kept)
       if (typeof next === 'string') return
       for (const one of log.events) if (one.lane === event.lane && one.revision <= event.revision) leftOut.add(one)

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { push } from '../../src/deliveries/pusher.js'
-import { begin, resumed } from '../../src/deliveries/standing.js'
-import { createInstances, type Ending } from './instances.js'
-import { growingLog, troubledTarget } from './simulation.js'
+import { runPusher } from '../../src/deliveries/pusher.js'
+import { createDeliveryState, resetRetries } from '../../src/deliveries/delivery-state.js'
+import { createInstances, type InstanceFailure } from './instances.js'
+import { createGrowingLog, createFlakyTarget } from './simulation.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
 const aLog = fc.constantFrom(2, 12, 300).chain((rooms) =>
@@ -24,7 +24,7 @@ const aTarget = fc.record({
 const restarts = fc.array(
   fc.record({
     afterMs: fc.oneof(fc.nat(3_000), fc.nat(30_000)),
-    ending: fc.constantFrom<Ending>('stopped', 'killed', 'replaced', 'storeless'),
+    ending: fc.constantFrom<InstanceFailure>('stopped', 'killed', 'replaced', 'storeless'),
     change: fc.constantFrom('none', 'resume', 'skip'),
     skipped: fc.nat(399),
   }),
@@ -40,8 +40,8 @@ describe('deliveries in simulated time', () => {
     const batches = fc.integer({ min: 1, max: 20 })
     await fc.assert(
       fc.asyncProperty(aLog, aTarget, batches, restarts, async (ofLog, { failing, ...trouble }, batch, before) => {
-        const log = growingLog(ofLog)
-        const target = troubledTarget({ ...trouble, failing: (lane) => failing[Number(lane) % failing.length]! })
+        const log = createGrowingLog(ofLog)
+        const target = createFlakyTarget({ ...trouble, failing: (lane) => failing[Number(lane) % failing.length]! })
         const instances = createInstances({ log, target, batch, pass })
 
         for (const { afterMs, ending, change, skipped } of before) {
@@ -49,7 +49,7 @@ describe('deliveries in simulated time', () => {
           await pass(afterMs)
           await end(ending)
           const event = log.events.find(({ payload }) => payload > skipped)
-          if (change === 'resume') instances.change(resumed(instances.standing(), new Date().toISOString()))
+          if (change === 'resume') instances.change(resetRetries(instances.standing(), new Date().toISOString()))
           if (change === 'skip' && event && event.payload <= log.length()) await instances.skip(event)
         }
         target.repair()
@@ -73,10 +73,10 @@ describe('deliveries in simulated time', () => {
 
   it('given 300 rooms that wait, then the place is written neither for each event, nor so seldom that another instance takes over', async () => {
     const rooms = Array.from({ length: 300 }, (_, number) => `room ${number}`)
-    const { source } = growingLog({ rooms: [...rooms, ...rooms], every: 0, looksAt: 1_000 })
+    const { source } = createGrowingLog({ rooms: [...rooms, ...rooms], every: 0, looksAt: 1_000 })
     const now = new Date().toISOString()
     const waits = { after: '0', upTo: 599, waiting: 2, failures: 0, since: now, retryAt: now, why: '' }
-    const standing = { ...begin('600'), lanes: Object.fromEntries(rooms.map((room) => [room, waits])) }
+    const standing = { ...createDeliveryState('600'), lanes: Object.fromEntries(rooms.map((room) => [room, waits])) }
     const written = [Date.now()]
     const send = async () => {
       await sleep(1_000)
@@ -84,8 +84,8 @@ describe('deliveries in simulated time', () => {
     }
     const keep = async () => written.push(Date.now()) > 0
     const stopping = new AbortController()
-    const options = { source, send, keep, onEnd: () => undefined, retryDelays: { first: 1_000, max: 8_000 } }
-    const done = push(standing, options, stopping.signal)
+    const options = { source, send, saveState: keep, onEnd: () => undefined, retryDelays: { first: 1_000, max: 8_000 } }
+    const done = runPusher(standing, options, stopping.signal)
     await pass(18_000)
     stopping.abort()
     await pass(2_000)

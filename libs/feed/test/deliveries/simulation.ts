@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { skip } from '../../src/deliveries/skip.js'
-import type { Item, Outcome, Source } from '../../src/deliveries/source.js'
-import type { Standing } from '../../src/deliveries/standing.js'
+import { skipDelivery } from '../../src/deliveries/skip.js'
+import type { DeliveryItem, DeliveryOutcome, DeliverySource } from '../../src/deliveries/delivery-source.js'
+import type { DeliveryState } from '../../src/deliveries/delivery-state.js'
 
 /** An event of a log. Its cursor is its position, and its payload. */
-export type Event = Item<number>
+export type SimulatedEvent = DeliveryItem<number>
 
 export interface LogOptions {
   /** The room of each event; null: an event that is not wanted. */
@@ -16,19 +16,19 @@ export interface LogOptions {
 }
 
 /** A log that grows, read in small steps that take a while. */
-export const growingLog = ({ rooms, every, looksAt }: LogOptions) => {
+export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
   const begun = Date.now()
-  const events = rooms.flatMap((lane, index): readonly Event[] =>
+  const events = rooms.flatMap((lane, index): readonly SimulatedEvent[] =>
     lane === null ? [] : [{ lane, revision: index, cursor: String(index + 1), payload: index + 1 }],
   )
   const length = () => Math.min(rooms.length, every === 0 ? Infinity : Math.floor((Date.now() - begun) / every))
-  const source: Source<number> = {
+  const source: DeliverySource<number> = {
     read: async ({ after, lane, limit, waitMs, signal }) => {
       const from = Number(after)
       for (const until = Date.now() + waitMs; length() <= from && Date.now() < until && !signal.aborted;)
         await sleep(100, undefined, { signal }).catch(() => undefined)
       const to = Math.min(length(), from + (lane === undefined ? looksAt : 20 * looksAt))
-      const wanted = ({ payload, ...event }: Event) => payload > from && payload <= to && (lane ?? event.lane) === event.lane
+      const wanted = ({ payload, ...event }: SimulatedEvent) => payload > from && payload <= to && (lane ?? event.lane) === event.lane
       const items = events.filter(wanted).slice(0, limit)
       await sleep(from % 7)
       return {
@@ -37,8 +37,8 @@ export const growingLog = ({ rooms, every, looksAt }: LogOptions) => {
       }
     },
   }
-  const skipEvent = ({ lane, revision, cursor }: Event, standing: Standing) =>
-    skip(
+  const skipEvent = ({ lane, revision, cursor }: SimulatedEvent, standing: DeliveryState) =>
+    skipDelivery(
       standing,
       { stream: lane, revision, position: BigInt(cursor), cursor },
       {
@@ -66,15 +66,15 @@ export interface TargetOptions {
 }
 
 /** A target that fails for some rooms and at some times, answers late or not at all, and may have taken what it does not confirm. */
-export const troubledTarget = ({ failing, down: [from, to], chances }: TargetOptions) => {
+export const createFlakyTarget = ({ failing, down: [from, to], chances }: TargetOptions) => {
   const begun = Date.now()
   /** In order of arrival, with repetitions. */
-  const arrived: Event[] = []
+  const arrived: SimulatedEvent[] = []
   let isRepaired = false
   return {
     arrived,
     repair: (): void => void (isRepaired = true),
-    send: async (items: readonly Event[], isCutOff: () => boolean): Promise<Outcome> => {
+    send: async (items: readonly SimulatedEvent[], isCutOff: () => boolean): Promise<DeliveryOutcome> => {
       const chance = isRepaired ? 50 : Number(chances.next().value)
       const seconds = (Date.now() - begun) / 1000
       const fails = !isRepaired && ((seconds >= from && seconds < to) || items.some(({ lane }) => seconds < failing(lane)))

@@ -1,19 +1,26 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, StoreUnavailable, type EventStore } from '#store'
-import { createConsumers, createFeed } from '#feed'
+import { createConsumerStore, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
-import { recorded, write } from '../given.js'
-import { amend, createWebhooks, newSecret, resumed, settingsOf, webhookStreams } from '../../src/deliveries/index.js'
+import { buildEvent, appendEvents } from '../fixtures.js'
+import {
+  updateDeliveryState,
+  createWebhookDispatcher,
+  generateWebhookSecret,
+  resetRetries,
+  getWebhookSettings,
+  webhookStreams,
+} from '../../src/deliveries/index.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
 /** A webhook for all events of a store, with short retry delays. */
 const given = async (store: EventStore, answer: (eventId: string) => number, retryAfter?: number) => {
   const { timestamp: now } = createClock()
   const feed = createFeed({ store })
-  const consumers = createConsumers({ store, locate: feed.locate, now, streams: webhookStreams })
+  const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreams })
   const taken: string[] = []
-  const webhooks = createWebhooks({
+  const webhooks = createWebhookDispatcher({
     consumers,
     feed,
     post: async (_, headers) => {
@@ -23,19 +30,19 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
       return { status, retryAfter }
     },
     sdkAppId: 1400000000,
-    me: undefined,
+    instanceId: undefined,
     logger: silentLogger,
     retryDelays: { first: 5, max: 20 },
     giveUpMs: 200,
   })
-  const push = { secrets: [{ secret: newSecret(), until: null }], state: 'active' }
+  const push = { secrets: [{ secret: generateWebhookSecret(), until: null }], state: 'active' }
   const target = { url: 'https://example.com/' }
   await consumers.register({ name: 'one', from: 'start', cursor: 'start', types: undefined, createdBy: null, target, push })
   const stop = async () => {
     await webhooks.stop()
     feed.stop()
   }
-  return { consumers, webhooks, taken, stop, state: async () => settingsOf((await consumers.find('one'))!.registration) }
+  return { consumers, webhooks, taken, stop, state: async () => getWebhookSettings((await consumers.find('one'))!.registration) }
 }
 
 describe('a webhook that fails', () => {
@@ -48,14 +55,14 @@ describe('a webhook that fails', () => {
     const busyAtFirst = () => (asked.push(performance.now()) === 1 ? 503 : 204)
     const one = await given(store, busyAtFirst, 1_000)
     stop = one.stop
-    await write(store, 'room-a', recorded('OwnerChanged', { id: ids[0]! }))
-    await one.webhooks.changed()
+    await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
+    await one.webhooks.syncNow()
     await expect.poll(() => asked.length).toBeGreaterThan(0)
-    await write(store, 'room-b', recorded('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
+    await appendEvents(store, 'room-b', buildEvent('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
     await one.stop()
     const other = await given(store, busyAtFirst, 1_000)
     stop = other.stop
-    await other.webhooks.changed()
+    await other.webhooks.syncNow()
     await expect.poll(() => other.taken.toSorted()).toEqual(ids)
     expect(asked[1]! - asked[0]!).toBeGreaterThanOrEqual(990)
   })
@@ -65,14 +72,14 @@ describe('a webhook that fails', () => {
     let isRepaired = false
     const one = await given(store, () => (isRepaired ? 204 : 500))
     stop = one.stop
-    for (const id of ids) await write(store, 'room-a', recorded('OwnerChanged', { id }))
-    await one.webhooks.changed()
+    for (const id of ids) await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id }))
+    await one.webhooks.syncNow()
     await expect.poll(async () => (await one.state()).state).toBe('failed')
     expect((await one.state()).why).toMatch('three days')
     isRepaired = true
-    await amend(one.consumers, 'one', (standing) => resumed(standing, new Date().toISOString()))
-    await one.consumers.change('one', { state: 'active', why: null })
-    await one.webhooks.changed()
+    await updateDeliveryState(one.consumers, 'one', (standing) => resetRetries(standing, new Date().toISOString()))
+    await one.consumers.updatePushSettings('one', { state: 'active', why: null })
+    await one.webhooks.syncNow()
     await expect.poll(() => one.taken).toEqual(ids)
   })
 
@@ -80,9 +87,9 @@ describe('a webhook that fails', () => {
     const store = createMemoryStore()
     const one = await given(store, (id) => (id === ids[0] ? 500 : 204))
     stop = one.stop
-    await write(store, 'room-a', recorded('OwnerChanged', { id: ids[0]! }))
-    await write(store, 'room-b', recorded('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
-    await one.webhooks.changed()
+    await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
+    await appendEvents(store, 'room-b', buildEvent('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
+    await one.webhooks.syncNow()
     await expect.poll(async () => (await one.state()).state).toBe('failed')
     expect(one.taken).toEqual([ids[1]])
   })
@@ -101,11 +108,11 @@ describe('the delivery loops of webhooks', () => {
 
   it('resume once, after the outer of two nested pauses', async () => {
     const { webhooks, loopStarts } = await setUp()
-    await webhooks.changed()
-    await webhooks.pausedFor(async () => {
+    await webhooks.syncNow()
+    await webhooks.pauseDuring(async () => {
       loopStarts.mockClear()
-      await webhooks.pausedFor(noTask)
-      await webhooks.changed()
+      await webhooks.pauseDuring(noTask)
+      await webhooks.syncNow()
       await nextRound()
       expect(loopStarts).not.toHaveBeenCalled()
     })
@@ -115,8 +122,8 @@ describe('the delivery loops of webhooks', () => {
 
   it('stay stopped if a pause ends after the shutdown', async () => {
     const { webhooks, loopStarts } = await setUp()
-    await webhooks.changed()
-    await webhooks.pausedFor(async () => {
+    await webhooks.syncNow()
+    await webhooks.pauseDuring(async () => {
       await webhooks.stop()
       loopStarts.mockClear()
     })
@@ -126,10 +133,10 @@ describe('the delivery loops of webhooks', () => {
 
   it('can be paused while the list of webhooks cannot be read', { timeout: 10_000 }, async () => {
     const { webhooks, consumers } = await setUp()
-    await webhooks.changed()
+    await webhooks.syncNow()
     vi.spyOn(consumers, 'list').mockRejectedValue(new StoreUnavailable('down'))
     const task = vi.fn<() => Promise<void>>(noTask)
-    await webhooks.pausedFor(task)
+    await webhooks.pauseDuring(task)
     expect(task).toHaveBeenCalledOnce()
   })
 

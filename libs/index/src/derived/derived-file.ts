@@ -3,11 +3,19 @@ import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import type { Logger } from 'pino'
 import type { EventLog } from '#store'
-import { inTransaction, isBusy, isSqliteError, lockFile, lockFileNames, takeCleanMark, writeCleanMark } from '#store/sqlite-file'
-import { isComputedFrom, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
+import {
+  inTransaction,
+  isSqliteBusyError,
+  isSqliteError,
+  lockSqliteFile,
+  acquireFileSwapLock,
+  consumeCleanShutdownMarker,
+  writeCleanShutdownMarker,
+} from '#store/sqlite-file'
+import { isBuiltFromStore, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
 
 /** The tables of a derived file, beside its checkpoint. */
-export interface DerivedTables {
+export interface DerivedFileSchema {
   /** Grows with every change of the tables, or of what belongs into them: a file of another version is rebuilt. */
   readonly formatVersion: number
   /** SQL that makes them. */
@@ -29,7 +37,7 @@ export interface DerivedFileOptions {
  * @throws StoreUnavailable
  * @throws Error when another process has it open, or nothing can be written there
  */
-export const openDerivedFile = async (options: DerivedFileOptions, tables: DerivedTables) => {
+export const openDerivedFile = async (options: DerivedFileOptions, tables: DerivedFileSchema) => {
   const { file } = options
   mkdirSync(dirname(file), { recursive: true })
   using opening = new DisposableStack()
@@ -50,7 +58,7 @@ export const openDerivedFile = async (options: DerivedFileOptions, tables: Deriv
       // A replacement that failed has left it closed.
       if (db.isOpen) {
         db.close()
-        if (isTrusted) writeCleanMark(file)
+        if (isTrusted) writeCleanShutdownMarker(file)
       }
       opened.dispose()
     },
@@ -59,16 +67,16 @@ export const openDerivedFile = async (options: DerivedFileOptions, tables: Deriv
 
 const lock = (file: string): Disposable => {
   try {
-    return lockFile(file)
+    return lockSqliteFile(file)
   } catch (error) {
-    if (!isBusy(error)) throw error
+    if (!isSqliteBusyError(error)) throw error
     const remedy = 'each instance of the service needs a data directory of its own'
     throw new Error(`${file} is in use by another process; ${remedy}`, { cause: error })
   }
 }
 
 /** @returns undefined where there is none that can be used */
-const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: DerivedTables): Promise<DatabaseSync | undefined> => {
+const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: DerivedFileSchema): Promise<DatabaseSync | undefined> => {
   if (!existsSync(file)) return undefined
   let db: DatabaseSync | undefined
   try {
@@ -92,11 +100,11 @@ const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: 
 }
 
 /** Says why a file has to be rebuilt; undefined when it can be used. */
-const findFlaw = async (db: DatabaseSync, file: string, { formatVersion, tables }: DerivedTables, store: EventLog) => {
+const findFlaw = async (db: DatabaseSync, file: string, { formatVersion, tables }: DerivedFileSchema, store: EventLog) => {
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
   // Locked first: the mark of a file that another process has open belongs to that process.
   const version = pragma('user_version')
-  const mark = takeCleanMark(file)
+  const mark = consumeCleanShutdownMarker(file)
   if (mark === 'altered') return 'was altered since it was closed'
   if (version !== formatVersion) return `has format ${String(version)}, not ${formatVersion}`
   using intended = new DatabaseSync(':memory:')
@@ -104,15 +112,15 @@ const findFlaw = async (db: DatabaseSync, file: string, { formatVersion, tables 
   if (tablesIn(db) !== tablesIn(intended)) return 'has other tables than it should'
   const check = mark === 'intact' ? 'ok' : pragma('integrity_check(1)')
   if (check !== 'ok') return `is damaged (${String(check)})`
-  return (await isComputedFrom(store, db)) ? undefined : 'was computed from another log'
+  return (await isBuiltFromStore(store, db)) ? undefined : 'was computed from another log'
 }
 
 const tablesIn = (db: DatabaseSync): string =>
   JSON.stringify(db.prepare('SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all())
 
 /** Deletes what is there and makes an empty file. */
-export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedTables): DatabaseSync => {
-  using _ = lockFileNames()
+export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedFileSchema): DatabaseSync => {
+  using _ = acquireFileSwapLock()
   for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) rmSync(file + suffix, { force: true })
   const db = new DatabaseSync(file)
   try {

@@ -15,7 +15,7 @@ export const readLogCheckpoint = (db: DatabaseSync): LogCheckpoint | undefined =
 }
 
 /** Prepares the write of the checkpoint, which belongs into the transaction that writes the rows. */
-export const logCheckpointWriter = (db: DatabaseSync): ((checkpoint: LogCheckpoint) => void) => {
+export const createLogCheckpointWriter = (db: DatabaseSync): ((checkpoint: LogCheckpoint) => void) => {
   const drop = db.prepare('DELETE FROM checkpoint')
   const put = db.prepare('INSERT INTO checkpoint VALUES (?, ?, ?, ?)')
   return ({ position, stream, revision, id }) => {
@@ -30,7 +30,7 @@ export const logCheckpointWriter = (db: DatabaseSync): ((checkpoint: LogCheckpoi
  *
  * @throws StoreUnavailable
  */
-export const isComputedFrom = async (store: EventLog, db: DatabaseSync): Promise<boolean> => {
+export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promise<boolean> => {
   const checkpoint = readLogCheckpoint(db)
   if (!checkpoint) return true
   const { stream, revision, id, position } = checkpoint

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { createAppendOnce, pauseFor, StoreUnavailable, type AppendOnce, type EventStore, type EventToAppend } from '#store'
-import type { Stamp } from '../envelope.js'
-import { setAside, streamAsideOf, type CallbackSetAside, type StoredResponse } from './set-aside.js'
+import type { EnvelopeContext } from '../envelope.js'
+import { toRawCallbackEvent, rawCallbackStreamOf, type RawCallback, type BeforeHookResponse } from './raw-callback.js'
 
 const retryDelayMs = 1_000
 /** Limits memory use during a store outage. Measured in characters of JSON. */
@@ -32,7 +32,7 @@ export class BeforeHookRecorder {
 
   constructor(
     store: EventStore,
-    private readonly stamp: Stamp,
+    private readonly stamp: EnvelopeContext,
     private readonly logger: Logger,
   ) {
     this.appendNew = createAppendOnce(store, { repeats: false })
@@ -40,15 +40,15 @@ export class BeforeHookRecorder {
   }
 
   /** Queues the hook as a new event, even if an identical hook is already stored. */
-  record(hook: CallbackSetAside, { status, body }: StoredResponse): void {
+  record(hook: RawCallback, { status, body }: BeforeHookResponse): void {
     const response = { status, body: body.slice(0, maxResponseLength).toWellFormed() }
-    const event = setAside(this.stamp, { ...hook, occurrence: randomUUID(), response })
+    const event = toRawCallbackEvent(this.stamp, { ...hook, occurrence: randomUUID(), response })
     const size = JSON.stringify(event).length
     if (this.queueSize + size > maxQueueSize) {
       this.droppedCount += 1
       return
     }
-    this.queue.add({ stream: streamAsideOf(hook), event, size, isRetry: false })
+    this.queue.add({ stream: rawCallbackStreamOf(hook), event, size, isRetry: false })
     this.queueSize += size
     this.draining ??= this.drain()
   }

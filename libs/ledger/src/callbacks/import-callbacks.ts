@@ -1,5 +1,5 @@
-import { readImportLine } from './import-line.js'
-import type { ImportMark } from './import-mark.js'
+import { parseImportLine } from './import-line.js'
+import type { ImportTracker } from './import-tracker.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
 
 /** The result of a line. */
@@ -14,11 +14,11 @@ export type ImportResult =
  * @returns takes lines (JSON) and gives the result of each, in their order, when all of them are on disk. `lineNumbers` has
  * the position of each line in its file (default: 1, 2, …), which is all that distinguishes identical before-hooks.
  */
-export const createCallbackImport =
-  ({ receiveAll }: CallbackReceiver, { during }: ImportMark, now: () => string) =>
+export const createCallbackImporter =
+  ({ receiveAll }: CallbackReceiver, { runImport: during }: ImportTracker, now: () => string) =>
   async (lines: readonly string[], lineNumbers?: readonly number[]): Promise<readonly ImportResult[]> => {
     const time = now()
-    const read = lines.map((line) => readImportLine(line, time))
+    const read = lines.map((line) => parseImportLine(line, time))
     const sent = read.flatMap((line, index) => {
       if ('why' in line) {
         return []
@@ -34,4 +34,4 @@ export const createCallbackImport =
       return receipt.kind === 'quarantined' ? { result: 'quarantined', why: receipt.why } : { result: receipt.kind }
     })
   }
-export type CallbackImport = ReturnType<typeof createCallbackImport>
+export type CallbackImporter = ReturnType<typeof createCallbackImporter>

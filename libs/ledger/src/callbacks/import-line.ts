@@ -1,7 +1,7 @@
-import { membersOf, tryParse } from '#formats'
-import { imported, toRfc3339, toUnixMs, type SentCallback } from '#live-engine'
-import { earliest } from '#room'
-import { isOfLog, unwrapLine, type Logged } from './unwrap-line.js'
+import { readRawJsonMembers, tryParseJson } from '#formats'
+import { importSource, toRfc3339, toUnixMs, type RawCallback } from '#live-engine'
+import { earliestPlausibleTime } from '#room'
+import { hasLogFields, extractLoggedCallback, type LoggedCallback } from './log-line.js'
 
 /** Characters of `command`, `clientIp` and `optPlatform`. */
 const maxText = 1_000
@@ -25,17 +25,17 @@ const refusals = [401, 403]
  * `body` is not checked.
  * @param now RFC 3339; a later `receivedAt` is refused
  */
-export const readImportLine = (text: string, now: string): SentCallback | BadLine => {
-  const line = tryParse(text)
-  const isOwn = isObject(line) && 'body' in line && (Object.keys(line).every((name) => fields.includes(name)) || !isOfLog(text))
-  const logged = isOwn ? undefined : unwrapLine(text)
+export const parseImportLine = (text: string, now: string): RawCallback | BadLine => {
+  const line = tryParseJson(text)
+  const isOwn = isObject(line) && 'body' in line && (Object.keys(line).every((name) => fields.includes(name)) || !hasLogFields(text))
+  const logged = isOwn ? undefined : extractLoggedCallback(text)
   if (logged?.status !== undefined && refusals.includes(logged.status))
     return bad(`the request was refused with ${logged.status}: it may not have been the vendor's`)
   if (logged) return checked(logged, now)
   if (line === undefined) return bad('the line is not JSON')
   if (!isObject(line)) return bad('the line must be a JSON object')
   const members = new Map<string, string>()
-  for (const [name, value] of membersOf(text)) {
+  for (const [name, value] of readRawJsonMembers(text)) {
     if (!fields.includes(name) && !('body' in line)) return bad('the line holds no callback')
     if (!fields.includes(name)) return bad(`${shown(name)} is not known; a line has ${fields.join(', ')}`)
     if (members.has(name)) return bad(`${name} comes twice`)
@@ -49,10 +49,13 @@ export const readImportLine = (text: string, now: string): SentCallback | BadLin
 }
 
 /** The callback of these fields, whichever form of line they are from. */
-const checked = (given: Partial<Record<keyof Logged, unknown>> & Pick<Logged, 'receivedAt'>, now: string): SentCallback | BadLine => {
+const checked = (
+  given: Partial<Record<keyof LoggedCallback, unknown>> & Pick<LoggedCallback, 'receivedAt'>,
+  now: string,
+): RawCallback | BadLine => {
   const receivedAt = given.receivedAt === undefined ? undefined : toRfc3339(given.receivedAt)
   if (receivedAt !== undefined && receivedAt > now) return bad('receivedAt lies in the future')
-  if (receivedAt !== undefined && receivedAt < earliest) return bad('receivedAt lies before 2015')
+  if (receivedAt !== undefined && receivedAt < earliestPlausibleTime) return bad('receivedAt lies before 2015')
   for (const name of texts) {
     const value = given[name]
     if (value === undefined) continue
@@ -65,8 +68,8 @@ const checked = (given: Partial<Record<keyof Logged, unknown>> & Pick<Logged, 'r
   const bytes = Buffer.byteLength(body)
   if (bytes > maxBodyBytes) return bad(`body has ${bytes} bytes; the limit is ${maxBodyBytes}`)
   if (!body.isWellFormed()) return bad('body holds half a surrogate pair, which no bytes can stand for')
-  const { command, clientIp, optPlatform } = given as Logged
-  return { command, clientIp, optPlatform, receivedFrom: imported, receivedAt, body }
+  const { command, clientIp, optPlatform } = given as LoggedCallback
+  return { command, clientIp, optPlatform, receivedFrom: importSource, receivedAt, body }
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

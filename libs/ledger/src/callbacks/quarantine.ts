@@ -1,13 +1,13 @@
 import { validate as isUuid } from 'uuid'
 import type { Page } from '#index'
-import { decodeCursor, encodeCursor, type EventStore, type RecordedEvent } from '#store'
-import { imported } from '#live-engine'
+import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent } from '#store'
+import { importSource } from '#live-engine'
 import type { CallbackEvidence } from '#room'
-import { deriveId, metadataOfAction } from '../envelope.js'
+import { deriveId, createActionMetadata } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { quarantinePrefix } from '../streams.js'
-import type { CallbackReceiver, Receipt } from './receive-callbacks.js'
-import type { StoredResponse } from './set-aside.js'
+import type { CallbackReceiver, CallbackReceipt } from './receive-callbacks.js'
+import type { BeforeHookResponse } from './raw-callback.js'
 
 export interface QuarantinedCallback {
   readonly eventId: string
@@ -17,9 +17,10 @@ export interface QuarantinedCallback {
   readonly callback: CallbackEvidence
 }
 
-export interface Replayed {
+/** @schemaName Replayed */
+export interface ReplayResult {
   readonly eventId: string
-  readonly result: Exclude<Receipt['kind'], 'quarantined' | 'refused'>
+  readonly result: Exclude<CallbackReceipt['kind'], 'quarantined' | 'refused'>
 }
 
 /** Callbacks that were not recognised, kept whole, oldest first; and the way to replay them. */
@@ -32,13 +33,13 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
   }
   return {
     list: async (limit: number, cursor?: string): Promise<Page<QuarantinedCallback> | Refusal> => {
-      const place = cursor === undefined ? '-1' : (decodeCursor(cursor, ['text'])?.[0] ?? '')
+      const place = cursor === undefined ? '-1' : (decodeListCursor(cursor, ['text'])?.[0] ?? '')
       if (cursor !== undefined && !/^\d+$/.test(place)) return { refused: 'bad-cursor' }
       const items: QuarantinedCallback[] = []
       let last: bigint | undefined
       for await (const event of store.readAll({ prefixes: [quarantinePrefix], after: BigInt(place) })) {
         if (event.type !== 'CallbackQuarantined') continue
-        if (items.length === limit) return { items, nextCursor: encodeCursor(String(last)) }
+        if (items.length === limit) return { items, nextCursor: encodeListCursor(String(last)) }
         items.push(present(event))
         last = event.position
       }
@@ -49,18 +50,18 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
      * Replays a callback with this version's reader, and records the replay beside it.
      * @param by id of the credential that asks for it
      */
-    replay: async (eventId: string, by: string): Promise<Replayed | Refusal> => {
+    replay: async (eventId: string, by: string): Promise<ReplayResult | Refusal> => {
       const event = await find(eventId)
       if (!event) return { refused: 'not-in-quarantine', eventId }
       const { callback, recordedAt } = present(event)
       // Of an imported callback, the time of recording is not that of receipt.
-      const receivedAt = callback.receivedAt ?? (callback.receivedFrom === imported ? undefined : recordedAt)
-      const response = event.data['response'] as StoredResponse | undefined
+      const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importSource ? undefined : recordedAt)
+      const response = event.data['response'] as BeforeHookResponse | undefined
       // The quarantined event is the one that gets forwarded, so the replay omits the request.
       const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })
       if (receipt.kind === 'quarantined' || receipt.kind === 'refused') return { refused: 'still-not-recognised', why: receipt.why }
       const result = receipt.kind
-      const metadata = { ...metadataOfAction(by, now), $causationId: eventId }
+      const metadata = { ...createActionMetadata(by, now), $causationId: eventId }
       const id = deriveId('replay', eventId, metadata.recordedAt)
       await store.append(event.stream, [{ id, type: 'CallbackReplayed', data: { eventId, result }, metadata }], 'any')
       return { eventId, result }

@@ -1,9 +1,9 @@
-import { bareEvent, AggregateStore, type EventStore, type JsonObject, type RecordedEvent } from '#store'
+import { createNonRoomEvent, AggregateStore, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
 
 const driftStream = 'drift'
 /** An event names at most so many rooms; EventStoreDB takes a megabyte. More are asked about when these are answered. */
-export const maxNamed = 5_000
+export const maxRoomsPerHold = 5_000
 /** Milliseconds: rooms that have not been looked at by then need another decision. */
 const acceptedForMs = 24 * 3_600_000
 
@@ -11,7 +11,7 @@ export const driftDecisions = ['accept', 'discard'] as const
 export type DriftDecision = (typeof driftDecisions)[number]
 
 /** Findings of a walk when it was held. */
-export interface Findings {
+export interface DriftFindings {
   /** How many rooms the vendor did not show. */
   readonly missing: number
   /** How many were looked at within the hour. */
@@ -27,7 +27,7 @@ export interface Findings {
 export interface DriftState {
   readonly state: 'running' | 'held' | 'accepted'
   /** The latest hold; null when there never was one. */
-  readonly hold: (Findings & { readonly since: string }) | null
+  readonly hold: (DriftFindings & { readonly since: string }) | null
   /** The administrator's answer. */
   readonly decision: { readonly decision: DriftDecision; readonly at: string; readonly by: JsonObject } | null
 }
@@ -36,7 +36,7 @@ const initial: DriftState = { state: 'running', hold: null, decision: null }
 
 const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): DriftState => {
   const at = String(metadata['recordedAt'])
-  if (type === 'DriftHeld') return { state: 'held', hold: { since: at, ...(data as unknown as Findings) }, decision: null }
+  if (type === 'DriftHeld') return { state: 'held', hold: { since: at, ...(data as unknown as DriftFindings) }, decision: null }
   if (type === 'DriftResumed') return { ...state, state: 'running' }
   if (type !== 'DriftDecided') return state
   const { decision, by } = data as { decision: DriftDecision; by: JsonObject }
@@ -62,7 +62,7 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
   const change = async (from: DriftState['state'], type: string, data: JsonObject, since?: string): Promise<boolean> => {
     const { result } = await handler.handle(driftStream, (state) => {
       const applies = asOfNow(state).state === from && (since === undefined || since === state.hold?.since)
-      return { events: applies ? [bareEvent(type, data, now())] : [], result: applies }
+      return { events: applies ? [createNonRoomEvent(type, data, now())] : [], result: applies }
     })
     return result
   }
@@ -71,8 +71,8 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
     /** @throws StoreUnavailable */
     read: async (): Promise<DriftState> => asOfNow((await handler.load(driftStream)).state),
     /** @returns false when another instance was faster. @throws StoreUnavailable */
-    hold: ({ roomIds, looked }: Omit<Findings, 'missing'>): Promise<boolean> => {
-      const named = roomIds.slice(0, maxNamed)
+    hold: ({ roomIds, looked }: Omit<DriftFindings, 'missing'>): Promise<boolean> => {
+      const named = roomIds.slice(0, maxRoomsPerHold)
       return change('running', 'DriftHeld', { missing: named.length, looked, roomIds: named })
     },
     /**

@@ -1,5 +1,5 @@
 /** A walk is held when more rooms than this, and more than a tenth of those that were looked at within an hour, are missing. */
-export const fewRooms = 10
+export const missingRoomThreshold = 10
 const tenth = 0.1
 const hourMs = 3_600_000
 /** Of more rooms only the latest looks count: a few megabytes at most. */
@@ -9,7 +9,7 @@ const maxRemembered = 50_000
  * Tells rooms that ended without a callback from a vendor that shows nothing, as another application or an empty one would: one
  * room that is missing says little before others were looked at.
  */
-export const createMissingRooms = () => {
+export const createMissingRoomTracker = () => {
   /** The latest look of each room within the hour, the newest last. */
   const looks = new Map<string, { readonly isMissing: boolean; readonly at: number }>()
   const doubted = new Set<string>()
@@ -41,7 +41,7 @@ export const createMissingRooms = () => {
       if (doubted.size === 0) wasDoubtful = false
     },
     /** True if too many are missing to be believed without an administrator. */
-    areTooMany: (): boolean => missing > fewRooms && missing > looks.size * tenth,
+    areTooMany: (): boolean => missing > missingRoomThreshold && missing > looks.size * tenth,
     /** Unconfirmed rooms, in the order in which they were found. */
     doubted: doubted as ReadonlySet<string>,
     looked: (): number => looks.size,

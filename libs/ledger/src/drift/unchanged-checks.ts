@@ -12,7 +12,7 @@ const toKey = (roomId: string): string => hash('sha256', roomId, 'base64')
  * Caches each room's latest reconciliation check that found no change. Such a check writes no event. Its time becomes durable as
  * the `occurredAfter` of the change that a later check finds.
  */
-export class UnchangedChecks {
+export class UnchangedCheckCache {
   private readonly checks = new LRUCache<string, UnchangedCheck>({ maxSize: maxRooms, sizeCalculation: () => 1 })
 
   get(roomId: string): UnchangedCheck | undefined {

@@ -1,11 +1,11 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import { rewordOpaque, type Json, type JsonObject, type RecordedEvent, type Rewritten } from '#store'
-import { tryParse } from '#formats'
+import { rewriteCursor, type Json, type JsonObject, type RecordedEvent, type EventReplacement } from '#store'
+import { tryParseJson } from '#formats'
 import type { CallbackEvidence } from '#room'
-import { isCovered } from '#audit'
-import type { StoredResponse } from '../callbacks/set-aside.js'
+import { isStreamCovered } from '#audit'
+import type { BeforeHookResponse } from '../callbacks/raw-callback.js'
 import { evidenceStreams } from '../streams.js'
-import { markOf } from './record.js'
+import { createErasureMark } from './erasure-recorder.js'
 
 interface Erasure {
   readonly erasureId: string
@@ -31,9 +31,9 @@ const withNamesInside = new Set(['entries', 'lanes'])
 const withoutFreeText = ({ reason: _reason, ...data }: JsonObject): JsonObject => ('note' in data ? { ...data, note: '' } : data)
 
 /** Separates the stored response of a before-hook, whose body is JSON inside a string and must be searched like a callback body. */
-const splitResponse = (allData: JsonObject): { readonly data: JsonObject; readonly response?: StoredResponse } => {
+const splitResponse = (allData: JsonObject): { readonly data: JsonObject; readonly response?: BeforeHookResponse } => {
   const { response, ...data } = allData
-  return response === undefined ? { data } : { data, response: response as StoredResponse }
+  return response === undefined ? { data } : { data, response: response as BeforeHookResponse }
 }
 
 /**
@@ -49,7 +49,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
   /** It is written in one way only, but for escapes in the vendor's JSON. */
   const isPlain = /^[\w.~-]+$/.test(account)
   const inWords = (text: string): string => text.replace(word, (match) => (match === account ? alias : match))
-  const inText = (text: string): string => rewordOpaque(text, inWords) ?? inWords(text)
+  const inText = (text: string): string => rewriteCursor(text, inWords) ?? inWords(text)
   const inPath = (path: string): string =>
     path
       .split('/')
@@ -70,7 +70,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     if (typeof value === 'string') {
       if (!isText && ownWords.has(name)) return value
       // A consumer has a cursor in `from`, which names a room.
-      if (!isText && accountFields.test(name)) return value === account ? alias : (rewordOpaque(value, inWords) ?? value)
+      if (!isText && accountFields.test(name)) return value === account ? alias : (rewriteCursor(value, inWords) ?? value)
       return ids.get(value) ?? (name === 'path' ? inPath(value) : inText(value))
     }
     if (typeof value !== 'object' || value === null) return value
@@ -87,14 +87,14 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
   const isChanged = (before: Json): boolean => JSON.stringify(before) !== JSON.stringify(reword(before))
 
   const namesIn = ({ body, request }: Partial<CallbackEvidence>): boolean => {
-    const content = tryParse(body ?? '') as Json | undefined
+    const content = tryParseJson(body ?? '') as Json | undefined
     return (
       (content === undefined ? inWords(body ?? '') !== body : isChanged(content)) || (request !== undefined && isChanged({ ...request }))
     )
   }
   /** Most events do not hold the account in any form: to see that takes a tenth of the time. */
   const mayBeNamed = ({ stream, type, data, metadata }: RecordedEvent): boolean => {
-    if (!isPlain || type === 'SubjectErased' || !isCovered(evidenceStreams, stream)) return true
+    if (!isPlain || type === 'SubjectErased' || !isStreamCovered(evidenceStreams, stream)) return true
     const text = JSON.stringify([stream, data, metadata])
     return text.includes(account) || escaped.test(text)
   }
@@ -110,7 +110,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
   }
 
   /** @returns undefined where nothing is to change */
-  const erase = (before: RecordedEvent, isNamed: boolean, ids: ReadonlyMap<string, string>): Rewritten | undefined => {
+  const erase = (before: RecordedEvent, isNamed: boolean, ids: ReadonlyMap<string, string>): EventReplacement | undefined => {
     const { id, stream, metadata } = before
     const { data, response } = splitResponse(before.data)
     const { salt: _salt, callback, ...rest } = metadata
@@ -118,26 +118,26 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     if (!isNamed && JSON.stringify([data, rest]) === JSON.stringify([left.data, left.metadata])) return undefined
     const moved = { ...before, ...left, id: ids.get(id) ?? id, stream: inStream(stream) }
     // Nothing is proved over the others, and they have no salt.
-    if (!isCovered(evidenceStreams, stream)) return { before, now: moved }
+    if (!isStreamCovered(evidenceStreams, stream)) return { before, after: moved }
     const kept = callback !== undefined && { callback: isNamed ? emptied(callback as unknown as CallbackEvidence) : callback }
     const remainingData = isNamed ? withoutFreeText(left.data) : left.data
     const remainingResponse = response && isNamed ? { ...response, body: '' } : response
     const now = {
       ...moved,
       data: remainingResponse ? { ...remainingData, response: remainingResponse } : remainingData,
-      metadata: { ...left.metadata, ...kept, erasure: markOf(erasureId, before) },
+      metadata: { ...left.metadata, ...kept, erasure: createErasureMark(erasureId, before) },
     }
-    return { before, now }
+    return { before, after: now }
   }
 
   return {
     /** True if a text holds the account as a word. */
-    isIn: (text: string): boolean => inWords(text) !== text,
-    isNamed,
+    appearsIn: (text: string): boolean => inWords(text) !== text,
+    namesAccount: isNamed,
     /** Replaces the account in data that belongs to no event yet. */
-    reword: (data: JsonObject): JsonObject => reword(data) as JsonObject,
+    replaceAccount: (data: JsonObject): JsonObject => reword(data) as JsonObject,
     /** @param events all of one stream, in their order; first those of rooms @returns the changes */
-    eraseIn: (events: readonly RecordedEvent[]): readonly Rewritten[] => {
+    eraseIn: (events: readonly RecordedEvent[]): readonly EventReplacement[] => {
       const named = new Set(events.filter(isNamed))
       for (const [before, now] of newIds(events, named)) ids.set(before, now)
       return events.flatMap((event) => erase(event, named.has(event), ids) ?? [])

@@ -1,9 +1,9 @@
-import { bareEvent, type EventStore, type RecordedEvent } from '#store'
+import { createNonRoomEvent, type EventStore, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
 /** Has one event for each erasure and retention batch. The event of an erasure names the account until nothing else does. */
-export const pendingStream = 'erasing'
+export const erasureJournalStream = 'erasing'
 /** Has one event for each time that an erasure was resumed. It is separate because the revisions of `erasing` number the aliases. */
 const resumedStream = 'resumedErasures'
 
@@ -54,9 +54,9 @@ export class ErasureJournal {
       if (begun) {
         return toPending(begun)
       }
-      const event = bareEvent('ErasureBegun', { erasureId, account, reason, by: { ...by } }, this.#now())
+      const event = createNonRoomEvent('ErasureBegun', { erasureId, account, reason, by: { ...by } }, this.#now())
       // With an expected revision, an append that timed out and arrives late cannot begin a second erasure.
-      await this.#store.append(pendingStream, [event], events.at(-1)?.revision ?? 'noStream')
+      await this.#store.append(erasureJournalStream, [event], events.at(-1)?.revision ?? 'noStream')
     }
   }
 
@@ -65,7 +65,7 @@ export class ErasureJournal {
    * @returns the position of the marker
    */
   async markResumed(erasureId: string): Promise<bigint> {
-    const result = await this.#store.append(resumedStream, [bareEvent('ErasureResumed', { erasureId }, this.#now())], 'any')
+    const result = await this.#store.append(resumedStream, [createNonRoomEvent('ErasureResumed', { erasureId }, this.#now())], 'any')
     if (!result.ok) {
       throw new Error(`The append to ${resumedStream} was rejected, although it expected no revision.`)
     }
@@ -76,11 +76,11 @@ export class ErasureJournal {
   async end(erasureId: string): Promise<void> {
     await rewriteWithRetry(this.#store, async () => {
       const events = (await this.#read()).filter(({ data }) => data['erasureId'] === erasureId)
-      return events.map((before) => ({ before, now: { ...before, data: { erasureId } } }))
+      return events.map((before) => ({ before, after: { ...before, data: { erasureId } } }))
     })
   }
 
   #read(): Promise<RecordedEvent[]> {
-    return Array.fromAsync(this.#store.readStream(pendingStream))
+    return Array.fromAsync(this.#store.readStream(erasureJournalStream))
   }
 }

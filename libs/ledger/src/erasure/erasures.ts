@@ -2,39 +2,46 @@ import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
-import type { FollowsLog } from '#index/derived'
-import { roomPrefix, type Requester } from '#room'
+import type { Projector } from '#index/derived'
+import { roomStreamPrefix, type Requester } from '#room'
 import { markPersonalData, createAppendOnce, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
-import { deriveId, metadataOfAction, type Stamp } from '../envelope.js'
+import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
 import { createEraser } from './eraser.js'
 import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
-import { countAccount, findRoomsInUse, mentionsAccount, scanForAccount, type AccountScan, type ErasureCounts } from './find-account.js'
-import { createErasureRecord, erasureOf } from './record.js'
+import {
+  countAccountMentions,
+  findRoomsInUse,
+  mentionsAccount,
+  scanForAccount,
+  type AccountScan,
+  type ErasureCounts,
+} from './find-account.js'
+import { createErasureRecorder, erasureIdOf } from './erasure-recorder.js'
 import { rewriteAccount, type ErasureChanges } from './rewrite-account.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 
 export type { ErasureCounts, ErasureRequest }
 
-export const defaultRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
+export const defaultErasureRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
 /** Milliseconds for which a request that got no successful response is remembered. */
 const unconfirmedTtlMs = 3_600_000
 
-export interface ErasuresParts {
+export interface ErasuresDeps {
   readonly store: EventStore
-  readonly stamp: Stamp
+  readonly stamp: EnvelopeContext
   /** Files that are computed from the log and kept beside it. */
-  readonly derived: readonly Pick<FollowsLog, 'rewrite' | 'rebuild' | 'compact'>[]
+  readonly derivedFiles: readonly Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>[]
   /** Gives the feed's cursor of an event. */
-  readonly cursors: () => Promise<(event: RecordedEvent) => string>
+  readonly loadCursorEncoder: () => Promise<(event: RecordedEvent) => string>
   /** Must drop every cache of events. Called after events were rewritten, or may have been. */
   readonly onRewritten: () => void
   /** Runs the task with deliveries paused, because they write room IDs from memory into the log. Default: nothing is paused. */
-  readonly undisturbed?: (task: () => Promise<void>) => Promise<void>
+  readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string) => Promise<void>
   /** Ends the retries in the background. */
-  readonly stopping?: AbortSignal
+  readonly shutdownSignal?: AbortSignal
   readonly retryPolicy?: BackoffPolicy
   /** Milliseconds between checks for erasures that another instance has abandoned. Default: 30,000. */
   readonly takeoverCheckMs?: number
@@ -61,11 +68,11 @@ type ErasureResult =
  * An erasure is written to the journal, applied to the events and derived files, removed from the journal, and then compacted from the
  * disk. Every step is safe to repeat, and the steps that remain after a failure are retried in the background.
  */
-export const createErasures = (parts: ErasuresParts) => {
-  const { store, stamp, derived, cursors, onRewritten, onErased, stopping, logger } = parts
-  const { undisturbed = (task) => task(), retryPolicy = defaultRetryPolicy, takeoverCheckMs = 30_000 } = parts
+export const createErasures = (parts: ErasuresDeps) => {
+  const { store, stamp, derivedFiles: derived, loadCursorEncoder: cursors, onRewritten, onErased, shutdownSignal: stopping, logger } = parts
+  const { withDeliveriesPaused: undisturbed = (task) => task(), retryPolicy = defaultErasureRetryPolicy, takeoverCheckMs = 30_000 } = parts
   const journal = new ErasureJournal(store, stamp.now)
-  const record = createErasureRecord(store, stamp, cursors)
+  const record = createErasureRecorder(store, stamp, cursors)
   const append = createAppendOnce(store)
   const compactionMutex = new KeyedMutex()
   const backoff = new Backoff(retryPolicy)
@@ -85,7 +92,7 @@ export const createErasures = (parts: ErasuresParts) => {
   let retryTimer: NodeJS.Timeout | undefined
 
   const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
-  const metadataOf = (by: string) => ({ ...metadataOfAction(by, stamp.now), sdkAppId: stamp.sdkAppId })
+  const metadataOf = (by: string) => ({ ...createActionMetadata(by, stamp.now), sdkAppId: stamp.sdkAppId })
 
   /** Deliveries stay paused across failed attempts, because their progress may refer to rooms that are already renamed. */
   const pauseDeliveries = async (): Promise<void> => {
@@ -113,7 +120,7 @@ export const createErasures = (parts: ErasuresParts) => {
   /** The public fields of an erasure. The requester may be the erased person. */
   const describe = (pending: PendingErasure, counts: ErasureCounts) => {
     const { erasureId, reason, by, requestedAt } = pending
-    const requestedBy = createEraser(pending).reword({ ...by })
+    const requestedBy = createEraser(pending).replaceAccount({ ...by })
     return { erasureId, reason, ...counts, requestedBy, requestedAt }
   }
 
@@ -149,9 +156,9 @@ export const createErasures = (parts: ErasuresParts) => {
     let rooms = 0
     let events = 0
     for (const stream of streams) {
-      const erasedEvents = (await read(stream)).filter((event) => erasureOf(event) === erasureId)
+      const erasedEvents = (await read(stream)).filter((event) => erasureIdOf(event) === erasureId)
       await record.appendMissing(stream, erasedEvents, erasureId, by.id)
-      rooms += Number(stream.startsWith(roomPrefix) && erasedEvents.length > 0)
+      rooms += Number(stream.startsWith(roomStreamPrefix) && erasedEvents.length > 0)
       events += erasedEvents.length
     }
     const data = describe(pending, { rooms, events })
@@ -182,7 +189,7 @@ export const createErasures = (parts: ErasuresParts) => {
     await apply(pending, scan, await journal.markResumed(pending.erasureId))
   }
   const continuePending = async (): Promise<void> => {
-    await store.findRewritten?.()
+    await store.syncRewrites?.()
     for (const pending of await journal.listPending()) {
       await continueErasure(pending)
     }
@@ -211,7 +218,7 @@ export const createErasures = (parts: ErasuresParts) => {
   const findRepeated = async (account: string): Promise<RecordedErasure | undefined> => {
     const earlier = unconfirmed.get(account)
     const erasure = earlier && (await find(earlier.erasureId))
-    return erasure && (await countAccount(store, account)).events === 0 ? erasure : undefined
+    return erasure && (await countAccountMentions(store, account)).events === 0 ? erasure : undefined
   }
 
   /** Begins the erasures whose first write failed. */
@@ -294,7 +301,7 @@ export const createErasures = (parts: ErasuresParts) => {
     /** Oldest first. @throws StoreUnavailable */
     list,
     /** Counts the events that name an account, without changing anything. @throws StoreUnavailable */
-    count: (account: string): Promise<ErasureCounts> => countAccount(store, account),
+    count: (account: string): Promise<ErasureCounts> => countAccountMentions(store, account),
     /**
      * Resolves when no response names the account anymore. The disk is compacted later. Repeating a failed request continues its erasure.
      * @throws StoreUnavailable the erasure may have begun, and then continues in the background
@@ -322,13 +329,13 @@ export const createErasures = (parts: ErasuresParts) => {
       await withRewriteLock(store, continuePending)
       await list()
       compact().catch(scheduleRetry)
-      if (store.findRewritten) {
+      if (store.syncRewrites) {
         takeoverCheck.start()
         stopping?.addEventListener('abort', () => void takeoverCheck.stop())
       }
     },
     /** Resolves when the compaction in flight has ended. */
-    settled: (): Promise<void> => compactionMutex.runExclusive('compact', async () => undefined),
+    waitForCompaction: (): Promise<void> => compactionMutex.runExclusive('compact', async () => undefined),
   }
 }
 export type Erasures = ReturnType<typeof createErasures>

@@ -1,11 +1,11 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
-import { deniesRoom } from '#live-engine'
-import { foldRoom, isOpen, readRoomEvents, roomIdOf, roomPrefix } from '#room'
+import { isRoomNotFound } from '#live-engine'
+import { foldRoom, isOperationOpen, readRoomEvents, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
 import { emittedPrefixes } from '../streams.js'
 import { createEraser } from './eraser.js'
-import { pendingStream } from './erasure-journal.js'
-import { erasureOf } from './record.js'
+import { erasureJournalStream } from './erasure-journal.js'
+import { erasureIdOf } from './erasure-recorder.js'
 
 /** The scan yields to the event loop after this many events. */
 const batchSize = 200
@@ -27,7 +27,7 @@ export const isProgressStream = (stream: string): boolean => /^(feedConsumer|web
 
 const createMatcher = (account: string) => createEraser({ erasureId: '', account, alias: '' })
 
-export const mentionsAccount = (text: string, account: string): boolean => createMatcher(account).isIn(text)
+export const mentionsAccount = (text: string, account: string): boolean => createMatcher(account).appearsIn(text)
 
 /**
  * Finds the streams that an erasure must visit: those that name the account, those that it has already rewritten, and all progress streams.
@@ -42,11 +42,11 @@ export const scanForAccount = async (
   const streams = new Set(earlierScan.streams)
   let { position } = earlierScan
   let scanned = 0
-  await store.findRewritten?.()
+  await store.syncRewrites?.()
   for await (const event of store.readAll({ after: earlierScan.position })) {
     const { stream } = event
-    const isSkipped = streams.has(stream) || stream === pendingStream || emittedPrefixes.some((prefix) => stream.startsWith(prefix))
-    if (!isSkipped && (isProgressStream(stream) || erasureOf(event) === erasureId || matcher.isNamed(event))) {
+    const isSkipped = streams.has(stream) || stream === erasureJournalStream || emittedPrefixes.some((prefix) => stream.startsWith(prefix))
+    if (!isSkipped && (isProgressStream(stream) || erasureIdOf(event) === erasureId || matcher.namesAccount(event))) {
       streams.add(stream)
     }
     position = event.position
@@ -59,14 +59,14 @@ export const scanForAccount = async (
 }
 
 /** Counts the rooms and events that an erasure of the account would change. */
-export const countAccount = async (store: EventStore, account: string): Promise<ErasureCounts> => {
+export const countAccountMentions = async (store: EventStore, account: string): Promise<ErasureCounts> => {
   const matcher = createMatcher(account)
   const { streams } = await scanForAccount(store, { account, erasureId: '' })
   let rooms = 0
   let events = 0
   for (const stream of streams) {
     if (!isProgressStream(stream)) {
-      rooms += Number(stream.startsWith(roomPrefix))
+      rooms += Number(stream.startsWith(roomStreamPrefix))
       events += matcher.eraseIn(await Array.fromAsync(store.readStream(stream))).length
     }
   }
@@ -78,14 +78,14 @@ export const findRoomsInUse = async (store: EventStore, account: string, streams
   const matcher = createMatcher(account)
   const roomIds: string[] = []
   for (const stream of streams) {
-    if (!stream.startsWith(roomPrefix)) {
+    if (!stream.startsWith(roomStreamPrefix)) {
       continue
     }
-    const roomId = roomIdOf(stream)
-    const { life, operations } = foldRoom(readRoomEvents(await Array.fromAsync(store.readStream(stream)), deniesRoom))
-    const isActive = life?.status === 'active' && (life.owner === account || matcher.isIn(roomId))
+    const roomId = parseRoomStreamName(stream)
+    const { life, operations } = foldRoom(readRoomEvents(await Array.fromAsync(store.readStream(stream)), isRoomNotFound))
+    const isActive = life?.status === 'active' && (life.owner === account || matcher.appearsIn(roomId))
     const isAwaited = operations.some(
-      (operation) => isOpen(operation) && [operation.parameters.owner, operation.parameters.newOwner].includes(account),
+      (operation) => isOperationOpen(operation) && [operation.parameters.owner, operation.parameters.newOwner].includes(account),
     )
     if (isActive || isAwaited) {
       roomIds.push(roomId)

@@ -1,21 +1,24 @@
 import { randomUUID } from 'node:crypto'
 import { Backoff, PeriodicTask } from '#async'
-import type { Directory } from '#index'
-import { bareEvent, pauseFor, type RecordedEvent, type Rewritten } from '#store'
-import { deniesRoom } from '#live-engine'
-import { foldRoom, isOpen, readRoomEvents, roomStreamOf } from '#room'
+import type { RoomIndex } from '#index'
+import { createNonRoomEvent, pauseFor, type RecordedEvent, type EventReplacement } from '#store'
+import { isRoomNotFound } from '#live-engine'
+import { foldRoom, isOperationOpen, readRoomEvents, toRoomStreamName } from '#room'
 import { isRefusal } from '../refusal.js'
-import { emptiedPrefix, erasuresStream } from '../streams.js'
-import { pendingStream } from './erasure-journal.js'
-import { defaultRetryPolicy, type ErasuresParts } from './erasures.js'
-import { createErasureRecord, erasureOf, markOf, remainsOf } from './record.js'
+import { emptiedRoomPrefix, erasuresStream } from '../streams.js'
+import { erasureJournalStream } from './erasure-journal.js'
+import { defaultErasureRetryPolicy, type ErasuresDeps } from './erasures.js'
+import { createErasureRecorder, erasureIdOf, createErasureMark, redactedHashesOf } from './erasure-recorder.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
-interface RetentionParts extends Omit<ErasuresParts, 'cursors' | 'undisturbed' | 'onErased' | 'stopping' | 'takeoverCheckMs'> {
+interface RetentionParts extends Omit<
+  ErasuresDeps,
+  'loadCursorEncoder' | 'withDeliveriesPaused' | 'onErased' | 'shutdownSignal' | 'takeoverCheckMs'
+> {
   /** Rooms whose last life ended longer ago are emptied; 0: none is. */
   readonly days: number
-  readonly directory: Pick<Directory, 'listRooms' | 'waitFor'>
+  readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>
 }
 
 export interface RetentionStatus {
@@ -39,13 +42,22 @@ const emptied = (erasureId: string, stream: string, event: RecordedEvent): Recor
   id: randomUUID(),
   type: 'Emptied',
   data: {},
-  metadata: { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: markOf(erasureId, event) },
+  metadata: { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMark(erasureId, event) },
 })
 
 /** Empties rooms that ended long ago, and keeps their leaves: each proof stays valid. */
 export const createRetention = (parts: RetentionParts) => {
-  const { store, stamp, derived, onRewritten, logger, days, directory, retryPolicy = defaultRetryPolicy } = parts
-  const record = createErasureRecord(store, stamp)
+  const {
+    store,
+    stamp,
+    derivedFiles: derived,
+    onRewritten,
+    logger,
+    days,
+    roomIndex: directory,
+    retryPolicy = defaultErasureRetryPolicy,
+  } = parts
+  const record = createErasureRecorder(store, stamp)
   const cutOff = (): string => new Date(Date.parse(stamp.now()) - days * dayMs).toISOString()
   const stopping = new AbortController()
   let rooms = 0
@@ -55,9 +67,9 @@ export const createRetention = (parts: RetentionParts) => {
 
   /** @returns nothing where the room is in use again, or a command has not ended */
   const readOld = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
-    const events = await Array.fromAsync(store.readStream(roomStreamOf(roomId)))
-    const { life, operations } = foldRoom(readRoomEvents(events, deniesRoom))
-    return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOpen) ? events : []
+    const events = await Array.fromAsync(store.readStream(toRoomStreamName(roomId)))
+    const { life, operations } = foldRoom(readRoomEvents(events, isRoomNotFound))
+    return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOperationOpen) ? events : []
   }
 
   /** Returns the rooms that can be emptied now. The index may be behind, and does not consider open operations. */
@@ -79,13 +91,13 @@ export const createRetention = (parts: RetentionParts) => {
     const erasureId = randomUUID()
     unfinishedBatchId = erasureId
     // The last event of the log cannot be rewritten, so this marker goes first.
-    await store.append(pendingStream, [bareEvent('RoomsEmptied', { erasureId }, stamp.now())], 'any')
+    await store.append(erasureJournalStream, [createNonRoomEvent('RoomsEmptied', { erasureId }, stamp.now())], 'any')
     const changes = await rewriteWithRetry(store, async () => {
-      const batch: Rewritten[] = []
+      const batch: EventReplacement[] = []
       for (const roomId of roomIds) {
-        const stream = `${emptiedPrefix}${randomUUID()}`
+        const stream = `${emptiedRoomPrefix}${randomUUID()}`
         for (const event of await readOld(roomId, before)) {
-          batch.push({ before: event, now: emptied(erasureId, stream, event) })
+          batch.push({ before: event, after: emptied(erasureId, stream, event) })
         }
       }
       return batch
@@ -93,12 +105,12 @@ export const createRetention = (parts: RetentionParts) => {
     if (changes.length > 0) {
       needsCompaction = true
       const streams = [...new Set(changes.map((change) => change.before.stream))]
-      const ids = changes.map((change) => [change.before.id, change.now.id] as const)
+      const ids = changes.map((change) => [change.before.id, change.after.id] as const)
       await Promise.all(derived.map((file) => file.rewrite({ streams, ids })))
       onRewritten()
       // The record comes last, so a missing record tells `finishInterrupted` that the steps above may be missing too.
-      const emptiedEvents = changes.map(({ now }) => now).toSorted((a, b) => Number(a.position - b.position))
-      await record.appendAll(emptiedPrefix, emptiedEvents, erasureId, 'room-ledger')
+      const emptiedEvents = changes.map(({ after: now }) => now).toSorted((a, b) => Number(a.position - b.position))
+      await record.appendAll(emptiedRoomPrefix, emptiedEvents, erasureId, 'room-ledger')
       rooms += streams.length
     }
     unfinishedBatchId = undefined
@@ -106,7 +118,7 @@ export const createRetention = (parts: RetentionParts) => {
 
   /** Finds the batches that emptied more events than they recorded. */
   const findUnrecordedBatches = async (): Promise<Set<string>> => {
-    const markers = await Array.fromAsync(store.readStream(pendingStream))
+    const markers = await Array.fromAsync(store.readStream(erasureJournalStream))
     if (!markers.some(({ type }) => type === 'RoomsEmptied')) {
       return new Set()
     }
@@ -114,26 +126,26 @@ export const createRetention = (parts: RetentionParts) => {
     const add = (erasureId: unknown, count: number): void => {
       unrecordedCounts.set(String(erasureId), (unrecordedCounts.get(String(erasureId)) ?? 0) + count)
     }
-    for await (const event of store.readAll({ prefixes: [emptiedPrefix] })) {
-      add(erasureOf(event), 1)
+    for await (const event of store.readAll({ prefixes: [emptiedRoomPrefix] })) {
+      add(erasureIdOf(event), 1)
     }
     for await (const event of store.readStream(erasuresStream)) {
-      add(event.data['erasureId'], -remainsOf(event).length)
+      add(event.data['erasureId'], -redactedHashesOf(event).length)
     }
     return new Set([...unrecordedCounts].filter(([, count]) => count > 0).map(([erasureId]) => erasureId))
   }
 
   /** Finishes the batches that a failure or a crash has interrupted. */
   const finishInterrupted = async (): Promise<void> => {
-    await store.findRewritten?.()
+    await store.syncRewrites?.()
     const batchIds = await findUnrecordedBatches()
     if (unfinishedBatchId !== undefined) {
       batchIds.add(unfinishedBatchId)
     }
     for (const erasureId of batchIds) {
       const events: RecordedEvent[] = []
-      for await (const event of store.readAll({ prefixes: [emptiedPrefix] })) {
-        if (erasureOf(event) === erasureId) {
+      for await (const event of store.readAll({ prefixes: [emptiedRoomPrefix] })) {
+        if (erasureIdOf(event) === erasureId) {
           events.push(event)
         }
       }
@@ -141,7 +153,7 @@ export const createRetention = (parts: RetentionParts) => {
         needsCompaction = true
         await Promise.all(derived.map((file) => file.rebuild()))
         onRewritten()
-        await record.appendMissing(emptiedPrefix, events, erasureId, 'room-ledger')
+        await record.appendMissing(emptiedRoomPrefix, events, erasureId, 'room-ledger')
         rooms += new Set(events.map(({ stream }) => stream)).size
       }
       if (erasureId === unfinishedBatchId) {

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto'
-import { roomIdOf, roomPrefix } from '#room'
-import type { EventStore, RecordedEvent, Rewritten } from '#store'
-import { claimStreamOf, forgottenClaim } from '../operations/claim-key.js'
-import { withoutEarlierCursors } from './earlier-cursors.js'
+import { parseRoomStreamName, roomStreamPrefix } from '#room'
+import type { EventStore, RecordedEvent, EventReplacement } from '#store'
+import { claimStreamOf, erasedClaimHash } from '../operations/idempotency.js'
+import { planLegacyCursorRewrites } from './legacy-cursors.js'
 import { createEraser } from './eraser.js'
 import type { PendingErasure } from './erasure-journal.js'
 import { findRoomsInUse, isProgressStream } from './find-account.js'
-import { erasureOf } from './record.js'
+import { erasureIdOf } from './erasure-recorder.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
 /** What all attempts of one erasure have changed in this process. It includes writes that failed, because they may have taken effect. */
@@ -29,11 +29,11 @@ interface RewriteOptions {
 const forgetClaims = async (store: EventStore, erasedEvents: readonly RecordedEvent[]): Promise<void> => {
   const requests = erasedEvents.filter(({ data }) => 'requestedBy' in data && 'operationId' in data)
   await rewriteWithRetry(store, async () => {
-    const claims: Rewritten[] = []
+    const claims: EventReplacement[] = []
     for (const { data } of requests) {
       for await (const before of store.readStream(claimStreamOf(String(data['operationId'])), { limit: 1 })) {
-        const claim = { ...before.data, sha256: forgottenClaim, roomId: data['roomId']! }
-        claims.push({ before, now: { ...before, id: randomUUID(), data: claim } })
+        const claim = { ...before.data, sha256: erasedClaimHash, roomId: data['roomId']! }
+        claims.push({ before, after: { ...before, id: randomUUID(), data: claim } })
       }
     }
     return claims
@@ -62,7 +62,7 @@ export const rewriteAccount = async (
   const readErasable = async (stream: string): Promise<readonly RecordedEvent[]> => {
     const events = await read(stream)
     const isNew = events.every(({ position }) => position > pending.position)
-    const hasNewData = stream.startsWith(roomPrefix) && (isNew || roomsInUse.includes(roomIdOf(stream)))
+    const hasNewData = stream.startsWith(roomStreamPrefix) && (isNew || roomsInUse.includes(parseRoomStreamName(stream)))
     const end = hasNewData ? pending.position : cutoff
     return events.filter(({ position }) => position < end)
   }
@@ -72,15 +72,15 @@ export const rewriteAccount = async (
   for (const stream of [...streams].toSorted((a, b) => Number(isProgressStream(a)) - Number(isProgressStream(b)))) {
     changes.streams.add(stream)
     const rewritten = await rewriteWithRetry(store, async () => eraser.eraseIn(await readErasable(stream)))
-    const currentName = rewritten[0]?.now.stream ?? stream
+    const currentName = rewritten[0]?.after.stream ?? stream
     changes.streams.add(currentName)
     currentNames.add(currentName)
-    if (currentName.startsWith(roomPrefix)) {
+    if (currentName.startsWith(roomStreamPrefix)) {
       // Read from the store, because an earlier attempt may have rewritten the room and failed before it reached the claims.
-      const erasedEvents = (await read(currentName)).filter((event) => erasureOf(event) === pending.erasureId)
+      const erasedEvents = (await read(currentName)).filter((event) => erasureIdOf(event) === pending.erasureId)
       await forgetClaims(store, erasedEvents)
     }
   }
-  await rewriteWithRetry(store, () => withoutEarlierCursors(store, cutoff))
+  await rewriteWithRetry(store, () => planLegacyCursorRewrites(store, cutoff))
   return currentNames
 }

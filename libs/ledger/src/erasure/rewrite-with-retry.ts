@@ -1,10 +1,10 @@
-import type { EventStore, Rewritten } from '#store'
+import type { EventStore, EventReplacement } from '#store'
 
 /** Computes changes and applies them. Computes them again if another instance has rewritten the same events in the meantime. */
 export const rewriteWithRetry = async (
   store: EventStore,
-  computeChanges: () => Promise<readonly Rewritten[]>,
-): Promise<readonly Rewritten[]> => {
+  computeChanges: () => Promise<readonly EventReplacement[]>,
+): Promise<readonly EventReplacement[]> => {
   for (;;) {
     const changes = await computeChanges()
     if (changes.length === 0 || (await store.rewrite!(changes))) {

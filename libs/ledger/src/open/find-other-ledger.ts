@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
-import { readBeginning } from '#ledger'
-import { nameOfStore, checkOwnLedger, type SettingProblem, type Settings } from '#platform/settings'
+import { readLedgerIdentity } from '#ledger'
+import { describeEventStore, validateLedgerApp, type SettingProblem, type Settings } from '#platform/settings'
 
 type Place = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
 
@@ -20,7 +20,7 @@ export const findOtherLedger = async (settings: Place): Promise<SettingProblem |
   for (const path of new Set([...inFolder, resolve(earlierPlace)])) {
     const begun = isSqliteEventStore(path) ? await beginningOf(path, settings) : undefined
     // A sandbox elsewhere was tried out, and its rooms are made up.
-    if (!begun || checkOwnLedger(begun, settings) || (begun.isSandbox && !inFolder.includes(path))) continue
+    if (!begun || validateLedgerApp(begun, settings) || (begun.isSandbox && !inFolder.includes(path))) continue
     const remedy =
       eventStore.kind === 'sqlite' ? `set EVENT_STORE_URL=sqlite:${path}` : `copy it with room-ledger migrate --from sqlite:${path}`
     return problem(eventStore, `there is one at ${path}: ${remedy}. To begin another one, move that file away`)
@@ -33,14 +33,14 @@ export const findOtherLedger = async (settings: Place): Promise<SettingProblem |
 
 const problem = (eventStore: Settings['eventStore'], message: string): SettingProblem => ({
   variable: 'EVENT_STORE_URL',
-  message: `names no ledger yet (${nameOfStore(eventStore)}), but ${message}`,
+  message: `names no ledger yet (${describeEventStore(eventStore)}), but ${message}`,
 })
 
 /** An unreadable ledger, as in a read-only folder, may be the intended one. */
 const beginningOf = async (path: string, { live }: Place) => {
   try {
     const log = openSqliteEventLog(path)
-    return await readBeginning(log).finally(log.close)
+    return await readLedgerIdentity(log).finally(log.close)
   } catch {
     return { sdkAppId: live.sdkAppId, isSandbox: undefined }
   }

@@ -1,11 +1,11 @@
 import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
 import type { Logger } from 'pino'
-import { openSeal, StoreUnavailable } from '#store'
-import { beginLedger, readBeginning } from '#ledger'
-import { SettingsError, checkOwnLedger, type EventStoreSettings, type Settings } from '#platform/settings'
+import { loadCursorCipher, StoreUnavailable } from '#store'
+import { initializeLedger, readLedgerIdentity } from '#ledger'
+import { SettingsError, validateLedgerApp, type EventStoreSettings, type Settings } from '#platform/settings'
 import { findOtherLedger } from './find-other-ledger.js'
-import { openStore, type OpenedStore, type OpenOptions } from './open-store.js'
+import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 
 /**
  * Opens the ledger that the settings name, and begins it where there is none yet.
@@ -13,7 +13,7 @@ import { openStore, type OpenedStore, type OpenOptions } from './open-store.js'
  * @throws SettingsError when it records the rooms of another vendor, which an empty one would end, or when the settings may mean another ledger
  * @throws Error naming the setting when the store cannot be opened
  */
-export const openLedger = async (settings: Settings, logger: Logger, waiting?: OpenOptions['waiting']): Promise<OpenedStore> => {
+export const openLedger = async (settings: Settings, logger: Logger, waiting?: OpenStoreOptions['waiting']): Promise<OpenedStore> => {
   const { eventStore } = settings
   // A file is made when it is opened. The store itself reports the remains of a lost one.
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !existsSync(`${eventStore.path}-head`)) await assertNoOther(settings)
@@ -23,15 +23,15 @@ export const openLedger = async (settings: Settings, logger: Logger, waiting?: O
       : namingStore(error)
   })
   try {
-    if (eventStore.kind === 'eventstoredb' && !(await readBeginning(opened.store))) await assertNoOther(settings)
+    if (eventStore.kind === 'eventstoredb' && !(await readLedgerIdentity(opened.store))) await assertNoOther(settings)
     const ours = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
-    const problem = checkOwnLedger(await beginLedger(opened.store, ours, () => new Date().toISOString()), settings)
+    const problem = validateLedgerApp(await initializeLedger(opened.store, ours, () => new Date().toISOString()), settings)
     if (problem) throw new SettingsError([problem])
-    await openSeal(opened.store)
+    await loadCursorCipher(opened.store)
     return opened
   } catch (error) {
     await opened.store.close()
-    throw namingStoreIfUnavailable(error)
+    throw withStoreSettingHint(error)
   }
 }
 
@@ -41,7 +41,7 @@ const assertNoOther = async (settings: Settings): Promise<void> => {
 }
 
 /** A store can also be lost, or deny access, after it was opened: the message names the setting then too. */
-export const namingStoreIfUnavailable = (error: unknown): unknown => (error instanceof StoreUnavailable ? namingStore(error) : error)
+export const withStoreSettingHint = (error: unknown): unknown => (error instanceof StoreUnavailable ? namingStore(error) : error)
 
 const namingStore = (error: Error): Error => new Error(`EVENT_STORE_URL: ${error.message}`, { cause: error })
 

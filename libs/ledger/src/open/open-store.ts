@@ -2,7 +2,7 @@ import type { Logger } from 'pino'
 import type { EventLog, EventStore } from '#store'
 import { openSqliteEventLog, openSqliteEventStore } from '#store/sqlite'
 import type { EventStoreSettings } from '#platform/settings'
-import { checkDefinition, createEmbeddedProjections, projectionDefinitions, type Projections } from '#store/projections'
+import { validateProjection, createEmbeddedProjections, projectionDefinitions, type Projections } from '#store/projections'
 
 export interface OpenedStore {
   readonly store: EventStore
@@ -13,7 +13,7 @@ export interface OpenedStore {
   readonly projections: (logger?: Logger) => Projections
 }
 
-export interface OpenOptions {
+export interface OpenStoreOptions {
   /** Messages for an operator: for information (warn), or to act on (error); no events, no passwords. */
   readonly logger?: Logger
   /** Milliseconds for which a server that does not answer is asked again. Default 10,000. */
@@ -28,7 +28,10 @@ export interface OpenOptions {
  * @throws ConnectionStringRefused
  * @throws StoreUnavailable
  */
-export const openStore = async (settings: EventStoreSettings, { logger, patience, waiting }: OpenOptions = {}): Promise<OpenedStore> => {
+export const openStore = async (
+  settings: EventStoreSettings,
+  { logger, patience, waiting }: OpenStoreOptions = {},
+): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
     const store = await openSqliteEventStore({ path: settings.path, logger })
     return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
@@ -40,7 +43,7 @@ export const openStore = async (settings: EventStoreSettings, { logger, patience
   return {
     store,
     projections: (projectionsLogger) => {
-      const atServer = projections(projectionDefinitions, { check: checkDefinition, logger: projectionsLogger })
+      const atServer = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
       let [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
       // A server's projections show rewritten events as they were: for rooms with such events the texts run here.
       const readEmitted: Projections['readEmitted'] = (stream, options) => {

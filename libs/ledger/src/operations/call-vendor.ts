@@ -1,14 +1,22 @@
-import { hasRoomAlready, type Permit, type VendorCallResult } from '#live-engine'
-import { decideObservation, decideOutcome, isAsRequested, isUnexplained, type Operation, type Outcome, type VendorAnswer } from '#room'
+import { isRoomAlreadyOwned, type CallPermit, type VendorCallResult } from '#live-engine'
+import {
+  decideObservation,
+  decideOutcome,
+  isAsRequested,
+  needsReconciliation,
+  type Operation,
+  type Outcome,
+  type VendorAnswer,
+} from '#room'
 import { deriveId } from '../envelope.js'
-import { observe, type ReconcileParts } from '../settlement/reconcile.js'
+import { observeRoom, type RoomCheckDeps } from '../reconciliation/reconcile-room.js'
 
 /** Makes the REST call for a command. The permit is its reserved slot in the vendor's rate limit. */
-export type VendorCall = (permit: Permit) => Promise<VendorCallResult>
+export type VendorCall = (permit: CallPermit) => Promise<VendorCallResult>
 
-export interface ExecuteParts extends ReconcileParts {
+export interface VendorCallDeps extends RoomCheckDeps {
   /** The ledger and the vendor seem to differ on a room: the settlement asks about it. */
-  readonly askAbout: (roomId: string) => void
+  readonly scheduleReconcile: (roomId: string) => void
 }
 
 /**
@@ -16,20 +24,21 @@ export interface ExecuteParts extends ReconcileParts {
  * and left to the settlement.
  */
 export const callVendorAndRecordOutcome = async (
-  parts: ExecuteParts,
+  parts: VendorCallDeps,
   operation: Operation,
   callVendor: VendorCall,
-  permit: Permit,
+  permit: CallPermit,
 ): Promise<void> => {
-  const { ledger, askAbout } = parts
+  const { ledger, scheduleReconcile: askAbout } = parts
   const { kind, roomId, operationId } = operation
   const result = await callVendor(permit)
   const { vendor } = result
-  const existing = kind === 'create-room' && vendor && hasRoomAlready(vendor) ? await lookAtExisting(parts, operation, vendor) : undefined
+  const existing =
+    kind === 'create-room' && vendor && isRoomAlreadyOwned(vendor) ? await lookAtExisting(parts, operation, vendor) : undefined
   const { outcome = toOutcome(operationId, result), observation } = existing ?? {}
   const { state } = await ledger.record(roomId, (current) => decideOutcome(current, deriveId(outcome.type, operationId), outcome))
   if (observation) await ledger.record(roomId, (current) => decideObservation(current, observation))
-  if (isUnexplained(state)) askAbout(roomId)
+  if (needsReconciliation(state)) askAbout(roomId)
 }
 
 const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
@@ -45,9 +54,9 @@ const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
  * open.
  * @returns undefined where the vendor's answer stands
  */
-const lookAtExisting = async (parts: ExecuteParts, operation: Operation, vendor: VendorAnswer) => {
+const lookAtExisting = async (parts: VendorCallDeps, operation: Operation, vendor: VendorAnswer) => {
   const { roomId, operationId } = operation
-  const observation = await observe(parts, roomId, operationId)
+  const observation = await observeRoom(parts, roomId, operationId)
   if ('failure' in observation) {
     const outcome: Outcome = { type: 'RequestUnresolved', data: { operationId, cause: `vendor-${vendor.errorCode}`, vendor } }
     return ['unknown', 'held', 'throttled'].includes(observation.failure.outcome) ? { outcome } : undefined

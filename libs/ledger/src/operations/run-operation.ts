@@ -1,12 +1,12 @@
 import { v7 as uuidV7 } from 'uuid'
 import { ConcurrencyLimiter, type KeyedMutex } from '#async'
-import type { Permit, WriteCommand } from '#live-engine'
-import { type Command, decideRequest, isOpen, type Operation, type OperationKind } from '#room'
+import type { CallPermit, WriteCommand } from '#live-engine'
+import { type OperationCommand, decideRequest, isOperationOpen, type Operation, type OperationKind } from '#room'
 import { type EventStore, StoreUnavailable } from '#store'
 import { deriveId } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
-import { claimKey, findClaim, keyedOperationId } from './claim-key.js'
-import { callVendorAndRecordOutcome, type ExecuteParts, type VendorCall } from './call-vendor.js'
+import { claimIdempotencyKey, findClaim, deriveOperationId } from './idempotency.js'
+import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from './call-vendor.js'
 
 /** Commands on one room that may wait for each other; a vendor that hangs would keep more of them waiting for minutes. */
 const maxWaiting = 100
@@ -36,18 +36,18 @@ export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxWaitin
   }
 }
 
-export interface OperationRequest extends Omit<Command, 'operationId' | 'requestId'> {
+export interface OperationRequest extends Omit<OperationCommand, 'operationId' | 'requestId'> {
   readonly callVendor: VendorCall
   readonly idempotencyKey?: string
   /** Milliseconds that the answer may be held back until the operation has ended. */
   readonly waitMs: number
 }
 
-interface OperationRunnerParts extends ExecuteParts {
+interface OperationRunnerParts extends VendorCallDeps {
   readonly store: EventStore
   readonly requireReason: boolean
   /** Once aborted, no answer is held back any longer: the service stops, and takes no callback that could end an operation. */
-  readonly stopping: AbortSignal
+  readonly shutdownSignal: AbortSignal
   /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
   readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailable) => void
 }
@@ -57,16 +57,16 @@ interface OperationRunnerParts extends ExecuteParts {
  * perhaps wait for the fact.
  */
 export const createOperationRunner = (parts: OperationRunnerParts) => {
-  const { ledger, store, now, live, requireReason, stopping } = parts
+  const { ledger, store, now, live, requireReason, shutdownSignal: stopping } = parts
   // One call per room at a time: the vendor promises no order, so the second is sent when the first was answered.
   const enqueue = createCommandQueue(parts.roomMutex)
 
   const carryOut = async (
-    command: Command,
+    command: OperationCommand,
     { idempotencyKey, callVendor }: OperationRequest,
-    permit: Permit,
+    permit: CallPermit,
   ): Promise<Operation | Refusal> => {
-    if (idempotencyKey !== undefined && !(await claimKey(store, now, command))) return { refused: 'idempotency-key-reused' }
+    if (idempotencyKey !== undefined && !(await claimIdempotencyKey(store, now, command))) return { refused: 'idempotency-key-reused' }
     const {
       result: decision,
       appended,
@@ -96,7 +96,7 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     const claim = request.idempotencyKey === undefined ? undefined : await findClaim(store, command.operationId)
     // A repetition makes no call: it is answered whether the vendor can be reached or not.
     const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
-    if (recorded) return (await claimKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
+    if (recorded) return (await claimIdempotencyKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
     const admission = await live.admit(rateLimitedApis[request.kind])
     if (!admission.permit)
       return { refused: 'by-vendor', failure: { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs } }
@@ -106,9 +106,9 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
   const waitForEnd = async (written: Operation, deadline: number): Promise<Operation> => {
     for (let known = written; ;) {
       // Asked for before reading, so that no change in between is missed; the timeout catches writes of other instances.
-      const change = ledger.changed(known.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
+      const change = ledger.waitForChange(known.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
       known = (await ledger.findOperation(known.roomId, known.operationId).catch(ignoreUnavailable)) ?? known
-      if (!isOpen(known) || performance.now() >= deadline || stopping.aborted) return known
+      if (!isOperationOpen(known) || performance.now() >= deadline || stopping.aborted) return known
       await change
     }
   }
@@ -128,7 +128,7 @@ const ignoreUnavailable = (error: unknown): undefined => {
   if (!(error instanceof StoreUnavailable)) throw error
 }
 
-const toCommand = ({ kind, roomId, parameters, reason, requestedBy, ifMatch, idempotencyKey }: OperationRequest): Command => {
-  const operationId = idempotencyKey === undefined ? uuidV7() : keyedOperationId(requestedBy, idempotencyKey)
+const toCommand = ({ kind, roomId, parameters, reason, requestedBy, ifMatch, idempotencyKey }: OperationRequest): OperationCommand => {
+  const operationId = idempotencyKey === undefined ? uuidV7() : deriveOperationId(requestedBy, idempotencyKey)
   return { operationId, kind, roomId, parameters, reason, requestedBy, requestId: deriveId('request', operationId), ifMatch }
 }

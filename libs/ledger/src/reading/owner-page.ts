@@ -1,27 +1,27 @@
-import { decodeCursor, encodeCursor } from '#store'
-import type { Page, PartRequest, RoomPart } from '#index'
+import { decodeListCursor, encodeListCursor } from '#store'
+import type { Page, SegmentRequest, RoomSegment } from '#index'
 import {
-  notesOnOwners,
+  describeOwnerGaps,
   readOwnerTrail,
   type OwnerGap,
   type OwnerTrailEntry,
   type OwnerTrailItem,
   type RoomState,
-  type Standpoint,
+  type AsOf,
 } from '#room'
-import { positionIn } from '../envelope.js'
+import { encodeRoomPosition } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
-import { findRequest, type RequestOf } from './find-request.js'
-import type { PartRead, RoomReader } from './room-parts.js'
+import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
+import type { LoadedSegment, RoomReader } from './room-reader.js'
 
-interface OwnersQuery extends Standpoint {
+interface OwnersQuery extends AsOf {
   /** Default: all of them, since a trail that is cut proves little. */
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
 }
 
 /** An owner, with who asked for it and why where it was ours to ask for. */
-type OwnersItem = Omit<OwnerTrailItem, 'revision'> & RequestOf & { readonly position: string }
+type OwnersItem = Omit<OwnerTrailItem, 'revision'> & RequestAttribution & { readonly position: string }
 
 export interface OwnersPage extends Page<OwnersItem> {
   readonly continuous: boolean
@@ -30,7 +30,7 @@ export interface OwnersPage extends Page<OwnersItem> {
 }
 
 /** The owners of a room in order, and the gaps between them. */
-export const pageOfOwners = (
+export const buildOwnerPage = (
   roomId: string,
   room: RoomState,
   entries: readonly OwnerTrailEntry[],
@@ -52,11 +52,11 @@ export const readOwnerPage = async (
 ): Promise<OwnersPage | Refusal> => {
   const { limit = Infinity, cursor } = query
   const readWhole = async (): Promise<OwnersPage | Refusal> => {
-    const whole = await reader.readWhole()
-    return isRefusal(whole) ? whole : pageOfOwners(roomId, whole.room, whole.entries, query)
+    const whole = await reader.readAll()
+    return isRefusal(whole) ? whole : buildOwnerPage(roomId, whole.room, whole.entries, query)
   }
-  const place = cursor === undefined ? [0] : decodeCursor(cursor, ['count', 'text'])
-  const doubtful = reader.doubtful()
+  const place = cursor === undefined ? [0] : decodeListCursor(cursor, ['count', 'text'])
+  const doubtful = reader.uncertainRanges()
   if (limit === Infinity || !place || doubtful.length > maxDoubtful) return readWhole()
 
   const trails: Trail[] = []
@@ -83,19 +83,19 @@ export const readOwnerPage = async (
   return isApart ? toPage(roomId, trails, left, limit) : readWhole()
 }
 
-type Item = OwnerTrailItem & RequestOf
+type Item = OwnerTrailItem & RequestAttribution
 /** The owners of some lives. */
 type Trail = ReturnType<typeof trailIn>
 
-const startOf = ({ from }: RoomPart): number => from?.revision ?? 0
-const endOf = ({ to }: RoomPart): number => to?.revision ?? Infinity
-const holds = ({ from, to }: RoomPart, { by, first }: Pick<PartRequest, 'by' | 'first'>): boolean =>
+const startOf = ({ from }: RoomSegment): number => from?.revision ?? 0
+const endOf = ({ to }: RoomSegment): number => to?.revision ?? Infinity
+const holds = ({ from, to }: RoomSegment, { by, first }: Pick<SegmentRequest, 'by' | 'first'>): boolean =>
   (from?.[by] ?? 0) <= first && first < (to?.[by] ?? Infinity)
 
-const trailIn = ({ from, to, room, entries, standing }: PartRead<OwnerTrailEntry>, { at, knownAt }: Standpoint) => {
+const trailIn = ({ from, to, room, entries, standing }: LoadedSegment<OwnerTrailEntry>, { at, knownAt }: AsOf) => {
   const { items, gaps } = readOwnerTrail(entries, { at, knownAt }, standing)
-  const asked = findRequest(room)
-  const notes = notesOnOwners(items).map(({ text }) => text)
+  const asked = createRequestLookup(room)
+  const notes = describeOwnerGaps(items).map(({ text }) => text)
   return { from, to, items: items.map((item): Item => ({ ...item, ...asked(item.operationId) })), gaps, notes }
 }
 
@@ -106,21 +106,22 @@ const toPage = (roomId: string, trails: readonly Trail[], left: readonly Item[],
   const gaps = trails.flatMap((trail) => trail.gaps)
   const notes = trails.flatMap((trail) => trail.notes)
   return {
-    items: given.map(({ revision, ...item }) => ({ ...item, position: positionIn(roomId, revision) })),
+    items: given.map(({ revision, ...item }) => ({ ...item, position: encodeRoomPosition(roomId, revision) })),
     continuous: gaps.length === 0,
     gaps,
     ...(notes.length > 0 && { notes }),
-    nextCursor: last && left.length > limit ? encodeCursor(last.revision, last.link) : null,
+    nextCursor: last && left.length > limit ? encodeListCursor(last.revision, last.link) : null,
   }
 }
 
 /** Behind the last item given: two may have one event, where one is only named by it. */
 const placeOf = (all: readonly OwnerTrailItem[], room: RoomState, cursor: string): number | undefined => {
-  const place = decodeCursor(cursor, ['count', 'text'])
+  const place = decodeListCursor(cursor, ['count', 'text'])
   if (place) return all.findIndex(({ revision, link }) => revision === place[0] && link === place[1]) + 1 || undefined
   // Cursors of release 965de60 hold the id of the event and its link, those of 9db1f1e the id alone.
-  const [eventId, link]: readonly (string | undefined)[] = decodeCursor(cursor, ['text', 'text']) ?? decodeCursor(cursor, ['text']) ?? []
+  const [eventId, link]: readonly (string | undefined)[] =
+    decodeListCursor(cursor, ['text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
   const found = all.findIndex((item) => item.eventId === eventId && (link === undefined || item.link === link)) + 1
-  const isErased = eventId !== undefined && room.sorted.some(({ metadata }) => metadata.erasure)
+  const isErased = eventId !== undefined && room.facts.some(({ metadata }) => metadata.erasure)
   return found > 0 || isErased ? found : undefined
 }

@@ -1,6 +1,6 @@
-import { decodeCursor, encodeCursor } from '#store'
-import type { Directory, Page, PageRequest } from '#index'
-import { ownedAt, ownershipsOf, type Ownership, type Standpoint } from '#room'
+import { decodeListCursor, encodeListCursor } from '#store'
+import type { RoomIndex, Page, PageRequest } from '#index'
+import { wasOwnerAt, getRoomOwnerships, type Ownership, type AsOf } from '#room'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
 
@@ -9,7 +9,7 @@ const maxRooms = 200
 const maxFacts = 50_000
 
 /** `cursor`: the room to go on with, and how many of its items have been given. */
-type OwnershipsQuery = Standpoint & PageRequest
+type OwnershipsQuery = AsOf & PageRequest
 
 /** With a time: `false` where that lies within the bounds of an unknown beginning or end. */
 export type OwnershipAsOf = Ownership & { readonly certain?: boolean }
@@ -19,28 +19,28 @@ export type OwnershipAsOf = Ownership & { readonly certain?: boolean }
  * that pages stay where they are whatever happens between them, and within a room in the order in which it happened.
  */
 export const readOwnershipsAsOf = async (
-  directory: Pick<Directory, 'roomsNaming'>,
+  directory: Pick<RoomIndex, 'roomsPossiblyOwnedBy'>,
   ledger: RoomLedger,
   account: string,
   { at, knownAt, limit, cursor }: OwnershipsQuery,
 ): Promise<Page<OwnershipAsOf> | Refusal> => {
-  const place = cursor === undefined ? (['', 0] as const) : decodeCursor(cursor, ['text', 'count'])
+  const place = cursor === undefined ? (['', 0] as const) : decodeListCursor(cursor, ['text', 'count'])
   if (!place) return { refused: 'bad-cursor' }
   const [from, given] = place
-  const roomIds = directory.roomsNaming(account, { at, knownAt, from, limit: maxRooms + 1 })
+  const roomIds = directory.roomsPossiblyOwnedBy(account, { at, knownAt, from, limit: maxRooms + 1 })
   const items: OwnershipAsOf[] = []
   let facts = 0
   for (const [index, roomId] of roomIds.entries()) {
-    if (items.length === limit || index === maxRooms || facts >= maxFacts) return { items, nextCursor: encodeCursor(roomId, 0) }
+    if (items.length === limit || index === maxRooms || facts >= maxFacts) return { items, nextCursor: encodeListCursor(roomId, 0) }
     const room = await ledger.load(roomId)
-    facts += room.sorted.length
+    facts += room.facts.length
     const start = roomId === from ? given : 0
     const end = start + limit - items.length
-    const owned = ownershipsOf(roomId, room, { at, knownAt }).flatMap(({ account: owner, ...ownership }) =>
+    const owned = getRoomOwnerships(roomId, room, { at, knownAt }).flatMap(({ account: owner, ...ownership }) =>
       owner === account ? holding(ownership, at) : [],
     )
     items.push(...owned.slice(start, end))
-    if (end < owned.length) return { items, nextCursor: encodeCursor(roomId, end) }
+    if (end < owned.length) return { items, nextCursor: encodeListCursor(roomId, end) }
   }
   return { items, nextCursor: null }
 }
@@ -48,6 +48,6 @@ export const readOwnershipsAsOf = async (
 /** With a time, keeps only an ownership that held then, or may have. */
 const holding = (ownership: Ownership, at: string | undefined): OwnershipAsOf[] => {
   if (at === undefined) return [ownership]
-  const owned = ownedAt(ownership, at)
+  const owned = wasOwnerAt(ownership, at)
   return owned === 'no' ? [] : [{ ...ownership, certain: owned === 'yes' }]
 }

@@ -1,13 +1,13 @@
 import type { PageRequest } from '#index'
-import { decodeCursor, encodeCursor, type JsonObject } from '#store'
-import { hadHappened, isKnownFrom, readHistory, type HistoryFact, type RoomEvent, type Standpoint } from '#room'
-import { positionIn } from '../envelope.js'
+import { decodeListCursor, encodeListCursor, type JsonObject } from '#store'
+import { hadOccurredAsOf, wasRecordedAsOf, readHistory, type HistoryFact, type RoomEvent, type AsOf } from '#room'
+import { encodeRoomPosition } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
-import { findRequest, type RequestOf } from './find-request.js'
-import type { PartRead, RoomReader } from './room-parts.js'
+import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
+import type { LoadedSegment, RoomReader } from './room-reader.js'
 
 /** `cursor`: the revision of the last entry given, in the room's stream. It stays true when the projection is rebuilt. */
-export interface HistoryQuery extends Standpoint, PageRequest {
+export interface HistoryQuery extends AsOf, PageRequest {
   readonly order: 'asc' | 'desc'
   readonly types?: readonly string[] | undefined
   /** By occurredAt: from (inclusive) and to (exclusive), RFC 3339 UTC with milliseconds. */
@@ -21,14 +21,16 @@ export interface HistoryQuery extends Standpoint, PageRequest {
 export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: string, query: HistoryQuery) => {
   const { order, limit, cursor } = query
   // Cursors of release 9db1f1e hold a second number.
-  const place = cursor === undefined ? undefined : (decodeCursor(cursor, ['count']) ?? decodeCursor(cursor, ['count', 'count']))
+  const place = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
   if (cursor !== undefined && !place) return { refused: 'bad-cursor' } satisfies Refusal
   const isAscending = order === 'asc'
-  const left: (Entry & RequestOf)[] = []
+  const left: (Entry & RequestAttribution)[] = []
   /** Revisions that are still to be looked at, `[from, to)`. */
   let [from, to] = isAscending ? [place ? place[0] + 1 : 0, Infinity] : [0, place ? place[0] : Infinity]
   for (let span = limit; from < to && left.length <= limit; span *= 2) {
-    const [first, last] = isAscending ? [from, from + span] : [Math.min(to, reader.newest) - span, Math.min(to, reader.newest)]
+    const [first, last] = isAscending
+      ? [from, from + span]
+      : [Math.min(to, reader.lastFactRevision) - span, Math.min(to, reader.lastFactRevision)]
     const part = await reader.read({ by: 'revision', first, last })
     if (isRefusal(part)) return part
     const entries = entriesIn(part, query).filter(({ revision }) => revision >= from && revision < to)
@@ -36,13 +38,16 @@ export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: s
     if (isAscending) from = part.to?.revision ?? Infinity
     else to = part.from?.revision ?? 0
   }
-  const items = left.slice(0, limit).map((entry) => ({ ...entry, position: positionIn(roomId, entry.revision) }))
-  return { items, nextCursor: left.length > limit ? encodeCursor(items.at(-1)!.revision) : null }
+  const items = left.slice(0, limit).map((entry) => ({ ...entry, position: encodeRoomPosition(roomId, entry.revision) }))
+  return { items, nextCursor: left.length > limit ? encodeListCursor(items.at(-1)!.revision) : null }
 }
 
-const entriesIn = ({ room, entries, standing }: PartRead<HistoryFact>, query: HistoryQuery): readonly (Entry & RequestOf)[] => {
+const entriesIn = (
+  { room, entries, standing }: LoadedSegment<HistoryFact>,
+  query: HistoryQuery,
+): readonly (Entry & RequestAttribution)[] => {
   const calls = query.includeOperations ? room.calls.filter((call) => isSeen(call, query)).map(toCallEntry) : []
-  const asked = findRequest(room)
+  const asked = createRequestLookup(room)
   return [...readHistory(entries, query, standing), ...calls]
     .filter((entry) => matches(entry, query))
     .toSorted((a, b) => a.revision - b.revision)
@@ -51,8 +56,8 @@ const entriesIn = ({ room, entries, standing }: PartRead<HistoryFact>, query: Hi
 
 type Entry = ReturnType<typeof readHistory>[number] | ReturnType<typeof toCallEntry>
 
-const isSeen = ({ metadata }: RoomEvent, standpoint: Standpoint): boolean =>
-  isKnownFrom(metadata.recordedAt, standpoint) && hadHappened(metadata.occurredAt, standpoint)
+const isSeen = ({ metadata }: RoomEvent, standpoint: AsOf): boolean =>
+  wasRecordedAsOf(metadata.recordedAt, standpoint) && hadOccurredAsOf(metadata.occurredAt, standpoint)
 
 /** A request or an outcome among the facts. */
 const toCallEntry = ({ id, type, revision, data, metadata: { occurredAt, timeSource, recordedAt, source, actor } }: RoomEvent) => ({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
-import { receiverOn } from './receiver.js'
+import { createTestReceiver } from './receiver.js'
 
 const names = ['Live.CallbackAfterMemberStateChanged', 'Live.CallbackMemberStateChanged']
 
@@ -9,7 +9,7 @@ describe('a vendor command that shall be kept', () => {
     'given LIVE_CALLBACK_KEEP=%s, when %s comes, then it is kept once: the vendor has two names for it',
     async (setting, sent) => {
       const store = createMemoryStore()
-      const { receive } = receiverOn(store, { keep: [setting] })
+      const { receive } = createTestReceiver(store, { keep: [setting] })
       const body = JSON.stringify({ CallbackCommand: sent, RoomId: 'r', EventType: 'Online', EventCause: 'Enter', EventTime: 1 })
       for (let i = 0; i < 2; i += 1) expect(await receive({ command: sent, body, receivedFrom: '127.0.0.1' })).toEqual({ kind: 'kept' })
       const kept = []
@@ -23,7 +23,7 @@ describe('a vendor command that shall be kept', () => {
     'with LIVE_CALLBACK_KEEP=%s, stores a body named %s once under either name in the query',
     async (setting, bodyCommand) => {
       const store = createMemoryStore()
-      const { receive } = receiverOn(store, { keep: [setting] })
+      const { receive } = createTestReceiver(store, { keep: [setting] })
       const body = JSON.stringify({ CallbackCommand: bodyCommand, EventGroupId: 3 })
       for (const command of recordingNames) {
         expect(await receive({ command, body, receivedFrom: '127.0.0.1' })).toEqual({ kind: 'kept' })
@@ -38,7 +38,7 @@ describe('a vendor command that shall be kept', () => {
     'given LIVE_CALLBACK_KEEP names %s, then it is kept, whether this version knows it or not; its neighbour is not',
     async (command) => {
       const store = createMemoryStore()
-      const { receive } = receiverOn(store, { keep: [command] })
+      const { receive } = createTestReceiver(store, { keep: [command] })
       const send = (named: string) =>
         receive({ command: named, body: JSON.stringify({ CallbackCommand: named, EventGroupId: 3 }), receivedFrom: '127.0.0.1' })
       expect(await send(command)).toEqual({ kind: 'kept' })

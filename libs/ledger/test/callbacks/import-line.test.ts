@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readImportLine } from '../../src/callbacks/import-line.js'
+import { parseImportLine } from '../../src/callbacks/import-line.js'
 
 const now = '2026-04-01T00:00:00.000Z'
 const receivedAt = '2026-03-01T10:00:00.310Z'
@@ -50,25 +50,25 @@ describe('a line of an import', () => {
     ['CloudWatch, exported to S3', `${receivedAt} ${body}`, { receivedAt }],
     ['journald', json({ __REALTIME_TIMESTAMP: `${unixMs}123`, MESSAGE: body }), { receivedAt }],
   ])('given %s, then the callback is read as it was received, with what stands around it', (_what, line, more) => {
-    const { command, clientIp, optPlatform, receivedAt: at, ...read } = readImportLine(line, now) as unknown as Record<string, unknown>
+    const { command, clientIp, optPlatform, receivedAt: at, ...read } = parseImportLine(line, now) as unknown as Record<string, unknown>
     expect(read).toEqual({ receivedFrom: 'import', body })
     const found = { command, clientIp, optPlatform, receivedAt: at }
     expect(found).toEqual({ command: ofQuery.command, clientIp: undefined, optPlatform: undefined, receivedAt: undefined, ...more })
   })
 
   it('given its own form, then it is taken as it is', () => {
-    expect(readImportLine(json({ body, receivedAt, ...ofQuery }), now)).toEqual({ receivedFrom: 'import', body, receivedAt, ...ofQuery })
+    expect(parseImportLine(json({ body, receivedAt, ...ofQuery }), now)).toEqual({ receivedFrom: 'import', body, receivedAt, ...ofQuery })
   })
 
   it('given an address that names another command than the body, then the body counts', () => {
     const line = json({ ...nginx, request_uri: `/?${query.replace('ChangeOwner', 'CreateRoom')}`, request_body: body })
-    expect(readImportLine(line, now)).toMatchObject({ body, ...ofQuery })
+    expect(parseImportLine(line, now)).toMatchObject({ body, ...ofQuery })
   })
 
   it('given a body without its command, then that of the address counts', () => {
     const bare = '{"RoomId":"r","CurrentOwner_Account":"ben"}'
     const line = json({ ...nginx, request_uri: `/callbacks/live?${query}`, request_body: bare })
-    expect(readImportLine(line, now)).toMatchObject({ body: bare, ...ofQuery })
+    expect(parseImportLine(line, now)).toMatchObject({ body: bare, ...ofQuery })
   })
 
   it.each([
@@ -78,12 +78,12 @@ describe('a line of an import', () => {
     ['text', 'started', /not JSON/],
     ['half of a callback, as Docker cuts a long line', json({ log: body.slice(0, 40), time: receivedAt }), /holds no callback/],
   ])('given %s, then it is rejected', (_what, line, why) => {
-    expect(readImportLine(line, now)).toEqual({ why: expect.stringMatching(why) })
+    expect(parseImportLine(line, now)).toEqual({ why: expect.stringMatching(why) })
   })
 
   it('given a callback within six records, then it is found; within seven it is not', () => {
     const within = (records: number): string => (records === 0 ? body : `{"record":${within(records - 1)}}`)
-    expect(readImportLine(within(6), now)).toMatchObject({ body })
-    expect(readImportLine(within(7), now)).toEqual({ why: expect.stringMatching(/holds no callback/) })
+    expect(parseImportLine(within(6), now)).toMatchObject({ body })
+    expect(parseImportLine(within(7), now)).toEqual({ why: expect.stringMatching(/holds no callback/) })
   })
 })

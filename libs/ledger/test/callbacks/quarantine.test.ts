@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createQuarantine, isRefusal } from '../../src/index.js'
-import { receiverOn, today } from './receiver.js'
+import { createTestReceiver, today } from './receiver.js'
 
 const yesterday = '2026-03-26T17:29:16.000Z'
 
 const setUp = () => {
   const store = createMemoryStore()
-  const { ledger, receive } = receiverOn(store)
+  const { ledger, receive } = createTestReceiver(store)
   const quarantine = createQuarantine(store, receive, () => today)
   const send = (command: string | undefined, body: string) => receive({ command, body, receivedFrom: '127.0.0.1' })
   const listed = async () => {
@@ -68,7 +68,7 @@ describe('the quarantine', () => {
       const { store, ledger, quarantine } = setUp()
       await quarantinedBefore(store, update({}, { EventTime }))
       await quarantine.replay(eventId, 'operator')
-      const [fact] = (await ledger.load('late')).sorted
+      const [fact] = (await ledger.load('late')).facts
       expect(fact!.metadata).toMatchObject({ occurredAt: yesterday, timeSource: 'received', claimedAt })
     },
   )

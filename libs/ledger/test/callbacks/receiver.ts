@@ -1,14 +1,14 @@
 import type { EventStore } from '#store'
 import { createCallbackReader } from '#live-engine'
-import { isPlausible } from '#room'
+import { isPlausibleTime } from '#room'
 import { createCallbackReceiver, createRoomLedger } from '../../src/index.js'
 
 export const today = '2026-03-27T08:00:00.000Z'
 
 /** Receives callbacks into a store, as of one moment. @param keep commands of the vendor that shall be kept */
-export const receiverOn = (store: EventStore, { keep = [] }: { readonly keep?: readonly string[] } = {}) => {
+export const createTestReceiver = (store: EventStore, { keep = [] }: { readonly keep?: readonly string[] } = {}) => {
   const now = () => today
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
-  const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep, isPlausible })
-  return { ledger, ...createCallbackReceiver({ ledger, store, now, sdkAppId: 1, read, askAbout: () => undefined }) }
+  const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep, isPlausible: isPlausibleTime })
+  return { ledger, ...createCallbackReceiver({ ledger, store, now, sdkAppId: 1, read, scheduleReconcile: () => undefined }) }
 }

@@ -2,11 +2,11 @@ import { hash } from 'node:crypto'
 import { stringify } from 'safe-stable-stringify'
 import type { Actor, CallbackEvidence, CallbackRequest, IncomingFact } from '#room'
 import { FieldReader, isObject } from '../translate/field-reader.js'
-import { readMoment } from '../translate/time.js'
+import { readOccurrenceTime } from '../translate/time.js'
 import { callbackCommands, restPlatform, systemOperator } from '../wire/commands.js'
-import { decodeUtf8, parseVendorJson, type NotJson, type VendorJson, type VendorObject } from '../wire/json.js'
-import { limits } from '../wire/limits.js'
-import { dispatchCallback, isNamed, readFact, unrecognised, type Unrecognised } from './commands.js'
+import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type VendorObject } from '../wire/json.js'
+import { vendorLimits } from '../wire/limits.js'
+import { classifyCallback, includesCommand, factReaders, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
 import type { VerifiedSender } from '../wire/callback-sign.js'
 
 export interface CallbackFact extends IncomingFact {
@@ -15,15 +15,15 @@ export interface CallbackFact extends IncomingFact {
   readonly callback: CallbackEvidence
 }
 
-export type ReadCallback =
+export type ParsedCallback =
   | { readonly kind: 'fact'; readonly fact: CallbackFact }
   /** The vendor's, but no fact about a room. */
   | { readonly kind: 'ignored'; readonly command: string }
   /** The same, of a command that shall be kept. */
   | { readonly kind: 'kept'; readonly command: string; readonly callback: CallbackEvidence }
   /** Unknown, or not what its command promises. */
-  | (Unrecognised & { readonly callback: CallbackEvidence })
-  | { readonly kind: 'refused'; readonly why: NotJson['problem'] | typeof withoutTime }
+  | (UnrecognizedCallback & { readonly callback: CallbackEvidence })
+  | { readonly kind: 'refused'; readonly why: InvalidJson['problem'] | typeof withoutTime }
 
 /** Of an imported callback: the time of the import says nothing of when it happened. */
 const withoutTime = 'without a time that can be believed (EventTime, of a create also CreateTime), and receivedAt is not given'
@@ -44,37 +44,37 @@ export interface CallbackReaderOptions {
  * @returns takes a callback and the time (RFC 3339)
  */
 export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlausible }: CallbackReaderOptions) => {
-  return (sent: SentCallback, now: string): ReadCallback => {
+  return (sent: RawCallback, now: string): ParsedCallback => {
     const text = typeof sent.body === 'string' ? sent.body : decodeUtf8(sent.body)
     if (text === undefined) return { kind: 'refused', why: 'not valid UTF-8' }
     const parsed = parseVendorJson(text)
     if (!parsed.ok && !parsed.isJson) return { kind: 'refused', why: parsed.problem }
     const withEvidence = <Aside extends { readonly command: string }>(aside: Aside) => ({
       ...aside,
-      callback: toEvidence(sent, text, aside.command, parsed.value),
+      callback: toCallbackEvidence(sent, text, aside.command, parsed.value),
     })
-    if (!parsed.ok) return withEvidence(unrecognised(sent.command, parsed.problem))
+    if (!parsed.ok) return withEvidence(toUnrecognizedCallback(sent.command, parsed.problem))
 
     const body = new FieldReader(parsed.value)
-    const dispatched = dispatchCallback(sent.command, body.text('CallbackCommand'), parsed.value, keep)
+    const dispatched = classifyCallback(sent.command, body.text('CallbackCommand'), parsed.value, keep)
     if (dispatched.kind === 'unrecognised') return withEvidence(dispatched)
     const { command } = dispatched
     if (dispatched.kind === 'other')
-      return isNamed(keep, command) ? withEvidence({ kind: 'kept' as const, command }) : { kind: 'ignored', command }
+      return includesCommand(keep, command) ? withEvidence({ kind: 'kept' as const, command }) : { kind: 'ignored', command }
 
     const info = body.object('RoomInfo')
     const roomId = readRoomId(body, info)
-    const live = sent.receivedFrom === imported ? undefined : now
+    const live = sent.receivedFrom === importSource ? undefined : now
     const receivedAt = sent.receivedAt === undefined ? live : new Date(sent.receivedAt).toISOString()
     const isCreate = command === callbackCommands.created
-    const moment = readMoment(body, info, { isCreate, now, receivedAt, isPlausible })
+    const moment = readOccurrenceTime(body, info, { isCreate, now, receivedAt, isPlausible })
     const actor = readActor(body.account('Operator_Account'), sent.optPlatform, adminAccount)
-    const fact = readFact[dispatched.command](body, info, roomId ?? '')
+    const fact = factReaders[dispatched.command](body, info, roomId ?? '')
     if (roomId === undefined || fact === undefined || body.problems.size > 0)
-      return withEvidence(unrecognised(command, [...body.problems].join('; ')))
+      return withEvidence(toUnrecognizedCallback(command, [...body.problems].join('; ')))
     if (!moment) return { kind: 'refused', why: withoutTime }
-    const callback = toEvidence(sent, text, command, parsed.value)
-    const ids = identify({ sdkAppId, command, roomId, body: parsed.value, callback })
+    const callback = toCallbackEvidence(sent, text, command, parsed.value)
+    const ids = computeCallbackIds({ sdkAppId, command, roomId, body: parsed.value, callback })
     const ours = actor.kind === 'apiClient' && actor.id === adminAccount
     return { kind: 'fact', fact: { ...ids, fact, ...moment, ignored: [...body.ignored], source: 'callback', actor, ours, callback } }
   }
@@ -89,10 +89,11 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
   const outer = body.account('RoomId')
   const inner = info.account('RoomId')
   const roomId = outer ?? inner
-  if (roomId === undefined) return body.problem('RoomId is required')
-  if (inner !== undefined && inner !== roomId) return body.problem('RoomId and RoomInfo.RoomId differ')
-  if (Buffer.byteLength(roomId) > limits.roomIdBytes) return body.problem(`RoomId must be at most ${limits.roomIdBytes} bytes`)
-  return /\p{Cc}/u.test(roomId) ? body.problem('RoomId must not hold control characters') : roomId
+  if (roomId === undefined) return body.addProblem('RoomId is required')
+  if (inner !== undefined && inner !== roomId) return body.addProblem('RoomId and RoomInfo.RoomId differ')
+  if (Buffer.byteLength(roomId) > vendorLimits.roomIdBytes)
+    return body.addProblem(`RoomId must be at most ${vendorLimits.roomIdBytes} bytes`)
+  return /\p{Cc}/u.test(roomId) ? body.addProblem('RoomId must not hold control characters') : roomId
 }
 
 /**
@@ -108,10 +109,10 @@ const readActor = (operator: string | undefined, optPlatform: string | undefined
 }
 
 /** `receivedFrom` of a callback that was backfilled: without a `receivedAt`, nobody knows when it was received. */
-export const imported = 'import'
+export const importSource = 'import'
 
 /** A callback whose sender has been checked. What is kept of one (`CallbackEvidence`) is one as well: it can be read again. */
-export interface SentCallback extends Omit<VerifiedSender, 'refused'> {
+export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
   /** The address that sent it, or `imported`. */
   readonly receivedFrom: string
   /** RFC 3339, of one that was received before now: it is kept with it. */
@@ -128,7 +129,12 @@ export interface SentCallback extends Omit<VerifiedSender, 'refused'> {
  * @param command what it is about. The command of its address goes first: read again, it must be read as it was the first time.
  * @param content the body as parsed; undefined where it cannot be read in one way only.
  */
-export const toEvidence = (sent: SentCallback, text: string, command: string, content: VendorJson | undefined): CallbackEvidence => ({
+export const toCallbackEvidence = (
+  sent: RawCallback,
+  text: string,
+  command: string,
+  content: VendorJson | undefined,
+): CallbackEvidence => ({
   command: sent.command || command,
   ...(sent.clientIp !== undefined && { clientIp: sent.clientIp }),
   ...(sent.optPlatform !== undefined && { optPlatform: sent.optPlatform }),
@@ -156,7 +162,7 @@ const uuidOf = (name: string): string => {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-5${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20, 32)}`
 }
 
-export interface Identified {
+export interface CallbackIdentity {
   readonly sdkAppId: number
   readonly command: string
   readonly roomId: string
@@ -168,7 +174,7 @@ export interface Identified {
  * The id of a callback's fact, the same for every delivery of it, and the one that it had before bodies were compared by
  * their content: a callback that was recorded then may come again now.
  */
-export const identify = ({ sdkAppId, command, roomId, body, callback }: Identified) => {
+export const computeCallbackIds = ({ sdkAppId, command, roomId, body, callback }: CallbackIdentity) => {
   const idOf = (...what: readonly (string | number | null | undefined)[]): string =>
     uuidOf(JSON.stringify([sdkAppId, command, roomId, ...what]))
   return {

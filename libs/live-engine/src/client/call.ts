@@ -1,14 +1,14 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { backoffDelay } from '#async'
-import { pathOfCommand, restCommands } from '../wire/commands.js'
-import { classifyErrorCode, errorCodes } from '../wire/error-codes.js'
+import { getCommandPath, restCommands } from '../wire/commands.js'
+import { classifyErrorCode, vendorErrorCodes } from '../wire/error-codes.js'
 import { signUserSig } from '../wire/user-sig.js'
-import { type Answer, isConfigurationFault, readAnswer, type VendorResult } from './answer.js'
-import { createBreaker } from './breaker.js'
-import { type ConfigurationFault, createConfigurationFaults } from './configuration-faults.js'
-import { type Admission, createRateLimiter, type Permit } from './rate-limiter.js'
-import { createTransport, shutdown } from './transport.js'
+import { type RawVendorResult, isConfigurationFault, parseVendorResponse, type VendorResult } from './vendor-response.js'
+import { createCircuitBreaker } from './circuit-breaker.js'
+import { type ConfigurationFault, createConfigurationFaultTracker } from './configuration-faults.js'
+import { type CallAdmission, createRateLimiter, type CallPermit } from './rate-limiter.js'
+import { createTransport, shutdownAbortReason } from './transport.js'
 
 const maxThrottledRetries = 3
 const maxReadRetries = 2
@@ -37,8 +37,8 @@ const nextTry = (
 
 /** One room id may be created once a second (100012); a UserSig that was refused too often is barred for a minute (70050). */
 const throttledWait = (code: number, usual: number): number => {
-  if (code === errorCodes.userSigRefusedTooOften) return 60_000
-  return withJitter(code === errorCodes.createdTooOften ? Math.max(1000, usual) : usual)
+  if (code === vendorErrorCodes.userSigRefusedTooOften) return 60_000
+  return withJitter(code === vendorErrorCodes.createdTooOften ? Math.max(1000, usual) : usual)
 }
 
 /** Up to a quarter more, so that callers who were turned away together do not come back together. */
@@ -57,9 +57,9 @@ export interface LiveEngineSettings {
   /** Unix milliseconds; the clock that UserSigs are dated by. */
   readonly now?: () => number
   /** Called with every answer to a call, or the lack of one, and the milliseconds that it took; repetitions count. */
-  readonly onAnswer?: (command: string, outcome: VendorResult['outcome'], tookMs: number) => void
+  readonly onAttempt?: (command: string, outcome: VendorResult['outcome'], tookMs: number) => void
   /** Called for every call that was not made. */
-  readonly onHeld?: (command: string, cause: 'busy' | 'away') => void
+  readonly onNotSent?: (command: string, cause: 'busy' | 'away') => void
   /** Called with what is wrong with the configuration: for each code at most once a minute. */
   readonly onConfigurationFault?: (fault: ConfigurationFault) => void
 }
@@ -69,7 +69,7 @@ interface CallOptions {
   /** Lets the others go first. */
   readonly background?: boolean
   /** The place that was given to this call; without one it asks for its own. */
-  readonly permit?: Permit | undefined
+  readonly permit?: CallPermit | undefined
 }
 
 /** Milliseconds that a call may wait for its turn: after that its caller has given up. */
@@ -83,14 +83,14 @@ const userSigSeconds = 86_400
 /** A room that does not exist: read where it only matters whether an answer comes. */
 const noRoom = { RoomId: 'room-ledger-health' }
 
-export type Caller = ReturnType<typeof createCaller>
+export type VendorCaller = ReturnType<typeof createVendorCaller>
 
 /** @throws TypeError when `baseUrl` is no URL. */
-export const createCaller = (settings: LiveEngineSettings) => {
+export const createVendorCaller = (settings: LiveEngineSettings) => {
   const { sdkAppId, adminAccount, secretKey, timeoutMs, rateLimit = 200, now = Date.now } = settings
   const transport = createTransport(settings.baseUrl, timeoutMs)
-  const faults = createConfigurationFaults(settings.onConfigurationFault, now)
-  const breaker = createBreaker()
+  const faults = createConfigurationFaultTracker(settings.onConfigurationFault, now)
+  const breaker = createCircuitBreaker()
   const limiters = new Map<string, ReturnType<typeof createRateLimiter>>()
   const cut = new AbortController()
   let inFlight = 0
@@ -106,7 +106,7 @@ export const createCaller = (settings: LiveEngineSettings) => {
     return signed.userSig
   }
 
-  const attempt = async (command: string, body: string, remainingMs: number, isProbe = false): Promise<Answer> => {
+  const attempt = async (command: string, body: string, remainingMs: number, isProbe = false): Promise<RawVendorResult> => {
     const userSig = currentUserSig()
     const query = new URLSearchParams({
       sdkappid: String(sdkAppId),
@@ -118,21 +118,21 @@ export const createCaller = (settings: LiveEngineSettings) => {
     const signal = AbortSignal.any([cut.signal, AbortSignal.timeout(Math.max(1, Math.ceil(remainingMs)))])
     const startedAt = performance.now()
     inFlight += 1
-    const transported = await transport.post(`${pathOfCommand(command)}?${query}`, body, signal)
+    const transported = await transport.post(`${getCommandPath(command)}?${query}`, body, signal)
     inFlight -= 1
-    if (transported.ok || !meansAway(transported.cause)) breaker.heard()
-    else breaker.missed(isProbe)
-    const answer = readAnswer(transported, [userSig, secretKey])
+    if (transported.ok || !meansAway(transported.cause)) breaker.recordSuccess()
+    else breaker.recordFailure(isProbe)
+    const answer = parseVendorResponse(transported, [userSig, secretKey])
     if (answer.outcome !== 'ok' && answer.outcome !== 'refused') {
       const cause = 'cause' in answer ? answer.cause : answer.outcome
       const errorCode = answer.vendor?.errorCode
       lastFailure = { at: new Date(now()).toISOString(), command, cause, ...(errorCode !== undefined && { errorCode }) }
     }
-    settings.onAnswer?.(command, answer.outcome, performance.now() - startedAt)
+    settings.onAttempt?.(command, answer.outcome, performance.now() - startedAt)
     return answer
   }
   /** Each API has a queue of its own. Unlike `admit`, this does not ask whether the vendor is available. */
-  const reserve = (command: string, background: boolean): Admission => {
+  const reserve = (command: string, background: boolean): CallAdmission => {
     const perSecond = command === restCommands.getRoomList ? Math.min(listPerSecond, rateLimit) : rateLimit
     if (!limiters.has(command)) limiters.set(command, createRateLimiter(perSecond, maxQueueMs, cut.signal))
     return limiters.get(command)!.reserve(background)
@@ -140,14 +140,14 @@ export const createCaller = (settings: LiveEngineSettings) => {
   const probe = async (): Promise<void> => {
     const { permit } = reserve(restCommands.getRoomInfo, false)
     if ((await permit?.take()) === 'go') await attempt(restCommands.getRoomInfo, JSON.stringify(noRoom), timeoutMs, true)
-    else breaker.missed(true)
+    else breaker.recordFailure(true)
   }
   /** Asks for a place for one call: see `LiveEngine.admit`. */
-  const admit = async (command: string, background = false): Promise<Admission> => {
+  const admit = async (command: string, background = false): Promise<CallAdmission> => {
     if (breaker.claimProbe()) await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
-    const admission: Admission =
+    const admission: CallAdmission =
       breaker.state() === 'closed' ? reserve(command, background) : { refused: 'away', retryAfterMs: breaker.retryAfterMs() }
-    if (admission.refused) settings.onHeld?.(command, admission.refused)
+    if (admission.refused) settings.onNotSent?.(command, admission.refused)
     return admission
   }
   /** Waits before another try, and for its turn; false where there can be none. */
@@ -158,7 +158,7 @@ export const createCaller = (settings: LiveEngineSettings) => {
     if (cut.signal.aborted || (isRead && breaker.state() !== 'closed')) return false
     return (await reserve(command, background).permit?.take()) === 'go'
   }
-  const callWithRetries = async (command: string, body: object, options: CallOptions): Promise<Answer> => {
+  const callWithRetries = async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
     const text = JSON.stringify(body)
     const left = newRetryBudget(options.isRead)
     const deadline = performance.now() + timeoutMs
@@ -175,18 +175,18 @@ export const createCaller = (settings: LiveEngineSettings) => {
   return {
     admit,
     /** Calls one command of the vendor, within a deadline and with as many tries as are safe. */
-    call: async (command: string, body: object, options: CallOptions): Promise<Answer> => {
+    call: async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
       const admission = options.permit ? { permit: options.permit } : await admit(command, options.background)
       if (!admission.permit) return { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs }
       const taken = await admission.permit.take()
       if (taken === 'cut') return { outcome: 'unknown', cause: 'shutdown' }
       if (taken === 'late') {
-        settings.onHeld?.(command, 'busy')
+        settings.onNotSent?.(command, 'busy')
         return { outcome: 'held', cause: 'busy', retryAfterMs: 1000 }
       }
       const result = await callWithRetries(command, body, options)
-      if (isConfigurationFault(result) && result.vendor) faults.met(command, result.vendor)
-      else if (result.outcome === 'ok' || result.outcome === 'refused') faults.gotThrough(command)
+      if (isConfigurationFault(result) && result.vendor) faults.record(command, result.vendor)
+      else if (result.outcome === 'ok' || result.outcome === 'refused') faults.clear(command)
       return result
     },
     /**
@@ -201,7 +201,7 @@ export const createCaller = (settings: LiveEngineSettings) => {
       return { breaker: breaker.state(), queues, inFlight, configurationFault: faults.last(), lastFailure }
     },
     /** Waits no longer for answers: calls in flight, and any made later, end as `unknown` with the cause `shutdown`. */
-    cutOff: (): void => cut.abort(shutdown),
+    cutOff: (): void => cut.abort(shutdownAbortReason),
     /** Waits for the calls in flight. */
     close: transport.close,
   }

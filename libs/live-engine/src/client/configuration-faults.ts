@@ -18,11 +18,11 @@ const reportEveryMs = 60_000
  * Remembers what is wrong with the configuration, by command, until that command succeeds.
  * @param report called with a fault, for each code at most once a minute however many calls meet it.
  */
-export const createConfigurationFaults = (report: ((fault: ConfigurationFault) => void) | undefined, now: () => number) => {
+export const createConfigurationFaultTracker = (report: ((fault: ConfigurationFault) => void) | undefined, now: () => number) => {
   const faults = new Map<string, ConfigurationFault>()
   const reported = new Map<number, number>()
   return {
-    met: (command: string, { errorCode, errorInfo }: VendorAnswer): void => {
+    record: (command: string, { errorCode, errorInfo }: VendorAnswer): void => {
       if (errorCode === undefined) return
       const fault = { errorCode, ...(errorInfo && { errorInfo }), command, at: new Date(now()).toISOString() }
       // Removed first, so that the newest is the last.
@@ -32,7 +32,7 @@ export const createConfigurationFaults = (report: ((fault: ConfigurationFault) =
       reported.set(errorCode, performance.now())
       report?.(fault)
     },
-    gotThrough: (command: string): void => void faults.delete(command),
+    clear: (command: string): void => void faults.delete(command),
     last: (): ConfigurationFault | undefined => [...faults.values()].at(-1),
   }
 }

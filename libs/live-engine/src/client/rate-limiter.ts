@@ -1,19 +1,19 @@
 import { TokenBucket } from 'limiter'
 
 /** The result of waiting for a place: `late` = others went first for too long, `cut` = the client has stopped. */
-export type Taken = 'go' | 'late' | 'cut'
+export type PermitOutcome = 'go' | 'late' | 'cut'
 
 /** A place in the queue of one vendor API; good for one call. */
-export interface Permit {
+export interface CallPermit {
   /** Waits until the call may be made. */
-  readonly take: () => Promise<Taken>
+  readonly take: () => Promise<PermitOutcome>
   /** Gives the place back where no call was made; nothing after `take`. */
   readonly release: () => void
 }
 
 /** Says if a call may be made: `busy` = the queue of its API is full; `away` = the vendor cannot be reached. */
-export type Admission =
-  | { readonly permit: Permit; readonly refused?: undefined }
+export type CallAdmission =
+  | { readonly permit: CallPermit; readonly refused?: undefined }
   | { readonly permit?: undefined; readonly refused: 'busy' | 'away'; readonly retryAfterMs: number }
 
 /**
@@ -34,7 +34,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: 
   const bucket = new TokenBucket({ bucketSize: burst, tokensPerInterval: perSecond - burst + 1, interval: secondMs })
   bucket.content = burst
   const msPerCall = bucket.interval / bucket.tokensPerInterval
-  const newLine = () => ({ waiting: new Set<(taken: Taken) => void>(), reserved: 0 })
+  const newLine = () => ({ waiting: new Set<(taken: PermitOutcome) => void>(), reserved: 0 })
   const [foreground, background] = [newLine(), newLine()]
   const sizeOf = ({ waiting, reserved }: typeof foreground): number => waiting.size + reserved
   let timer: NodeJS.Timeout | undefined
@@ -59,11 +59,11 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: 
       waiting.clear()
     }
   })
-  const wait = ({ waiting }: typeof foreground, patienceMs?: number): Promise<Taken> =>
+  const wait = ({ waiting }: typeof foreground, patienceMs?: number): Promise<PermitOutcome> =>
     new Promise((resolve) => {
       if (cutOff.aborted) return resolve('cut')
       const late = patienceMs === undefined ? undefined : setTimeout(() => waiting.delete(go) && resolve('late'), patienceMs)
-      const go = (taken: Taken): void => {
+      const go = (taken: PermitOutcome): void => {
         clearTimeout(late)
         resolve(taken)
       }
@@ -73,7 +73,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: 
 
   return {
     /** @param inBackground lets all others go first, and gives up after the longest wait. */
-    reserve: (inBackground: boolean): Admission => {
+    reserve: (inBackground: boolean): CallAdmission => {
       bucket.drip()
       const line = inBackground ? background : foreground
       const ahead = sizeOf(foreground) + (inBackground ? sizeOf(background) : 0)
@@ -84,7 +84,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: 
         if (held) line.reserved -= 1
         held = false
       }
-      const take = (): Promise<Taken> => {
+      const take = (): Promise<PermitOutcome> => {
         release()
         return wait(line, inBackground ? maxWaitMs : undefined)
       }

@@ -1,10 +1,10 @@
 /** The body of an HTTP 200; else why there is none, in one stable word, with what came instead where that could be read. */
-export type Transported =
+export type HttpResult =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly cause: string; readonly body?: Uint8Array }
 
 /** Why a signal was aborted that did not run out of time. */
-export const shutdown = Symbol('shutdown')
+export const shutdownAbortReason = Symbol('shutdown')
 
 /** More than any answer of the vendor; a bigger one is not read to its end. */
 const maxAnswerBytes = 1024 * 1024
@@ -27,7 +27,7 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number) => {
   const headers = { 'content-type': 'application/json', accept: 'application/json' }
   return {
     /** @param signal the deadline, or the shutdown; headers and body must be there before it. */
-    post: async (path: string, body: string, signal: AbortSignal): Promise<Transported> => {
+    post: async (path: string, body: string, signal: AbortSignal): Promise<HttpResult> => {
       let status: number | undefined
       try {
         const pool = await opening
@@ -37,7 +37,7 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number) => {
         const bytes = await response.body.bytes()
         return status === 200 ? { ok: true, body: bytes } : { ok: false, cause: `http-${status}`, body: bytes }
       } catch (error) {
-        if (signal.aborted) return { ok: false, cause: signal.reason === shutdown ? 'shutdown' : 'timeout' }
+        if (signal.aborted) return { ok: false, cause: signal.reason === shutdownAbortReason ? 'shutdown' : 'timeout' }
         return { ok: false, cause: causeOf(error as NodeJS.ErrnoException, status) }
       }
     },

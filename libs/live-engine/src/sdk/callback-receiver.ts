@@ -1,6 +1,6 @@
 import { parse } from 'node:querystring'
 import { createCallbackReader, createCallbackVerifier, type SenderRefusal } from '#live-engine'
-import { isPlausible, type Actor, type Fact, type TimeSource } from '#room'
+import { isPlausibleTime, type Actor, type Fact, type TimeSource } from '#room'
 
 export interface CallbackReceiverOptions {
   /** The vendor's application. Callbacks of others are refused. */
@@ -74,7 +74,7 @@ export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: C
   if (token !== null && (callbackTokens.length === 0 || !callbackTokens.every((one) => typeof one === 'string' && one !== '')))
     throw new TypeError('token must be the token of callback authentication, or null if callbacks are not signed')
   const verify = createCallbackVerifier({ sdkAppId, callbackTokens })
-  const read = createCallbackReader({ sdkAppId, adminAccount, isPlausible })
+  const read = createCallbackReader({ sdkAppId, adminAccount, isPlausible: isPlausibleTime })
 
   /** @throws CallbackError if the callback is not to be believed, or its body is not JSON */
   return (body: string | Uint8Array, query: CallbackQuery): ReceivedCallback => {

@@ -27,7 +27,7 @@ export class FieldReader {
   }
   /** A text, or an integer as its digits. */
   textOrDigits(name: string): string | undefined {
-    return this.value(name, toTextOrDigits)
+    return this.value(name, toStringOrDigits)
   }
   /** An id: a text that is not empty, or the digits of a bare number. */
   account(name: string): string | undefined {
@@ -58,19 +58,19 @@ export class FieldReader {
   /** Any other kind of value. @param take undefined for a value of the wrong type. */
   value<T>(name: string, take: (value: unknown) => T | undefined): T | undefined {
     const sent = this.fields[name]
-    return sent === undefined || sent === null ? undefined : (take(sent) ?? this.leaveOut(name))
+    return sent === undefined || sent === null ? undefined : (take(sent) ?? this.ignore(name))
   }
   /** A list that the fact hangs on: all of it must be right. A single value is a list of one. */
-  neededAccounts(name: string): readonly string[] | undefined {
+  requiredAccounts(name: string): readonly string[] | undefined {
     return this.needed(name, 'accounts', toAccount)
   }
-  neededTexts(name: string): readonly string[] | undefined {
-    return this.needed(name, 'texts', toTextOrDigits)
+  requiredStrings(name: string): readonly string[] | undefined {
+    return this.needed(name, 'texts', toStringOrDigits)
   }
-  problem(why: string): undefined {
+  addProblem(why: string): undefined {
     this.problems.add(why)
   }
-  leaveOut(name: string): undefined {
+  ignore(name: string): undefined {
     if (this.ignored.size < maxNamed) this.ignored.add(this.path + name)
   }
 
@@ -81,14 +81,14 @@ export class FieldReader {
     return new FieldReader(value, `${this.path}${name}.`, this)
   }
   private element(item: unknown, name: string): FieldReader {
-    if (!isObject(item)) this.leaveOut(name)
+    if (!isObject(item)) this.ignore(name)
     return this.inner(item, name)
   }
   private needed(name: string, what: string, take: (value: unknown) => string | undefined): readonly string[] | undefined {
     const sent = this.fields[name] ?? ''
-    if (sent === '') return this.problem(`${this.path}${name} is required`)
+    if (sent === '') return this.addProblem(`${this.path}${name} is required`)
     const items = (Array.isArray(sent) ? sent : [sent]).map(take)
-    return items.every((item) => item !== undefined) ? items : this.problem(`${this.path}${name} must be a list of ${what}`)
+    return items.every((item) => item !== undefined) ? items : this.addProblem(`${this.path}${name} must be a list of ${what}`)
   }
 }
 
@@ -120,8 +120,8 @@ const toFlag = (value: unknown): boolean | undefined =>
   typeof value === 'boolean' ? value : value === 'true' || value === 'false' ? value === 'true' : undefined
 
 /** A bare number is its digits. (One beyond 2^53 has come out of the parser as its digits already.) */
-export const toTextOrDigits = (value: unknown): string | undefined => toText(Number.isSafeInteger(value) ? String(value) : value)
+export const toStringOrDigits = (value: unknown): string | undefined => toText(Number.isSafeInteger(value) ? String(value) : value)
 
-const toAccount = (value: unknown): string | undefined => toTextOrDigits(value) || undefined
+const toAccount = (value: unknown): string | undefined => toStringOrDigits(value) || undefined
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value)

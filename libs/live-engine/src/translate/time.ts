@@ -62,14 +62,14 @@ const offsetOf = (offset: string): string =>
 
 export const toRfc3339 = (unixMs: number): string => new Date(unixMs).toISOString()
 
-export interface OccurredAt {
+export interface OccurrenceTime {
   readonly occurredAt: string
   readonly timeSource: TimeSource
   /** The vendor's time, if it was not believed. */
   readonly claimedAt?: string
 }
 
-export interface MomentContext {
+export interface OccurrenceTimeContext {
   readonly isCreate: boolean
   /** RFC 3339 UTC with milliseconds, as the next. */
   readonly now: string
@@ -84,11 +84,11 @@ export interface MomentContext {
  * the fact, and must not order it either.
  * @returns undefined where none of them is known
  */
-export const readMoment = (
+export const readOccurrenceTime = (
   body: FieldReader,
   info: FieldReader,
-  { isCreate, now, receivedAt, isPlausible }: MomentContext,
-): OccurredAt | undefined => {
+  { isCreate, now, receivedAt, isPlausible }: OccurrenceTimeContext,
+): OccurrenceTime | undefined => {
   // Both are read in any case, so that what is left out is named.
   const inner = info.value('EventTime', toUnixMs)
   const eventTime = body.value('EventTime', toUnixMs) ?? inner

@@ -64,7 +64,7 @@ export interface CallbackVerifierOptions {
  * @returns takes the query as parsed (names in whatever case, since the vendor's own pages differ in it) and the time, in Unix milliseconds
  */
 export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVerifierOptions) => {
-  const isAlive = createSignLife()
+  const isAlive = createReplayWindow()
   return (sent: Readonly<Record<string, unknown>>, now: number): VerifiedSender | SenderRefusal => {
     const query = new Map<string, string>()
     for (const [parameter, value] of Object.entries(sent)) {
@@ -94,7 +94,7 @@ const signLifeMs = 60_000
  * one with the right time no Sign lasts longer either.
  * @returns whether a Sign that is right is still to be taken
  */
-export const createSignLife = () => {
+export const createReplayWindow = () => {
   const firstSeen = new Map<number, number>()
   /** @param requestTime Unix seconds @param now Unix milliseconds */
   return (requestTime: number, now: number): boolean => {

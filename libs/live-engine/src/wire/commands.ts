@@ -27,7 +27,7 @@ export const configCommands = {
 const ofConfigService: ReadonlySet<string> = new Set(Object.values(configCommands))
 
 /** @param command of either service: no name is in both */
-export const pathOfCommand = (command: string): string => `/v4/${ofConfigService.has(command) ? configService : roomService}/${command}`
+export const getCommandPath = (command: string): string => `/v4/${ofConfigService.has(command) ? configService : roomService}/${command}`
 
 /** Callbacks that state a fact about a room (trtc 64413). It is `Del`, not `Delete`. */
 export const callbackCommands = {
@@ -40,29 +40,29 @@ export const callbackCommands = {
   adminsChanged: 'Live.CallbackAfterModifyAdmin',
 } as const
 
-export const memberStateChanged = 'Live.CallbackAfterMemberStateChanged'
+export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
 /** Some pages use this name in the address, though not in the body (trtc 64424). */
-export const memberStateChangedOfOtherPages = 'Live.CallbackMemberStateChanged'
+export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'
 
-export const cloudRecordingChanged = 'Live.CallbackAfterCloudRecordingChanged'
+export const cloudRecordingChangedCommand = 'Live.CallbackAfterCloudRecordingChanged'
 /** The name on the international page (trtc 78428). */
 const cloudRecordingChangedAlias = 'Follow.CallbackAfterCloudRecordingChanged'
 
 const commandAliases: ReadonlyMap<string, string> = new Map([
-  [memberStateChangedOfOtherPages, memberStateChanged],
-  [cloudRecordingChangedAlias, cloudRecordingChanged],
+  [memberStateChangedAlias, memberStateChangedCommand],
+  [cloudRecordingChangedAlias, cloudRecordingChangedCommand],
 ])
 
 /** The vendor has two names for some commands. Returns the name in the vendor's list of commands. */
-export const canonicalCommand = (command: string): string => commandAliases.get(command) ?? command
+export const toCanonicalCommand = (command: string): string => commandAliases.get(command) ?? command
 
 /** A switch in the list of commands, not a callback. While it is on, the vendor allows an action whose before-hook failed (trtc 72210). */
 export const nonBlockingSwitch = 'Live.CallbackBeforeCallBackNotBlock'
 
 /** Commands of the vendor's list that state no fact about a room (trtc 64413; the last has two names: tc 647/78428, cn 269/129603). */
 export const otherCallbackCommands = [
-  memberStateChanged,
-  memberStateChangedOfOtherPages,
+  memberStateChangedCommand,
+  memberStateChangedAlias,
   'Live.CallbackAfterCreateRoomReachingThreshold',
   'Live.CallbackAfterCreateBattle',
   'Live.CallbackAfterStartBattle',
@@ -75,11 +75,11 @@ export const otherCallbackCommands = [
   'Follow.CallbackAfterFollowAdd',
   'Follow.CallbackAfterFollowDelete',
   cloudRecordingChangedAlias,
-  cloudRecordingChanged,
+  cloudRecordingChangedCommand,
 ] as const
 
 /** No command of the vendor's: ours, for finding out whether callbacks arrive. It is acknowledged, and nothing is made of it. */
-export const testCommand = 'RoomLedger.Test'
+export const testCallbackCommand = 'RoomLedger.Test'
 
 /** The answer that the vendor expects to a callback, with HTTP 200 (every page). */
 export const callbackAcknowledgement = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 } as const

@@ -4,7 +4,7 @@
  * UserSig is too old; `configuration` = no call succeeds until an operator changes something; `refused` = this call never
  * will; `ambiguous` = the vendor's own pages disagree: once more, then it is configuration; `unlisted` = in none of its tables.
  */
-export type ErrorClass = 'ok' | 'retry' | 'throttled' | 'resign' | 'configuration' | 'refused' | 'ambiguous' | 'unlisted'
+export type VendorErrorClass = 'ok' | 'retry' | 'throttled' | 'resign' | 'configuration' | 'refused' | 'ambiguous' | 'unlisted'
 
 const through = (first: number, last: number): readonly number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
@@ -25,7 +25,7 @@ const privateCodes = [
   ...through(100500, 100504),
 ]
 
-const classes: Readonly<Record<Exclude<ErrorClass, 'ok' | 'unlisted'>, readonly number[]>> = {
+const classes: Readonly<Record<Exclude<VendorErrorClass, 'ok' | 'unlisted'>, readonly number[]>> = {
   refused: [60002, 60003, 60009, 60015, 70107, 70402, ...privateCodes],
   retry: [100001, 60008, 60013, 60014, 70169, 70500],
   throttled: [60007, 60011, 60018, 60019, 100012, 100405, 100413, 70050],
@@ -37,15 +37,15 @@ const classes: Readonly<Record<Exclude<ErrorClass, 'ok' | 'unlisted'>, readonly 
   ambiguous: [60004, 60005],
 }
 
-const byCode = new Map<number, ErrorClass>(
-  Object.entries(classes).flatMap(([name, codes]) => codes.map((code) => [code, name as ErrorClass])),
+const byCode = new Map<number, VendorErrorClass>(
+  Object.entries(classes).flatMap(([name, codes]) => codes.map((code) => [code, name as VendorErrorClass])),
 )
 byCode.set(0, 'ok')
 
-export const classifyErrorCode = (code: number): ErrorClass => byCode.get(code) ?? 'unlisted'
+export const classifyErrorCode = (code: number): VendorErrorClass => byCode.get(code) ?? 'unlisted'
 
 /** Codes that the project gives a meaning of its own. */
-export const errorCodes = {
+export const vendorErrorCodes = {
   userSigRefusedTooOften: 70050,
   roomAbsent: 100004,
   roomIdTakenByOperator: 100010,

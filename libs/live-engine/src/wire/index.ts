@@ -1,5 +1,5 @@
 /** The vendor's wire: what both a client of the vendor and a stand-in for it must agree on. */
-export * from './callback-address.js'
+export * from './callback-query.js'
 export * from './callback-sign.js'
 export * from './commands.js'
 export * from './error-codes.js'

@@ -6,19 +6,19 @@ export type VendorJson = null | boolean | number | string | readonly VendorJson[
 export type VendorObject = { readonly [key: string]: VendorJson }
 
 /** JSON that no body of the vendor is: it can be kept, not read. */
-export interface OddJson {
+export interface UnsupportedJson {
   readonly ok: false
   readonly isJson: true
   readonly problem: string
   /** Absent where it can be read in more than one way. */
   readonly value?: VendorJson
 }
-export interface NotJson {
+export interface InvalidJson {
   readonly ok: false
   readonly isJson: false
   readonly problem: 'not valid UTF-8' | 'empty' | 'not JSON'
 }
-export type ParsedVendorJson = { readonly ok: true; readonly value: VendorObject } | OddJson | NotJson
+export type ParsedVendorJson = { readonly ok: true; readonly value: VendorObject } | UnsupportedJson | InvalidJson
 
 /** Deeper than anything the vendor sends, and shallow enough for whatever walks through it later. */
 const deepest = 64
@@ -50,7 +50,7 @@ export const parseVendorJson = (body: string | Uint8Array): ParsedVendorJson => 
 export const decodeUtf8 = (bytes: Uint8Array): string | undefined =>
   isUtf8(bytes) ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString() : undefined
 
-const notJson = (problem: NotJson['problem']): NotJson => ({ ok: false, isJson: false, problem })
+const notJson = (problem: InvalidJson['problem']): InvalidJson => ({ ok: false, isJson: false, problem })
 
 type Reviver = (key: string, value: VendorJson, context: { readonly source?: string }) => VendorJson
 

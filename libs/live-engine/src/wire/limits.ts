@@ -3,7 +3,7 @@
  * Sources: create tc 647/63401, update cn 647/110037, metadata trtc 64375, admins tc 1071/76881, list tc 1071/76888,
  * token tc 647/69528.
  */
-export const limits = {
+export const vendorLimits = {
   roomIdBytes: 48,
   roomNameBytes: 100,
   coverUrlBytes: 200,
@@ -22,4 +22,4 @@ export const limits = {
 /** Length of a text as the vendor measures it. */
 export const byteLength = (text: string): number => Buffer.byteLength(text, 'utf8')
 
-export const fitsBytes = (text: string, limit: number): boolean => byteLength(text) <= limit
+export const fitsByteLimit = (text: string, limit: number): boolean => byteLength(text) <= limit

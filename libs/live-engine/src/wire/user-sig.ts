@@ -2,7 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import { deflateSync, inflateSync } from 'node:zlib'
 
 /** The signed content of a UserSig of version 2.0 (trtc 69883). */
-export interface UserSigParts {
+export interface UserSigClaims {
   readonly sdkAppId: number
   /** The account that signs in; for REST calls an App admin. */
   readonly identifier: string
@@ -23,7 +23,7 @@ const maxContent = 16_384
  * @param secretKey the application's key as the console shows it; its characters are the key, they are not hex-decoded.
  * @throws RangeError when a number is not an integer: the vendor would sign the word instead.
  */
-export const signUserSig = ({ secretKey, ...parts }: UserSigParts & { readonly secretKey: string }): string => {
+export const signUserSig = ({ secretKey, ...parts }: UserSigClaims & { readonly secretKey: string }): string => {
   for (const name of ['sdkAppId', 'time', 'expire'] as const)
     if (!Number.isSafeInteger(parts[name])) throw new RangeError(`${name} of a UserSig must be an integer`)
   const content = {
@@ -68,7 +68,7 @@ export const verifyUserSig = (
   return expected.now >= (signed.time + signed.expire) * 1000 ? 'expired' : 'ok'
 }
 
-const hmac = ({ identifier, sdkAppId, time, expire }: UserSigParts, secretKey: string, userbuf?: string): Buffer => {
+const hmac = ({ identifier, sdkAppId, time, expire }: UserSigClaims, secretKey: string, userbuf?: string): Buffer => {
   const lines = [`TLS.identifier:${identifier}`, `TLS.sdkappid:${sdkAppId}`, `TLS.time:${time}`, `TLS.expire:${expire}`]
   if (userbuf !== undefined) lines.push(`TLS.userbuf:${userbuf}`)
   return createHmac('sha256', secretKey)

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { fail, ok, startVendor, type Behaviour } from '../support/vendor-server.js'
+import { fail, ok, startVendor, type VendorBehavior } from '../support/vendor-server.js'
 import { createClient, VendorError } from '../../src/sdk/index.js'
 
-const clientOf = async (...behaviours: Behaviour[]) => {
+const clientOf = async (...behaviours: VendorBehavior[]) => {
   const vendor = await startVendor(...behaviours)
   const client = createClient({ baseUrl: vendor.url, sdkAppId: 1400000000, adminAccount: 'administrator', secretKey: 'key' })
   onTestFinished(async () => {

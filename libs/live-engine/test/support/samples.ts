@@ -17,7 +17,7 @@ export const destroyed = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Op
  "Statistic":{"TotalViewers":0,"TotalGiftsSent":0,"TotalGiftCoins":0,"TotalUniqueGiftSenders":0,"TotalLikesReceived":0}}`
 
 /** Captured in the field in 2025, the name translated. */
-export const destroyedInTheField = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Operator_Account":"@TIM#SYSTEM","RoomId":"436","EventType":"DestroyBySystem","EventTime":1756986061775,
+export const destroyedInProduction = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Operator_Account":"@TIM#SYSTEM","RoomId":"436","EventType":"DestroyBySystem","EventTime":1756986061775,
  "RoomInfo":{"RoomId":"436","RoomName":"summer 40 degrees","RoomType":"Live","Owner_Account":"10100015411","IsSeatEnabled":true,"TakeSeatMode":"ApplyToTake",
   "MaxMemberCount":100,"MaxSeatCount":9,"CustomInfo":"","IsMessageDisabled":false,"CoverURL":"","ActivityStatus":0,"IsPublicVisible":true,"ViewCount":1,
   "BackgroundURL":"","IsUnlimitedRoomEnabled":true}}`
@@ -28,6 +28,6 @@ export const adminsChanged = `{"CallbackCommand":"Live.CallbackAfterModifyAdmin"
 export const memberStateChanged = `{"CallbackCommand":"Live.CallbackAfterMemberStateChanged","RoomId":"room_id","EventType":"Online","EventCause":"Enter","MemberList":[{"Member_Account":"jared"},{"Member_Account":"tommy"}],"EventTime":1703589922780}`
 
 /** A sample with some fields put in place or (undefined) left out. Only for samples without numbers beyond 2^53. */
-export const changed = (sample: string, fields: Record<string, unknown>): object => ({ ...(JSON.parse(sample) as object), ...fields })
-export const changedInfo = (sample: string, fields: Record<string, unknown>): object =>
-  changed(sample, { RoomInfo: { ...(JSON.parse(sample) as { RoomInfo: object }).RoomInfo, ...fields } })
+export const withFields = (sample: string, fields: Record<string, unknown>): object => ({ ...(JSON.parse(sample) as object), ...fields })
+export const withInfoFields = (sample: string, fields: Record<string, unknown>): object =>
+  withFields(sample, { RoomInfo: { ...(JSON.parse(sample) as { RoomInfo: object }).RoomInfo, ...fields } })

@@ -11,7 +11,7 @@ export interface ReceivedCall {
 }
 
 /** What the server does about one call: an envelope's fields, or anything at all. */
-export type Behaviour = object | ((response: ServerResponse, request: IncomingMessage) => void)
+export type VendorBehavior = object | ((response: ServerResponse, request: IncomingMessage) => void)
 
 export const ok = (Response?: object): object => ({
   ActionStatus: 'OK',
@@ -23,7 +23,7 @@ export const ok = (Response?: object): object => ({
 export const fail = (ErrorCode: number, ErrorInfo = 'no'): object => ({ ActionStatus: 'FAIL', ErrorCode, ErrorInfo, RequestId: 'r-2' })
 
 /** A server in the vendor's place. The calls get the behaviours in turn; the last one stays. */
-export const startVendor = async (...behaviours: Behaviour[]) => {
+export const startVendor = async (...behaviours: VendorBehavior[]) => {
   const calls: ReceivedCall[] = []
   let connections = 0
   const server = createServer((request, response) => {

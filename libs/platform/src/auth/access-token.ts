@@ -9,14 +9,14 @@ const accessTokenTypes = ['jwt', 'at+jwt']
  * Reads a token whose signature, issuer, audience and times are right. Issuers sign other things than access tokens with the
  * same keys: ID tokens, logout tokens. And one that is bound to a key of its holder (`cnf`) is no bearer token.
  */
-export const readAccessToken = (typ: unknown, payload: JWTPayload): Credential | RefusedToken => {
-  if (!isAccessTokenType(typ)) return refuse('The token is not an access token (typ).')
+export const readAccessToken = (typ: unknown, payload: JWTPayload): Credential | RejectedToken => {
+  if (!isAccessTokenType(typ)) return rejectToken('The token is not an access token (typ).')
   if ('at_hash' in payload || 'c_hash' in payload)
-    return refuse('The token is an ID token (it has at_hash or c_hash): send the access token.')
-  if ('cnf' in payload) return refuse('The token is bound to a key of its holder (cnf), which this service cannot check.')
+    return rejectToken('The token is an ID token (it has at_hash or c_hash): send the access token.')
+  if ('cnf' in payload) return rejectToken('The token is bound to a key of its holder (cnf), which this service cannot check.')
   const sub: unknown = payload.sub
   if (typeof sub !== 'string' || sub === '' || Buffer.byteLength(sub) > maxSubject || /\p{Cc}/u.test(sub))
-    return refuse(`The token must name its subject (sub): a text of 1 to ${maxSubject} bytes without control characters.`)
+    return rejectToken(`The token must name its subject (sub): a text of 1 to ${maxSubject} bytes without control characters.`)
   const granted = new Set([payload['scope'], payload['scp'], payload['permissions'], payload['roles']].flatMap(namesIn))
   return { kind: 'oidc', id: sub, scopes: scopes.filter((scope) => granted.has(scope)), mayActFor: false, expiresAt: payload.exp! * 1000 }
 }
@@ -29,11 +29,11 @@ const isAccessTokenType = (typ: unknown): boolean =>
 const namesIn = (claim: unknown): readonly unknown[] => (typeof claim === 'string' ? claim.split(' ') : Array.isArray(claim) ? claim : [])
 
 /** A token that is not taken, and why: for its owner and for the log. Holds nothing of the token, and no quotes or backslashes. */
-export interface RefusedToken {
+export interface RejectedToken {
   readonly refused: string
 }
 
-export const refuse = (refused: string): RefusedToken => ({ refused })
+export const rejectToken = (refused: string): RejectedToken => ({ refused })
 
 const byCode: Readonly<Record<string, string>> = {
   ERR_JWT_EXPIRED: 'The token has expired (exp).',
@@ -48,8 +48,8 @@ const byClaim: Readonly<Record<string, string>> = {
   nbf: 'The token is not valid yet (nbf): the clocks may differ.',
 }
 
-export const refusalOf = (error: errors.JOSEError): RefusedToken => {
-  if (!(error instanceof errors.JWTClaimValidationFailed)) return refuse(byCode[error.code] ?? 'The token is malformed.')
+export const toRejectedToken = (error: errors.JOSEError): RejectedToken => {
+  if (!(error instanceof errors.JWTClaimValidationFailed)) return rejectToken(byCode[error.code] ?? 'The token is malformed.')
   const { reason, claim } = error
-  return refuse((reason === 'check_failed' && byClaim[claim]) || `The token has no usable ${claim}.`)
+  return rejectToken((reason === 'check_failed' && byClaim[claim]) || `The token has no usable ${claim}.`)
 }

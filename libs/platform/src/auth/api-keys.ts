@@ -8,8 +8,11 @@ interface Key {
   readonly sha256: Buffer
 }
 
-/** An API key as administrators see it. */
-export interface KnownKey {
+/**
+ * An API key as administrators see it.
+ * @schemaName KnownKey
+ */
+export interface ApiKeySummary {
   readonly id: string
   readonly scopes: readonly Scope[]
   readonly mayActFor: boolean
@@ -18,7 +21,7 @@ export interface KnownKey {
 }
 
 /** The file of API keys cannot be used; the message names file and entry, never a secret. */
-export class KeysFileError extends Error {
+export class ApiKeysFileError extends Error {
   override readonly name = 'KeysFileError'
 }
 
@@ -43,13 +46,13 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
       return found?.credential
     },
     /** The key of that id, as it is now; a session uses it. */
-    named: (id: string): Key | undefined => {
+    findById: (id: string): Key | undefined => {
       const found = keys.find(({ credential }) => credential.id === id)
       if (found) lastUsed.set(id, Date.now())
       return found
     },
     /** Describes the keys, without their secrets. */
-    list: (): readonly KnownKey[] =>
+    list: (): readonly ApiKeySummary[] =>
       keys.map(({ credential: { id, scopes: granted, mayActFor } }) => {
         const usedAt = lastUsed.get(id)
         return { id, scopes: granted, mayActFor, lastUsedAt: usedAt === undefined ? null : new Date(usedAt).toISOString() }
@@ -65,19 +68,19 @@ export type ApiKeys = ReturnType<typeof openApiKeys>
 const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {}): readonly Key[] => {
   const entries = readJson(file)
   if (!isSandbox) assertNobodyElseWrites(file)
-  if (!Array.isArray(entries)) throw new KeysFileError(`${file} must hold a JSON array of keys`)
+  if (!Array.isArray(entries)) throw new ApiKeysFileError(`${file} must hold a JSON array of keys`)
   const keys = entries.map((entry, i) => readKey(entry, `${file}, entry ${i + 1}`))
   keys.forEach(({ credential, sha256 }, i) => {
     const before = keys.slice(0, i)
     if (before.some((key) => key.credential.id === credential.id))
-      throw new KeysFileError(`${file}, entry ${i + 1}: the id ${JSON.stringify(credential.id)} comes twice`)
+      throw new ApiKeysFileError(`${file}, entry ${i + 1}: the id ${JSON.stringify(credential.id)} comes twice`)
     if (!isSandbox && isWeakHash(sha256.toString('hex')))
-      throw new KeysFileError(
+      throw new ApiKeysFileError(
         `${file}, entry ${i + 1}: its secret is empty, a single character, or printed in the documentation: make one with openssl rand -base64 24`,
       )
     // Which of the two entries would an action belong to?
     if (before.some((key) => key.sha256.equals(sha256)))
-      throw new KeysFileError(`${file}, entry ${i + 1}: its secret belongs to another entry too`)
+      throw new ApiKeysFileError(`${file}, entry ${i + 1}: its secret belongs to another entry too`)
   })
   return keys
 }
@@ -86,30 +89,30 @@ const readJson = (file: string): unknown => {
   try {
     return JSON.parse(readFileSync(file, 'utf8'))
   } catch (error) {
-    throw new KeysFileError(`${file} cannot be read as JSON: ${(error as NodeJS.ErrnoException).code ?? 'not well formed'}`)
+    throw new ApiKeysFileError(`${file} cannot be read as JSON: ${(error as NodeJS.ErrnoException).code ?? 'not well formed'}`)
   }
 }
 
 /** Write access to the file gives every scope. */
 const assertNobodyElseWrites = (file: string): void => {
   if (process.platform === 'win32') return
-  if (statSync(file).mode & 0o022) throw new KeysFileError(`${file} can be written by others than its owner: chmod go-w ${file}`)
+  if (statSync(file).mode & 0o022) throw new ApiKeysFileError(`${file} can be written by others than its owner: chmod go-w ${file}`)
 }
 
 const known = ['id', 'sha256', 'scopes', 'mayActFor']
 
 const readKey = (entry: unknown, where: string): Key => {
-  if (typeof entry !== 'object' || entry === null) throw new KeysFileError(`${where} must be an object`)
+  if (typeof entry !== 'object' || entry === null) throw new ApiKeysFileError(`${where} must be an object`)
   const unknown = Object.keys(entry).find((name) => !known.includes(name))
   // A name may be a secret that slipped to the wrong side of the colon.
-  if (unknown !== undefined) throw new KeysFileError(`${where} may hold only ${known.join(', ')}`)
+  if (unknown !== undefined) throw new ApiKeysFileError(`${where} may hold only ${known.join(', ')}`)
   const { id, sha256, scopes: granted, mayActFor = false } = entry as Record<string, unknown>
   if (typeof id !== 'string' || id === '' || Buffer.byteLength(id) > 128 || /\p{Cc}/u.test(id))
-    throw new KeysFileError(`${where}: id must be a text of 1 to 128 bytes without control characters`)
+    throw new ApiKeysFileError(`${where}: id must be a text of 1 to 128 bytes without control characters`)
   if (typeof sha256 !== 'string' || !/^[0-9a-f]{64}$/i.test(sha256))
-    throw new KeysFileError(`${where}: sha256 must be the hex SHA-256 of the secret`)
+    throw new ApiKeysFileError(`${where}: sha256 must be the hex SHA-256 of the secret`)
   if (!Array.isArray(granted) || !granted.every((scope): scope is Scope => scopes.includes(scope as Scope)))
-    throw new KeysFileError(`${where}: scopes must be a list out of ${scopes.join(', ')}`)
-  if (typeof mayActFor !== 'boolean') throw new KeysFileError(`${where}: mayActFor must be true or false`)
+    throw new ApiKeysFileError(`${where}: scopes must be a list out of ${scopes.join(', ')}`)
+  if (typeof mayActFor !== 'boolean') throw new ApiKeysFileError(`${where}: mayActFor must be true or false`)
   return { credential: { kind: 'apiKey', id, scopes: granted, mayActFor }, sha256: Buffer.from(sha256, 'hex') }
 }

@@ -7,7 +7,7 @@ interface CodeFlowOptions {
 }
 
 /** A secret of the browser that was sent to the issuer. */
-export interface FlowSecrets {
+export interface CodeFlowSecrets {
   readonly state: string
   readonly nonce: string
   readonly verifier: string
@@ -46,7 +46,7 @@ export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) =>
 
   return {
     /** @returns where to send the browser, and what it is to keep meanwhile. @throws Error when the issuer cannot be asked */
-    begin: async (redirectUri: string): Promise<{ address: string; secrets: FlowSecrets }> => {
+    begin: async (redirectUri: string): Promise<{ address: string; secrets: CodeFlowSecrets }> => {
       const secrets = { state: openid.randomState(), nonce: openid.randomNonce(), verifier: openid.randomPKCECodeVerifier() }
       const address = openid.buildAuthorizationUrl((await configurations())[0], {
         redirect_uri: redirectUri,
@@ -65,7 +65,7 @@ export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) =>
      * @returns the access token, which nobody has checked yet
      * @throws Error when the issuer refuses, cannot be asked, or answers somebody else
      */
-    finish: async (cameBackTo: URL, { state, nonce, verifier }: FlowSecrets): Promise<string> => {
+    finish: async (cameBackTo: URL, { state, nonce, verifier }: CodeFlowSecrets): Promise<string> => {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
       const [first, ...others] = await configurations()
       const grant = async (configuration: openid.Configuration) =>

@@ -3,9 +3,12 @@ export const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read
 export type Scope = (typeof scopes)[number]
 
 /** All of these scopes, or any one of them. */
-export type Needed = readonly Scope[] | { readonly oneOf: readonly [Scope, ...Scope[]] }
-/** Access to a route: for any client, or for one that has the scopes. */
-export type Access = 'public' | Needed
+export type RequiredScopes = readonly Scope[] | { readonly oneOf: readonly [Scope, ...Scope[]] }
+/**
+ * Access to a route: for any client, or for one that has the scopes.
+ * @schemaName Access
+ */
+export type RouteAccess = 'public' | RequiredScopes
 
 /** The owner of a secret or a token, and its scopes. */
 export interface Credential {
@@ -28,8 +31,9 @@ export interface Requester {
 /** Hidden from JSON and from copies: a requester is written into events as it is. */
 const granted = Symbol('scopes')
 
-export const grant = (requester: Requester, its: readonly Scope[]): Requester => Object.defineProperty(requester, granted, { value: its })
+export const attachScopes = (requester: Requester, its: readonly Scope[]): Requester =>
+  Object.defineProperty(requester, granted, { value: its })
 
 /** Whether the credential of a requester, as `CurrentRequester` gives it, has a scope beyond those that the route asks for. */
-export const holdsScope = (requester: Requester & { readonly [granted]?: readonly Scope[] }, scope: Scope): boolean =>
+export const hasScope = (requester: Requester & { readonly [granted]?: readonly Scope[] }, scope: Scope): boolean =>
   requester[granted]?.includes(scope) ?? false

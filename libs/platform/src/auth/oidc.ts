@@ -1,6 +1,6 @@
 import { createRemoteJWKSet, customFetch, decodeJwt, errors, jwtVerify, type FetchImplementation, type JWTVerifyGetKey } from 'jose'
 import { Problem } from '../problems/problem.js'
-import { readAccessToken, refusalOf, refuse, type RefusedToken } from './access-token.js'
+import { readAccessToken, toRejectedToken, rejectToken, type RejectedToken } from './access-token.js'
 import type { Credential } from './credential.js'
 
 /** Only asymmetric algorithms: with a shared-secret one anybody who can verify could also sign. */
@@ -50,7 +50,7 @@ const fetchWithCooldown = (): FetchImplementation => {
  * again when a token names an unknown one or its signature does not fit: some issuers replace a key and keep its name.
  * The issuer is not contacted before the first token that claims to be from it.
  */
-export const createOidc = (issuer: string, audience: string) => {
+export const createOidcVerifier = (issuer: string, audience: string) => {
   const caching = { cacheMaxAge: waits.untilOld, cooldownDuration: waits.betweenLooks, [customFetch]: fetchWithCooldown() }
   let keys: Promise<RemoteKeys> | undefined
   const findKeys = (): Promise<RemoteKeys> =>
@@ -87,22 +87,22 @@ export const createOidc = (issuer: string, audience: string) => {
      * @returns the credential, or why the token is not taken.
      * @throws Problem 503 when the issuer's keys are not known and cannot be had.
      */
-    verify: async (token: string): Promise<Credential | RefusedToken> => {
+    verify: async (token: string): Promise<Credential | RejectedToken> => {
       try {
-        if (decodeJwt(token).iss !== issuer) return refuse('The token is of another issuer (iss).')
+        if (decodeJwt(token).iss !== issuer) return rejectToken('The token is of another issuer (iss).')
         const rules = { issuer, audience, algorithms, requiredClaims: ['exp', 'sub'], clockTolerance: aheadSeconds }
         const { payload, protectedHeader } = await jwtVerify(token, getKey, rules).catch(async (error: unknown) => {
           if (error instanceof errors.JWSSignatureVerificationFailed && (await renewKeys())) return jwtVerify(token, getKey, rules)
           throw error
         })
         // jose applies its tolerance to the expiry as well as to the beginning.
-        if (payload.exp! * 1000 <= Date.now()) return refuse('The token has expired (exp).')
+        if (payload.exp! * 1000 <= Date.now()) return rejectToken('The token has expired (exp).')
         return readAccessToken(protectedHeader.typ, payload)
       } catch (error) {
-        if (error instanceof errors.JOSEError) return refusalOf(error)
+        if (error instanceof errors.JOSEError) return toRejectedToken(error)
         throw error
       }
     },
   }
 }
-export type Oidc = ReturnType<typeof createOidc>
+export type OidcVerifier = ReturnType<typeof createOidcVerifier>

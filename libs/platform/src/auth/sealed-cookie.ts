@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { basePathOf } from '../http/public-path.js'
+import { getBasePath } from '../http/paths.js'
 
 const algorithm = 'aes-256-gcm'
 const bytes = { key: 32, nonce: 12, tag: 16 }
@@ -43,7 +43,7 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   }
 
   const isSecure = ({ protocol }: FastifyRequest): boolean => protocol === 'https' || publicUrl?.startsWith('https:') === true
-  const basePath = basePathOf(publicUrl)
+  const basePath = getBasePath(publicUrl)
   const prefix = basePath === '' ? '__Host-' : '__Secure-'
   const nameFor = (request: FastifyRequest): string => (isSecure(request) ? prefix + name : name)
   /** A page that was opened past the proxy asks for the service at the root. */

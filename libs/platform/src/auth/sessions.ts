@@ -34,7 +34,7 @@ interface SessionsOptions extends Pick<Settings, 'oidc' | 'publicUrl'> {
  * key ends when the key is removed or gets another secret, that of a token when the token does; each after 12 hours. Signing
  * out ends a session on this instance until its next start, so that a copy of the cookie does not work there.
  */
-export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOptions) => {
+export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: SessionsOptions) => {
   const cookie = createSealedCookie<Holder & { readonly session: string }>({
     name: 'room-ledger-session',
     sameSite: 'Strict',
@@ -47,13 +47,13 @@ export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOpt
 
   /** Of an API key as it is now; undefined once there is none of that id. */
   const proofOf = (id: string): string | undefined => {
-    const key = apiKeys?.named(id)
+    const key = apiKeys?.findById(id)
     return key && hash('sha256', key.sha256)
   }
   const holderOf = ({ kind, id, scopes }: Credential): Holder =>
     kind === 'apiKey' ? { kind, id, proof: proofOf(id)! } : { kind, id, scopes, issuer: trusted }
   const credentialOf = (holder: Holder): Credential | undefined => {
-    if (holder.kind === 'apiKey') return holder.proof === proofOf(holder.id) ? apiKeys!.named(holder.id)!.credential : undefined
+    if (holder.kind === 'apiKey') return holder.proof === proofOf(holder.id) ? apiKeys!.findById(holder.id)!.credential : undefined
     const { kind, id, scopes, issuer } = holder
     return oidc && issuer === trusted ? { kind, id, scopes, mayActFor: false } : undefined
   }
@@ -86,7 +86,7 @@ export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOpt
       return session
     },
     /** Refuses a request from a page of another service: it could sign the user in as somebody else. @throws Problem 403 */
-    refuseForeign: (request: FastifyRequest): void => {
+    rejectCrossSite: (request: FastifyRequest): void => {
       if (sentBy(request, publicUrl) === 'foreign')
         throw new Problem({ type: 'forbidden', detail: 'Only pages of this service may begin or end a session in a browser.' })
     },
@@ -102,7 +102,7 @@ export const createSessions = ({ secret, apiKeys, oidc, publicUrl }: SessionsOpt
     },
   }
 }
-export type Sessions = ReturnType<typeof createSessions>
+export type SessionManager = ReturnType<typeof createSessionManager>
 
 /**
  * Tells if a request comes from a page of this service (`own`) or of another (`foreign`). `unknown`: no header says so,

@@ -1,2 +1,2 @@
 /** Bytes of a request's body. */
-export const bodyLimit = 256 * 1024
+export const maxBodyBytes = 256 * 1024

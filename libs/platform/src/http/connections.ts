@@ -2,11 +2,11 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import type { Socket } from 'node:net'
 import type { FastifyServerOptions } from 'fastify'
 
-export interface UnreadLimits {
+export interface SlowReaderLimits {
   /** Bytes that wait for clients to read them, of all connections together. Default: 64 MiB. */
   readonly bytes?: number
   /** Milliseconds for a client to take an answer that is complete. Default: one minute. */
-  readonly patienceMs?: number
+  readonly timeoutMs?: number
 }
 
 interface Connection {
@@ -24,7 +24,7 @@ const lastAnswerMs = 3_000
  * The connections of a service, none of which its client can keep for as long as it likes. Each has one request in work: the next is
  * parsed once the answer has been sent.
  */
-export const createConnections = (limits: UnreadLimits = {}) => {
+export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
   const connections = new Map<Socket, Connection>()
   const boundUnread = createUnreadBound(limits)
 
@@ -79,7 +79,7 @@ export const createConnections = (limits: UnreadLimits = {}) => {
     },
   }
 }
-export type Connections = ReturnType<typeof createConnections>
+export type ConnectionManager = ReturnType<typeof createConnectionManager>
 
 /**
  * Ends a connection for good, whatever the client does. What it still sends is taken in and thrown away for a moment: with
@@ -136,7 +136,7 @@ const endOfPiece = (chunk: Buffer, from: number): number => {
  * theirs waiting longest. Answers that are still being written (streams, exports) look after their readers themselves.
  * @returns to be called with each answer that is complete
  */
-const createUnreadBound = ({ bytes: maxBytes = 64 * 1024 * 1024, patienceMs = 60_000 }: UnreadLimits) => {
+const createUnreadBound = ({ bytes: maxBytes = 64 * 1024 * 1024, timeoutMs: patienceMs = 60_000 }: SlowReaderLimits) => {
   const unread = new Map<Socket, { readonly bytes: number; readonly timer: NodeJS.Timeout }>()
   let total = 0
   const forget = (socket: Socket): void => {

@@ -10,7 +10,7 @@ const coding = /--?(gzip|br|zstd|deflate)$/
  * Reads `If-Match` or `If-None-Match`: `*`, or a list of entity tags (RFC 9110, section 8.8.3).
  * @returns what stands between the quotes, as it was before a proxy compressed the answer; undefined for what is neither
  */
-export const readEntityTags = (header: string): '*' | readonly string[] | undefined => {
+export const parseEntityTags = (header: string): '*' | readonly string[] | undefined => {
   if (header.trim() === '*') return '*'
   const tags: string[] = []
   element.lastIndex = 0
@@ -28,7 +28,7 @@ export const readEntityTags = (header: string): '*' | readonly string[] | undefi
  * @param header `If-None-Match`; one that cannot be read is as good as none.
  * @param etag as it is sent, with its quotes.
  */
-export const isKnown = (header: string, etag: string): boolean => {
-  const known = readEntityTags(header)
+export const matchesIfNoneMatch = (header: string, etag: string): boolean => {
+  const known = parseEntityTags(header)
   return known === '*' || (known?.some((value) => `"${value}"` === etag) ?? false)
 }

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto'
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { Problem, type ProblemParts } from '../problems/problem.js'
-import { problemJson, sendProblem } from '../problems/send-problem.js'
+import { Problem, type ProblemOptions } from '../problems/problem.js'
+import { problemMediaType, sendProblem } from '../problems/send-problem.js'
 import { toProblem } from '../problems/to-problem.js'
 import { endConnection } from './connections.js'
-import { publicPath } from './public-path.js'
-import { headersFor } from './security-headers.js'
+import { toRedactedPath } from './paths.js'
+import { getSecurityHeaders } from './security-headers.js'
 
 /** A client's time limits, in milliseconds; a pace of 26 KB/s suffices for the largest body. */
 const maxMs = { headers: 5_000, request: 10_000, silence: 120_000 }
@@ -33,8 +33,8 @@ export const fastifyOptions = {
   // A connection on which nothing at all goes to and fro; longer than any answer may be held back.
   connectionTimeout: maxMs.silence,
   frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply): void => {
-    void reply.headers(headersFor())
-    void sendProblem(reply, toProblem(error), publicPath(request.url))
+    void reply.headers(getSecurityHeaders())
+    void sendProblem(reply, toProblem(error), toRedactedPath(request.url))
   },
   clientErrorHandler: (error: Error & { code?: string }, socket: Socket): void => {
     if (socket.destroyed) return
@@ -45,15 +45,15 @@ export const fastifyOptions = {
     const body = JSON.stringify(problem.toBody('/', requestId))
     endConnection(
       socket,
-      `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}\r\nContent-Type: ${problemJson}\r\nContent-Length: ${Buffer.byteLength(body)}\r\nCache-Control: no-store\r\nX-Request-Id: ${requestId}\r\nConnection: close\r\n\r\n${body}`,
+      `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}\r\nContent-Type: ${problemMediaType}\r\nContent-Length: ${Buffer.byteLength(body)}\r\nCache-Control: no-store\r\nX-Request-Id: ${requestId}\r\nConnection: close\r\n\r\n${body}`,
     )
   },
 }
 
-const noHttp: ProblemParts = { type: 'invalid-request', detail: 'This is no well-formed HTTP request.' }
+const noHttp: ProblemOptions = { type: 'invalid-request', detail: 'This is no well-formed HTTP request.' }
 
 /** By the codes of Node's errors. */
-const unreadable: Readonly<Record<string, ProblemParts>> = {
+const unreadable: Readonly<Record<string, ProblemOptions>> = {
   ERR_HTTP_REQUEST_TIMEOUT: { type: 'request-timeout', detail: 'The request did not come in whole in time.' },
   CONNECT: { type: 'invalid-request', detail: 'This is no proxy.' },
   HPE_HEADER_OVERFLOW: { type: 'headers-too-large', detail: 'Address and headers may be 16 KiB together.' },

@@ -9,4 +9,4 @@ export const serveOpenApi = (app: INestApplication, describe: () => OpenAPIObjec
   SwaggerModule.setup('docs', app, describe, { jsonDocumentUrl: 'openapi.json', yamlDocumentUrl: 'openapi.yaml' })
 
 /** Whether a route belongs to that page or is the description itself. */
-export const isApiPage = (route: string | undefined): boolean => /^\/(docs(\/.*)?|openapi\.(json|yaml))$/.test(route ?? '')
+export const isApiDocsRoute = (route: string | undefined): boolean => /^\/(docs(\/.*)?|openapi\.(json|yaml))$/.test(route ?? '')

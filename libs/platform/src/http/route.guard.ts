@@ -1,7 +1,7 @@
 import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common'
 import { ROUTE_ARGS_METADATA } from '@nestjs/common/constants.js'
 import { RouteParamtypes } from '@nestjs/common/enums/route-paramtypes.enum.js'
-import type { Authenticated } from '../auth/decorators.js'
+import type { AuthenticatedRequest } from '../auth/decorators.js'
 import { Problem } from '../problems/problem.js'
 
 /**
@@ -14,7 +14,7 @@ import { Problem } from '../problems/problem.js'
 @Injectable()
 export class RouteGuard implements CanActivate {
   canActivate(context: ExecutionContext): true {
-    const { requester, routeOptions, query, body } = context.switchToHttp().getRequest<Authenticated>()
+    const { requester, routeOptions, query, body } = context.switchToHttp().getRequest<AuthenticatedRequest>()
     if (!requester && routeOptions.config.access !== 'public')
       throw new Problem({ type: 'forbidden', detail: 'No credential has access to this address.' })
     if (routeOptions.config.rawBody) return true

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import helmet from 'helmet'
-import { isApiPage } from './open-api.js'
+import { isApiDocsRoute } from './open-api.js'
 
 /** Nothing of what the API answers is a page that runs: should a browser take it for one all the same, it finds every door shut. */
 const nothing = { defaultSrc: ["'none'"], baseUri: ["'none'"], formAction: ["'none'"], frameAncestors: ["'none'"] }
@@ -53,10 +53,10 @@ const onApiPage = headersWith(apiPage)
 export const consoleHeaders = { ...headersWith(consolePage), 'referrer-policy': 'same-origin' }
 
 /** Of the answers of a route; without one, of what Fastify answers before any route is found. */
-export const headersFor = (route?: string): Readonly<Record<string, string>> => (isApiPage(route) ? onApiPage : usual)
+export const getSecurityHeaders = (route?: string): Readonly<Record<string, string>> => (isApiDocsRoute(route) ? onApiPage : usual)
 
 /**
  * HSTS goes out only with what was asked for over TLS, as a trusted proxy says: the service itself speaks none, and on plain HTTP
  * browsers ignore the header.
  */
-export const hsts = helmet.strictTransportSecurity()
+export const setHstsHeader = helmet.strictTransportSecurity()

@@ -1,8 +1,8 @@
 import type { FastifyInstance } from 'fastify'
-import { JsonText } from '#formats'
-import { invalid, Problem } from '../problems/problem.js'
-import { bodyLimit } from './body-limit.js'
-import { findJsonFlaw } from './json-flaw.js'
+import { SerializedJson } from '#formats'
+import { invalidFieldProblem, Problem } from '../problems/problem.js'
+import { maxBodyBytes } from './body-limit.js'
+import { findJsonViolation } from './json-violations.js'
 
 /**
  * Reads bodies: JSON objects in strict UTF-8, without double keys, numbers that would lose digits, or keys that every object
@@ -13,13 +13,13 @@ import { findJsonFlaw } from './json-flaw.js'
  */
 export const registerStrictJson = (fastify: FastifyInstance): void => {
   fastify.setReplySerializer((answer) => {
-    if (!(answer instanceof JsonText)) return JSON.stringify(answer)
+    if (!(answer instanceof SerializedJson)) return JSON.stringify(answer)
     const { text } = answer
     // Fastify sends a `Buffer` too, though its types name only text. This one shares the memory of the bytes.
     return typeof text === 'string' ? text : (Buffer.from(text.buffer, text.byteOffset, text.length) as unknown as string)
   })
   fastify.removeAllContentTypeParsers()
-  fastify.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit }, (request, body, done) => {
+  fastify.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit: maxBodyBytes }, (request, body, done) => {
     if (request.routeOptions.config.rawBody) {
       done(null, body)
       return
@@ -46,8 +46,8 @@ const readJson = (headers: BodyHeaders, body: Buffer): unknown => {
   const text = decode(body)
   const value = parse(text)
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw unusable('body', 'must be a JSON object')
-  const flaw = findJsonFlaw(text)
-  if (flaw) throw unusable(flaw.place, flaw.message)
+  const flaw = findJsonViolation(text)
+  if (flaw) throw unusable(flaw.path, flaw.message)
   return value
 }
 
@@ -68,4 +68,4 @@ const parse = (text: string): unknown => {
 }
 
 const unusable = (place: string, message: string): Problem =>
-  invalid(place, message, `${place === 'body' ? 'The body' : place} ${message}.`)
+  invalidFieldProblem(place, message, `${place === 'body' ? 'The body' : place} ${message}.`)

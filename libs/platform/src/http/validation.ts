@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
 import { ValidationPipe, type ArgumentMetadata, type ValidationError } from '@nestjs/common'
 import { LRUCache } from 'lru-cache'
-import { invalid, Problem } from '../problems/problem.js'
-import { isNaturalKey } from './natural-keys.js'
+import { invalidFieldProblem, Problem } from '../problems/problem.js'
+import { isPrototypeKey } from './prototype-keys.js'
 
 /** Valid queries that are held for each type, and characters of one. */
 const maxQueries = 200
@@ -56,10 +56,10 @@ class StrictValidationPipe extends ValidationPipe {
       if (metadata.type === 'body' && (typeof value !== 'object' || value === null)) {
         // The query is checked at the same time: a parameter that is not known is named first.
         await setImmediate()
-        throw invalid('body', 'is required', 'A JSON body is required.')
+        throw invalidFieldProblem('body', 'is required', 'A JSON body is required.')
       }
       // class-validator takes what every object has by nature (`constructor`, `toString`, …) for known.
-      const natural = Object.keys(value ?? {}).filter(isNaturalKey)
+      const natural = Object.keys(value ?? {}).filter(isPrototypeKey)
       if (natural.length > 0)
         throw new Problem({
           type: 'invalid-request',
@@ -104,4 +104,4 @@ const flatten = ({ property, value, constraints, children = [] }: ValidationErro
 }
 
 /** For `app.useGlobalPipes`; failures are `invalid-request` with `errors` by field (`inner.size` for one within another). */
-export const validation: ValidationPipe = new StrictValidationPipe()
+export const validationPipe: ValidationPipe = new StrictValidationPipe()

@@ -1,5 +1,5 @@
 import { pino, type DestinationStream, type Logger } from 'pino'
-import { plainText } from '../observability/plain-text.js'
+import { escapeControlCharacters } from '../observability/escape-control-characters.js'
 import { serializeError } from './serialize-error.js'
 
 /** The injection token of the root logger. */
@@ -31,7 +31,7 @@ const urlCredentials = /:\/\/(?:[^\s"\\/]|\\[^n])*@/g
 
 /** Redacts secrets inside strings, such as a URL in an error message, and escapes control characters. */
 const sanitizeLine = (line: string): string =>
-  plainText(
+  escapeControlCharacters(
     line
       .replace(secretParameter, '$1=[redacted]')
       .replace(bearerToken, 'Bearer [redacted]')

@@ -2,10 +2,10 @@ import { Controller, Get, Inject, ServiceUnavailableException } from '@nestjs/co
 import { HealthCheckService, type HealthCheckResult, type HealthIndicatorResult } from '@nestjs/terminus'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { Public } from '../auth/decorators.js'
-import { markRoutes } from '../auth/mark-routes.js'
+import { RouteFlags } from '../auth/route-options.js'
 import { LOGGER, type Logger } from '../logging/index.js'
 import { Problem } from '../problems/problem.js'
-import { inTime } from './in-time.js'
+import { withTimeout } from './with-timeout.js'
 
 export interface HealthResult {
   readonly ok: boolean
@@ -34,7 +34,7 @@ export class HealthController {
   ) {}
 
   /** The process answers: nothing more. */
-  @markRoutes({ unbounded: true })
+  @RouteFlags({ unbounded: true })
   @Get('live')
   @ApiOperation({ summary: 'Whether the process answers' })
   getLiveness() {
@@ -55,7 +55,7 @@ export class HealthController {
 
   private async indicate(check: HealthCheck): Promise<HealthIndicatorResult> {
     const { name, informational = false } = check
-    const { ok, detail } = await inTime(patienceMs, () => check.check()).catch((error: unknown) => {
+    const { ok, detail } = await withTimeout(patienceMs, () => check.check()).catch((error: unknown) => {
       this.logger.warn({ context: 'health', err: error, check: name }, 'health check failed')
       return { ok: false, detail: { error: 'failed; the log says why' } }
     })

@@ -1,12 +1,12 @@
 import type { ServerResponse } from 'node:http'
 import type { FastifyInstance } from 'fastify'
 import type { Logger } from 'pino'
-import { describeRequest } from '../http/public-path.js'
-import { counter, histogram } from './instruments.js'
+import { describeRequest } from '../http/paths.js'
+import { registerCounter, registerHistogram } from './instruments.js'
 
 const labelNames = ['method', 'route', 'status'] as const
-const total = counter('http_requests_total', 'Requests by route, method and status', labelNames)
-const duration = histogram(
+const total = registerCounter('http_requests_total', 'Requests by route, method and status', labelNames)
+const duration = registerHistogram(
   'http_request_duration_seconds',
   'How long requests took, by route, method and status',
   labelNames,
@@ -16,7 +16,7 @@ const duration = histogram(
 const quiet = new WeakSet<object>()
 
 /** Its answer is logged at `debug` even where it is a 5xx: thousands of refusals are logged as one count. */
-export const logQuietly = (response: ServerResponse): void => void quiet.add(response)
+export const logAtDebugLevel = (response: ServerResponse): void => void quiet.add(response)
 
 /**
  * Measures each request and logs it at `debug`, or at `error` for a 5xx response. The metric label is the route pattern, so that IDs and

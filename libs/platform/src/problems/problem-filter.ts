@@ -1,6 +1,6 @@
 import { Catch, Inject, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { describeRequest, publicPath } from '../http/public-path.js'
+import { describeRequest, toRedactedPath } from '../http/paths.js'
 import { LOGGER, type Logger } from '../logging/index.js'
 import { sendProblem } from './send-problem.js'
 import { toProblem } from './to-problem.js'
@@ -15,10 +15,10 @@ export class ProblemFilter implements ExceptionFilter {
     const request = http.getRequest<FastifyRequest>()
     const reply = http.getResponse<FastifyReply>()
     const problem = toProblem(error)
-    if (problem.parts.type === 'internal-error')
+    if (problem.options.type === 'internal-error')
       this.logger.error({ context: 'http', err: error, requestId: request.id, req: describeRequest(request) }, 'unforeseen error')
     // Too late for an answer of our own: a reader of half a stream must not take it for the whole.
     if (reply.raw.headersSent) reply.raw.destroy()
-    else sendProblem(reply, problem, publicPath(request.url))
+    else sendProblem(reply, problem, toRedactedPath(request.url))
   }
 }

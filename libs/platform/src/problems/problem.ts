@@ -1,7 +1,7 @@
-import { asUriReference } from '../http/public-path.js'
+import { toUriReference } from '../http/paths.js'
 import { problemTypes, type ProblemType } from './problem-types.js'
 
-export interface ProblemParts {
+export interface ProblemOptions {
   readonly type: ProblemType
   readonly detail: string
   /** Field → messages. */
@@ -19,10 +19,10 @@ export interface ProblemParts {
  */
 export class Problem extends Error {
   readonly status: number
-  constructor(readonly parts: ProblemParts) {
-    super(parts.detail)
+  constructor(readonly options: ProblemOptions) {
+    super(options.detail)
     this.name = 'Problem'
-    this.status = problemTypes[parts.type].status
+    this.status = problemTypes[options.type].status
   }
 
   /**
@@ -30,12 +30,12 @@ export class Problem extends Error {
    * @param requestId as it stands in `X-Request-Id` and in the log.
    */
   toBody(instance: string, requestId: string): object {
-    const { type, detail, errors, vendor, operationId } = this.parts
+    const { type, detail, errors, vendor, operationId } = this.options
     const { title, status } = problemTypes[type]
-    return { type: `/problems/${type}`, title, status, detail, instance: asUriReference(instance), requestId, errors, vendor, operationId }
+    return { type: `/problems/${type}`, title, status, detail, instance: toUriReference(instance), requestId, errors, vendor, operationId }
   }
 }
 
 /** 400 for one field, parameter or header. @example throw invalid('limit', 'must be a whole number') */
-export const invalid = (field: string, message: string, detail = `${field} ${message}.`): Problem =>
+export const invalidFieldProblem = (field: string, message: string, detail = `${field} ${message}.`): Problem =>
   new Problem({ type: 'invalid-request', detail, errors: { [field]: [message] } })

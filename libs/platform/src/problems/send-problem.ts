@@ -1,14 +1,14 @@
 import type { FastifyReply } from 'fastify'
 import { Problem } from './problem.js'
 
-export const problemJson = 'application/problem+json'
+export const problemMediaType = 'application/problem+json'
 
 /** Seconds; 429 and 503 always say when to come again. */
 const defaultRetryAfter = 1
 
 /** Answers with a problem. @param instance the path asked for, without query and secrets. */
 export const sendProblem = (reply: FastifyReply, problem: Problem, instance: string): FastifyReply => {
-  const { retryAfter, headers } = problem.parts
+  const { retryAfter, headers } = problem.options
   const comeAgain = retryAfter ?? (problem.status === 429 || problem.status === 503 ? defaultRetryAfter : undefined)
   if (comeAgain !== undefined) reply.header('Retry-After', String(Math.ceil(comeAgain)))
   if (problem.status === 401) reply.header('WWW-Authenticate', 'Bearer')
@@ -16,7 +16,7 @@ export const sendProblem = (reply: FastifyReply, problem: Problem, instance: str
   // A string, so that neither Nest nor Fastify serialises it a second time under another type.
   return reply
     .status(problem.status)
-    .header('Content-Type', problemJson)
+    .header('Content-Type', problemMediaType)
     .header('Cache-Control', 'no-store')
     .header('X-Request-Id', reply.request.id)
     .send(JSON.stringify(problem.toBody(instance, reply.request.id)))

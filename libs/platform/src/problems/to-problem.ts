@@ -1,9 +1,9 @@
 import { HttpException } from '@nestjs/common'
-import { Problem, type ProblemParts } from './problem.js'
+import { Problem, type ProblemOptions } from './problem.js'
 import { problemTypes } from './problem-types.js'
 
 /** Statuses that Nest and Fastify raise by themselves. */
-const byStatus: Readonly<Record<number, ProblemParts['type']>> = {
+const byStatus: Readonly<Record<number, ProblemOptions['type']>> = {
   401: 'unauthorized',
   403: 'forbidden',
   404: 'not-found',
@@ -32,7 +32,7 @@ export const toProblem = (error: unknown): Problem => {
   return new Problem({ type, detail: detailFor(type, status, message) })
 }
 
-const detailFor = (type: ProblemParts['type'], status: number, message: unknown): string => {
+const detailFor = (type: ProblemOptions['type'], status: number, message: unknown): string => {
   if (type === 'internal-error') return 'Something went wrong here; it has been logged.'
   if (type === 'not-found') return 'Nothing answers at this address and method.'
   if (status === 414) return 'The address is too long.'

@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net'
 
 /** @returns the ranges (CIDR, or single addresses) as one list to check against; undefined when one of them is not well formed. */
-export const readRanges = (ranges: readonly string[]): BlockList | undefined => {
+export const parseIpRanges = (ranges: readonly string[]): BlockList | undefined => {
   const list = new BlockList()
   for (const range of ranges) {
     const [address = '', bits, ...rest] = range.split('/')
@@ -22,7 +22,7 @@ const mappedBits = 96
  * @param range well formed
  * @param min bits, for each version; a range of IPv6 that holds IPv4 addresses is measured as one of IPv4
  */
-export const isNarrow = (range: string, min: { readonly ipv4: number; readonly ipv6: number }): boolean => {
+export const hasMinPrefixLength = (range: string, min: { readonly ipv4: number; readonly ipv6: number }): boolean => {
   const [address = '', length] = range.split('/')
   if (length === undefined) return true
   const bits = Number(length)
@@ -37,7 +37,7 @@ export const isNarrow = (range: string, min: { readonly ipv4: number; readonly i
 export const isLoopback = ({ hostname }: URL): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
 
 /** The address at which this machine reaches a service with these settings `HOST` and `PORT`. */
-export const addressHere = (host: string, port: number): string => {
+export const getLocalUrl = (host: string, port: number): string => {
   const name = host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
   return `http://${name.includes(':') ? `[${name}]` : name}:${port}`
 }

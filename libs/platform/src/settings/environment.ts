@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { parseEnv } from 'node:util'
-import { SettingsError } from './settings.js'
+import { SettingsError } from './settings-error.js'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
@@ -39,15 +39,15 @@ const decode = (bytes: Buffer): string => {
 const limits = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS']
 
 /** The variables that are set and say that there is a vendor, whether their names are right or not. */
-export const vendorVariables = (env: Environment): readonly string[] =>
-  Object.keys(env).filter((name) => /^\W*LIVE_/i.test(name) && !limits.includes(name) && !isFromKubernetes(name) && env[name]?.trim())
+export const listVendorVariables = (env: Environment): readonly string[] =>
+  Object.keys(env).filter((name) => /^\W*LIVE_/i.test(name) && !limits.includes(name) && !isKubernetesVariable(name) && env[name]?.trim())
 
 /**
  * True if a vendor is set. Only without one may a stand-in take its place: a lost or misspelt variable must not turn the record of real
  * rooms over to an empty vendor.
  */
-export const namesVendor = (env: Environment): boolean => vendorVariables(env).length > 0
+export const isVendorConfigured = (env: Environment): boolean => listVendorVariables(env).length > 0
 
 /** Kubernetes gives each container variables for all services beside it: `EVENTSTORE_SERVICE_HOST`, `LIVE_PORT_80_TCP_ADDR`. */
-export const isFromKubernetes = (name: string): boolean =>
+export const isKubernetesVariable = (name: string): boolean =>
   /_(SERVICE_(HOST|PORT(_\w+)?)|PORT(_\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)$/.test(name)

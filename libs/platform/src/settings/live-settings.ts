@@ -1,7 +1,7 @@
-import { vendorVariables } from './environment.js'
+import { listVendorVariables } from './environment.js'
 import { isLoopback } from './addresses.js'
-import { publishedSecrets, weaknessOf } from './published-secrets.js'
-import type { Reader } from './reader.js'
+import { publishedSecrets, findSecretWeakness } from './published-secrets.js'
+import type { SettingsReader } from './settings-reader.js'
 
 /** Highest id that fits the vendor's 32 bits. */
 const maxAppId = 4_294_967_295
@@ -10,7 +10,7 @@ const maxAppId = 4_294_967_295
  * `SANDBOX`: `allow` says that a sandbox is meant, and `beside` that `serve` has started one because no vendor was named.
  * A sandbox may have published secrets.
  */
-export const readSandbox = ({ text, complain }: Reader): 'allow' | 'beside' | undefined => {
+export const readSandboxMode = ({ text, complain }: SettingsReader): 'allow' | 'beside' | undefined => {
   const value = text('SANDBOX')
   if (value === undefined || value === 'allow' || value === 'beside') return value
   complain('SANDBOX', 'must be allow, or unset')
@@ -21,7 +21,7 @@ export const readSandbox = ({ text, complain }: Reader): 'allow' | 'beside' | un
 const maxTokenBytes = 128
 
 /** The vendor's application and its callbacks: `LIVE_*`. */
-export const readLive = (reader: Reader, isSandbox: boolean) => {
+export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => {
   const { text, integer, choice, list, ranges, complain } = reader
   const address = readVendorAddress(reader, isSandbox)
   for (const variable of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY'])
@@ -37,7 +37,7 @@ export const readLive = (reader: Reader, isSandbox: boolean) => {
   const callbackPathSecret = text('LIVE_CALLBACK_PATH_SECRET')
   const secretKey = text('LIVE_SECRET_KEY') ?? ''
   const refuseWeak = (variable: string, secrets: readonly string[]): void => {
-    const weakness = isSandbox ? undefined : secrets.map(weaknessOf).find((one) => one !== undefined)
+    const weakness = isSandbox ? undefined : secrets.map(findSecretWeakness).find((one) => one !== undefined)
     if (weakness !== undefined) complain(variable, weakness)
   }
   refuseWeak('LIVE_CALLBACK_TOKEN', callbackTokens)
@@ -68,7 +68,7 @@ export const readLive = (reader: Reader, isSandbox: boolean) => {
 }
 
 /** They may have a query of their own, and be on any network: the operator has chosen them. */
-const readForwardUrls = ({ list, complain }: Reader): readonly string[] => {
+const readForwardUrls = ({ list, complain }: SettingsReader): readonly string[] => {
   const urls = list('LIVE_CALLBACK_FORWARD_URL')
   const isUsable = (url: string): boolean => {
     const { protocol = '', username, password, hash } = URL.parse(url) ?? {}
@@ -82,10 +82,10 @@ const readForwardUrls = ({ list, complain }: Reader): readonly string[] => {
   return urls.filter(isUsable)
 }
 
-const readVendorAddress = ({ env, url, text, complain }: Reader, isSandbox: boolean): URL | undefined => {
+const readVendorAddress = ({ env, url, text, complain }: SettingsReader, isSandbox: boolean): URL | undefined => {
   const address = url('LIVE_BASE_URL')
   if (text('LIVE_BASE_URL') === undefined) {
-    const others = vendorVariables(env).join(', ')
+    const others = listVendorVariables(env).join(', ')
     if (others === '') complain('LIVE_BASE_URL', 'is required to run the service by itself; `npm start` without it runs a sandbox too')
     else complain('LIVE_BASE_URL', `is required with ${others}: name the vendor, or unset them all to run a sandbox of it`)
   }

@@ -1,9 +1,15 @@
 import { join } from 'node:path'
-import { type Environment, isFromKubernetes } from './environment.js'
-import { readAccess, readAudit, readDeliveryAllow, readOrigins, readStore } from './groups.js'
-import { readLive, readSandbox } from './live-settings.js'
-import { createReader } from './reader.js'
-import { type SettingProblem, SettingsError } from './settings.js'
+import { type Environment, isKubernetesVariable } from './environment.js'
+import {
+  readAccessSettings,
+  readAuditSettings,
+  readDeliveryAllowlist,
+  readOriginSettings,
+  readEventStoreSettings,
+} from './setting-groups.js'
+import { readLiveSettings, readSandboxMode } from './live-settings.js'
+import { createSettingsReader } from './settings-reader.js'
+import { type SettingProblem, SettingsError } from './settings-error.js'
 
 /** Prefixes of this service's settings. `EVENTSTORE_…` belongs to the server, except the one name that it does not have. */
 const ours = /^\W*(LIVE_|AUDIT_|EVENT_|EVENTS_|EVENTSTORE_URL$)/i
@@ -11,7 +17,7 @@ const ours = /^\W*(LIVE_|AUDIT_|EVENT_|EVENTS_|EVENTSTORE_URL$)/i
 /** Variables that are set, look like settings, and are none: each with the one that is probably meant. */
 const unknownVariables = (env: Environment, known: ReadonlySet<string>): readonly SettingProblem[] =>
   Object.keys(env)
-    .filter((name) => ours.test(name) && !known.has(name) && !isFromKubernetes(name) && env[name]?.trim())
+    .filter((name) => ours.test(name) && !known.has(name) && !isKubernetesVariable(name) && env[name]?.trim())
     .map((variable) => {
       const meant = nearest(variable, [...known])
       return { variable, message: `is not known${meant === undefined ? '' : `: is ${meant} meant?`}` }
@@ -53,29 +59,29 @@ export const loadSettings = (env: Environment): Settings => {
  * @returns the settings with defaults in the place of what cannot be used, what is wrong, and the names of all variables
  */
 export const readSettings = (env: Environment) => {
-  const reader = createReader(env)
+  const reader = createSettingsReader(env)
   const { problems, known, text, integer, decimal, choice, url } = reader
   const dataDir = text('DATA_DIR') ?? 'data'
-  const sandbox = readSandbox(reader)
-  const live = readLive(reader, sandbox !== undefined)
+  const sandbox = readSandboxMode(reader)
+  const live = readLiveSettings(reader, sandbox !== undefined)
   const settings = {
     host: text('HOST') ?? '127.0.0.1',
     port: integer('PORT', 3000, 0, 65535),
-    eventStore: readStore(reader, dataDir, sandbox),
+    eventStore: readEventStoreSettings(reader, dataDir, sandbox),
     dataDir,
     /** The vendor is a stand-in: its rooms are not real, and its secrets may be public. */
     sandbox: sandbox !== undefined,
     live,
     confirmationTimeoutMs: integer('CONFIRMATION_TIMEOUT_MS', 30_000, 100, 86_400_000),
-    ...readAccess(reader),
+    ...readAccessSettings(reader),
     requireReason: choice('REQUIRE_REASON', 'false', ['true', 'false']) === 'true',
-    audit: readAudit(reader, join(dataDir, 'audit-key.pem')),
+    audit: readAuditSettings(reader, join(dataDir, 'audit-key.pem')),
     /** Private hosts and networks that webhooks may be at. */
-    deliveryAllow: readDeliveryAllow(reader, sandbox !== undefined),
+    deliveryAllow: readDeliveryAllowlist(reader, sandbox !== undefined),
     logLevel: choice('LOG_LEVEL', 'info', levels),
     /** A collector that takes OTLP over HTTP; undefined = no traces. */
     tracesEndpoint: url('OTEL_EXPORTER_OTLP_ENDPOINT')?.href,
-    ...readOrigins(reader, live.sdkAppId),
+    ...readOriginSettings(reader, live.sdkAppId),
     /** Days after which rooms that have ended are emptied; 0: never. */
     retentionDays: integer('RETENTION_DAYS', 0, 1, 36_500),
     /** Look-ups a second for drift; 0 = off. */

@@ -15,7 +15,7 @@ type Wanted = readonly [ok: boolean, detail: string, always?: true]
 /**
  * Recommendations for a service with real rooms (docs/how-to/go-to-production.md). None keeps it from starting, and each can be a decision.
  */
-export const productionChecklist = (settings: Settings): readonly ChecklistItem[] => {
+export const buildProductionChecklist = (settings: Settings): readonly ChecklistItem[] => {
   const { live, audit, eventStore, host, ledgerOrigin, publicUrl, trustedProxies, requireReason, metricsScope, dataDir } = settings
   const server = eventStore.kind === 'eventstoredb' ? eventStore.connectionString : ''
   const isLocal = /^(localhost|127\.[\d.]+|::1)$/.test(host)

@@ -9,7 +9,7 @@ import { Type } from 'class-transformer'
 import { IsInt, IsString, ValidateNested } from 'class-validator'
 import request from 'supertest'
 import {
-  checkRequests,
+  registerRequestChecks,
   fastifyOptions,
   guardRoutes,
   HEALTH_CHECKS,
@@ -28,7 +28,7 @@ import {
   registerStrictJson,
   RouteGuard,
   serveOpenApi,
-  validation,
+  validationPipe,
   type Authenticator,
   type HealthCheck,
 } from '../../src/index.js'
@@ -66,7 +66,7 @@ export class ThingsController {
   }
 }
 
-export interface AppParts {
+export interface TestAppOptions {
   readonly controllers?: readonly Class[]
   readonly authenticator?: Authenticator
   readonly checks?: readonly HealthCheck[]
@@ -87,7 +87,7 @@ class TestModule {}
 const nobody: Authenticator = () => Promise.reject(new Error('no authenticator in this test'))
 
 /** A small real application, put together as the service is. */
-export const startApp = async ({ controllers = [], authenticator = nobody, checks = [] }: AppParts = {}): Promise<RunningApp> => {
+export const startApp = async ({ controllers = [], authenticator = nobody, checks = [] }: TestAppOptions = {}): Promise<RunningApp> => {
   const lines: string[] = []
   const logger = createLogger('debug', { write: (line: string) => void lines.push(line) })
   const module = {
@@ -106,11 +106,11 @@ export const startApp = async ({ controllers = [], authenticator = nobody, check
   const app = testing.createNestApplication<NestFastifyApplication>(adapter, { bodyParser: false, bufferLogs: true })
   const fastify = adapter.getInstance()
   app.useLogger(new NestLoggerAdapter(logger))
-  checkRequests(fastify)
+  registerRequestChecks(fastify)
   guardRoutes(fastify, authenticator)
   registerStrictJson(fastify)
   observeRequests(fastify, logger)
-  app.useGlobalPipes(validation)
+  app.useGlobalPipes(validationPipe)
   serveOpenApi(app, () => SwaggerModule.createDocument(app, new DocumentBuilder().setTitle('Things').build()))
   await app.init()
   await fastify.ready()

@@ -8,11 +8,11 @@ import { exportJWK, exportPKCS8, exportSPKI, generateKeyPair, importPKCS8, SignJ
 type Algorithm = 'RS256' | 'ES256' | 'EdDSA'
 
 /** The client that people sign in through. */
-export const issuersClient = { OIDC_CLIENT_ID: 'console', OIDC_CLIENT_SECRET: 'the-secret-of-the-console' }
+export const oidcClientEnv = { OIDC_CLIENT_ID: 'console', OIDC_CLIENT_SECRET: 'the-secret-of-the-console' }
 
 /** Takes the secret in one place and not in both (RFC 6749, section 2.3). */
 const isClient = (method: string, form: URLSearchParams, authorization: string | undefined): boolean => {
-  const { OIDC_CLIENT_ID: id, OIDC_CLIENT_SECRET: secret } = issuersClient
+  const { OIDC_CLIENT_ID: id, OIDC_CLIENT_SECRET: secret } = oidcClientEnv
   if (method === 'client_secret_post')
     return authorization === undefined && form.get('client_id') === id && form.get('client_secret') === secret
   const [name, word] = Buffer.from(authorization?.replace('Basic ', '') ?? '', 'base64')

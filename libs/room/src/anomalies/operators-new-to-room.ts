@@ -1,7 +1,7 @@
 import { isFact, type Actor, type RoomEvent } from '../events.js'
 import { isRequest } from '../operations.js'
-import { timesOf, type RoomRecord } from './room-record.js'
-import type { Actors } from '../room-state.js'
+import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
+import type { RoomActors } from '../room-state.js'
 
 /**
  * The first action of each actor in the room, in the order in which it happened: accounts, credentials of the vendor's REST
@@ -10,14 +10,14 @@ import type { Actors } from '../room-state.js'
  * `life`: of a fact; a request belongs to none. `onBehalfOf`: whom the credential said it acts for. `namedBefore`: an earlier fact had
  * named this account as an owner or administrator of the room.
  */
-export const findOperatorsNewToRoom = (record: RoomRecord) => findActors(record).operatorsNewToRoom
+export const findOperatorsNewToRoom = (record: AnomalySearchInput) => findActors(record).operatorsNewToRoom
 
 /** Accounts and credentials that have acted in a room, and accounts that were named in it. */
-export const actorsIn = (record: RoomRecord): Actors => findActors(record).actors
+export const collectRoomActors = (record: AnomalySearchInput): RoomActors => findActors(record).actors
 
-export const keyOfActor = ({ kind, id }: Actor): string => JSON.stringify([kind, id])
+export const getActorKey = ({ kind, id }: Actor): string => JSON.stringify([kind, id])
 
-const findActors = ({ placed, calls, operations, past }: RoomRecord) => {
+const findActors = ({ placed, calls, operations, snapshot: past }: AnomalySearchInput) => {
   const isHeld = ({ metadata }: RoomEvent): boolean => !past || metadata.occurredAt > past.until
   // Facts keep the order in which they count; a request of the same moment stands behind them.
   const happened = [...placed.map(({ fact }) => fact), ...calls].filter(isHeld).toSorted(byTime)
@@ -30,7 +30,7 @@ const findActors = ({ placed, calls, operations, past }: RoomRecord) => {
     const { id, type, metadata } = event
     const { actor, operationId } = metadata
     const acts = isFact(event) ? operationId === undefined || !asked.has(operationId) : isRequest(event)
-    const who = keyOfActor(actor)
+    const who = getActorKey(actor)
     const isNew = acts && actor.kind !== 'system' && !acted.has(who)
     const namedBefore = actor.kind === 'account' && named.has(actor.id)
     for (const account of namedIn(event)) named.add(account)
@@ -42,10 +42,10 @@ const findActors = ({ placed, calls, operations, past }: RoomRecord) => {
     }
     const life = lives.get(id)
     const onBehalfOf = isRequest(event) ? event.data.requestedBy.onBehalfOf : undefined
-    const shown = { ...(life !== undefined && { life }), ...timesOf(event, firstRecordedAt), type, actor }
+    const shown = { ...(life !== undefined && { life }), ...getAnomalyTimes(event, firstRecordedAt), type, actor }
     return [{ ...shown, ...(onBehalfOf !== undefined && { onBehalfOf }), namedBefore, eventIds: [id] }]
   })
-  const actors: Actors = { ...(firstRecordedAt !== undefined && { firstRecordedAt }), acted: [...acted], named: [...named] }
+  const actors: RoomActors = { ...(firstRecordedAt !== undefined && { firstRecordedAt }), acted: [...acted], named: [...named] }
   return { operatorsNewToRoom, actors }
 }
 

@@ -1,13 +1,22 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { anomaliesOf, anomalyKey, compareKeys, foldFacts, foldRoom, momentOf, placeFacts, type RecordedFact } from '../../src/index.js'
-import { factsBySeveral, find } from './given.js'
+import {
+  findRoomAnomalies,
+  getAnomalyKey,
+  compareAnomalyKeys,
+  foldFacts,
+  foldRoom,
+  summarizeFact,
+  placeFacts,
+  type RecordedFact,
+} from '../../src/index.js'
+import { arbitraryFactsWithActors, findAnomaliesOfKind } from './fixtures.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
 const lateMs = 60_000
-const anomalies = (facts: readonly RecordedFact[]) => anomaliesOf('r', foldRoom(facts), { lateMs })
+const anomalies = (facts: readonly RecordedFact[]) => findRoomAnomalies('r', foldRoom(facts), { lateMs })
 
-const reordered = factsBySeveral.chain((facts) =>
+const reordered = arbitraryFactsWithActors.chain((facts) =>
   fc
     .tuple(fc.shuffledSubarray(facts, { minLength: facts.length, maxLength: facts.length }), fc.subarray(facts))
     .map(([order, twice]) => ({ facts, order, twice })),
@@ -35,15 +44,15 @@ describe('anomalies of any room', () => {
 
   it('then each stands in its order, is one of a kind, and names events of the room', () => {
     fc.assert(
-      fc.property(factsBySeveral, (facts) => {
+      fc.property(arbitraryFactsWithActors, (facts) => {
         const found = anomalies(facts)
         const ids = new Set(facts.map(({ id }) => id))
-        found.slice(1).forEach((next, i) => expect(compareKeys(anomalyKey(found[i]!), anomalyKey(next))).toBe(1))
+        found.slice(1).forEach((next, i) => expect(compareAnomalyKeys(getAnomalyKey(found[i]!), getAnomalyKey(next))).toBe(1))
         for (const { eventIds, occurredAt, recordedAt, roomId } of found) {
           expect(roomId).toBe('r')
           expect(eventIds.length).toBeGreaterThan(0)
           expect(eventIds.filter((id) => !ids.has(id))).toEqual([])
-          const odd = placeFacts(facts, momentOf).find(({ fact: { id } }) => id === eventIds.at(-1))!
+          const odd = placeFacts(facts, summarizeFact).find(({ fact: { id } }) => id === eventIds.at(-1))!
           expect([occurredAt, recordedAt]).toEqual([odd.at, odd.fact.metadata.recordedAt])
         }
       }),
@@ -53,12 +62,12 @@ describe('anomalies of any room', () => {
 
   it('then new operators are all who acted but the first, each once', () => {
     fc.assert(
-      fc.property(factsBySeveral, (facts) => {
-        const acted = placeFacts(facts, momentOf)
+      fc.property(arbitraryFactsWithActors, (facts) => {
+        const acted = placeFacts(facts, summarizeFact)
           .map(({ fact }) => fact.metadata.actor)
           .filter(({ kind }) => kind !== 'system')
           .map(({ kind, id }) => `${kind} ${id}`)
-        const found = find('operator-new-to-room', facts).map(({ actor }) => `${actor.kind} ${actor.id}`)
+        const found = findAnomaliesOfKind('operator-new-to-room', facts).map(({ actor }) => `${actor.kind} ${actor.id}`)
         expect(found.toSorted()).toEqual([...new Set(acted)].slice(1).toSorted())
       }),
       { numRuns: casesOf(300) },
@@ -67,11 +76,13 @@ describe('anomalies of any room', () => {
 
   it('then late callbacks are those that took longer than the bound, whatever the bound', () => {
     fc.assert(
-      fc.property(factsBySeveral, fc.constantFrom(0, 59_999, 60_000, 89_999, 90_000), (facts, bound) => {
-        const late = placeFacts(facts, momentOf).flatMap(({ fact: { id, metadata }, at }) =>
+      fc.property(arbitraryFactsWithActors, fc.constantFrom(0, 59_999, 60_000, 89_999, 90_000), (facts, bound) => {
+        const late = placeFacts(facts, summarizeFact).flatMap(({ fact: { id, metadata }, at }) =>
           metadata.source === 'callback' && Date.parse(metadata.recordedAt) - Date.parse(at) > bound ? [{ id }] : [],
         )
-        expect(new Set(find('late-callback', facts, bound).flatMap(({ eventIds }) => eventIds))).toEqual(new Set(late.map(({ id }) => id)))
+        expect(new Set(findAnomaliesOfKind('late-callback', facts, bound).flatMap(({ eventIds }) => eventIds))).toEqual(
+          new Set(late.map(({ id }) => id)),
+        )
       }),
       { numRuns: casesOf(300) },
     )
@@ -79,10 +90,10 @@ describe('anomalies of any room', () => {
 
   it('then nothing that changed after an end left a trace in that life', () => {
     fc.assert(
-      fc.property(factsBySeveral, (facts) => {
-        const changes = find('changed-after-destroy', facts)
+      fc.property(arbitraryFactsWithActors, (facts) => {
+        const changes = findAnomaliesOfKind('changed-after-destroy', facts)
         const odd = new Set(changes.map(({ eventIds }) => eventIds.at(-1)))
-        const told = placeFacts(facts, momentOf).filter(({ fact, afterDestroy }) => afterDestroy && fact.type !== 'RoomDestroyed')
+        const told = placeFacts(facts, summarizeFact).filter(({ fact, afterDestroy }) => afterDestroy && fact.type !== 'RoomDestroyed')
         for (const { fact } of told) expect(odd).toContain(fact.id)
         // What is left out of the room's life is all that these are, but for looks that began another life.
         const without = facts.filter(({ id, type }) => !odd.has(id) || type === 'RoomObserved')

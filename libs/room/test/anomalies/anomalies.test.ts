@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { accepted, adminsChanged, at, created, destroyed, fact, observed, ownerChanged, recorded, requested, updated } from '../given.js'
-import { anomaliesOf, foldRoom, type RoomEvent } from '../../src/index.js'
-import { account, apiClient, find, later, system } from './given.js'
+import { accepted, adminsChanged, at, created, destroyed, fact, observed, ownerChanged, recorded, requested, updated } from '../fixtures.js'
+import { findRoomAnomalies, foldRoom, type RoomEvent } from '../../src/index.js'
+import { account, apiClient, findAnomaliesOfKind, addMilliseconds, system } from './fixtures.js'
 
 describe('gaps in the chain of owners', () => {
   const chain = [
@@ -11,7 +11,7 @@ describe('gaps in the chain of owners', () => {
   ]
 
   it('given a change whose owner before is another, then it is one, shown by that change and the one before', () => {
-    expect(find('owner-gap', chain)).toEqual([
+    expect(findAnomaliesOfKind('owner-gap', chain)).toEqual([
       {
         kind: 'owner-gap',
         roomId: 'r',
@@ -27,16 +27,17 @@ describe('gaps in the chain of owners', () => {
   })
 
   it('given the missing change, however late it came, then there is none', () => {
-    expect(find('owner-gap', [...chain, fact(ownerChanged('ben', 'carla'), 2000)])).toEqual([])
+    expect(findAnomaliesOfKind('owner-gap', [...chain, fact(ownerChanged('ben', 'carla'), 2000)])).toEqual([])
   })
 
   it('given another life, then its first owner is compared with nobody', () => {
-    expect(find('owner-gap', [...chain.slice(0, 2), fact(destroyed(), 4000), fact(created('eve'), 5000)])).toEqual([])
+    expect(findAnomaliesOfKind('owner-gap', [...chain.slice(0, 2), fact(destroyed(), 4000), fact(created('eve'), 5000)])).toEqual([])
   })
 })
 
 describe('late callbacks', () => {
-  const told = (delayMs: number, more: object = {}) => fact(updated({ roomName: 'x' }), 0, { recordedAt: later(at(0), delayMs), ...more })
+  const told = (delayMs: number, more: object = {}) =>
+    fact(updated({ roomName: 'x' }), 0, { recordedAt: addMilliseconds(at(0), delayMs), ...more })
 
   it.each([
     [60_000, 60_000, 0],
@@ -44,7 +45,9 @@ describe('late callbacks', () => {
     [1, 0, 1],
     [-2000, 0, 0],
   ])('given one recorded %i ms after it happened and a bound of %i ms, then there are %i', (delayMs, bound, count) => {
-    expect(find('late-callback', [told(delayMs)], bound)).toMatchObject(count === 0 ? [] : [{ delayMs, type: 'RoomUpdated' }])
+    expect(findAnomaliesOfKind('late-callback', [told(delayMs)], bound)).toMatchObject(
+      count === 0 ? [] : [{ delayMs, type: 'RoomUpdated' }],
+    )
   })
 
   const month = 30 * 86_400_000
@@ -52,15 +55,15 @@ describe('late callbacks', () => {
     callback: { command: 'c', receivedFrom: 'import', bodySha256: '', contentSha256: '', body: '', ...(receivedAt && { receivedAt }) },
   })
   it.each([
-    ['a second after it happened', later(at(0), 1000), []],
-    ['two minutes after it happened', later(at(0), 120_000), [{ delayMs: 120_000 }]],
+    ['a second after it happened', addMilliseconds(at(0), 1000), []],
+    ['two minutes after it happened', addMilliseconds(at(0), 120_000), [{ delayMs: 120_000 }]],
     ['nobody knows when', undefined, []],
   ])('given one that was received %s and imported a month later, then the import makes it no later', (_when, receivedAt, expected) => {
-    expect(find('late-callback', [told(month, imported(receivedAt))])).toMatchObject(expected)
+    expect(findAnomaliesOfKind('late-callback', [told(month, imported(receivedAt))])).toMatchObject(expected)
   })
 
   it('given what reconciliation recorded long after, then it is none', () => {
-    expect(find('late-callback', [told(90_000, { source: 'reconciliation' })])).toEqual([])
+    expect(findAnomaliesOfKind('late-callback', [told(90_000, { source: 'reconciliation' })])).toEqual([])
   })
 })
 
@@ -69,7 +72,7 @@ describe('changes after the end of a room', () => {
 
   it('given an update that is younger than the end, then it is one, shown by both', () => {
     const events = [...ended, fact(updated({ roomName: 'x' }), 2000, { actor: account('ben') }, { id: 'odd' })]
-    expect(find('changed-after-destroy', events)).toEqual([
+    expect(findAnomaliesOfKind('changed-after-destroy', events)).toEqual([
       {
         kind: 'changed-after-destroy',
         roomId: 'r',
@@ -87,7 +90,9 @@ describe('changes after the end of a room', () => {
 
   it('given a look at the vendor that shows it there again, then it is one', () => {
     const events = [...ended, fact(observed(true, 'anna'), 2000, { actor: system, source: 'reconciliation' }, { id: 'seen' })]
-    expect(find('changed-after-destroy', events)).toMatchObject([{ life: 1, type: 'RoomObserved', eventIds: ['end', 'seen'] }])
+    expect(findAnomaliesOfKind('changed-after-destroy', events)).toMatchObject([
+      { life: 1, type: 'RoomObserved', eventIds: ['end', 'seen'] },
+    ])
   })
 
   it.each([
@@ -96,7 +101,7 @@ describe('changes after the end of a room', () => {
     ['another life', [fact(created('anna'), 2000), fact(updated({ roomName: 'y' }), 3000)]],
     ['what had happened before the end and came after it', [fact(updated({ roomName: 'y' }), 500)]],
   ])('given %s, then there is none', (_, more) => {
-    expect(find('changed-after-destroy', [...ended, ...more])).toEqual([])
+    expect(findAnomaliesOfKind('changed-after-destroy', [...ended, ...more])).toEqual([])
   })
 })
 
@@ -110,7 +115,7 @@ describe('operations that only reconciliation confirmed', () => {
   ]
 
   it('given one, then it is shown by what was asked and what was found', () => {
-    expect(find('confirmed-by-reconciliation', ended('reconciliation'))).toEqual([
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation'))).toEqual([
       {
         kind: 'confirmed-by-reconciliation',
         roomId: 'r',
@@ -128,14 +133,14 @@ describe('operations that only reconciliation confirmed', () => {
   it('given fields that not even the look showed, then they are named', () => {
     const asked = requested('RoomUpdateRequested', 'op', { notice: 'n', roomName: 'x' }, 1000)
     const look = fact(observed(true, 'anna', { roomName: 'x' }), 9000, { source: 'reconciliation', operationId: 'op' })
-    expect(find('confirmed-by-reconciliation', [fact(created('anna'), 0), asked, accepted('op', 1100), look])).toMatchObject([
-      { operation: 'update-room', unverified: ['notice'] },
-    ])
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', [fact(created('anna'), 0), asked, accepted('op', 1100), look])).toMatchObject(
+      [{ operation: 'update-room', unverified: ['notice'] }],
+    )
   })
 
   it('given one that a callback confirmed, or that is open, then there is none', () => {
-    expect(find('confirmed-by-reconciliation', ended('callback'))).toEqual([])
-    expect(find('confirmed-by-reconciliation', ended('reconciliation').slice(0, 3))).toEqual([])
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('callback'))).toEqual([])
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation').slice(0, 3))).toEqual([])
   })
 })
 
@@ -144,7 +149,7 @@ describe('operators never seen before', () => {
 
   it('given the first one of the room, then it is none; given another, then it is one, once', () => {
     const events = [fact(created('anna'), 0), by('ben', 1000), by('anna', 2000, 'again'), by('ben', 3000, 'ben-again')]
-    expect(find('operator-new-to-room', events)).toEqual([
+    expect(findAnomaliesOfKind('operator-new-to-room', events)).toEqual([
       {
         kind: 'operator-new-to-room',
         roomId: 'r',
@@ -166,7 +171,7 @@ describe('operators never seen before', () => {
       fact(destroyed(), 1000),
       fact(created('ben'), 2000, { actor: account('ben') }, { id: 'second' }),
     ]
-    expect(find('operator-new-to-room', events)).toMatchObject([{ life: 2, eventIds: ['second'] }])
+    expect(findAnomaliesOfKind('operator-new-to-room', events)).toMatchObject([{ life: 2, eventIds: ['second'] }])
   })
 
   it.each([
@@ -175,11 +180,11 @@ describe('operators never seen before', () => {
     ['was seen as owner', observed(true, 'ben')],
   ])('given one who %s before, then that is said', (_, naming) => {
     const events = [fact(created('anna'), 0), fact(naming, 1000), by('ben', 2000)]
-    expect(find('operator-new-to-room', events)).toMatchObject([{ actor: account('ben'), namedBefore: true }])
+    expect(findAnomaliesOfKind('operator-new-to-room', events)).toMatchObject([{ actor: account('ben'), namedBefore: true }])
   })
 
   it('given what the platform or the ledger did, then that is none', () => {
-    expect(find('operator-new-to-room', [fact(created('anna'), 0), fact(destroyed(), 1000, { actor: system })])).toEqual([])
+    expect(findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), fact(destroyed(), 1000, { actor: system })])).toEqual([])
   })
 
   it('given a room made through the ledger, then the fact that answers is the deed of whoever asked, and not another operator', () => {
@@ -187,10 +192,10 @@ describe('operators never seen before', () => {
     const who = { actor: apiClient('dashboard') }
     const request = { ...asked, metadata: { ...asked.metadata, ...who } } as RoomEvent
     const answer = fact(created('anna'), 1100, { actor: apiClient('administrator'), operationId: 'op' })
-    expect(find('operator-new-to-room', [request, answer])).toEqual([])
+    expect(findAnomaliesOfKind('operator-new-to-room', [request, answer])).toEqual([])
     // Somebody else uses the account that is only ours.
     const other = fact(updated({ roomName: 'x' }), 2000, { actor: apiClient('administrator') }, { id: 'other' })
-    expect(find('operator-new-to-room', [request, answer, other])).toMatchObject([
+    expect(findAnomaliesOfKind('operator-new-to-room', [request, answer, other])).toMatchObject([
       { actor: apiClient('administrator'), eventIds: ['other'] },
     ])
   })
@@ -203,7 +208,7 @@ describe('operators never seen before', () => {
       },
       { actor: apiClient('dashboard'), occurredAt: at(5000), source: 'command', timeSource: 'received' },
     )
-    const [found] = find('operator-new-to-room', [fact(created('anna'), 0), request])
+    const [found] = findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), request])
     expect(found).toMatchObject({ actor: apiClient('dashboard'), onBehalfOf: 'eve', eventIds: [request.id] })
     expect(found).not.toHaveProperty('life')
   })
@@ -211,7 +216,7 @@ describe('operators never seen before', () => {
 
 describe('anomalies of a room', () => {
   const whole = [fact(created('anna'), 0, {}, { revision: 0 }), fact(destroyed(), 10, {}, { revision: 1 })]
-  const anomalies = (events: readonly RoomEvent[]) => anomaliesOf('r', foldRoom(events), { lateMs: 0 })
+  const anomalies = (events: readonly RoomEvent[]) => findRoomAnomalies('r', foldRoom(events), { lateMs: 0 })
 
   it('given nothing, or nothing odd, then there are none', () => {
     expect(anomalies([])).toEqual([])

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '../../src/index.js'
-import { accepted, at, created, fact, observed, ownerChanged, recorded, requested } from '../given.js'
-import { find } from './given.js'
+import { accepted, at, created, fact, observed, ownerChanged, recorded, requested } from '../fixtures.js'
+import { findAnomaliesOfKind } from './fixtures.js'
 
 describe('operations that the vendor said OK to and did not do', () => {
   const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1000)
@@ -29,19 +29,21 @@ describe('operations that the vendor said OK to and did not do', () => {
 
   it('given one, then it is shown by what was asked and by its rejection, and confirmed by nothing', () => {
     const events = [...begin, rejection('accepted-but-not-done')]
-    expect(find('accepted-but-not-done', events)).toEqual([found])
-    expect(find('confirmed-by-reconciliation', events)).toEqual([])
+    expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
   it('given one that an older version took for confirmed, then it is shown by what was asked and by the look that contradicts it', () => {
     const events = [...begin, look('anna')]
-    expect(find('accepted-but-not-done', events)).toEqual([{ ...found, occurredAt: at(8000), eventIds: [request.id, 'look'] }])
-    expect(find('confirmed-by-reconciliation', events)).toEqual([])
+    expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([
+      { ...found, occurredAt: at(8000), eventIds: [request.id, 'look'] },
+    ])
+    expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
   it('given what came after its end, then it is shown by the same', () => {
     const events = [...begin, rejection('accepted-but-not-done'), look('ben')]
-    expect(find('accepted-but-not-done', events)).toEqual([found])
+    expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
   })
 
   it.each([
@@ -50,6 +52,6 @@ describe('operations that the vendor said OK to and did not do', () => {
     ['was proven by the vendor since', [fact(ownerChanged('ben', 'eva'), 5000), look('eva')]],
     ['had no clear answer', [rejection('not-as-requested')]],
   ])('given one that %s, then there is none', (_, more) => {
-    expect(find('accepted-but-not-done', [...begin, ...more])).toEqual([])
+    expect(findAnomaliesOfKind('accepted-but-not-done', [...begin, ...more])).toEqual([])
   })
 })

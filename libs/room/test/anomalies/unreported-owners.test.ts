@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { decideObservation, flagsOf, foldRoom, type RoomEvent } from '../../src/index.js'
-import { accepted, append, at, created, destroyed, look, observed, ownerChanged, requested } from '../given.js'
-import { find } from './given.js'
+import { decideObservation, computeRoomFlags, foldRoom, type RoomEvent } from '../../src/index.js'
+import { accepted, append, at, created, destroyed, buildObservation, observed, ownerChanged, requested } from '../fixtures.js'
+import { findAnomaliesOfKind } from './fixtures.js'
 
 const second = 1000
 /** What is recorded when the vendor is asked at `ms` and shows this owner. */
 const lookedAt = (events: readonly RoomEvent[], owner: string, ms: number): readonly RoomEvent[] => {
   const state = foldRoom(events)
-  const decided = decideObservation(state, look({ owner }, ms))
-  const { sorted } = append(state, decided, ms)
+  const decided = decideObservation(state, buildObservation({ owner }, ms))
+  const { facts: sorted } = append(state, decided, ms)
   return [...events, ...sorted.filter(({ id }) => decided.some((one) => one.id === id))]
 }
 const unreported = (events: readonly RoomEvent[]) =>
-  find('owner-change-unreported', events).map(({ expected, found, within }) => [expected, found, within.after, within.by])
-const gaps = (events: readonly RoomEvent[]) => find('owner-gap', events).map(({ expected, found }) => [expected, found])
+  findAnomaliesOfKind('owner-change-unreported', events).map(({ expected, found, within }) => [expected, found, within.after, within.by])
+const gaps = (events: readonly RoomEvent[]) => findAnomaliesOfKind('owner-gap', events).map(({ expected, found }) => [expected, found])
 
 describe('changes of owner that nobody reported', () => {
   const ben = created('ben').at(0)
@@ -23,7 +23,7 @@ describe('changes of owner that nobody reported', () => {
     const change = events.find(({ type }) => type === 'OwnerChanged')!
     const within = { after: at(0), by: at(60 * second) }
     const times = { occurredAt: within.by, recordedAt: within.by, knownAt: within.by }
-    expect(find('owner-change-unreported', events)).toEqual([
+    expect(findAnomaliesOfKind('owner-change-unreported', events)).toEqual([
       {
         kind: 'owner-change-unreported',
         roomId: 'r',
@@ -35,7 +35,7 @@ describe('changes of owner that nobody reported', () => {
         eventIds: [ben.id, change.id],
       },
     ])
-    expect(flagsOf(foldRoom(events))).toContain('anomaly')
+    expect(computeRoomFlags(foldRoom(events))).toContain('anomaly')
     expect(gaps(events)).toEqual([])
   })
 
@@ -46,7 +46,7 @@ describe('changes of owner that nobody reported', () => {
     expect(unreported([...found, toMia])).toEqual([['mia', 'noah', at(10 * second), at(60 * second)]])
     expect([unreported([...found, toNoah]), gaps([...found, toNoah])]).toEqual([[], [['ben', 'mia']]])
     const whole = [...found, toMia, toNoah]
-    expect([unreported(whole), gaps(whole), flagsOf(foldRoom(whole))]).toEqual([[], [], ['late']])
+    expect([unreported(whole), gaps(whole), computeRoomFlags(foldRoom(whole))]).toEqual([[], [], ['late']])
   })
 
   it('given a callback that puts another owner before a look, then the look shows one that it did not show before', () => {
@@ -63,7 +63,7 @@ describe('changes of owner that nobody reported', () => {
   it('given a request of ours for that owner, then none, also where another look finds it; for another owner, then one', () => {
     const ours = [ben, asked('o', 'noah', 10 * second), accepted('o', 11 * second)]
     expect(unreported(lookedAt(ours, 'noah', 60 * second))).toEqual([])
-    expect(flagsOf(foldRoom(lookedAt(ours, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])
+    expect(computeRoomFlags(foldRoom(lookedAt(ours, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])
     expect(unreported(lookedAt(ours, 'zoe', 60 * second))).toHaveLength(1)
   })
 

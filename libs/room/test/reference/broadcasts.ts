@@ -1,15 +1,15 @@
 import type { RecordedFact, Statistics } from '../../src/index.js'
-import { lowerBoundOf, stepsOf } from './lives.js'
-import { itemsOf, type Bounds } from './owners.js'
+import { getLowerBound, buildSteps } from './lives.js'
+import { buildTrailItems, type ReferenceBounds } from './owners.js'
 
-export interface Row {
+export interface ReferenceBroadcast {
   life: number
   roomName: string | null
   status: string
   startedAt: string | null
-  startedWithin?: Bounds
+  startedWithin?: ReferenceBounds
   endedAt: string | null
-  endedWithin?: Bounds
+  endedWithin?: ReferenceBounds
   seconds: number | null
   cause: string | null
   owners: { account: string | null; since: string | null; until: string | null; seconds: number | null }[]
@@ -21,11 +21,11 @@ const seconds = (since: string | null, until: string | null): number | null =>
   since && until ? (new Date(until).getTime() - new Date(since).getTime()) / 1000 : null
 
 /** Contract §15 once more: each life is a broadcast; what is only known within bounds is nobody's time, and makes no sum. */
-export const referenceBroadcasts = (facts: readonly RecordedFact[]): Row[] => {
-  const steps = stepsOf(facts)
-  const items = itemsOf(steps)
+export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBroadcast[] => {
+  const steps = buildSteps(facts)
+  const items = buildTrailItems(steps)
   const lives = [...new Set(steps.map(({ life }) => life))].filter((life) => life > 0)
-  return lives.map((life): Row => {
+  return lives.map((life): ReferenceBroadcast => {
     const own = steps.filter((step) => step.life === life && !step.after && !(step.fact.type === 'RoomObserved' && !step.fact.data.exists))
     const first = own[0]!
     const destroy = own.find(({ fact }) => fact.type === 'RoomDestroyed')
@@ -38,13 +38,13 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): Row[] => {
     const isFound = destroy?.fact.metadata.source === 'reconciliation'
     const isLost = !destroy && next !== undefined && lastHeard!.time < next.time
     const endedWithin = isFound
-      ? { after: lastHeard ? lowerBoundOf(destroy, lastHeard.time) : null, by: destroy.time }
+      ? { after: lastHeard ? getLowerBound(destroy, lastHeard.time) : null, by: destroy.time }
       : isLost
         ? { after: lastHeard!.time, by: next.time }
         : undefined
     const startedAt = isSeen ? first.time : null
     const endedAt = endedWithin ? null : (destroy?.time ?? next?.time ?? null)
-    const owners: Row['owners'] = []
+    const owners: ReferenceBroadcast['owners'] = []
     const put = (account: string | null, since: string | null, until: string | null, nothingMore = false) => {
       if (!since || !until || since < until || nothingMore) owners.push({ account, since, until, seconds: seconds(since, until) })
     }
@@ -99,12 +99,12 @@ const dateIn = (zone: string) => {
  * Contract §15, the summary: time for the account that owned the room then, totals for the one that owned it longest; days are parted at
  * the midnights of a zone, which all lie on a quarter of an hour, and the totals are on the day of the end.
  */
-export const referenceSums = (
-  rows: readonly (Row & { roomId: string })[],
+export const referenceTotals = (
+  rows: readonly (ReferenceBroadcast & { roomId: string })[],
   { by, zone, from, to, now, owner }: { by: string; zone: string; from: number; to: number; now: number; owner?: string | undefined },
 ) => {
   const dateOf = dateIn(zone)
-  const sums = new Map<string | null, { ms: number; time: Set<string>; doubtful: Set<string>; ended: Row[] }>()
+  const sums = new Map<string | null, { ms: number; time: Set<string>; doubtful: Set<string>; ended: ReferenceBroadcast[] }>()
   const sumOf = (key: string | null) => {
     const sum = sums.get(key) ?? { ms: 0, time: new Set(), doubtful: new Set(), ended: [] }
     sums.set(key, sum)
@@ -145,7 +145,8 @@ export const referenceSums = (
       .reduce<{ account: string | null; ms: number }>((most, one) => (one.ms > most.ms ? one : most), { account: null, ms: -1 }).account
     if (owner === undefined || longest === owner) sumOf(by === 'owner' ? longest : by === 'room' ? row.roomId : dateOf(end)).ended.push(row)
   }
-  const total = (ended: Row[], name: keyof Statistics) => ended.reduce((sum, { statistics }) => sum + (statistics?.[name] ?? 0), 0)
+  const total = (ended: ReferenceBroadcast[], name: keyof Statistics) =>
+    ended.reduce((sum, { statistics }) => sum + (statistics?.[name] ?? 0), 0)
   return [...sums].map(([key, { ms, time, doubtful, ended }]) => ({
     key,
     broadcasts: time.size,

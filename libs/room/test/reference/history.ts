@@ -1,14 +1,14 @@
 import type { RecordedFact } from '../../src/index.js'
-import { ownerToldBy, stepsOf, type Step } from './lives.js'
-import { infoToldBy } from './room.js'
+import { getReportedOwner, buildSteps, type ReferenceStep } from './lives.js'
+import { getInfoFromFact } from './room.js'
 
 /** What a fact says, field by field. */
-export const valuesToldBy = (fact: RecordedFact): [string, unknown][] => {
-  const owner = ownerToldBy(fact)
+export const getReportedValues = (fact: RecordedFact): [string, unknown][] => {
+  const owner = getReportedOwner(fact)
   const { data } = fact
   return [
     ...(owner === undefined ? [] : [['owner', owner] as [string, unknown]]),
-    ...Object.entries(infoToldBy(fact)),
+    ...Object.entries(getInfoFromFact(fact)),
     ...('entries' in data ? Object.entries(data.entries).map(([key, value]): [string, unknown] => [`metadata.${key}`, value]) : []),
     ...('keys' in data ? data.keys.map((key): [string, unknown] => [`metadata.${key}`, null]) : []),
     ...('admins' in data ? data.admins.map((admin): [string, unknown] => [`admin.${admin}`, data.change === 'add']) : []),
@@ -21,21 +21,21 @@ const admins = (values: readonly [string, unknown][]): string[] =>
 
 /** Contract §6: `late`, `applied`, `before` and `life` of each entry, by their definitions. */
 export const referenceHistory = (facts: readonly RecordedFact[], at?: string) => {
-  const steps = stepsOf(facts)
+  const steps = buildSteps(facts)
   return steps
     .map((step, place) => {
-      const own = (other: Step): boolean => other.life === step.life
+      const own = (other: ReferenceStep): boolean => other.life === step.life
       const later = steps.slice(place + 1).filter(own)
-      const recordedBefore = (other: Step): boolean => other.fact.revision < step.fact.revision
-      const told = valuesToldBy(step.fact)
+      const recordedBefore = (other: ReferenceStep): boolean => other.fact.revision < step.fact.revision
+      const told = getReportedValues(step.fact)
       const newer = later
         .filter((other) => recordedBefore(other) && !other.after)
-        .flatMap(({ fact }) => valuesToldBy(fact).map(([field]) => field))
+        .flatMap(({ fact }) => getReportedValues(fact).map(([field]) => field))
       const isApplied = (field: string): boolean => !step.after && !newer.includes(field)
       const before = steps
         .slice(0, place)
         .filter((other) => own(other) && !other.after)
-        .flatMap(({ fact }) => valuesToldBy(fact))
+        .flatMap(({ fact }) => getReportedValues(fact))
       const valueBefore = (field: string): unknown => before.findLast(([name]) => name === field)?.[1] ?? null
       const changes: object[] = []
       const change = (field: string, was: unknown, is: unknown): void => {

@@ -4,7 +4,7 @@
  */
 import type { RecordedFact } from '../../src/index.js'
 
-export interface Step {
+export interface ReferenceStep {
   readonly fact: RecordedFact
   /** When it counts. */
   readonly time: string
@@ -22,7 +22,7 @@ const rankOf = (type: string): number => {
 }
 
 /** "One that lies more than 60 s after receipt, or before 2015, is not believed." */
-export const timeOf = ({ metadata: { occurredAt, recordedAt, timeSource } }: RecordedFact): string => {
+export const getEffectiveTime = ({ metadata: { occurredAt, recordedAt, timeSource } }: RecordedFact): string => {
   const claimed = timeSource === 'eventTime' || timeSource === 'createTime'
   const wrong = Date.parse(occurredAt) > Date.parse(recordedAt) + minute || new Date(occurredAt).getUTCFullYear() < 2015
   return claimed && wrong ? recordedAt : occurredAt
@@ -31,10 +31,10 @@ export const timeOf = ({ metadata: { occurredAt, recordedAt, timeSource } }: Rec
 const isToTheSecond = (fact: RecordedFact): boolean =>
   fact.type === 'RoomCreated' &&
   fact.metadata.timeSource === 'createTime' &&
-  timeOf(fact) === fact.metadata.occurredAt &&
-  new Date(timeOf(fact)).getUTCMilliseconds() === 0
+  getEffectiveTime(fact) === fact.metadata.occurredAt &&
+  new Date(getEffectiveTime(fact)).getUTCMilliseconds() === 0
 
-export const ownerToldBy = (fact: RecordedFact): string | undefined =>
+export const getReportedOwner = (fact: RecordedFact): string | undefined =>
   fact.type === 'OwnerChanged'
     ? fact.data.to
     : fact.type === 'RoomDestroyed'
@@ -46,7 +46,9 @@ export const ownerToldBy = (fact: RecordedFact): string | undefined =>
 /** A create that is known to the second waits for the destroy of the life before, where that lies in the same second. */
 const waits = (fact: RecordedFact, after: readonly RecordedFact[]): boolean => {
   const next = after.find((other) => other.type === 'RoomDestroyed' || (other.type === 'RoomCreated' && !isToTheSecond(other)))
-  return isToTheSecond(fact) && next?.type === 'RoomDestroyed' && timeOf(next).slice(0, 19) === timeOf(fact).slice(0, 19)
+  return (
+    isToTheSecond(fact) && next?.type === 'RoomDestroyed' && getEffectiveTime(next).slice(0, 19) === getEffectiveTime(fact).slice(0, 19)
+  )
 }
 
 const permutations = <T>(items: readonly T[]): T[][] =>
@@ -54,7 +56,7 @@ const permutations = <T>(items: readonly T[]): T[][] =>
     ? [[...items]]
     : items.flatMap((item, i) => permutations([...items.slice(0, i), ...items.slice(i + 1)]).map((rest) => [item, ...rest]))
 
-const fromIn = (fact: RecordedFact): string | undefined => (fact.type === 'OwnerChanged' ? fact.data.from : ownerToldBy(fact))
+const fromIn = (fact: RecordedFact): string | undefined => (fact.type === 'OwnerChanged' ? fact.data.from : getReportedOwner(fact))
 
 /**
  * Of all orders the one with the fewest gaps, also to what comes after; of several, at each step one that chains before one that
@@ -69,22 +71,23 @@ const chained = (
 ): RecordedFact[] => {
   // A create that waits belongs to the next life.
   const after = left.filter((fact, i) => !(open && waits(fact, left.slice(i + 1))))
-  const next = after.find((fact) => ownerToldBy(fact) !== undefined || fact.type === 'RoomCreated' || fact.type === 'RoomDestroyed')
+  const next = after.find((fact) => getReportedOwner(fact) !== undefined || fact.type === 'RoomCreated' || fact.type === 'RoomDestroyed')
   const together = after.filter(
-    (fact) => fact === next || (fact.type === 'OwnerChanged' && next?.type === fact.type && timeOf(fact) === timeOf(next)),
+    (fact) =>
+      fact === next || (fact.type === 'OwnerChanged' && next?.type === fact.type && getEffectiveTime(fact) === getEffectiveTime(next)),
   )
   const rated = permutations(changes).map((facts) => {
     let owner = before
     const steps = facts.map((fact) => {
       const from = fromIn(fact)
       const gap = owner !== undefined && from !== undefined && from !== owner
-      owner = ownerToldBy(fact)
+      owner = getReportedOwner(fact)
       return { gap, id: fact.id }
     })
     const goesOn =
       next === undefined ||
       next.type === 'RoomCreated' ||
-      ownerToldBy(next) === undefined ||
+      getReportedOwner(next) === undefined ||
       together.some((fact) => [undefined, owner].includes(fromIn(fact)))
     const gaps = steps.filter(({ gap }) => gap).length + (goesOn ? 0 : 1)
     return { facts, gaps, text: steps.map(({ gap, id }) => `${gap ? 1 : 0}${id}`).join('\n') }
@@ -101,28 +104,28 @@ const isInLostLife = (facts: readonly RecordedFact[], endedAt: string): boolean 
   if (
     destroy?.metadata.source !== 'callback' ||
     destroy.metadata.timeSource !== 'eventTime' ||
-    timeOf(destroy) !== destroy.metadata.occurredAt
+    getEffectiveTime(destroy) !== destroy.metadata.occurredAt
   ) {
     return false
   }
-  const isLongBefore = (time: string): boolean => Date.parse(timeOf(destroy)) - Date.parse(time) > minute
+  const isLongBefore = (time: string): boolean => Date.parse(getEffectiveTime(destroy)) - Date.parse(time) > minute
   const interrupts = (fact: RecordedFact): boolean =>
-    fact.type === 'RoomCreated' || (fact.type === 'RoomObserved' && (fact.data.exists || isLongBefore(timeOf(fact))))
+    fact.type === 'RoomCreated' || (fact.type === 'RoomObserved' && (fact.data.exists || isLongBefore(getEffectiveTime(fact))))
   return isLongBefore(endedAt) && !facts.slice(0, facts.indexOf(destroy)).some(interrupts)
 }
 
 /** The lower bound of a change that reconciliation found: the last fact with the old value, or a later check that still saw it. */
-export const lowerBoundOf = ({ fact: { metadata }, time }: Step, lastReportedAt: string): string => {
+export const getLowerBound = ({ fact: { metadata }, time }: ReferenceStep, lastReportedAt: string): string => {
   const checkedAt = metadata.source === 'reconciliation' ? (metadata.occurredAfter ?? '') : ''
   return checkedAt > lastReportedAt && checkedAt <= time ? checkedAt : lastReportedAt
 }
 
 /** The facts in the order in which they count, and the life of each. */
-export const stepsOf = (facts: readonly RecordedFact[]): Step[] => {
+export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
   const todo = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
-    (a, b) => timeOf(a).localeCompare(timeOf(b)) || rankOf(a.type) - rankOf(b.type) || (a.id < b.id ? -1 : 1),
+    (a, b) => getEffectiveTime(a).localeCompare(getEffectiveTime(b)) || rankOf(a.type) - rankOf(b.type) || (a.id < b.id ? -1 : 1),
   )
-  const steps: Step[] = []
+  const steps: ReferenceStep[] = []
   let life = 0
   let open = false
   let owner: string | undefined
@@ -136,18 +139,20 @@ export const stepsOf = (facts: readonly RecordedFact[]): Step[] => {
       (!nothingThere && (life === 0 || (!open && (type === 'RoomObserved' || isInLostLife([fact, ...following], endedAt)))))
     if (begins) [life, open, owner] = [life + 1, true, undefined]
     steps.push({ fact, time, life, begins, after: life > 0 && !open && !nothingThere })
-    if (open) owner = ownerToldBy(fact) ?? owner
+    if (open) owner = getReportedOwner(fact) ?? owner
     if (type === 'RoomDestroyed' && open) [open, endedAt] = [false, time]
   }
   let parked: RecordedFact[] = []
   while (todo.length > 0) {
     const tied = todo.filter(
       (fact, i) =>
-        fact.type === 'OwnerChanged' && timeOf(fact) === timeOf(todo[0]!) && todo.slice(0, i).every(({ type }) => type === 'OwnerChanged'),
+        fact.type === 'OwnerChanged' &&
+        getEffectiveTime(fact) === getEffectiveTime(todo[0]!) &&
+        todo.slice(0, i).every(({ type }) => type === 'OwnerChanged'),
     )
     if (tied.length > 1) {
       for (const fact of chained(todo.splice(0, tied.length), open ? owner : undefined, todo, open || life === 0))
-        take(fact, timeOf(fact), todo)
+        take(fact, getEffectiveTime(fact), todo)
       continue
     }
     const fact = todo.shift()!
@@ -155,15 +160,15 @@ export const stepsOf = (facts: readonly RecordedFact[]): Step[] => {
       parked.push(fact)
       continue
     }
-    take(fact, timeOf(fact), todo)
+    take(fact, getEffectiveTime(fact), todo)
     if (fact.type !== 'RoomDestroyed') continue
     const [first, ...others] = parked
     parked = []
-    if (first) take(first, timeOf(fact))
+    if (first) take(first, getEffectiveTime(fact))
     // The life that the first of them began may end in that second too: the others then wait for that end.
     for (const other of others)
       if (waits(other, todo)) parked.push(other)
-      else take(other, timeOf(fact))
+      else take(other, getEffectiveTime(fact))
   }
   return steps
 }

@@ -1,22 +1,22 @@
-import { lowerBoundOf, ownerToldBy, stepsOf, type Step } from './lives.js'
+import { getLowerBound, getReportedOwner, buildSteps, type ReferenceStep } from './lives.js'
 import type { RecordedFact } from '../../src/index.js'
 
-export interface Bounds {
+export interface ReferenceBounds {
   after: string | null
   by: string
 }
-export interface Item {
+export interface ReferenceTrailItem {
   life: number
   to: string
   since: string | null
-  sinceWithin?: Bounds
+  sinceWithin?: ReferenceBounds
   until: string | null
-  untilWithin?: Bounds
+  untilWithin?: ReferenceBounds
   link: string
   eventId: string
   late: boolean
 }
-export interface Gap {
+export interface ReferenceGap {
   life: number
   expected: string
   found: string
@@ -27,49 +27,49 @@ const minute = 60_000
 const isEmptyLook = ({ type, data }: RecordedFact): boolean => type === 'RoomObserved' && 'exists' in data && !data.exists
 
 /** Contract §6, word for word: who owned the room, as far as anybody knows. */
-export const itemsOf = (steps: readonly Step[], at?: string): Item[] => {
+export const buildTrailItems = (steps: readonly ReferenceStep[], at?: string): ReferenceTrailItem[] => {
   const lives = [...new Set(steps.map(({ life }) => life))].filter((life) => life > 0)
   return lives.flatMap((life) => itemsIn(steps, life, at))
 }
 
-const itemsIn = (steps: readonly Step[], life: number, at: string | undefined): Item[] => {
+const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | undefined): ReferenceTrailItem[] => {
   const own = steps.filter((step) => step.life === life && !step.after && !isEmptyLook(step.fact))
   const begin = own[0]!
   const earlier = steps.slice(0, steps.indexOf(begin)).findLast(({ fact }) => fact.type === 'RoomDestroyed' || isEmptyLook(fact))
   const beginning = begin.fact.type === 'RoomCreated' ? begin.time : life > 1 ? (earlier?.time ?? null) : null
-  const telling = own.filter(({ fact }) => ownerToldBy(fact) !== undefined)
+  const telling = own.filter(({ fact }) => getReportedOwner(fact) !== undefined)
   // A callback that tells, shortly after by its own clock, of the change whose result a look has shown: the look's word is then no other change.
   const explained = (index: number): boolean => {
     const { fact, time } = telling[index]!
     if (!seen(fact) || fact.type === 'RoomDestroyed') return false
-    const owner = ownerToldBy(fact)
+    const owner = getReportedOwner(fact)
     const before = telling.slice(0, index).findLast((other) => !dropped.has(other))
-    if (before && ownerToldBy(before.fact) === owner) return false
-    const next = telling.slice(index + 1).find(({ fact: other }) => !(seen(other) && ownerToldBy(other) === owner))
+    if (before && getReportedOwner(before.fact) === owner) return false
+    const next = telling.slice(index + 1).find(({ fact: other }) => !(seen(other) && getReportedOwner(other) === owner))
     if (next?.fact.type !== 'OwnerChanged' || seen(next.fact) || next.fact.data.to !== owner || next.fact.data.from === undefined)
       return false
-    const fits = before ? next.fact.data.from === ownerToldBy(before.fact) : true
+    const fits = before ? next.fact.data.from === getReportedOwner(before.fact) : true
     return fits && Date.parse(next.time) - Date.parse(time) <= minute
   }
-  const dropped = new Set<Step>()
+  const dropped = new Set<ReferenceStep>()
   telling.forEach((step, index) => {
     if (!explained(index)) return
     dropped.add(step)
     // Looks that only said it again say nothing more.
     for (const other of telling.slice(index + 1)) {
-      if (!seen(other.fact) || ownerToldBy(other.fact) !== ownerToldBy(step.fact)) break
+      if (!seen(other.fact) || getReportedOwner(other.fact) !== getReportedOwner(step.fact)) break
       dropped.add(other)
     }
   })
-  const items: Item[] = []
+  const items: ReferenceTrailItem[] = []
   let known: string | null = beginning
   for (const step of telling) {
     if (dropped.has(step)) continue
     const { fact, time } = step
-    const to = ownerToldBy(fact)!
+    const to = getReportedOwner(fact)!
     const last = items.at(-1)
     const replacesLast = last !== undefined && fact.type === 'OwnerChanged' && fact.data.from === last.to
-    const bounds = { after: replacesLast ? lowerBoundOf(step, known!) : known, by: time }
+    const bounds = { after: replacesLast ? getLowerBound(step, known!) : known, by: time }
     const base = { life, to, until: null, eventId: fact.id, late: false }
     if (seen(fact) && last?.to === to) {
       known = time
@@ -88,7 +88,7 @@ const itemsIn = (steps: readonly Step[], life: number, at: string | undefined): 
   for (const item of items) {
     const changes = telling.filter((step) => step.fact.type === 'OwnerChanged' || items.some(({ eventId }) => eventId === step.fact.id))
     const place = changes.findIndex(({ fact }) => fact.id === item.eventId)
-    const happened = (step: Step): boolean => at === undefined || step.time <= at
+    const happened = (step: ReferenceStep): boolean => at === undefined || step.time <= at
     item.late =
       item.link !== 'inferred' &&
       happened(changes[place]!) &&
@@ -100,31 +100,31 @@ const itemsIn = (steps: readonly Step[], life: number, at: string | undefined): 
 const seen = ({ type, metadata }: RecordedFact): boolean =>
   type === 'RoomObserved' || type === 'RoomDestroyed' || metadata.source === 'reconciliation'
 
-const end = (last: Item | undefined, steps: readonly Step[], own: readonly Step[], life: number): void => {
+const end = (last: ReferenceTrailItem | undefined, steps: readonly ReferenceStep[], own: readonly ReferenceStep[], life: number): void => {
   const destroy = own.find(({ fact }) => fact.type === 'RoomDestroyed')
   const next = steps.find((step) => step.begins && step.life === life + 1)
   if (!last) return
   const lastSeen = destroy && own[own.indexOf(destroy) - 1]
   if (destroy?.fact.metadata.source === 'reconciliation')
-    last.untilWithin = { after: lastSeen ? lowerBoundOf(destroy, lastSeen.time) : null, by: destroy.time }
+    last.untilWithin = { after: lastSeen ? getLowerBound(destroy, lastSeen.time) : null, by: destroy.time }
   else if (destroy || !next || own.at(-1)!.time === next.time) last.until = destroy?.time ?? next?.time ?? null
   // Its destroy was lost.
   else last.untilWithin = { after: own.at(-1)!.time, by: next.time }
 }
 
 /** The trail, and where a change is missing in it; with a moment, as it was then. */
-export const referenceTrail = (facts: readonly RecordedFact[], at?: string): { items: Item[]; gaps: Gap[] } => {
-  const all = itemsOf(stepsOf(facts), at)
+export const referenceTrail = (facts: readonly RecordedFact[], at?: string): { items: ReferenceTrailItem[]; gaps: ReferenceGap[] } => {
+  const all = buildTrailItems(buildSteps(facts), at)
   const begun = all.filter(
     ({ since, sinceWithin }) =>
       at === undefined || (since === null ? (sinceWithin!.after ?? '') < at || sinceWithin!.by <= at : since <= at),
   )
-  const items = begun.map(({ untilWithin, ...item }): Item => {
+  const items = begun.map(({ untilWithin, ...item }): ReferenceTrailItem => {
     if (at === undefined) return { ...item, ...(untilWithin && { untilWithin }) }
     const over = untilWithin ? (untilWithin.after ?? '') < at || untilWithin.by <= at : item.until !== null && item.until <= at
     return over ? { ...item, ...(untilWithin && { untilWithin }) } : { ...item, until: null }
   })
-  const gaps = items.flatMap((item, i): Gap[] => {
+  const gaps = items.flatMap((item, i): ReferenceGap[] => {
     const before = items[i - 1]
     const untold = item.link === 'gap' && seen(facts.find(({ id }) => id === item.eventId)!)
     return (item.link === 'inferred' || untold) && before?.life === item.life
@@ -140,7 +140,7 @@ export const referenceOwned = (
   account: string,
   at: string,
 ): { life: number; eventId: string; certain: boolean }[] =>
-  itemsOf(stepsOf(facts)).flatMap(({ to, life, eventId, since, sinceWithin, until, untilWithin }) => {
+  buildTrailItems(buildSteps(facts)).flatMap(({ to, life, eventId, since, sinceWithin, until, untilWithin }) => {
     if (to !== account) return []
     const earliest = since ?? sinceWithin!.by
     const perhapsFrom = since ?? sinceWithin!.after ?? ''

@@ -1,6 +1,6 @@
 import type { RecordedFact } from '../../src/index.js'
-import { lowerBoundOf, ownerToldBy, stepsOf, type Step } from './lives.js'
-import { itemsOf, type Item } from './owners.js'
+import { getLowerBound, getReportedOwner, buildSteps, type ReferenceStep } from './lives.js'
+import { buildTrailItems, type ReferenceTrailItem } from './owners.js'
 
 export interface ReferenceRoom {
   life: number
@@ -15,34 +15,37 @@ export interface ReferenceRoom {
   cause: string | null
 }
 
-export interface Lack {
+export interface ReferenceUncertainty {
   field: string
   candidates: unknown[]
   after: string | null
   by: string
 }
 
-export const infoToldBy = (fact: RecordedFact): Record<string, unknown> => {
+export const getInfoFromFact = (fact: RecordedFact): Record<string, unknown> => {
   const { data } = fact
   const told: object = ('lastInfo' in data ? data.lastInfo : 'info' in data ? data.info : undefined) ?? {}
   const { owner: _, viewCount: __, ...info } = told as Record<string, unknown>
   return info
 }
 /** It shows how the room was, not when it became so. */
-export const isOnlySeen = ({ type, metadata }: RecordedFact): boolean =>
+export const reportsStateOnly = ({ type, metadata }: RecordedFact): boolean =>
   type === 'RoomDestroyed' || type === 'RoomObserved' || metadata.source === 'reconciliation'
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
-const inside = (at: string, { after, by }: Pick<Lack, 'after' | 'by'>): boolean => (after === null || at > after) && at < by
+const inside = (at: string, { after, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean => (after === null || at > after) && at < by
 
 /** The room by these facts; with a moment, as it was then, and what nobody knows of it. */
-export const referenceRoom = (facts: readonly RecordedFact[], at?: string): { room: ReferenceRoom; lacks: Lack[] } | undefined => {
-  const steps = stepsOf(facts)
+export const referenceRoom = (
+  facts: readonly RecordedFact[],
+  at?: string,
+): { room: ReferenceRoom; lacks: ReferenceUncertainty[] } | undefined => {
+  const steps = buildSteps(facts)
   const seen = steps.filter(({ time }) => at === undefined || time <= at)
   const room = roomOf(seen)
   if (!room) return undefined
   if (at === undefined) return { room, lacks: [] }
-  const items = itemsOf(steps)
+  const items = buildTrailItems(steps)
   const lacks = [
     ...lacksOfStatus(steps),
     ...lacksOfOwner(items, steps, room),
@@ -59,7 +62,7 @@ export const referenceRoom = (facts: readonly RecordedFact[], at?: string): { ro
   return { room, lacks }
 }
 
-const roomOf = (steps: readonly Step[]): ReferenceRoom | undefined => {
+const roomOf = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
   let room: ReferenceRoom | undefined
   for (const { fact, time, life, begins, after } of steps) {
     if (begins) {
@@ -84,8 +87,8 @@ const roomOf = (steps: readonly Step[]): ReferenceRoom | undefined => {
     }
     if (fact.type === 'RoomObserved' && !fact.data.exists) continue
     room.updatedAt = time
-    room.owner = ownerToldBy(fact) ?? room.owner
-    Object.assign(room.info, infoToldBy(fact))
+    room.owner = getReportedOwner(fact) ?? room.owner
+    Object.assign(room.info, getInfoFromFact(fact))
     if (fact.type === 'RoomMetadataSet')
       room.metadata = Object.fromEntries([...Object.entries(room.metadata), ...Object.entries(fact.data.entries)])
     if (fact.type === 'RoomMetadataDeleted')
@@ -99,12 +102,12 @@ const roomOf = (steps: readonly Step[]): ReferenceRoom | undefined => {
   return room
 }
 
-const effective = (steps: readonly Step[]): Step[] =>
+const effective = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
   steps.filter(({ fact, life, after }) => life > 0 && !after && !(fact.type === 'RoomObserved' && !fact.data.exists))
 
 /** Gone by a look: between the last that was told of the life and the look. There again by a look: since it was last known to be gone. */
-const lacksOfStatus = (steps: readonly Step[]): Lack[] =>
-  effective(steps).flatMap((step, index, all): Lack[] => {
+const lacksOfStatus = (steps: readonly ReferenceStep[]): ReferenceUncertainty[] =>
+  effective(steps).flatMap((step, index, all): ReferenceUncertainty[] => {
     const { fact, time, life, begins } = step
     const last = all[index - 1]
     // The destroy of the life before was lost.
@@ -115,17 +118,17 @@ const lacksOfStatus = (steps: readonly Step[]): Lack[] =>
       steps.findIndex((step) => step.fact === fact),
     )
     if (begins && fact.type !== 'RoomCreated' && life > 1)
-      return [{ field: 'status', candidates: ['destroyed', 'active'], after: lastGone(before), by: time }]
+      return [{ field: 'status', candidates: ['destroyed', 'active'], after: findLastAbsence(before), by: time }]
     if (fact.type !== 'RoomDestroyed' || fact.metadata.source !== 'reconciliation') return []
     const alive = effective(before).findLast((step) => step.life === life)
-    return [{ field: 'status', candidates: ['active', 'destroyed'], after: alive ? lowerBoundOf(step, alive.time) : null, by: time }]
+    return [{ field: 'status', candidates: ['active', 'destroyed'], after: alive ? getLowerBound(step, alive.time) : null, by: time }]
   })
 
-export const lastGone = (steps: readonly Step[]): string | null =>
+export const findLastAbsence = (steps: readonly ReferenceStep[]): string | null =>
   steps.findLast(({ fact }) => fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists))?.time ?? null
 
-const lacksOfOwner = (items: readonly Item[], steps: readonly Step[], room: ReferenceRoom): Lack[] =>
-  items.flatMap((item, i): Lack[] => {
+const lacksOfOwner = (items: readonly ReferenceTrailItem[], steps: readonly ReferenceStep[], room: ReferenceRoom): ReferenceUncertainty[] =>
+  items.flatMap((item, i): ReferenceUncertainty[] => {
     if (!item.sinceWithin) return []
     const before = items[i - 1]
     if (item.life === room.life)
@@ -138,27 +141,31 @@ const lacksOfOwner = (items: readonly Item[], steps: readonly Step[], room: Refe
   })
 
 /** The next life has no create, and no fact names its first owner. */
-const lacksOfUnnamedOwner = (items: readonly Item[], steps: readonly Step[], room: ReferenceRoom): Lack[] => {
+const lacksOfUnnamedOwner = (
+  items: readonly ReferenceTrailItem[],
+  steps: readonly ReferenceStep[],
+  room: ReferenceRoom,
+): ReferenceUncertainty[] => {
   const begin = steps.find(({ begins, life }) => begins && life === room.life + 1)
   const firstOwner = items.find(({ life }) => life === room.life + 1)
   if (!begin || begin.fact.type === 'RoomCreated' || firstOwner?.sinceWithin || room.owner === null) {
     return []
   }
-  return [{ field: 'owner', candidates: [room.owner], after: lastGone(steps.slice(0, steps.indexOf(begin))), by: begin.time }]
+  return [{ field: 'owner', candidates: [room.owner], after: findLastAbsence(steps.slice(0, steps.indexOf(begin))), by: begin.time }]
 }
 
-const lacksOfInfo = (steps: readonly Step[], life: number): Lack[] => {
+const lacksOfInfo = (steps: readonly ReferenceStep[], life: number): ReferenceUncertainty[] => {
   const own = effective(steps).filter((step) => step.life === life)
-  const fields = new Set(own.flatMap(({ fact }) => Object.keys(infoToldBy(fact))))
+  const fields = new Set(own.flatMap(({ fact }) => Object.keys(getInfoFromFact(fact))))
   return [...fields].flatMap((field) => {
-    const told = own.filter(({ fact }) => infoToldBy(fact)[field] !== undefined)
-    return told.flatMap((step, i): Lack[] => {
+    const told = own.filter(({ fact }) => getInfoFromFact(fact)[field] !== undefined)
+    return told.flatMap((step, i): ReferenceUncertainty[] => {
       const before = told[i - 1]
-      const [was, is] = [before && infoToldBy(before.fact)[field], infoToldBy(step.fact)[field]]
-      if (!before || !isOnlySeen(step.fact) || same(was, is)) {
+      const [was, is] = [before && getInfoFromFact(before.fact)[field], getInfoFromFact(step.fact)[field]]
+      if (!before || !reportsStateOnly(step.fact) || same(was, is)) {
         return []
       }
-      const after = step.fact.type === 'RoomUpdated' ? lowerBoundOf(step, before.time) : before.time
+      const after = step.fact.type === 'RoomUpdated' ? getLowerBound(step, before.time) : before.time
       return [{ field, candidates: [was, is], after, by: step.time }]
     })
   })

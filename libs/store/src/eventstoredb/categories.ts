@@ -1,10 +1,10 @@
 import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
 import type { RecordedEvent } from '#store'
-import type { Connection } from './connection.js'
-import { drain } from './drain.js'
-import { readRange } from './read-range.js'
-import { toRecorded } from './recorded.js'
-import { insist } from './retry.js'
+import type { EsdbConnection } from './connection.js'
+import { iterateCall } from './iterate-call.js'
+import { readLogRange } from './read-range.js'
+import { toRecordedEvent } from './recorded-event.js'
+import { withRetry } from './retry.js'
 
 /** Milliseconds for one answer. */
 const silence = 3_000
@@ -18,17 +18,17 @@ const countedTo = 500
  * `$ce-room`. A filtered reading of the log looks at every event in between, and after a rebuild those are very many.
  * @param patience milliseconds for which a server that is unavailable is asked again
  */
-export const createCategories = (connection: Connection, patience: number) => {
+export const createCategoryReader = (connection: EsdbConnection, patience: number) => {
   const readRecent = () =>
-    readRange(connection, { patience, silence }, { direction: 'backwards', limit: recentEvents, pattern: '^[^$-][^-]*-' })
+    readLogRange(connection, { patience, silence }, { direction: 'backwards', limit: recentEvents, pattern: '^[^$-][^-]*-' })
 
   /** The newest link of a category whose event is still there and fits. */
   const lastLinked = (category: string, types?: ReadonlySet<string>) =>
-    insist(connection, patience, async () => {
+    withRetry(connection, patience, async () => {
       const range = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
       const open = () => connection.client.readStream(`$ce-${category}`, range)
-      for await (const resolved of drain<ResolvedEvent>(open, connection.closing, silence)) {
-        const event = toRecorded(resolved)
+      for await (const resolved of iterateCall<ResolvedEvent>(open, connection.closing, silence)) {
+        const event = toRecordedEvent(resolved)
         if (event && resolved.link && (!types || types.has(event.type))) return { event, link: Number(resolved.link.revision) }
       }
       return undefined
@@ -54,7 +54,7 @@ export const createCategories = (connection: Connection, patience: number) => {
       const range = { direction: 'forwards', limit: countedTo, prefixes: [prefix], ...(linkedTo >= 0n && { from: linkedTo }) } as const
       const events = isComplete
         ? recent.filter(({ stream }) => stream.startsWith(prefix))
-        : await readRange(connection, { patience, silence }, range)
+        : await readLogRange(connection, { patience, silence }, range)
       return events.filter(({ position }) => position > linkedTo).length
     },
 
@@ -72,4 +72,4 @@ export const createCategories = (connection: Connection, patience: number) => {
     },
   }
 }
-export type Categories = ReturnType<typeof createCategories>
+export type CategoryReader = ReturnType<typeof createCategoryReader>

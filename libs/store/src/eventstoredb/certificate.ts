@@ -9,7 +9,7 @@ const patienceMs = 3_000
  * nothing.
  * @returns what is wrong with the first that is not sound, and the remedy; undefined where nothing is, or no host speaks TLS
  */
-export const findCertificateFlaw = async (connectionString: string): Promise<string | undefined> => {
+export const diagnoseCertificates = async (connectionString: string): Promise<string | undefined> => {
   const [, hosts = '', query = ''] = /^esdb:\/\/(?:.*@)?([^/?]+)\/?\??(.*)$/s.exec(connectionString.trim()) ?? []
   const options = new Map([...new URLSearchParams(query)].map(([name, value]) => [name.toLowerCase(), value]))
   if (options.get('tls') === 'false') return undefined

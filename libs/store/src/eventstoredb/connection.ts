@@ -3,12 +3,12 @@ import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 
 /** Nothing can be reached with such a connection string; the message says what is wrong with it, without its password. */
-export class ConnectionStringRefused extends Error {
+export class InvalidConnectionString extends Error {
   override readonly name = 'ConnectionStringRefused'
 }
 
 /** The client cuts a password at a colon, without a word. */
-export const encodeHint = 'In a password, characters such as : % ? @ / must be percent-encoded (a colon as %3A)'
+export const passwordEncodingHint = 'In a password, characters such as : % ? @ / must be percent-encoded (a colon as %3A)'
 
 /** Milliseconds: many calls fail at once, and one new client is enough for all. */
 const renewAtMostEvery = 500
@@ -16,7 +16,7 @@ const renewAtMostEvery = 500
 const maxClosing = 3_000
 
 /** The one client of a store. @param logger gets what the client says of the connection string @throws ConnectionStringRefused */
-export const openConnection = (connectionString: string, logger?: Logger) => {
+export const openEsdbConnection = (connectionString: string, logger?: Logger) => {
   const closing = new AbortController()
   let client = openClient(connectionString, logger)
   let madeAt = performance.now()
@@ -39,7 +39,7 @@ export const openConnection = (connectionString: string, logger?: Logger) => {
     },
   }
 }
-export type Connection = ReturnType<typeof openConnection>
+export type EsdbConnection = ReturnType<typeof openEsdbConnection>
 
 /**
  * Runs what warns on the console, as the client does of an option that it does not know: it quotes the whole connection string, with
@@ -62,7 +62,7 @@ const withoutQuotes = <T>(connectionString: string, logger: Logger | undefined, 
 
 const openClient = (connectionString: string, logger?: Logger): EventStoreDBClient => {
   const refuse = (why: string): never => {
-    throw new ConnectionStringRefused(`EventStoreDB connection string: ${why}. Like esdb://user:password@host:2113?tls=true`)
+    throw new InvalidConnectionString(`EventStoreDB connection string: ${why}. Like esdb://user:password@host:2113?tls=true`)
   }
   if (!/^esdb(\+discover)?:\/\//.test(connectionString)) refuse('it must begin with esdb:// or esdb+discover://')
   // Parsed, warned about and ignored by the client: an operator who sets it believes something that is not so.
@@ -74,7 +74,9 @@ const openClient = (connectionString: string, logger?: Logger): EventStoreDBClie
   } catch (error) {
     // The client's own message may quote the string, and with it the password.
     const aboutFile = error instanceof Error && error.message.includes('certificate')
-    return refuse(aboutFile ? 'tlsCAFile, userCertFile or userKeyFile names a file that is not there' : `it cannot be read. ${encodeHint}`)
+    return refuse(
+      aboutFile ? 'tlsCAFile, userCertFile or userKeyFile names a file that is not there' : `it cannot be read. ${passwordEncodingHint}`,
+    )
   }
 }
 

@@ -1,9 +1,9 @@
 import { assertAppendable, StoreUnavailable, type EventStore, type EventToAppend } from '#store'
-import { createAppend } from './append.js'
-import type { Connection } from './connection.js'
-import type { Reader } from './read.js'
-import { closedError } from './retry.js'
-import { createTail } from './tail.js'
+import { createRetryingAppender } from './append.js'
+import type { EsdbConnection } from './connection.js'
+import type { EsdbReader } from './read.js'
+import { createStoreClosedError } from './retry.js'
+import { createLogFollower } from './log-follower.js'
 
 /** Appends that may wait for the server, each for as long as there is patience; beyond that one is refused at once. */
 const maxUnderWay = 10_000
@@ -12,10 +12,10 @@ const provenForMs = 2_000
 /** Always the same: the server writes it once, and from then on says that it has it. Its writer had to work for that answer. */
 const writeCheck: EventToAppend = { id: '5d1f0c52-6a0b-4d0e-9a53-1c0f6f0c7a11', type: 'WriteChecked', data: {}, metadata: {} }
 
-export interface EsdbEventStoreParts {
-  readonly connection: Connection
-  readonly reader: Reader
-  readonly patience: number
+export interface EsdbEventStoreDeps {
+  readonly connection: EsdbConnection
+  readonly reader: EsdbReader
+  readonly retryForMs: number
   /** Position of the last event in the log when it was opened. */
   readonly head: bigint
 }
@@ -28,10 +28,10 @@ export interface EsdbEventStoreParts {
  * append is `idempotent` the server does not say: what stands before the end of the log as it was known before was there already,
  * of anything else it is `unknown`.
  */
-export const createEsdbEventStore = ({ connection, reader, patience, head }: EsdbEventStoreParts): EventStore => {
+export const createEsdbEventStore = ({ connection, reader, retryForMs: patience, head }: EsdbEventStoreDeps): EventStore => {
   const { closing } = connection
-  const appendToServer = createAppend(connection, reader, patience)
-  const { follow, hurry } = createTail(connection, reader)
+  const appendToServer = createRetryingAppender(connection, reader, patience)
+  const { follow, hurry } = createLogFollower(connection, reader)
   const underWay = new Set<Promise<unknown>>()
   let writtenAt = -Infinity
   let newest = head
@@ -47,7 +47,7 @@ export const createEsdbEventStore = ({ connection, reader, patience, head }: Esd
 
   return {
     engine: 'eventstoredb',
-    recognisesAny: false,
+    alwaysDeduplicates: false,
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)
       if (underWay.size >= maxUnderWay) throw new StoreUnavailable('EventStoreDB store: more waits to be written than the server takes')
@@ -60,12 +60,12 @@ export const createEsdbEventStore = ({ connection, reader, patience, head }: Esd
       yield* reader.log(options, await reader.head())
     },
     follow: (options = {}) => follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing),
-    hurryFollowers: hurry,
+    wakeFollowers: hurry,
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),
     assertWritable: async () => {
-      if (closing.aborted) throw closedError()
+      if (closing.aborted) throw createStoreClosedError()
       if (performance.now() - writtenAt > provenForMs) await append('writeCheck', [writeCheck], 'noStream')
     },
     close: async () => {

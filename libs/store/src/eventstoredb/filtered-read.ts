@@ -5,7 +5,7 @@ import shared from '@eventstore/db-client/generated/shared_pb.js'
 import streams from '@eventstore/db-client/generated/streams_pb.js'
 import type { ReadReq as Request } from '@eventstore/db-client/generated/streams_pb.js'
 import services from '@eventstore/db-client/generated/streams_grpc_pb.js'
-import { streamingCall } from './streaming-call.js'
+import { prepareStreamingCall } from './streaming-call.js'
 
 export interface LogRange {
   readonly direction: 'forwards' | 'backwards'
@@ -24,7 +24,7 @@ export interface LogRange {
  */
 export const readLogFiltered = (client: EventStoreDBClient, range: LogRange): ReadStream<ResolvedEvent> => {
   const request = requestOf(range)
-  const create = streamingCall(client, 'readAllFiltered', (grpc, metadata, options) => grpc.read(request, metadata, options))
+  const create = prepareStreamingCall(client, 'readAllFiltered', (grpc, metadata, options) => grpc.read(request, metadata, options))
   return new ReadStream<ResolvedEvent>(create, convertGrpcEvent, {})
 }
 
@@ -38,10 +38,10 @@ const toNews = (bytes: Buffer) => (bytes[0] === caughtUpTag ? new streams.ReadRe
  * Says that the log has grown, once for each new event and now and then besides, from now on and without end. Nothing
  * of an event is unpacked: a follower that wants it reads it.
  */
-export const listenToLog = (client: EventStoreDBClient): ReadStream<true> => {
+export const subscribeToLogGrowth = (client: EventStoreDBClient): ReadStream<true> => {
   const request = requestOf({ direction: 'backwards', limit: 'live' })
   const { path, requestSerialize } = services.StreamsService.read
-  const create = streamingCall(client, 'listenToLog', (grpc, metadata, options) =>
+  const create = prepareStreamingCall(client, 'listenToLog', (grpc, metadata, options) =>
     grpc.makeServerStreamRequest(path, requestSerialize, toNews, request, metadata, options),
   )
   return new ReadStream<true>(create, () => true, {})

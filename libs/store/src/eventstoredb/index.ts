@@ -1,3 +1,3 @@
-export { ConnectionStringRefused } from './connection.js'
+export { InvalidConnectionString } from './connection.js'
 export { openEsdbEventStore, openEventStoreDb, type EsdbEventStoreOptions } from './open.js'
-export { ProjectionsRefused } from './projections/refusal.js'
+export { ProjectionRequestRejected } from './projections/errors.js'

@@ -1,13 +1,13 @@
 import type { Logger } from 'pino'
 import { StoreUnavailable, type EventStore } from '#store'
 import type { ProjectionDefinition, Projections } from '#store/projections'
-import { findCertificateFlaw } from './certificate.js'
-import { hasUnsentCredentials, openConnection } from './connection.js'
+import { diagnoseCertificates } from './certificate.js'
+import { hasUnsentCredentials, openEsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
 import { createEsdbProjections, type EsdbProjectionsOptions } from './projections/esdb-projections.js'
-import { mayComeUp } from './fault.js'
-import { createReader } from './read.js'
-import { createRewritable } from './rewriting/rewritable.js'
+import { isServerStarting } from './client-errors.js'
+import { createEsdbReader } from './read.js'
+import { createRewritableStore } from './rewriting/rewritable-store.js'
 
 export interface EsdbEventStoreOptions {
   /** `esdb://user:password@host:2113?tls=true`, see the vendor's description of connection strings. */
@@ -39,7 +39,7 @@ const openingPatience = 6_000
  */
 export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   const { connectionString, logger, patience = 10_000, waiting } = options
-  const connection = openConnection(connectionString, logger)
+  const connection = openEsdbConnection(connectionString, logger)
   if (hasUnsentCredentials(connectionString)) {
     logger?.warn('The EventStoreDB connection string has tls=false, so the user and password are not sent')
   }
@@ -47,10 +47,10 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   let saidAt = -Infinity
   while (head === undefined)
     try {
-      head = await createReader(connection, Math.min(patience, openingPatience)).head()
+      head = await createEsdbReader(connection, Math.min(patience, openingPatience)).head()
     } catch (error) {
-      const flaw = error instanceof StoreUnavailable ? await findCertificateFlaw(connectionString) : undefined
-      if (!waiting || flaw !== undefined || !mayComeUp(error)) {
+      const flaw = error instanceof StoreUnavailable ? await diagnoseCertificates(connectionString) : undefined
+      if (!waiting || flaw !== undefined || !isServerStarting(error)) {
         await connection.close()
         throw flaw === undefined ? error : new StoreUnavailable(`EventStoreDB store: no connection. ${flaw}`, { cause: error })
       }
@@ -59,8 +59,8 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
         saidAt = performance.now()
       }
     }
-  const reader = createReader(connection, patience)
-  const { store, rewritten } = await createRewritable(createEsdbEventStore({ connection, reader, patience, head })).catch(
+  const reader = createEsdbReader(connection, patience)
+  const { store, rewritten } = await createRewritableStore(createEsdbEventStore({ connection, reader, retryForMs: patience, head })).catch(
     async (error: unknown) => {
       await connection.close()
       throw error

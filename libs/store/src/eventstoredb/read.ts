@@ -1,19 +1,19 @@
 import { BACKWARDS, END, FORWARDS, START, type ResolvedEvent, type StreamDeletedError } from '@eventstore/db-client'
 import type { ReadAllOptions, ReadStreamOptions, RecordedEvent } from '#store'
-import { createCategories } from './categories.js'
-import type { Connection } from './connection.js'
-import { drain, type Call } from './drain.js'
-import { faultOf } from './fault.js'
+import { createCategoryReader } from './categories.js'
+import type { EsdbConnection } from './connection.js'
+import { iterateCall, type CancelableCall } from './iterate-call.js'
+import { classifyClientError } from './client-errors.js'
 import { readLogFiltered } from './filtered-read.js'
-import { readRange } from './read-range.js'
-import { isDeletionMark, isSystem, toRecorded } from './recorded.js'
-import { closedError, createRetrying } from './retry.js'
+import { readLogRange } from './read-range.js'
+import { isTombstone, isSystemStream, toRecordedEvent } from './recorded-event.js'
+import { createStoreClosedError, createRetryPolicy } from './retry.js'
 
 /** Milliseconds without an answer after which a read is broken off and begun again where it stood. */
 const silence = 5_000
 
 /** Reads go on behind the last event that came, however often the server goes away in between, as long as there is patience. */
-export const createReader = (connection: Connection, patience: number) => {
+export const createEsdbReader = (connection: EsdbConnection, patience: number) => {
   const { closing } = connection
   const deletedStreams = new Set<string>()
 
@@ -24,25 +24,25 @@ export const createReader = (connection: Connection, patience: number) => {
    * @param isWanted false for what was given already
    */
   async function* resumed(
-    open: () => Call,
+    open: () => CancelableCall,
     isDone: () => boolean,
     deleted: (stream: string, markedAt?: bigint) => void,
     isWanted: (event: RecordedEvent) => boolean = () => true,
   ): AsyncGenerator<RecordedEvent> {
-    const retrying = createRetrying(connection, patience)
+    const retrying = createRetryPolicy(connection, patience)
     while (!isDone()) {
       try {
-        for await (const resolved of drain<ResolvedEvent>(open, closing, silence)) {
-          const event = toRecorded(resolved)
-          if (isDeletionMark(resolved)) deleted(resolved.event!.streamId, resolved.event!.position?.commit)
+        for await (const resolved of iterateCall<ResolvedEvent>(open, closing, silence)) {
+          const event = toRecordedEvent(resolved)
+          if (isTombstone(resolved)) deleted(resolved.event!.streamId, resolved.event!.position?.commit)
           if (!event || !isWanted(event)) continue
           retrying.progressed()
           yield event
         }
-        if (closing.aborted) throw closedError()
+        if (closing.aborted) throw createStoreClosedError()
         return
       } catch (error) {
-        if (faultOf(error) === 'deleted') return deleted((error as StreamDeletedError).streamName)
+        if (classifyClientError(error) === 'deleted') return deleted((error as StreamDeletedError).streamName)
         await retrying.failed(error)
       }
     }
@@ -59,7 +59,7 @@ export const createReader = (connection: Connection, patience: number) => {
         maxCount: left,
       })
     deletedStreams.delete(name)
-    const isDone = () => isSystem(name) || left <= 0 || (next !== undefined && next < 0)
+    const isDone = () => isSystemStream(name) || left <= 0 || (next !== undefined && next < 0)
     for await (const event of resumed(open, isDone, (stream) => deletedStreams.add(stream))) {
       next = event.revision + step
       left -= 1
@@ -111,10 +111,10 @@ export const createReader = (connection: Connection, patience: number) => {
   const newest = async (prefixes?: readonly string[]): Promise<RecordedEvent | undefined> =>
     prefixes?.length === 0
       ? undefined
-      : (await readRange(connection, { patience, silence }, { direction: 'backwards', limit: 1, prefixes }))[0]
+      : (await readLogRange(connection, { patience, silence }, { direction: 'backwards', limit: 1, prefixes }))[0]
   const head = async (): Promise<bigint> => (await newest())?.position ?? -1n
 
-  const categories = createCategories(connection, patience)
+  const categories = createCategoryReader(connection, patience)
   const last = async (prefixes: readonly string[]): Promise<RecordedEvent | undefined> => {
     const named = prefixes.map((prefix) => /^([^$-][^-]*)-$/.exec(prefix)?.[1])
     const found = named.every((name) => name !== undefined) ? await categories.last(named) : 'unknown'
@@ -123,4 +123,4 @@ export const createReader = (connection: Connection, patience: number) => {
 
   return { stream, log, head, last, isDeleted: (name: string) => deletedStreams.has(name) }
 }
-export type Reader = ReturnType<typeof createReader>
+export type EsdbReader = ReturnType<typeof createEsdbReader>

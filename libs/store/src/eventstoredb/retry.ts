@@ -1,11 +1,11 @@
 import { NotLeaderError } from '@eventstore/db-client'
 import { Backoff } from '#async'
 import { pauseFor, StoreUnavailable } from '#store'
-import type { Connection } from './connection.js'
-import { asPortError, faultOf, mayPass } from './fault.js'
+import type { EsdbConnection } from './connection.js'
+import { translateClientError, classifyClientError, isTransient } from './client-errors.js'
 
 /** Pauses between tries: longer each time, and never quite the same, so that many callers do not come back at once. */
-export const createPauses = (signal: AbortSignal) => {
+export const createJitteredBackoff = (signal: AbortSignal) => {
   const backoff = new Backoff({ initialMs: 20, maxMs: 500 })
   return {
     /** Ends early when the signal is given. */
@@ -16,7 +16,7 @@ export const createPauses = (signal: AbortSignal) => {
   }
 }
 
-export const closedError = (): StoreUnavailable => new StoreUnavailable('EventStoreDB store: it was closed')
+export const createStoreClosedError = (): StoreUnavailable => new StoreUnavailable('EventStoreDB store: it was closed')
 
 /**
  * Decides after each failure whether to try again.
@@ -24,20 +24,20 @@ export const closedError = (): StoreUnavailable => new StoreUnavailable('EventSt
  * @param passes whether trying again may help
  * @throws StoreUnavailable the store was closed
  */
-export const createRetrying = ({ closing, renew }: Connection, patience: number, passes = mayPass) => {
-  if (closing.aborted) throw closedError()
-  const pauses = createPauses(closing)
+export const createRetryPolicy = ({ closing, renew }: EsdbConnection, patience: number, passes = isTransient) => {
+  if (closing.aborted) throw createStoreClosedError()
+  const pauses = createJitteredBackoff(closing)
   let since = performance.now()
   return {
     /** Waits and returns when there is patience left for another try. @throws what the port promises, otherwise */
     failed: async (error: unknown): Promise<void> => {
-      if (closing.aborted) throw closedError()
-      if (faultOf(error) === 'stuck') renew()
-      if (!passes(error) || performance.now() - since > patience) throw asPortError(error)
+      if (closing.aborted) throw createStoreClosedError()
+      if (classifyClientError(error) === 'stuck') renew()
+      if (!passes(error) || performance.now() - since > patience) throw translateClientError(error)
       // The answer names the leader, who was just elected: there is nothing to wait for.
       if (error instanceof NotLeaderError) pauses.reset()
       await pauses.next()
-      if (closing.aborted) throw closedError()
+      if (closing.aborted) throw createStoreClosedError()
     },
     /** Something came through: patience starts again. */
     progressed: (): void => {
@@ -48,8 +48,13 @@ export const createRetrying = ({ closing, renew }: Connection, patience: number,
 }
 
 /** Does something that does no harm when it is done twice, until it comes through. For the rest see `createRetrying`. */
-export const insist = async <T>(connection: Connection, patience: number, work: () => Promise<T>, passes = mayPass): Promise<T> => {
-  const retrying = createRetrying(connection, patience, passes)
+export const withRetry = async <T>(
+  connection: EsdbConnection,
+  patience: number,
+  work: () => Promise<T>,
+  passes = isTransient,
+): Promise<T> => {
+  const retrying = createRetryPolicy(connection, patience, passes)
   for (;;) {
     try {
       return await work()

@@ -22,7 +22,7 @@ interface Inside {
  *   it with the leader's address, and the client moves there. Without it any member will do.
  * @returns opens it
  */
-export const streamingCall = <Call>(
+export const prepareStreamingCall = <Call>(
   client: EventStoreDBClient,
   name: string,
   create: (grpc: StreamsClient, metadata: Metadata, options: Options) => Call,

@@ -141,5 +141,5 @@ const viewOf = ({ stream, id, type, revision, data, metadata }: RecordedEvent): 
  *
  * @throws ProjectionFault
  */
-export const checkDefinition = (definition: ProjectionDefinition): Pick<CompiledProjection, 'category' | 'types'> =>
+export const validateProjection = (definition: ProjectionDefinition): Pick<CompiledProjection, 'category' | 'types'> =>
   compileProjection(definition)

@@ -2,10 +2,10 @@ export const isSqliteError = (error: unknown): error is Error & { readonly errco
   error instanceof Error && 'errcode' in error && typeof error.errcode === 'number'
 
 /** SQLite's result code without its details (sqlite.org/rescode.html); undefined for errors of other origin. */
-export const resultCodeOf = (error: unknown): number | undefined => (isSqliteError(error) ? error.errcode & 0xff : undefined)
+export const getSqliteResultCode = (error: unknown): number | undefined => (isSqliteError(error) ? error.errcode & 0xff : undefined)
 
 /** Another process, or another connection, holds the file. */
-export const isBusy = (error: unknown): boolean => resultCodeOf(error) === 5
+export const isSqliteBusyError = (error: unknown): boolean => getSqliteResultCode(error) === 5
 
 /** The file is no longer what SQLite wrote. */
-export const isDamage = (error: unknown): boolean => [11, 26].includes(resultCodeOf(error) ?? 0)
+export const isSqliteCorruptionError = (error: unknown): boolean => [11, 26].includes(getSqliteResultCode(error) ?? 0)

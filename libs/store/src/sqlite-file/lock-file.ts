@@ -8,7 +8,7 @@ import { DatabaseSync } from 'node:sqlite'
  * @returns the lock; disposing of it releases it
  * @throws SQLite's error, for which `isBusy` holds while another one has the lock
  */
-export const lockFile = (path: string): Disposable => holdExclusively(`${path}-lock`, 0)
+export const lockSqliteFile = (path: string): Disposable => holdExclusively(`${path}-lock`, 0)
 
 /**
  * Keeps the other threads of this process from opening a SQLite file while one replaces it; both take this lock, and await nothing while
@@ -20,7 +20,7 @@ export const lockFile = (path: string): Disposable => holdExclusively(`${path}-l
  * @returns the lock; disposing of it releases it
  * @throws SQLite's error, for which `isBusy` holds, after five seconds of waiting
  */
-export const lockFileNames = (): Disposable => holdExclusively('file:/room-ledger-file-names?vfs=memdb', 5_000)
+export const acquireFileSwapLock = (): Disposable => holdExclusively('file:/room-ledger-file-names?vfs=memdb', 5_000)
 
 const holdExclusively = (name: string, timeout: number): Disposable => {
   const holder = new DatabaseSync(name, { timeout })

@@ -15,7 +15,7 @@ const task = 'copy-content'
  *
  * @param signal ends it at once, and leaves an unfinished copy
  */
-export const copyContent = async (from: string, to: string, signal: AbortSignal): Promise<void> => {
+export const createCompactedCopy = async (from: string, to: string, signal: AbortSignal): Promise<void> => {
   const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', program, task, from, to], {
     stdio: ['ignore', 'ignore', 'pipe'],
   })

@@ -2,29 +2,29 @@ import { closeSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { inTransaction } from '#store/sqlite-file'
-import { headPath, readHead } from './detect-loss.js'
-import { damaged } from './errors.js'
-import { addChecksums, applicationId, formatVersion, schema } from './schema.js'
-import { checksumOf, type StoredRow } from './soundness.js'
+import { getHeadFilePath, readHeadFile } from './detect-loss.js'
+import { createDamagedFileError } from './errors.js'
+import { addChecksumColumnSql, sqliteApplicationId, storeFormatVersion, eventsTableSql } from './schema.js'
+import { computeRowChecksum, type EventRow } from './soundness.js'
 
 /**
  * Makes an empty store. It gets its name last: a crash leaves either no store or a complete one.
  *
  * @throws StoreFileRefused `damaged`, when there was a store whose file is lost or cut down to nothing
  */
-export const createFile = (path: string): void => {
-  const head = readHead(path)
+export const createStoreFile = (path: string): void => {
+  const head = readHeadFile(path)
   if (head === 'damaged' || (head !== 'absent' && head.position > 0)) {
     const acknowledged = head === 'damaged' ? 'events' : `${head.position} events`
     const remedy = 'To begin with an empty store, delete that file too'
-    throw damaged(path, `there is nothing in it, but ${headPath(path)} counts ${acknowledged}. ${remedy}`)
+    throw createDamagedFileError(path, `there is nothing in it, but ${getHeadFilePath(path)} counts ${acknowledged}. ${remedy}`)
   }
   const draft = `${path}-new`
   for (const leftover of [draft, `${draft}-journal`]) rmSync(leftover, { force: true })
   {
     using db = new DatabaseSync(draft)
     db.exec(
-      `PRAGMA synchronous = FULL; BEGIN; PRAGMA application_id = ${applicationId}; PRAGMA user_version = ${formatVersion}; ${schema} COMMIT`,
+      `PRAGMA synchronous = FULL; BEGIN; PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion}; ${eventsTableSql} COMMIT`,
     )
   }
   renameSync(draft, path)
@@ -48,15 +48,15 @@ const rowsASlice = 2_000
  * Brings a file of format 1, which has been checked, up to date: all of it in one transaction, so that a crash or a full disk
  * leaves it as it was. Some ten seconds for a million events, once; it needs as much space again meanwhile.
  */
-export const upgradeFile = (db: DatabaseSync): void =>
+export const upgradeStoreFile = (db: DatabaseSync): void =>
   inTransaction(db, () => {
-    db.exec(addChecksums)
+    db.exec(addChecksumColumnSql)
     const slice = db.prepare(
       `SELECT position, stream, revision, id, type, data, metadata FROM events WHERE position > ? ORDER BY position LIMIT ${rowsASlice}`,
     )
     const set = db.prepare('UPDATE events SET checksum = ? WHERE position = ?')
-    let rows: StoredRow[]
-    for (let last = 0; (rows = slice.all(last) as unknown as StoredRow[]).length > 0; last = rows.at(-1)!.position)
-      for (const row of rows) set.run(checksumOf(row), row.position)
-    db.exec(`PRAGMA user_version = ${formatVersion}`)
+    let rows: EventRow[]
+    for (let last = 0; (rows = slice.all(last) as unknown as EventRow[]).length > 0; last = rows.at(-1)!.position)
+      for (const row of rows) set.run(computeRowChecksum(row), row.position)
+    db.exec(`PRAGMA user_version = ${storeFormatVersion}`)
   })

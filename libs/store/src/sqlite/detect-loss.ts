@@ -9,27 +9,27 @@ import { StoreUnavailable } from '#store'
  * The newest event that was acknowledged. SQLite reads a write-ahead log up to the first damaged frame and takes that for its
  * end: without this record the loss of the events behind it would go unnoticed.
  */
-export interface Head {
+export interface AcknowledgedHead {
   /** 0 while there is no event. */
   readonly position: number
   readonly checksum: number
 }
 
-export type HeadFile = ReturnType<typeof openHead>
+export type HeadFile = ReturnType<typeof openHeadFile>
 
-export const headPath = (path: string): string => `${path}-head`
+export const getHeadFilePath = (path: string): string => `${path}-head`
 
 const lengthOfText = 48
 
-const toText = ({ position, checksum }: Head): string => {
+const toText = ({ position, checksum }: AcknowledgedHead): string => {
   const text = `${position} ${checksum}`
   return `${text} ${crc32(text)}`.padEnd(lengthOfText - 1).concat('\n')
 }
 
 /** @returns `absent` beside a file that was copied alone, or comes from a release that wrote none */
-export const readHead = (path: string): Head | 'absent' | 'damaged' => {
-  if (!existsSync(headPath(path))) return 'absent'
-  const text = readFileSync(headPath(path), 'latin1')
+export const readHeadFile = (path: string): AcknowledgedHead | 'absent' | 'damaged' => {
+  if (!existsSync(getHeadFilePath(path))) return 'absent'
+  const text = readFileSync(getHeadFilePath(path), 'latin1')
   const [position, checksum] = text.split(' ').map(Number)
   const head = { position: position ?? Number.NaN, checksum: checksum ?? Number.NaN }
   return toText(head) === text ? head : 'damaged'
@@ -39,8 +39,8 @@ export const readHead = (path: string): Head | 'absent' | 'damaged' => {
  * Opens it for as long as the store is open. It is written after each commit, over the same few bytes and without waiting for
  * the disk: a killed process loses none of that, and after a power cut it names an earlier event than the store's last.
  */
-export const openHead = (path: string, head: Head) => {
-  const file = openSync(headPath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
+export const openHeadFile = (path: string, head: AcknowledgedHead) => {
+  const file = openSync(getHeadFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
   try {
     writeSync(file, toText(head), 0, 'latin1')
     // A new file must be on the disk once; from then on only its bytes change.
@@ -50,7 +50,7 @@ export const openHead = (path: string, head: Head) => {
     throw error
   }
   return {
-    write: (next: Head): void => {
+    write: (next: AcknowledgedHead): void => {
       try {
         writeSync(file, toText(next), 0, 'latin1')
       } catch {
@@ -73,7 +73,7 @@ const lookEveryMs = 200
  * @param log gets the loss once
  * @returns an assertion, cheap enough for each commit, that throws StoreUnavailable when a name leads to no file or to another one
  */
-export const watchPlace = (path: string, wal: string, logger: Logger | undefined): (() => void) => {
+export const createFileIdentityCheck = (path: string, wal: string, logger: Logger | undefined): (() => void) => {
   const opened = [path, wal].map((name) => ({ name, identity: identityOf(name) }))
   let lookedAt = performance.now()
   let isReported = false

@@ -1,14 +1,14 @@
 import { StoreUnavailable } from '#store'
-import { resultCodeOf } from '#store/sqlite-file'
+import { getSqliteResultCode } from '#store/sqlite-file'
 
-export type RefusalReason = 'notADatabase' | 'notOurs' | 'newerFormat' | 'inUse' | 'inaccessible' | 'damaged'
+export type StoreFileErrorReason = 'notADatabase' | 'notOurs' | 'newerFormat' | 'inUse' | 'inaccessible' | 'damaged'
 
 /** The file cannot be this service's store. It was left as it is. */
-export class StoreFileRefused extends Error {
+export class UnusableStoreFile extends Error {
   override readonly name = 'StoreFileRefused'
-  readonly reason: RefusalReason
+  readonly reason: StoreFileErrorReason
 
-  constructor(reason: RefusalReason, message: string, options?: ErrorOptions) {
+  constructor(reason: StoreFileErrorReason, message: string, options?: ErrorOptions) {
     super(message, options)
     this.reason = reason
   }
@@ -17,8 +17,8 @@ export class StoreFileRefused extends Error {
 const remedy =
   'It is left as it is. Restore a backup of it, or see docs/how-to/repair-a-damaged-store.md for what can still be read out of it'
 
-export const damaged = (path: string, flaw: string, cause?: unknown): StoreFileRefused =>
-  new StoreFileRefused('damaged', `${path} is damaged: ${flaw}. ${remedy}`, { cause })
+export const createDamagedFileError = (path: string, flaw: string, cause?: unknown): UnusableStoreFile =>
+  new UnusableStoreFile('damaged', `${path} is damaged: ${flaw}. ${remedy}`, { cause })
 
 /** SQLite result codes that say that the disk, or another program, is in the way: https://sqlite.org/rescode.html */
 const unavailable = new Map([
@@ -33,7 +33,7 @@ const unavailable = new Map([
 ])
 
 /** The error as the port promises it: trouble with the disk is `StoreUnavailable`, anything else a defect as it was thrown. */
-export const asPortError = (error: unknown): unknown => {
-  const reason = unavailable.get(resultCodeOf(error) ?? -1)
+export const translateSqliteError = (error: unknown): unknown => {
+  const reason = unavailable.get(getSqliteResultCode(error) ?? -1)
   return reason ? new StoreUnavailable(`SQLite store: ${reason}`, { cause: error }) : error
 }

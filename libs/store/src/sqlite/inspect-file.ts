@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
-import { resultCodeOf } from '#store/sqlite-file'
-import { damaged, StoreFileRefused } from './errors.js'
-import { applicationId, formatVersion } from './schema.js'
+import { getSqliteResultCode } from '#store/sqlite-file'
+import { createDamagedFileError, UnusableStoreFile } from './errors.js'
+import { sqliteApplicationId, storeFormatVersion } from './schema.js'
 
 /**
  * Checks that a file is ours to open, without changing a byte of it.
@@ -10,28 +10,29 @@ import { applicationId, formatVersion } from './schema.js'
  * @returns its format; `absent` when there is nothing yet (no file, or one without content)
  * @throws StoreFileRefused
  */
-export const inspectFile = (path: string): 'absent' | number => {
+export const readStoreFormat = (path: string): 'absent' | number => {
   const size = sizeOf(path)
   const walSize = sizeOf(`${path}-wal`)
   if (!size && !walSize) return 'absent'
   // Opened, SQLite would delete the log beside it.
-  if (!size) throw damaged(path, 'it is empty, but its write-ahead log is not')
+  if (!size) throw createDamagedFileError(path, 'it is empty, but its write-ahead log is not')
   const { application, format } = walSize ? identityThroughSqlite(path) : identityInHeader(path)
-  if (application !== applicationId) throw new StoreFileRefused('notOurs', `${path} is a SQLite database, but not one of Room Ledger`)
-  if (format > formatVersion) {
-    throw new StoreFileRefused(
+  if (application !== sqliteApplicationId)
+    throw new UnusableStoreFile('notOurs', `${path} is a SQLite database, but not one of Room Ledger`)
+  if (format > storeFormatVersion) {
+    throw new UnusableStoreFile(
       'newerFormat',
-      `${path} was written by a newer release (format ${format}; this one reads up to ${formatVersion}). Run that release or a later one`,
+      `${path} was written by a newer release (format ${format}; this one reads up to ${storeFormatVersion}). Run that release or a later one`,
     )
   }
-  if (format < 1) throw damaged(path, `its header names format ${format}`)
+  if (format < 1) throw createDamagedFileError(path, `its header names format ${format}`)
   return format
 }
 
 /** Whether there is a store of ours that can be opened, by what its header says. */
 export const isSqliteEventStore = (path: string): boolean => {
   try {
-    return inspectFile(path) !== 'absent'
+    return readStoreFormat(path) !== 'absent'
   } catch {
     return false
   }
@@ -39,7 +40,7 @@ export const isSqliteEventStore = (path: string): boolean => {
 
 const sizeOf = (path: string): number | undefined => {
   const found = statSync(path, { throwIfNoEntry: false })
-  if (found && !found.isFile()) throw new StoreFileRefused('notADatabase', `${path} is not a file`)
+  if (found && !found.isFile()) throw new UnusableStoreFile('notADatabase', `${path} is not a file`)
   return found?.size
 }
 
@@ -63,9 +64,9 @@ const identityThroughSqlite = (path: string) => {
     const pragma = (name: string) => Number(db.prepare(`PRAGMA ${name}`).get()?.[name])
     return { application: pragma('application_id'), format: pragma('user_version') }
   } catch (error) {
-    if (resultCodeOf(error) === 26) throw notADatabase(path, error)
+    if (getSqliteResultCode(error) === 26) throw notADatabase(path, error)
     throw error
   }
 }
 
-const notADatabase = (path: string, cause?: unknown) => new StoreFileRefused('notADatabase', `${path} is not a SQLite database`, { cause })
+const notADatabase = (path: string, cause?: unknown) => new UnusableStoreFile('notADatabase', `${path} is not a SQLite database`, { cause })

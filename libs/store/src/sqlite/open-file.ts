@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { isBusy, isSqliteError, lockFile, lockFileNames, writeCleanMark } from '#store/sqlite-file'
-import { assertSound, type Patience } from './assert-sound.js'
-import { createFile, syncDirectory, upgradeFile } from './create-file.js'
-import { openHead, type Head, type HeadFile } from './detect-loss.js'
-import { inspectFile } from './inspect-file.js'
-import { StoreFileRefused } from './errors.js'
-import { formatVersion } from './schema.js'
+import { isSqliteBusyError, isSqliteError, lockSqliteFile, acquireFileSwapLock, writeCleanShutdownMarker } from '#store/sqlite-file'
+import { assertStoreIntegrity, type IntegrityCheckLimits } from './assert-integrity.js'
+import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.js'
+import { openHeadFile, type AcknowledgedHead, type HeadFile } from './detect-loss.js'
+import { readStoreFormat } from './inspect-file.js'
+import { UnusableStoreFile } from './errors.js'
+import { storeFormatVersion } from './schema.js'
 
 export interface StoreFile {
   readonly db: DatabaseSync
@@ -18,9 +18,9 @@ export interface StoreFile {
    * Puts a copy (`copyContent`) in the place of the file, with what was appended since; `db` is another one then.
    * @returns false while the search for damage runs, or somebody reads the write-ahead log: nothing has changed
    */
-  replaceBy(copy: string): boolean
+  replaceWith(copy: string): boolean
   /** The search for damage may go on while the store is already in use: what it has found, or why it failed. */
-  readonly flaw: Promise<string | undefined>
+  readonly corruption: Promise<string | undefined>
   /** @param isSound false: damage was found, and the next start must look for all of it */
   close(isSound: boolean): Promise<void>
 }
@@ -31,29 +31,29 @@ export interface StoreFile {
  *
  * @throws StoreFileRefused the file is left untouched
  */
-export const openFile = async (path: string, patience?: Patience): Promise<StoreFile> => {
+export const openStoreFile = async (path: string, patience?: IntegrityCheckLimits): Promise<StoreFile> => {
   try {
     mkdirSync(dirname(resolve(path)), { recursive: true })
     return await openLocked(resolve(path), patience)
   } catch (error) {
     const isOfSystem = error instanceof Error && (isSqliteError(error) || 'syscall' in error)
-    if (!isOfSystem || error instanceof StoreFileRefused) throw error
-    throw new StoreFileRefused('inaccessible', `${path} cannot be opened: ${error.message}`, { cause: error })
+    if (!isOfSystem || error instanceof UnusableStoreFile) throw error
+    throw new UnusableStoreFile('inaccessible', `${path} cannot be opened: ${error.message}`, { cause: error })
   }
 }
 
-const openLocked = async (named: string, patience: Patience | undefined): Promise<StoreFile> => {
+const openLocked = async (named: string, patience: IntegrityCheckLimits | undefined): Promise<StoreFile> => {
   // One name for one file, so that two links to it share one lock, and its threads one channel.
   const path = existsSync(named) ? realpathSync(named) : join(realpathSync(dirname(named)), basename(named))
-  inspectFile(path)
+  readStoreFormat(path)
   using opening = new DisposableStack()
   opening.use(lockStore(path))
   // Once more: another process may have made the file before this one had the lock.
-  const format = inspectFile(path)
-  if (format === 'absent') createFile(path)
+  const format = readStoreFormat(path)
+  if (format === 'absent') createStoreFile(path)
   // Of a copy that was not finished.
   else rmSync(`${path}-new`, { force: true })
-  const inspecting = format === 'absent' ? undefined : await assertSound(path, format, patience)
+  const inspecting = format === 'absent' ? undefined : await assertStoreIntegrity(path, format, patience)
   opening.defer(() => void inspecting?.end())
   let isChecked = inspecting?.isTrusted ?? true
   inspecting?.flaw.then(
@@ -64,12 +64,12 @@ const openLocked = async (named: string, patience: Patience | undefined): Promis
   let isClosedWell = false
   opening.defer(() => {
     // Another file may stand there now.
-    if (isClosedWell && statSync(path, { throwIfNoEntry: false })?.ino === ino) writeCleanMark(path)
+    if (isClosedWell && statSync(path, { throwIfNoEntry: false })?.ino === ino) writeCleanShutdownMarker(path)
   })
   let db = openDatabase(path)
   opening.defer(() => db.close())
-  if (format !== 'absent' && format < formatVersion) upgradeFile(db)
-  const head = opening.adopt(openHead(path, headOf(db)), (file) => file.close())
+  if (format !== 'absent' && format < storeFormatVersion) upgradeStoreFile(db)
+  const head = opening.adopt(openHeadFile(path, headOf(db)), (file) => file.close())
   const opened = opening.move()
   return {
     get db() {
@@ -77,12 +77,12 @@ const openLocked = async (named: string, patience: Patience | undefined): Promis
     },
     head,
     path,
-    replaceBy: (copy) => {
+    replaceWith: (copy) => {
       if (inspecting?.isRunning()) return false
       addNewest(db, copy)
       // Only an empty one has nothing to say of the file that comes.
       if (db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) return false
-      using _ = lockFileNames()
+      using _ = acquireFileSwapLock()
       db.close()
       try {
         renameSync(copy, path)
@@ -96,7 +96,7 @@ const openLocked = async (named: string, patience: Patience | undefined): Promis
       }
       return true
     },
-    flaw: inspecting?.flaw ?? Promise.resolve(undefined),
+    corruption: inspecting?.flaw ?? Promise.resolve(undefined),
     close: async (isSound) => {
       isClosedWell = isSound && isChecked
       // As long as somebody reads the file, SQLite leaves its write-ahead log.
@@ -108,11 +108,11 @@ const openLocked = async (named: string, patience: Patience | undefined): Promis
 
 const lockStore = (path: string): Disposable => {
   try {
-    return lockFile(path)
+    return lockSqliteFile(path)
   } catch (error) {
-    if (!isBusy(error)) throw error
+    if (!isSqliteBusyError(error)) throw error
     const remedy = 'one service at a time keeps a SQLite store. Stop the service first, or name another file'
-    throw new StoreFileRefused('inUse', `${path} is in use by another process: ${remedy}`, { cause: error })
+    throw new UnusableStoreFile('inUse', `${path} is in use by another process: ${remedy}`, { cause: error })
   }
 }
 
@@ -151,7 +151,7 @@ const addNewest = (db: DatabaseSync, copy: string): void => {
   }
 }
 
-const headOf = (db: DatabaseSync): Head => {
+const headOf = (db: DatabaseSync): AcknowledgedHead => {
   const { position = 0, checksum = 0 } = db.prepare('SELECT position, checksum FROM events ORDER BY position DESC LIMIT 1').get() ?? {}
   return { position: Number(position), checksum: Number(checksum) }
 }

@@ -1,22 +1,22 @@
 import { realpathSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { BroadcastChannel } from 'node:worker_threads'
-import { createGrowthSignal, StoreUnavailable, type EventLog } from '#store'
-import { lockFileNames } from '#store/sqlite-file'
-import { createLogReader, guarded, type LogPage, type LogReader } from './read-log.js'
-import { createEventLog } from './read-pages.js'
+import { createLogGrowthSignal, StoreUnavailable, type EventLog } from '#store'
+import { acquireFileSwapLock } from '#store/sqlite-file'
+import { createSqliteLogReader, guardLogReader, type LogPage, type SqliteLogReader } from './read-log.js'
+import { createPagedEventLog } from './read-pages.js'
 
 /** Pages that are held for others who follow in step. */
 const pagesHeld = 4
 
 /** The thread that writes has rewritten events, or has put another file in the place of the one that the others have open. */
-export const rewritten = { rewritten: true } as const
+export const eventsRewrittenMessage = { rewritten: true } as const
 
 /**
  * Between the threads of this process that have the same file open: the one that writes says that there is something new in it, with
  * `null`, or `rewritten`; one that reads says in words what damage it has found.
  */
-export const commitsOf = (path: string): BroadcastChannel => {
+export const openCommitChannel = (path: string): BroadcastChannel => {
   const channel = new BroadcastChannel(`room-ledger commits ${path}`)
   channel.unref()
   return channel
@@ -25,29 +25,29 @@ export const commitsOf = (path: string): BroadcastChannel => {
 /** Opens the log of a store that another thread of this process has open, to read it beside that thread. @throws StoreUnavailable */
 export const openSqliteEventLog = (path: string): EventLog => {
   const closing = new AbortController()
-  const growth = createGrowthSignal()
-  const commits = commitsOf(realpathSync(path))
+  const growth = createLogGrowthSignal()
+  const commits = openCommitChannel(realpathSync(path))
   const open = () => {
-    using _ = lockFileNames()
+    using _ = acquireFileSwapLock()
     const db = new DatabaseSync(path, { readOnly: true, timeout: 2_000 })
-    return { db, reader: sharePages(createLogReader(db)) }
+    return { db, reader: sharePages(createSqliteLogReader(db)) }
   }
   let opened = open()
   commits.addEventListener('message', (event) => {
-    const { data } = event as unknown as { readonly data: typeof rewritten | string | null }
+    const { data } = event as unknown as { readonly data: typeof eventsRewrittenMessage | string | null }
     if (typeof data === 'object' && data?.rewritten) {
       opened.db.close()
       opened = open()
     }
-    growth.grown()
+    growth.notify()
   })
   const damaged = ({ message }: Error): void => commits.postMessage(message)
   const assertOpen = () => {
     if (closing.signal.aborted) throw new StoreUnavailable('SQLite store: it was closed')
   }
   return {
-    ...createEventLog(
-      guarded(() => opened.reader, assertOpen, damaged),
+    ...createPagedEventLog(
+      guardLogReader(() => opened.reader, assertOpen, damaged),
       growth,
       closing.signal,
     ),
@@ -61,7 +61,7 @@ export const openSqliteEventLog = (path: string): EventLog => {
 }
 
 /** Several that follow the log in step have each page read and parsed once. */
-const sharePages = (reader: LogReader): LogReader => {
+const sharePages = (reader: SqliteLogReader): SqliteLogReader => {
   const held = new Map<number, LogPage>()
   const pageAfter = (after: number, end: number): LogPage => {
     const known = held.get(after)

@@ -1,7 +1,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { StoreUnavailable, type JsonObject, type RecordedEvent } from '#store'
-import { checksumOf, type StoredRow } from './soundness.js'
-import { asPortError } from './errors.js'
+import { computeRowChecksum, type EventRow } from './soundness.js'
+import { translateSqliteError } from './errors.js'
 
 /** Reading a page stops the process for that long: so it is kept small, in rows and in bytes. */
 const rowsAPage = 500
@@ -21,9 +21,9 @@ export interface LogPage {
   readonly position: number
 }
 
-export type LogReader = ReturnType<typeof createLogReader>
+export type SqliteLogReader = ReturnType<typeof createSqliteLogReader>
 
-export const createLogReader = (db: DatabaseSync) => {
+export const createSqliteLogReader = (db: DatabaseSync) => {
   const head = db.prepare('SELECT max(position) AS head FROM events')
   const forwards = selectEvents(db, 'stream = ? AND revision >= ?', 'revision')
   const backwards = selectEvents(db, 'stream = ? AND revision <= ?', 'revision DESC')
@@ -96,14 +96,14 @@ type Row = readonly [
 ]
 
 /** The file does not hold what was written: no answer is better than a wrong one. */
-export class DamageFound extends StoreUnavailable {}
+export class StoreCorrupted extends StoreUnavailable {}
 
 const takePage = (rows: Iterable<unknown>, follows: (event: RecordedEvent, before: RecordedEvent | undefined) => boolean): StreamPage => {
   const events: RecordedEvent[] = []
   let characters = 0
   for (const [position, stream, revision, id, type, data, metadata, checksum] of rows as Iterable<Row>) {
     const event = toEvent({ position, stream, revision, id, type, data, metadata }, checksum)
-    if (!follows(event, events.at(-1))) throw new DamageFound(`SQLite store: events are missing before position ${event.position}`)
+    if (!follows(event, events.at(-1))) throw new StoreCorrupted(`SQLite store: events are missing before position ${event.position}`)
     events.push(event)
     characters += data.length + metadata.length
     if (characters > charactersAPage) return { events, more: true }
@@ -111,9 +111,10 @@ const takePage = (rows: Iterable<unknown>, follows: (event: RecordedEvent, befor
   return { events, more: events.length === rowsAPage }
 }
 
-const toEvent = (row: StoredRow, checksum: number): RecordedEvent => {
+const toEvent = (row: EventRow, checksum: number): RecordedEvent => {
   const { id, type, stream, revision, position, data, metadata } = row
-  if (checksumOf(row) !== checksum) throw new DamageFound(`SQLite store: the event at position ${position} is not as it was written`)
+  if (computeRowChecksum(row) !== checksum)
+    throw new StoreCorrupted(`SQLite store: the event at position ${position} is not as it was written`)
   return {
     id,
     type,
@@ -126,20 +127,20 @@ const toEvent = (row: StoredRow, checksum: number): RecordedEvent => {
 }
 
 /** Every read: not after closing, and with the port's errors. @param reader another one after the file was replaced */
-export const guarded = (
-  reader: () => LogReader,
+export const guardLogReader = (
+  reader: () => SqliteLogReader,
   assertOpen: () => void,
-  damaged: (error: DamageFound) => void = () => undefined,
-): LogReader => {
+  damaged: (error: StoreCorrupted) => void = () => undefined,
+): SqliteLogReader => {
   const guard =
-    <Args extends readonly unknown[], Result>(read: (reader: LogReader, ...args: Args) => Result) =>
+    <Args extends readonly unknown[], Result>(read: (reader: SqliteLogReader, ...args: Args) => Result) =>
     (...args: Args): Result => {
       assertOpen()
       try {
         return read(reader(), ...args)
       } catch (error) {
-        if (error instanceof DamageFound) damaged(error)
-        throw asPortError(error)
+        if (error instanceof StoreCorrupted) damaged(error)
+        throw translateSqliteError(error)
       }
     }
   return {
@@ -147,7 +148,7 @@ export const guarded = (
     revisionOf: guard((log, stream: string) => log.revisionOf(stream)),
     holds: guard((log, stream: string, id: string) => log.holds(stream, id)),
     lastOf: guard((log, prefixes: readonly string[]) => log.lastOf(prefixes)),
-    streamPage: guard((log, ...page: Parameters<LogReader['streamPage']>) => log.streamPage(...page)),
-    logPage: guard((log, ...page: Parameters<LogReader['logPage']>) => log.logPage(...page)),
+    streamPage: guard((log, ...page: Parameters<SqliteLogReader['streamPage']>) => log.streamPage(...page)),
+    logPage: guard((log, ...page: Parameters<SqliteLogReader['logPage']>) => log.logPage(...page)),
   }
 }

@@ -1,12 +1,12 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
-import { followLog, type EventLog, type GrowthSignal, type ReadAllOptions, type ReadStreamOptions, type RecordedEvent } from '#store'
-import type { LogReader } from './read-log.js'
+import { followLog, type EventLog, type LogGrowthSignal, type ReadAllOptions, type ReadStreamOptions, type RecordedEvent } from '#store'
+import type { SqliteLogReader } from './read-log.js'
 
 /**
  * What the port lets read, page by page: between two of them the process gets to its other work.
  * @param closing ends whatever follows the log
  */
-export const createEventLog = (reader: LogReader, growth: GrowthSignal, closing: AbortSignal): Omit<EventLog, 'close'> => ({
+export const createPagedEventLog = (reader: SqliteLogReader, growth: LogGrowthSignal, closing: AbortSignal): Omit<EventLog, 'close'> => ({
   engine: 'sqlite',
   readStream: (stream, options = {}) => readStreamPages(reader, stream, options),
   readAll: (options = {}) => readLogPages(reader, options),
@@ -17,15 +17,15 @@ export const createEventLog = (reader: LogReader, growth: GrowthSignal, closing:
         behind < end ? reader.logPage(Number(behind), end, prefixes, Number.MAX_SAFE_INTEGER) : { events: [], position: Number(behind) }
       return { events: page.events, position: BigInt(page.position), caughtUp: page.position >= end }
     }
-    return followLog({ read, growth, ended: signal ? AbortSignal.any([signal, closing]) : closing }, after)
+    return followLog({ read, growth, signal: signal ? AbortSignal.any([signal, closing]) : closing }, after)
   },
-  hurryFollowers: growth.grown,
+  wakeFollowers: growth.notify,
   head: async () => BigInt(reader.head()),
   last: async (prefixes) => reader.lastOf(prefixes),
-  holds: reader.holds,
+  hasEvent: reader.holds,
 })
 
-async function* readStreamPages(reader: LogReader, stream: string, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
+async function* readStreamPages(reader: SqliteLogReader, stream: string, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
   const { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER } = options
   const step = direction === 'forwards' ? 1 : -1
   let next = from ?? (step > 0 ? 0 : Number.MAX_SAFE_INTEGER)
@@ -40,7 +40,7 @@ async function* readStreamPages(reader: LogReader, stream: string, options: Read
   }
 }
 
-async function* readLogPages(reader: LogReader, options: ReadAllOptions): AsyncGenerator<RecordedEvent> {
+async function* readLogPages(reader: SqliteLogReader, options: ReadAllOptions): AsyncGenerator<RecordedEvent> {
   const { after = -1n, prefixes, limit = Number.MAX_SAFE_INTEGER } = options
   const end = reader.head()
   let position = Number(after)

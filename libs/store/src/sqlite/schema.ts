@@ -1,17 +1,17 @@
 /** `PRAGMA application_id`, "RmLd": a database of something else is never mistaken for ours. */
-export const applicationId = 0x526d4c64
+export const sqliteApplicationId = 0x526d4c64
 
 /**
  * Version of the layout below (`PRAGMA user_version`). A file with a higher one comes from a newer release and is refused; one
  * with a lower one is brought up to date (`create-file.ts`). 2: each row carries its checksum.
  */
-export const formatVersion = 2
+export const storeFormatVersion = 2
 
 /**
  * One row an event. What an auditor looks for first is pulled out of the JSON as columns that are computed on reading,
  * so that they can never differ from it. Described in `docs/reference/sqlite-file.md`.
  */
-export const schema = `
+export const eventsTableSql = `
 CREATE TABLE events (
   position    INTEGER PRIMARY KEY,
   stream      TEXT NOT NULL,
@@ -29,11 +29,11 @@ CREATE TABLE events (
 `
 
 /** From format 1: a column at the same place as in the schema above. */
-export const addChecksums = 'ALTER TABLE events ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0'
+export const addChecksumColumnSql = 'ALTER TABLE events ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0'
 
 /** Whether a table's own text, as the file has it, is ours: damage there would change what its columns mean. */
-export const isIntended = (sql: string, format: number): boolean => {
-  const wanted = format === formatVersion ? schema : schema.replace('checksum    INTEGER NOT NULL DEFAULT 0,', '')
+export const matchesSchema = (sql: string, format: number): boolean => {
+  const wanted = format === storeFormatVersion ? eventsTableSql : eventsTableSql.replace('checksum    INTEGER NOT NULL DEFAULT 0,', '')
   return withoutBlanks(`${sql};`) === withoutBlanks(wanted)
 }
 

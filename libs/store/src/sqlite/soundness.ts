@@ -4,13 +4,13 @@ import { crc32 } from 'node:zlib'
 
 // Runs in a thread of its own too, which loads this file alone: so it imports nothing but Node's modules.
 
-export type StoredRow = Readonly<Record<'position' | 'revision', number> & Record<'stream' | 'id' | 'type' | 'data' | 'metadata', string>>
+export type EventRow = Readonly<Record<'position' | 'revision', number> & Record<'stream' | 'id' | 'type' | 'data' | 'metadata', string>>
 
 /** Over all that a row holds, its place included. SQLite itself keeps no checksums of its file. */
-export const checksumOf = ({ position, stream, revision, id, type, data, metadata }: StoredRow): number =>
+export const computeRowChecksum = ({ position, stream, revision, id, type, data, metadata }: EventRow): number =>
   crc32(`${position}\n${stream}\n${revision}\n${id}\n${type}\n${data}\n${metadata}`)
 
-export interface Inspection {
+export interface IntegrityCheckOptions {
   readonly path: string
   /** Without checksums: a file of format 1 has none. */
   readonly unchecked?: boolean
@@ -27,13 +27,13 @@ const rowsASlice = 2_000
  * @returns what is wrong
  * @throws SQLite's error when the file cannot be reached
  */
-export const findFlaw = ({ path, unchecked = false, rowsOnly = false }: Inspection): string | undefined => {
+export const checkIntegrity = ({ path, unchecked = false, rowsOnly = false }: IntegrityCheckOptions): string | undefined => {
   try {
     using db = new DatabaseSync(path, { readOnly: true, timeout: 2_000 })
     const check = rowsOnly ? 'ok' : String(db.prepare('PRAGMA integrity_check(1)').get()?.['integrity_check'])
     return check === 'ok' ? flawInRows(db, unchecked) : check.replaceAll('\n', ' ')
   } catch (error) {
-    return flawFrom(error)
+    return describeCorruption(error)
   }
 }
 
@@ -41,7 +41,7 @@ export const findFlaw = ({ path, unchecked = false, rowsOnly = false }: Inspecti
 const outOfReach = new Set([3, 5, 6, 7, 14, 23])
 
 /** What an error in reading says is wrong with the file. @throws the error, when the file could only not be reached */
-export const flawFrom = (error: unknown): string => {
+export const describeCorruption = (error: unknown): string => {
   const { errcode = 0, message } = error as Error & { readonly errcode?: number }
   if (outOfReach.has(errcode & 0xff)) throw error
   return message
@@ -54,19 +54,19 @@ const flawInRows = (db: DatabaseSync, unchecked: boolean): string | undefined =>
   for (let last = 0; ;) {
     const before = last
     for (const row of slice.iterate(last)) {
-      const stored = row as unknown as StoredRow & { readonly proof: number }
+      const stored = row as unknown as EventRow & { readonly proof: number }
       if (stored.position !== last + 1) return `the event at position ${last + 1} is missing`
       last = stored.position
-      if (stored.proof !== (unchecked ? 1 : checksumOf(stored))) return `the event at position ${last} is not as it was written`
+      if (stored.proof !== (unchecked ? 1 : computeRowChecksum(stored))) return `the event at position ${last} is not as it was written`
     }
     if (last === before) return undefined
   }
 }
 
-export type Inspecting = ReturnType<typeof findFlawAside>
+export type BackgroundIntegrityCheck = ReturnType<typeof checkIntegrityInWorker>
 
 /** The same after some milliseconds, in a thread of its own. `stayBehind`: from then on it does not keep the process from ending. */
-export const findFlawAside = (inspection: Inspection, afterMs = 0) => {
+export const checkIntegrityInWorker = (inspection: IntegrityCheckOptions, afterMs = 0) => {
   const { promise: flaw, resolve, reject } = Promise.withResolvers<string | undefined>()
   let worker: Worker | undefined
   // A thread takes time to start: a short command ends without one.
@@ -89,5 +89,5 @@ export const findFlawAside = (inspection: Inspection, afterMs = 0) => {
   }
 }
 
-const given = workerData as { readonly inspection?: Inspection } | null
-if (!isMainThread && given?.inspection) parentPort?.postMessage(findFlaw(given.inspection))
+const given = workerData as { readonly inspection?: IntegrityCheckOptions } | null
+if (!isMainThread && given?.inspection) parentPort?.postMessage(checkIntegrity(given.inspection))

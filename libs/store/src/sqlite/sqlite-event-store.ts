@@ -4,24 +4,24 @@ import { setImmediate as nextRound, setTimeout as pause } from 'node:timers/prom
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
-import { createThrottle, createGrowthSignal, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
-import type { Patience } from './assert-sound.js'
-import { copyContent } from './copy-file.js'
-import { createGroupCommit, createLogWriter, prepareAppend } from './write-log.js'
-import { watchPlace } from './detect-loss.js'
-import { trySpace } from './try-space.js'
-import { openFile, type StoreFile } from './open-file.js'
-import { commitsOf, rewritten } from './open-log.js'
-import { createLogReader, guarded } from './read-log.js'
-import { createEventLog } from './read-pages.js'
-import { asPortError } from './errors.js'
+import { createThrottle, createLogGrowthSignal, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
+import type { IntegrityCheckLimits } from './assert-integrity.js'
+import { createCompactedCopy } from './copy-file.js'
+import { createGroupCommit, createSqliteLogWriter, prepareAppend } from './write-log.js'
+import { createFileIdentityCheck } from './detect-loss.js'
+import { assertDiskHasSpace } from './disk-space.js'
+import { openStoreFile, type StoreFile } from './open-file.js'
+import { openCommitChannel, eventsRewrittenMessage } from './open-log.js'
+import { createSqliteLogReader, guardLogReader } from './read-log.js'
+import { createPagedEventLog } from './read-pages.js'
+import { translateSqliteError } from './errors.js'
 
 export interface SqliteEventStoreOptions {
   /** Where the file is, or shall be; its directory is made when it is missing. */
   readonly path: string
   /** Gets damage that is found while the store is in use. */
   readonly logger?: Logger | undefined
-  readonly patience?: Patience
+  readonly patience?: IntegrityCheckLimits
 }
 
 /**
@@ -40,7 +40,7 @@ export interface SqliteEventStoreOptions {
  */
 export const openSqliteEventStore = async (options: string | SqliteEventStoreOptions): Promise<EventStore> => {
   const { path, patience, logger }: SqliteEventStoreOptions = typeof options === 'string' ? { path: options } : options
-  return keepStore(await openFile(path, patience), { path, logger })
+  return createSqliteEventStore(await openStoreFile(path, patience), { path, logger })
 }
 
 /** Milliseconds for which an append that went well says that the next one will. */
@@ -57,19 +57,22 @@ const rewrittenAtOnce = 200
 /** Milliseconds until a copy is tried again in the place of the file. */
 const tryAgainMs = 50
 
-export const keepStore = (file: StoreFile, { path: named = file.path, logger }: Partial<SqliteEventStoreOptions> = {}): EventStore => {
-  const { head, path, flaw, close } = file
+export const createSqliteEventStore = (
+  file: StoreFile,
+  { path: named = file.path, logger }: Partial<SqliteEventStoreOptions> = {},
+): EventStore => {
+  const { head, path, corruption: flaw, close } = file
   const closing = new AbortController()
-  const growth = createGrowthSignal()
-  const commits = commitsOf(path)
+  const growth = createLogGrowthSignal()
+  const commits = openCommitChannel(path)
   const tellOthers = createThrottle(
     () => closing.signal.aborted || commits.postMessage(null),
     new Backoff({ initialMs: gatherMs.first, maxMs: gatherMs.max }),
   )
   const open = () => ({
-    assertInPlace: watchPlace(resolve(named), `${path}-wal`, logger),
-    writer: createLogWriter(file.db),
-    reader: createLogReader(file.db),
+    assertInPlace: createFileIdentityCheck(resolve(named), `${path}-wal`, logger),
+    writer: createSqliteLogWriter(file.db),
+    reader: createSqliteLogReader(file.db),
   })
   let opened = open()
   const mutex = new KeyedMutex()
@@ -85,7 +88,7 @@ export const keepStore = (file: StoreFile, { path: named = file.path, logger }: 
       head.write(last)
       writtenAt = performance.now()
     }
-    growth.grown()
+    growth.notify()
     tellOthers()
     return results
   })
@@ -109,11 +112,11 @@ export const keepStore = (file: StoreFile, { path: named = file.path, logger }: 
     if (closing.signal.aborted) throw new StoreUnavailable('SQLite store: it was closed')
     if (damage) throw damage
   }
-  const reader = guarded(() => opened.reader, assertOpen, damaged)
+  const reader = guardLogReader(() => opened.reader, assertOpen, damaged)
 
   return {
-    ...createEventLog(reader, growth, closing.signal),
-    recognisesAny: true,
+    ...createPagedEventLog(reader, growth, closing.signal),
+    alwaysDeduplicates: true,
     revisionOf: (stream) => {
       assertOpen()
       return revisions.memo(stream)
@@ -124,7 +127,7 @@ export const keepStore = (file: StoreFile, { path: named = file.path, logger }: 
     },
     rewrite: (changes) =>
       mutex.runExclusive('rewrite', async () => {
-        const events = changes.map(({ now }) => now)
+        const events = changes.map(({ after: now }) => now)
         const head = BigInt(reader.head())
         if (events.some(({ position }) => position === head)) throw new TypeError('the last event of the log cannot be rewritten')
         let some: RecordedEvent[] = []
@@ -135,9 +138,9 @@ export const keepStore = (file: StoreFile, { path: named = file.path, logger }: 
             opened.writer.rewrite(some)
             revisions.clear()
             rewriteVersion += 1
-            commits.postMessage(rewritten)
+            commits.postMessage(eventsRewrittenMessage)
           } catch (error) {
-            throw asPortError(error)
+            throw translateSqliteError(error)
           }
           some = []
           await nextRound()
@@ -155,16 +158,16 @@ export const keepStore = (file: StoreFile, { path: named = file.path, logger }: 
         assertOpen()
         const copy = `${path}-new`
         try {
-          await copyContent(path, copy, closing.signal)
+          await createCompactedCopy(path, copy, closing.signal)
           do {
             assertOpen()
             opened.assertInPlace()
-            if (file.replaceBy(copy)) break
+            if (file.replaceWith(copy)) break
           } while (await pause(tryAgainMs, true))
           opened = open()
-          commits.postMessage(rewritten)
+          commits.postMessage(eventsRewrittenMessage)
         } catch (error) {
-          throw asPortError(error)
+          throw translateSqliteError(error)
         } finally {
           rmSync(copy, { force: true })
         }
@@ -172,12 +175,12 @@ export const keepStore = (file: StoreFile, { path: named = file.path, logger }: 
     assertWritable: async () => {
       assertOpen()
       opened.assertInPlace()
-      await trySpace(path)
+      await assertDiskHasSpace(path)
       if (closing.signal.aborted || performance.now() - writtenAt < provenForMs) return
       try {
         opened.writer.tryWrite()
       } catch (error) {
-        throw asPortError(error)
+        throw translateSqliteError(error)
       }
     },
     close: async () => {

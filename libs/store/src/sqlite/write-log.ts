@@ -9,10 +9,10 @@ import {
   type RecordedEvent,
 } from '#store'
 import { inTransaction } from '#store/sqlite-file'
-import type { Head } from './detect-loss.js'
-import { formatVersion } from './schema.js'
-import { checksumOf } from './soundness.js'
-import { asPortError } from './errors.js'
+import type { AcknowledgedHead } from './detect-loss.js'
+import { storeFormatVersion } from './schema.js'
+import { computeRowChecksum } from './soundness.js'
+import { translateSqliteError } from './errors.js'
 
 /** An append with its JSON made, so that what cannot be written fails before it shares a transaction with others. */
 export interface PreparedAppend {
@@ -35,23 +35,23 @@ export const prepareAppend = (stream: string, events: readonly EventToAppend[], 
   return { stream, expected, rows, characters }
 }
 
-export interface Written {
+export interface CommitResult {
   /** One for each append. */
   readonly results: readonly AppendResult[]
   /** The last event, where any was written. */
-  readonly last: Head | undefined
+  readonly last: AcknowledgedHead | undefined
 }
 
-export interface LogWriter {
+export interface SqliteLogWriter {
   /** Checks and writes the appends in one transaction, each with its own outcome. */
-  write(appends: readonly PreparedAppend[]): Written
+  write(appends: readonly PreparedAppend[]): CommitResult
   /** Puts other events in the place of those at the same positions, in one transaction. */
   rewrite(events: readonly RecordedEvent[]): void
   /** Commits a transaction that writes a page and changes nothing. */
   tryWrite(): void
 }
 
-export const createLogWriter = (db: DatabaseSync): LogWriter => {
+export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
   const headOf = db.prepare('SELECT revision, position FROM events WHERE stream = ? ORDER BY revision DESC LIMIT 1')
   const positionOf = db.prepare('SELECT position FROM events WHERE stream = ? AND revision = ?')
   const revisionOf = db.prepare('SELECT revision FROM events WHERE stream = ? AND id = ?')
@@ -64,9 +64,9 @@ export const createLogWriter = (db: DatabaseSync): LogWriter => {
     'UPDATE events SET stream = ?, id = ?, type = ?, data = ?, metadata = ?, checksum = ? WHERE position = ? AND revision = ?',
   )
 
-  const writeAll = (appends: readonly PreparedAppend[]): Written => {
+  const writeAll = (appends: readonly PreparedAppend[]): CommitResult => {
     let position = Number(lastPosition.get()!['position'])
-    let written: Head | undefined
+    let written: AcknowledgedHead | undefined
     const write = ({ stream, expected, rows }: PreparedAppend): AppendResult => {
       const last = headOf.get(stream)
       const head = Number(last?.['revision'] ?? -1)
@@ -80,7 +80,7 @@ export const createLogWriter = (db: DatabaseSync): LogWriter => {
       for (const [index, { id, type, data, metadata }] of rows.entries()) {
         const revision = head + 1 + index
         position += 1
-        const checksum = checksumOf({ position, stream, revision, id, type, data, metadata })
+        const checksum = computeRowChecksum({ position, stream, revision, id, type, data, metadata })
         insert.run(position, stream, revision, id, type, data, metadata, checksum)
         written = { position, checksum }
       }
@@ -98,11 +98,11 @@ export const createLogWriter = (db: DatabaseSync): LogWriter => {
         for (const event of events) {
           const [position, data, metadata] = [Number(event.position), JSON.stringify(event.data), JSON.stringify(event.metadata)]
           const { stream, revision, id, type } = event
-          const checksum = checksumOf({ position, stream, revision, id, type, data, metadata })
+          const checksum = computeRowChecksum({ position, stream, revision, id, type, data, metadata })
           replace.run(stream, id, type, data, metadata, checksum, position, revision)
         }
       }),
-    tryWrite: () => inTransaction(db, () => db.exec(`PRAGMA user_version = ${formatVersion}`)),
+    tryWrite: () => inTransaction(db, () => db.exec(`PRAGMA user_version = ${storeFormatVersion}`)),
   }
 }
 
@@ -135,7 +135,7 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
     try {
       for (const [index, result] of write(group.map(({ append }) => append)).entries()) group[index]!.resolve(result)
     } catch (error) {
-      const known = asPortError(error)
+      const known = translateSqliteError(error)
       // Trouble with the disk is everyone's. Otherwise one of them is at fault, and the others must not pay for it.
       if (known instanceof StoreUnavailable || group.length === 1) for (const { reject } of group) reject(known)
       else for (const one of group) settle([one])

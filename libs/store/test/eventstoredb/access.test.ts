@@ -2,7 +2,7 @@ import { ANY, EventStoreDBClient, isCommandError, jsonEvent } from '@eventstore/
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { StoreUnavailable } from '#store'
 import { startDouble, type Double } from '../../../../test/double/index.js'
-import { appendOk, collect, event, within } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, expectWithin } from '../store-fixture.js'
 import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
 
 const users = {
@@ -24,7 +24,7 @@ describe('a server with users and TLS', () => {
 
   it('given name and password with odd characters, percent-encoded, then the store works', async () => {
     const store = await opened('service', users.service.password)
-    await appendOk(store, 'access-1', [event(1)])
+    await appendOk(store, 'access-1', [numberedEvent(1)])
     expect(await collect(store.readStream('access-1'))).toHaveLength(1)
     await store.close()
   })
@@ -34,7 +34,7 @@ describe('a server with users and TLS', () => {
   })
 
   it('given a wrong password, then the store does not open, says so at once and shows no password', async () => {
-    const opening = within('an answer', opened('service', 'wrong-secret'))
+    const opening = expectWithin('an answer', opened('service', 'wrong-secret'))
     const error: unknown = await opening.catch((error: unknown) => error)
     expect(error).toBeInstanceOf(StoreUnavailable)
     expect(String(error)).toMatch(/access denied. Check user and password/)
@@ -47,9 +47,9 @@ describe('a server with users and TLS', () => {
     await admin.setStreamMetadata('closed-1', { acl: { readRoles: ['$admins'], writeRoles: ['admin'] } })
     await admin.dispose()
     const store = await opened('service', users.service.password)
-    await expect(store.append('closed-1', [event()], 'any')).rejects.toThrow(/access denied.*ACL/)
+    await expect(store.append('closed-1', [numberedEvent()], 'any')).rejects.toThrow(/access denied.*ACL/)
     await expect(collect(store.readStream('closed-1'))).rejects.toThrow(/access denied/)
-    await appendOk(store, 'open-1', [event()])
+    await appendOk(store, 'open-1', [numberedEvent()])
     await store.close()
   })
 

@@ -1,14 +1,14 @@
 import { describe } from 'vitest'
-import { eventStoreConformance } from '../conformance.js'
+import { describeEventStoreConformance } from '../conformance.js'
 import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
-import { engines, sayWhoTookPart } from './engines.js'
-import { interruptions } from './interruptions.js'
+import { esdbTestServers, logTestedServers } from './test-servers.js'
+import { describeConnectionDrops } from './connection-drops.js'
 
-sayWhoTookPart('EventStoreDB conformance')
+logTestedServers('EventStoreDB conformance')
 
-describe.each(engines)('on $name', (engine) => {
+describe.each(esdbTestServers)('on $name', (engine) => {
   const server = engine.use()
-  eventStoreConformance(`EventStoreDB (${engine.name})`, async () => {
+  describeEventStoreConformance(`EventStoreDB (${engine.name})`, async () => {
     let store = await openEsdbEventStore({ connectionString: server.url })
     return {
       store,
@@ -19,5 +19,5 @@ describe.each(engines)('on $name', (engine) => {
       close: () => store.close(),
     }
   })
-  interruptions(server)
+  describeConnectionDrops(server)
 })

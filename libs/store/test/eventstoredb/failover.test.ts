@@ -3,11 +3,11 @@ import { checkDefinition } from '../../../../test/double/projections/engine/chec
 import { type Projections } from '#store/projections'
 import type { EventStore } from '#store'
 import { startCluster, type Cluster } from '../../../../test/double/index.js'
-import { appendOk, collect, event, numbersOf, within } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, getEventNumbers, expectWithin } from '../store-fixture.js'
 import { openEventStoreDb } from '../../src/eventstoredb/index.js'
-import { counting } from './projections/workbench.js'
+import { createCountingProjection } from './projections/workbench.js'
 
-const { definition } = counting()
+const { definition } = createCountingProjection()
 
 /** While there is no leader the client settles on a follower, where reads and appends go on: here it begins there. */
 describe('a client that is connected to a follower', () => {
@@ -27,33 +27,33 @@ describe('a client that is connected to a follower', () => {
   const appendsOpenAt = (index: number): number => cluster.members[index]!.calls.open('batchAppend')
 
   it('when it appends, then it moves to the leader, and to the next one when that dies', async () => {
-    await appendOk(store, 'room-1', [event(0)], 'noStream')
+    await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     expect(appendsOpenAt(0)).toBe(1)
     await cluster.stop(0)
     cluster.lead(2)
-    await appendOk(store, 'room-1', [event(1)], 0)
+    await appendOk(store, 'room-1', [numberedEvent(1)], 0)
     expect(appendsOpenAt(2)).toBe(1)
-    expect(numbersOf(await collect(store.readStream('room-1')))).toEqual([0, 1])
+    expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1])
   })
 
   it('given the leader is cut off from the others, when it appends, then it leaves that one for the next leader', async () => {
-    await appendOk(store, 'room-1', [event(0)], 'noStream')
+    await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     cluster.isolate(0)
     cluster.lead(1)
-    await within('the append', appendOk(store, 'room-1', [event(1)], 0))
+    await expectWithin('the append', appendOk(store, 'room-1', [numberedEvent(1)], 0))
     expect(appendsOpenAt(1)).toBe(1)
   })
 
   it('when it asks about projections, which a follower never answers, then the leader does', async () => {
-    await within('the start', projections.start())
-    expect(await within('the status', projections.status())).toMatchObject([{ status: 'Running' }])
+    await expectWithin('the start', projections.start())
+    expect(await expectWithin('the status', projections.status())).toMatchObject([{ status: 'Running' }])
   })
 
   it('given the leader dies, when it asks about projections, then the next leader answers', async () => {
     await projections.start()
     await cluster.stop(0)
     cluster.lead(1)
-    expect(await within('the status', projections.status())).toMatchObject([{ status: 'Running' }])
-    await within('the end', projections.enable(definition.name))
+    expect(await expectWithin('the status', projections.status())).toMatchObject([{ status: 'Running' }])
+    await expectWithin('the end', projections.enable(definition.name))
   })
 })

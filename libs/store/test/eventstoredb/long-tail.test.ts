@@ -4,13 +4,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDouble, type Double } from '../../../../test/double/index.js'
 import { checkDefinition } from '../../../../test/double/projections/engine/check-definition.js'
 import { openEventStoreDb } from '../../src/eventstoredb/index.js'
-import { counting } from './projections/workbench.js'
+import { createCountingProjection } from './projections/workbench.js'
 
 /** As a projection leaves behind that was rebuilt: nothing but what it emitted, for as many events as the ledger has. */
 const tail = 5_000
 
 describe('a log that ends with very many events that are none of a room', () => {
-  const counted = counting()
+  const counted = createCountingProjection()
   let double: Double
   let opened: Awaited<ReturnType<typeof openEventStoreDb>>
   const append = (stream: string, count: number, type = 'Happened') =>

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailable } from '#store'
-import { event } from '../store-fixture.js'
-import { aDouble } from './support.js'
+import { numberedEvent } from '../store-fixture.js'
+import { useEsdbDoubles } from './support.js'
 
-const { start, store: openStore } = aDouble()
+const { start, store: openStore } = useEsdbDoubles()
 
 describe('a server that is waited for', () => {
   it('given one that is not up yet, when it comes up, then the store opens, and the wait was reported once', async () => {
@@ -26,8 +26,8 @@ it('given an append under way, when the store is closed, then the append is answ
   const double = await start()
   const store = await openStore(double)
   double.faults.next({ on: 'append', kind: 'late-answer', ms: 200 })
-  const appending = store.append('room-1', [event()], 'noStream')
+  const appending = store.append('room-1', [numberedEvent()], 'noStream')
   await expect.poll(() => double.log.stream('room-1'), { interval: 5 }).toHaveLength(1)
   await Promise.all([expect(appending).resolves.toMatchObject({ ok: true, revision: 0 }), store.close()])
-  await expect(store.append('room-1', [event()], 0)).rejects.toThrow(StoreUnavailable)
+  await expect(store.append('room-1', [numberedEvent()], 0)).rejects.toThrow(StoreUnavailable)
 })

@@ -4,10 +4,10 @@ import { describe, expect, it } from 'vitest'
 import type { EventStore, ExpectedRevision, RecordedEvent } from '#store'
 import type { Double, Fault } from '../../../../test/double/index.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
-import { appendOk, collect, event, isCaughtUp, uniqueCategory, within, eachItem } from '../store-fixture.js'
-import { aDouble } from './support.js'
+import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
+import { useEsdbDoubles } from './support.js'
 
-const { start, store } = aDouble()
+const { start, store } = useEsdbDoubles()
 /** How long a store is patient is not what is asked here: a busy machine must not use it up. */
 const openStore = (double: Double) => store(double, { patience: 120_000 })
 
@@ -35,7 +35,7 @@ const write = async (store: EventStore, stream: string, count: number, how: 'rev
   const acknowledged: string[] = []
   for (let n = 0; n < count; n += 1) {
     const later: ExpectedRevision = how === 'revision' ? n - 1 : how
-    const next = event(n)
+    const next = numberedEvent(n)
     const { revision } = await appendOk(store, stream, [next], n === 0 ? 'noStream' : later)
     expect(revision).toBe(n)
     acknowledged.push(next.id)
@@ -45,7 +45,7 @@ const write = async (store: EventStore, stream: string, count: number, how: 'rev
 
 const follow = async (store: EventStore, prefix: string, count: number): Promise<RecordedEvent[]> => {
   const seen: RecordedEvent[] = []
-  for await (const item of eachItem(store.follow({ prefixes: [prefix] }))) {
+  for await (const item of flattenBatches(store.follow({ prefixes: [prefix] }))) {
     if (!isCaughtUp(item)) seen.push(item)
     if (seen.length === count) break
   }
@@ -59,13 +59,13 @@ const holds = async (store: EventStore, category: string, streams: number, count
   const names = Array.from({ length: streams }, (_, n) => `${category}-${n}`)
   const following = follow(store, `${category}-`, streams * count)
   const writing = Promise.all(names.map((name, n) => write(store, name, count, hows[n % hows.length]!)))
-  const [acknowledged] = await Promise.all([within('all appends', writing, 150_000), meddle()])
+  const [acknowledged] = await Promise.all([expectWithin('all appends', writing, 150_000), meddle()])
   for (const [n, name] of names.entries()) {
     expect((await collect(store.readStream(name))).map(({ id }) => id)).toEqual(acknowledged[n])
   }
   const log = await collect(store.readAll({ prefixes: [`${category}-`] }))
   expect(log).toHaveLength(streams * count)
-  expect(await within('all events at the follower', following)).toEqual(log)
+  expect(await expectWithin('all events at the follower', following)).toEqual(log)
 }
 
 const meddling = fc.record({
@@ -92,7 +92,7 @@ describe('whatever a server does', () => {
     await fc.assert(
       fc.asyncProperty(meddling, async ({ actions, ...plan }) => {
         double.faults.random(plan)
-        await holds(store, uniqueCategory(), 3, 8, async () => {
+        await holds(store, createUniqueCategory(), 3, 8, async () => {
           for (const action of actions) await perform(double, action)
         })
         double.faults.clear()
@@ -106,7 +106,7 @@ describe('whatever a server does', () => {
     const double = await start()
     const store = await openStore(double)
     double.faults.random({ seed: 20_260_326, share: 0.12, faults: onAppend, atMost: 50 })
-    await holds(store, uniqueCategory(), 20, 25, async () => {
+    await holds(store, createUniqueCategory(), 20, 25, async () => {
       for (const action of ['drop', 'cut', 'restart', 'drop', 'graceful']) {
         await delay(150)
         await perform(double, action)

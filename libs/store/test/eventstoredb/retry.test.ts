@@ -2,11 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailable, type ExpectedRevision } from '#store'
 import { startCluster, type FaultKind } from '../../../../test/double/index.js'
-import { appendOk, collect, event, eventsUpTo, numbersOf, within, eachItem } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, expectWithin, flattenBatches } from '../store-fixture.js'
 import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
-import { aDouble } from './support.js'
+import { useEsdbDoubles } from './support.js'
 
-const { start, store: openStore } = aDouble()
+const { start, store: openStore } = useEsdbDoubles()
 
 const last = '7d3c3f60-0000-4000-8000-000000000003'
 
@@ -20,9 +20,9 @@ describe('an append that meets trouble', () => {
     const double = await start()
     const store = await openStore(double)
     double.faults.next({ on: 'append', kind }, 2)
-    const result = await appendOk(store, 'room-1', [event(0), event(1)], expected)
+    const result = await appendOk(store, 'room-1', [numberedEvent(0), numberedEvent(1)], expected)
     const written = await collect(store.readStream('room-1'))
-    expect(numbersOf(written)).toEqual([0, 1])
+    expect(getEventNumbers(written)).toEqual([0, 1])
     expect(result).toMatchObject({ revision: 1, position: written[1]!.position })
     expect(double.faults.met).toHaveLength(
       kind === 'late' || kind === 'late-answer' ? 1 : expected === 'any' && committed.includes(kind) ? 1 : 2,
@@ -34,32 +34,32 @@ describe('an append that meets trouble', () => {
     async (expected) => {
       const double = await start()
       const store = await openStore(double)
-      await appendOk(store, 'room-1', [event(0)])
+      await appendOk(store, 'room-1', [numberedEvent(0)])
       double.faults.next({ on: 'append', kind: 'drop-after' })
       double.faults.next({ on: 'append', kind: 'unavailable' })
-      const appending = appendOk(store, 'room-1', [event(1)], expected)
+      const appending = appendOk(store, 'room-1', [numberedEvent(1)], expected)
       await expect.poll(() => double.log.stream('room-1').length).toBe(2)
       await double.stop()
       await double.start({ forgetIds: true })
       expect(await appending).toMatchObject({ revision: 1 })
-      expect(numbersOf(await collect(store.readStream('room-1')))).toEqual([0, 1])
+      expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1])
     },
   )
 
   it('given a conflict behind a lost answer, then the conflict is reported, with what is there', async () => {
     const double = await start()
     const store = await openStore(double)
-    await appendOk(store, 'room-1', eventsUpTo(3))
+    await appendOk(store, 'room-1', numberedEvents(3))
     double.faults.next({ on: 'append', kind: 'drop-before' })
-    expect(await store.append('room-1', [event(9)], 1)).toEqual({ ok: false, expected: 1, actual: 2 })
+    expect(await store.append('room-1', [numberedEvent(9)], 1)).toEqual({ ok: false, expected: 1, actual: 2 })
   })
 
   it('given a server that stays away, then patience ends with StoreUnavailable, and a repetition afterwards writes once', async () => {
     const double = await start()
     const store = await openStore(double, { patience: 300 })
     await double.stop()
-    const again = event(1)
-    await expect(within('an end', store.append('room-1', [again], 'noStream'))).rejects.toThrow(StoreUnavailable)
+    const again = numberedEvent(1)
+    await expect(expectWithin('an end', store.append('room-1', [again], 'noStream'))).rejects.toThrow(StoreUnavailable)
     await double.start()
     await appendOk(store, 'room-1', [again], 'noStream')
     expect(await collect(store.readStream('room-1'))).toHaveLength(1)
@@ -69,16 +69,16 @@ describe('an append that meets trouble', () => {
     const double = await start()
     const store = await openStore(double)
     double.faults.always({ on: 'append', kind })
-    await expect(store.append('room-1', [event()], 'any')).rejects.toThrow(/access denied/)
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(/access denied/)
     expect(double.faults.met).toHaveLength(1)
   })
 
   it('given a repetition whose event was truncated since, then it is reported as written, without another event’s position', async () => {
     const double = await start()
     const store = await openStore(double)
-    const first = event(0)
+    const first = numberedEvent(0)
     await appendOk(store, 'room-1', [first], 'noStream')
-    await appendOk(store, 'room-1', [event(1)], 0)
+    await appendOk(store, 'room-1', [numberedEvent(1)], 0)
     double.log.append(
       '$$room-1',
       [{ id: 'm', type: '$metadata', isJson: true, data: Buffer.from('{"$maxCount":1}'), metadata: Buffer.of() }],
@@ -90,14 +90,14 @@ describe('an append that meets trouble', () => {
   it('given more than 1 MiB, then it is refused as too large and not tried again', async () => {
     const double = await start()
     const store = await openStore(double)
-    await expect(store.append('room-1', [event(0, { data: { text: 'x'.repeat(1_100_000) } })], 'any')).rejects.toThrow(RangeError)
+    await expect(store.append('room-1', [numberedEvent(0, { data: { text: 'x'.repeat(1_100_000) } })], 'any')).rejects.toThrow(RangeError)
   })
 
   it('given a stream that somebody deleted for good, then the error says so', async () => {
     const double = await start()
     const store = await openStore(double)
     double.log.tombstone('room-1', 'any')
-    await expect(store.append('room-1', [event()], 'any')).rejects.toMatchObject({
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toMatchObject({
       name: 'StreamDeleted',
       message: expect.stringContaining('room-1'),
     })
@@ -110,24 +110,24 @@ describe('a read that meets trouble', () => {
     async (kind) => {
       const double = await start()
       const store = await openStore(double)
-      await appendOk(store, 'room-1', eventsUpTo(60))
-      const numbers = eventsUpTo(60).map(({ data }) => data['n'])
+      await appendOk(store, 'room-1', numberedEvents(60))
+      const numbers = numberedEvents(60).map(({ data }) => data['n'])
       const trouble = { on: 'read', kind, ms: 1, after: 13 } as const
       double.faults.next(trouble, 3)
-      expect(numbersOf(await collect(store.readStream('room-1')))).toEqual(numbers)
+      expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual(numbers)
       double.faults.next(trouble, 3)
-      expect(numbersOf(await collect(store.readStream('room-1', { direction: 'backwards' })))).toEqual(numbers.toReversed())
+      expect(getEventNumbers(await collect(store.readStream('room-1', { direction: 'backwards' })))).toEqual(numbers.toReversed())
       double.faults.next(trouble, 4)
-      expect(numbersOf(await collect(store.readAll()))).toEqual(numbers)
+      expect(getEventNumbers(await collect(store.readAll()))).toEqual(numbers)
     },
   )
 
   it('given a server that is silent in the middle, then the read begins again where it stood', async () => {
     const double = await start()
     const store = await openStore(double)
-    await appendOk(store, 'room-1', eventsUpTo(3))
+    await appendOk(store, 'room-1', numberedEvents(3))
     double.faults.next({ on: 'read', kind: 'slow', ms: 60_000 })
-    expect(await within('the events', collect(store.readStream('room-1')))).toHaveLength(3)
+    expect(await expectWithin('the events', collect(store.readStream('room-1')))).toHaveLength(3)
   })
 
   it('given a server that stays away, then patience ends with StoreUnavailable', async () => {
@@ -144,11 +144,11 @@ describe('a follower that meets trouble', () => {
   it('given a server that is unavailable for longer than the patience of a call, then it goes on where it stood', async () => {
     const double = await start()
     const store = await openStore(double, { patience: 50 })
-    await appendOk(store, 'room-1', eventsUpTo(3))
+    await appendOk(store, 'room-1', numberedEvents(3))
     const seen: unknown[] = []
     const caughtUp = Promise.withResolvers<void>()
     const following = (async () => {
-      for await (const item of eachItem(store.follow())) {
+      for await (const item of flattenBatches(store.follow())) {
         if ('caughtUp' in item) caughtUp.resolve()
         else seen.push(item.data['n'])
         if (seen.length === 4) return
@@ -160,13 +160,13 @@ describe('a follower that meets trouble', () => {
     await double.start()
     await expect
       .poll(() =>
-        appendOk(store, 'room-1', [event(3, { id: last })], 2).then(
+        appendOk(store, 'room-1', [numberedEvent(3, { id: last })], 2).then(
           () => true,
           () => false,
         ),
       )
       .toBe(true)
-    await within('all events', following)
+    await expectWithin('all events', following)
     expect(seen).toEqual([0, 1, 2, 3])
   })
 
@@ -174,12 +174,12 @@ describe('a follower that meets trouble', () => {
     const double = await start()
     const store = await openStore(double, { patience: 50 })
     const ending = new AbortController()
-    const following = collect(eachItem(store.follow({ signal: ending.signal })))
+    const following = collect(flattenBatches(store.follow({ signal: ending.signal })))
     await expect.poll(() => double.calls.open('read')).toBeGreaterThan(0)
     await double.stop()
     await delay(300)
     ending.abort()
-    expect((await within('the end', following, 5_000)).every((item) => 'caughtUp' in item)).toBe(true)
+    expect((await expectWithin('the end', following, 5_000)).every((item) => 'caughtUp' in item)).toBe(true)
   })
 })
 
@@ -188,7 +188,7 @@ describe('a cluster', () => {
     const cluster = await startCluster(3)
     const store = await openEsdbEventStore({ connectionString: cluster.url })
     const write = async (stream: string) => {
-      for (let n = 0; n < 40; n += 1) await appendOk(store, stream, [event(n)], n === 0 ? 'noStream' : n - 1)
+      for (let n = 0; n < 40; n += 1) await appendOk(store, stream, [numberedEvent(n)], n === 0 ? 'noStream' : n - 1)
     }
     const writing = Promise.all(['room-1', 'room-2', 'room-3'].map(write))
     await expect.poll(() => cluster.members[0]!.log.stream('room-1').length).toBeGreaterThan(3)
@@ -196,7 +196,7 @@ describe('a cluster', () => {
     await cluster.stop(0)
     await writing
     for (const stream of ['room-1', 'room-2', 'room-3']) {
-      expect(numbersOf(await collect(store.readStream(stream)))).toEqual(eventsUpTo(40).map(({ data }) => data['n']))
+      expect(getEventNumbers(await collect(store.readStream(stream)))).toEqual(numberedEvents(40).map(({ data }) => data['n']))
     }
     await store.close()
     await cluster.close()
@@ -206,11 +206,11 @@ describe('a cluster', () => {
     const cluster = await startCluster(2)
     const store = await openEsdbEventStore({ connectionString: cluster.url, patience: 2_500 })
     await Promise.all([cluster.stop(0), cluster.stop(1)])
-    await expect(store.append('room-1', [event(0)], 'any')).rejects.toThrow(StoreUnavailable)
+    await expect(store.append('room-1', [numberedEvent(0)], 'any')).rejects.toThrow(StoreUnavailable)
     await cluster.start(1)
     cluster.lead(1)
-    await appendOk(store, 'room-1', [event(1)])
-    expect(numbersOf(await collect(store.readStream('room-1')))).toEqual([1])
+    await appendOk(store, 'room-1', [numberedEvent(1)])
+    expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([1])
     await store.close()
     await cluster.close()
   })

@@ -1,39 +1,39 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import type { EventStore, LogBatch, RecordedEvent, Rewritten } from '#store'
-import { eventStoreConformance } from '../conformance.js'
+import type { EventStore, LogBatch, RecordedEvent, EventReplacement } from '#store'
+import { describeEventStoreConformance } from '../conformance.js'
 import { createMemoryStore } from '../memory-store.js'
-import { appendOk, collect, event, eventsUpTo, numbersOf } from '../store-fixture.js'
-import { createRewritable } from '../../src/eventstoredb/rewriting/rewritable.js'
-import { aDouble } from './support.js'
+import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers } from '../store-fixture.js'
+import { createRewritableStore } from '../../src/eventstoredb/rewriting/rewritable-store.js'
+import { useEsdbDoubles } from './support.js'
 
-const without = (before: RecordedEvent, alias = 'nobody'): Rewritten => ({
+const without = (before: RecordedEvent, alias = 'nobody'): EventReplacement => ({
   before,
-  now: { ...before, id: randomUUID(), stream: before.stream.replace('ann', alias), data: { ...before.data, who: alias } },
+  after: { ...before, id: randomUUID(), stream: before.stream.replace('ann', alias), data: { ...before.data, who: alias } },
 })
 
 const forget = async (store: EventStore, stream: string, alias?: string): Promise<readonly RecordedEvent[]> => {
   const changes = (await collect(store.readStream(stream))).map((before) => without(before, alias))
   expect(await store.rewrite!(changes)).toBe(true)
-  return changes.map(({ now }) => now)
+  return changes.map(({ after: now }) => now)
 }
 
 describe('a store whose events were rewritten', () => {
-  eventStoreConformance('with a layer of rewritten events', async () => {
-    const { store } = await createRewritable(createMemoryStore())
-    await appendOk(store, 'room-ann', eventsUpTo(3))
+  describeEventStoreConformance('with a layer of rewritten events', async () => {
+    const { store } = await createRewritableStore(createMemoryStore())
+    await appendOk(store, 'room-ann', numberedEvents(3))
     await forget(store, 'room-ann')
     return { store, close: () => store.close() }
   })
 })
 
 describe('events that are rewritten at EventStoreDB', () => {
-  const double = aDouble()
+  const double = useEsdbDoubles()
   const start = async () => {
     const server = await double.start()
     const [store, other] = [await double.store(server), await double.store(server)]
-    await appendOk(store, 'room-ann', eventsUpTo(4))
-    await appendOk(store, 'room-shared', eventsUpTo(2))
+    await appendOk(store, 'room-ann', numberedEvents(4))
+    await appendOk(store, 'room-shared', numberedEvents(2))
     return { server, store, other }
   }
 
@@ -43,7 +43,7 @@ describe('events that are rewritten at EventStoreDB', () => {
     const now = await forget(store, 'room-ann')
     const expected = before.map((old) => now.find(({ position }) => position === old.position) ?? old)
 
-    expect(await other.findRewritten!()).toBe(await store.findRewritten!())
+    expect(await other.syncRewrites!()).toBe(await store.syncRewrites!())
     for (const reader of [store, other, await double.store(server)]) {
       expect(await collect(reader.readAll())).toEqual(expected)
       expect(await collect(reader.readAll({ prefixes: ['room-n'], limit: 3 }))).toEqual(now.slice(0, 3))
@@ -63,29 +63,29 @@ describe('events that are rewritten at EventStoreDB', () => {
   it('given a stream with another name, then it goes on under that, and the old one begins anew', async () => {
     const { store } = await start()
     await forget(store, 'room-ann')
-    expect(await store.append('room-nobody', [event(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
-    const retried = event(4)
+    expect(await store.append('room-nobody', [numberedEvent(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
+    const retried = numberedEvent(4)
     for (const expected of [3, 3, 'exists'] as const)
-      expect(await store.append('room-nobody', [expected === 3 ? retried : event(5)], expected)).toMatchObject({
+      expect(await store.append('room-nobody', [expected === 3 ? retried : numberedEvent(5)], expected)).toMatchObject({
         ok: true,
         revision: expected === 3 ? 4 : 5,
       })
-    expect(await store.append('room-ann', [event(0)], 'exists')).toEqual({ ok: false, expected: 'exists', actual: -1 })
-    expect(await store.append('room-ann', [event(10)], 'noStream')).toMatchObject({ ok: true, revision: 0 })
-    expect(await store.append('room-ann', [event(11)], 0)).toMatchObject({ ok: true, revision: 1 })
-    expect(await store.append('room-ann', [event(12)], 0)).toMatchObject({ ok: false, actual: 1 })
+    expect(await store.append('room-ann', [numberedEvent(0)], 'exists')).toEqual({ ok: false, expected: 'exists', actual: -1 })
+    expect(await store.append('room-ann', [numberedEvent(10)], 'noStream')).toMatchObject({ ok: true, revision: 0 })
+    expect(await store.append('room-ann', [numberedEvent(11)], 0)).toMatchObject({ ok: true, revision: 1 })
+    expect(await store.append('room-ann', [numberedEvent(12)], 0)).toMatchObject({ ok: false, actual: 1 })
 
-    expect(numbersOf(await collect(store.readStream('room-nobody', { from: 2 })))).toEqual([2, 3, 4, 5])
-    expect(numbersOf(await collect(store.readStream('room-nobody', { direction: 'backwards', limit: 3 })))).toEqual([5, 4, 3])
+    expect(getEventNumbers(await collect(store.readStream('room-nobody', { from: 2 })))).toEqual([2, 3, 4, 5])
+    expect(getEventNumbers(await collect(store.readStream('room-nobody', { direction: 'backwards', limit: 3 })))).toEqual([5, 4, 3])
     expect((await collect(store.readStream('room-ann'))).map(({ revision, data }) => [revision, data['n']])).toEqual([
       [0, 10],
       [1, 11],
     ])
 
     await forget(store, 'room-ann', 'somebody')
-    expect(numbersOf(await collect(store.readStream('room-somebody')))).toEqual([10, 11])
-    expect(numbersOf(await collect(store.readStream('room-nobody')))).toEqual([0, 1, 2, 3, 4, 5])
-    expect(await store.append('room-ann', [event(0)], 'noStream')).toMatchObject({ ok: true, revision: 0 })
+    expect(getEventNumbers(await collect(store.readStream('room-somebody')))).toEqual([10, 11])
+    expect(getEventNumbers(await collect(store.readStream('room-nobody')))).toEqual([0, 1, 2, 3, 4, 5])
+    expect(await store.append('room-ann', [numberedEvent(0)], 'noStream')).toMatchObject({ ok: true, revision: 0 })
   })
 
   it('given another process has rewritten an event since it was read, then nothing changes', async () => {

@@ -4,7 +4,7 @@ import { startDouble, type Double, type DoubleOptions } from '../../../../test/d
 import { openEsdbEventStore, type EsdbEventStoreOptions } from '../../src/eventstoredb/index.js'
 
 /** A double of its own for each test, and stores on it; all are closed behind it. */
-export const aDouble = () => {
+export const useEsdbDoubles = () => {
   const open: { close(): Promise<void> }[] = []
   afterEach(async () => {
     for (const each of open.splice(0).toReversed()) await each.close()

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailable } from '#store'
-import { appendOk, event } from '../store-fixture.js'
-import { aDouble } from './support.js'
+import { appendOk, numberedEvent } from '../store-fixture.js'
+import { useEsdbDoubles } from './support.js'
 
-const { start, store: openStore } = aDouble()
+const { start, store: openStore } = useEsdbDoubles()
 
 describe('the question whether the server can be written', () => {
   it.each(['denied', 'unavailable'] as const)(
@@ -23,7 +23,7 @@ describe('the question whether the server can be written', () => {
   it('given an append that has just gone well, then none is made for it', async () => {
     const double = await start()
     const store = await openStore(double)
-    await appendOk(store, 'room-1', [event()])
+    await appendOk(store, 'room-1', [numberedEvent()])
     await store.assertWritable()
     expect(double.log.stream('writeCheck')).toHaveLength(0)
   })

@@ -1,28 +1,28 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
-import { trailEntryOf, type RecordedFact } from '#room'
-import { historyFact } from '../../../room/test/given.js'
-import { ledgers } from '../../../room/test/ledgers.js'
-import { fact } from './history.js'
-import { project, type Fed } from './run.js'
+import { toOwnerTrailEntry, type RecordedFact } from '#room'
+import { historyFact } from '../../../room/test/fixtures.js'
+import { arbitraryLedgers } from '../../../room/test/ledgers.js'
+import { createHistoryFact } from './history.js'
+import { createProjectionRunner, type ProjectionInputEvent } from './projection-runner.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
-const stored = ({ id, type, data, metadata }: RecordedFact): Fed => ({
+const stored = ({ id, type, data, metadata }: RecordedFact): ProjectionInputEvent => ({
   id,
   type,
-  ...(JSON.parse(JSON.stringify({ data, metadata })) as Pick<Fed, 'data' | 'metadata'>),
+  ...(JSON.parse(JSON.stringify({ data, metadata })) as Pick<ProjectionInputEvent, 'data' | 'metadata'>),
 })
 const textOf = (name: string): string => projectionDefinitions.find((definition) => definition.name === name)!.source
 
 describe.each([
   ['room-history', 'roomHistory', 'RoomHistoryEntry', historyFact],
-  ['owner-trail', 'ownerTrail', 'OwnerTrailEntry', trailEntryOf],
+  ['owner-trail', 'ownerTrail', 'OwnerTrailEntry', toOwnerTrailEntry],
 ] as const)('%s: entries', (name, category, type, entryOf) => {
   it('given any facts, then each has one entry that says what the fact says, in the stream of its room, in their order', () => {
     fc.assert(
-      fc.property(ledgers, (facts) => {
-        const run = project(textOf(name))
+      fc.property(arbitraryLedgers, (facts) => {
+        const run = createProjectionRunner(textOf(name))
         run.feed(...facts.map(stored))
         const expected = facts.map((one) => JSON.parse(JSON.stringify({ stream: `${category}-1`, type, data: entryOf(one) })) as object)
         expect(run.emitted).toEqual(expected)
@@ -32,15 +32,20 @@ describe.each([
   })
 
   it('given requests and outcomes, then they have none', () => {
-    const run = project(textOf(name))
-    run.feed(fact(1, 'RoomUpdateRequested'), fact(2, 'RequestAccepted'), fact(3, 'RequestRejected'), fact(4, 'RequestUnresolved'))
+    const run = createProjectionRunner(textOf(name))
+    run.feed(
+      createHistoryFact(1, 'RoomUpdateRequested'),
+      createHistoryFact(2, 'RequestAccepted'),
+      createHistoryFact(3, 'RequestRejected'),
+      createHistoryFact(4, 'RequestUnresolved'),
+    )
     expect(run.emitted).toEqual([])
   })
 
   it('given what goes with a fact, then the entry carries it', () => {
     const more = { operationId: 'op-1', attribution: 'ambiguous', occurredAfter: 'a', claimedAt: 'b' }
-    const run = project(textOf(name))
-    run.feed(fact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, more))
+    const run = createProjectionRunner(textOf(name))
+    run.feed(createHistoryFact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, more))
     expect(run.emitted[0]!.data).toMatchObject({ ...more, from: 'ann', actor: { kind: 'account', id: 'ann' } })
   })
 })

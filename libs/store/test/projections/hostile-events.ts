@@ -1,18 +1,18 @@
 import type { JsonObject } from '#store'
-import { created, destroyed, fact, looselyCreated, named, seen } from './history.js'
-import type { Fed } from './run.js'
+import { createdFact, destroyedFact, createHistoryFact, createdFactWithCoarseTime, renamedFact, observedFact } from './history.js'
+import type { ProjectionInputEvent } from './projection-runner.js'
 
 /** What a remote user can put into an event, one story of one room each: facts, and the requests before them. */
 export interface HostileCase {
   readonly what: string
-  readonly events: readonly Fed[]
+  readonly events: readonly ProjectionInputEvent[]
 }
 
 const controls = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code)).join('')
 /** As escapes look in JSON, but meant as they stand: backslashes in front of letters. */
 const lookalikes = '\\n \\u000a \\\\u0000 \\\\\\n \\" \\\\" \\u2028 %0A %25 \\'
 const marks = '\uffff \uffffn \uffffu000a \uffffffff \uffffx \ufffe \ufffd'
-export const characters: Readonly<Record<string, string>> = {
+export const problematicCharacters: Readonly<Record<string, string>> = {
   'a line feed': '\n',
   'a NUL': '\0',
   'all control characters': `a${controls}b\u007f\u0085`,
@@ -53,27 +53,27 @@ const object = (pairs: readonly (readonly [string, string])[]): JsonObject => Ob
 const evidence = (body: string): JsonObject => ({ callback: { command: 'c', body } })
 
 /** A life in which names and values hold a text, everywhere where a remote user's may stand, and come up again later. */
-const lifeWith = (text: string): Fed[] => {
+const lifeWith = (text: string): ProjectionInputEvent[] => {
   const actor = { actor: { kind: 'account', id: text }, ...evidence(JSON.stringify({ [text]: text }, null, 2)) }
   const asked = { requestedBy: { kind: 'apiKey', id: 'k', onBehalfOf: text }, reason: text }
   return [
-    fact(1, 'RoomCreationRequested', { operationId: 'op-1', parameters: {}, ...asked }),
-    fact(2, 'OwnerChangeRequested', { operationId: 'op-2', parameters: { newOwner: text }, ...asked }),
-    fact(10, 'RoomCreated', { owner: text, info: { roomName: text, notice: text } }, { operationId: 'op-1', ...actor }),
-    fact(20, 'RoomMetadataSet', { entries: { [text]: text, plain: text, [`${text}!`]: 'x' } }, actor),
-    fact(21, 'RoomMetadataSet', { entries: { [text]: 'after', plain: 'after' } }),
-    fact(22, 'RoomMetadataSet', { entries: { [text]: text } }, actor),
-    fact(30, 'RoomMetadataDeleted', { keys: [text, `${text}!`, 'never'] }),
-    fact(40, 'RoomAdminsChanged', { change: 'add', admins: [text, `${text}2`, 'bob'] }, actor),
-    fact(41, 'RoomAdminsChanged', { change: 'delete', admins: [text] }),
-    fact(50, 'OwnerChanged', { from: text, to: `${text}3` }, { operationId: 'op-2', ...actor }),
-    fact(35, 'RoomMetadataSet', { entries: { [text]: `${text}late` } }),
-    looselyCreated(45, { roomName: `${text}4` }),
-    seen(60, text, { roomName: text, notice: `${text}5` }),
-    destroyed(70, text, { roomName: `${text}6`, owner: text, viewCount: 1 }),
-    fact(80, 'RoomMetadataSet', { entries: { [text]: text } }),
-    created(75, { notice: text }, text),
-    fact(90, 'RoomUpdated', { info: { roomName: 'end' } }),
+    createHistoryFact(1, 'RoomCreationRequested', { operationId: 'op-1', parameters: {}, ...asked }),
+    createHistoryFact(2, 'OwnerChangeRequested', { operationId: 'op-2', parameters: { newOwner: text }, ...asked }),
+    createHistoryFact(10, 'RoomCreated', { owner: text, info: { roomName: text, notice: text } }, { operationId: 'op-1', ...actor }),
+    createHistoryFact(20, 'RoomMetadataSet', { entries: { [text]: text, plain: text, [`${text}!`]: 'x' } }, actor),
+    createHistoryFact(21, 'RoomMetadataSet', { entries: { [text]: 'after', plain: 'after' } }),
+    createHistoryFact(22, 'RoomMetadataSet', { entries: { [text]: text } }, actor),
+    createHistoryFact(30, 'RoomMetadataDeleted', { keys: [text, `${text}!`, 'never'] }),
+    createHistoryFact(40, 'RoomAdminsChanged', { change: 'add', admins: [text, `${text}2`, 'bob'] }, actor),
+    createHistoryFact(41, 'RoomAdminsChanged', { change: 'delete', admins: [text] }),
+    createHistoryFact(50, 'OwnerChanged', { from: text, to: `${text}3` }, { operationId: 'op-2', ...actor }),
+    createHistoryFact(35, 'RoomMetadataSet', { entries: { [text]: `${text}late` } }),
+    createdFactWithCoarseTime(45, { roomName: `${text}4` }),
+    observedFact(60, text, { roomName: text, notice: `${text}5` }),
+    destroyedFact(70, text, { roomName: `${text}6`, owner: text, viewCount: 1 }),
+    createHistoryFact(80, 'RoomMetadataSet', { entries: { [text]: text } }),
+    createdFact(75, { notice: text }, text),
+    createHistoryFact(90, 'RoomUpdated', { info: { roomName: 'end' } }),
   ]
 }
 
@@ -81,70 +81,70 @@ const many = (count: number, prefix: string): string[] => Array.from({ length: c
 const nested = (depth: number): JsonObject => JSON.parse(`${'{"a":['.repeat(depth)}1${']}'.repeat(depth)}`) as JsonObject
 
 export const hostileCases: readonly HostileCase[] = [
-  ...Object.entries(characters).map(([what, text]) => ({ what, events: lifeWith(text) })),
+  ...Object.entries(problematicCharacters).map(([what, text]) => ({ what, events: lifeWith(text) })),
   ...reserved.map((name) => ({ what: `the name ${JSON.stringify(name)}`, events: lifeWith(name) })),
   {
     what: 'reserved names all together',
     events: [
-      created(1),
-      fact(2, 'RoomMetadataSet', { entries: object(reserved.map((name) => [name, name])) }),
-      fact(3, 'RoomAdminsChanged', { change: 'add', admins: reserved.filter((name) => name !== '') }),
-      fact(4, 'RoomMetadataSet', { entries: object(reserved.toReversed().map((name) => [name, 'again'])) }),
-      fact(5, 'RoomMetadataDeleted', { keys: reserved }),
+      createdFact(1),
+      createHistoryFact(2, 'RoomMetadataSet', { entries: object(reserved.map((name) => [name, name])) }),
+      createHistoryFact(3, 'RoomAdminsChanged', { change: 'add', admins: reserved.filter((name) => name !== '') }),
+      createHistoryFact(4, 'RoomMetadataSet', { entries: object(reserved.toReversed().map((name) => [name, 'again'])) }),
+      createHistoryFact(5, 'RoomMetadataDeleted', { keys: reserved }),
     ],
   },
   {
     what: 'odd numbers',
     events: [0, -0, Infinity, 1e308, 5e-324, 1e21, 1e-7, 2 ** 53 + 1, 0.1 + 0.2, -1.5].flatMap((number, i) => [
-      fact(i * 2, 'RoomUpdated', { info: { maxMemberCount: Number.isFinite(number) ? number : null, category: [number, i] } }),
-      fact(i * 2 + 1, 'RoomUpdated', { info: { maxMemberCount: 1 } }),
+      createHistoryFact(i * 2, 'RoomUpdated', { info: { maxMemberCount: Number.isFinite(number) ? number : null, category: [number, i] } }),
+      createHistoryFact(i * 2 + 1, 'RoomUpdated', { info: { maxMemberCount: 1 } }),
     ]),
   },
   {
     what: 'deep JSON where nothing is expected',
     events: [
-      fact(1, 'RoomCreated', { owner: 'ann', info: {}, unknown: nested(30) }, { unknown: nested(30) }),
-      fact(2, 'RoomUpdated', { info: { roomName: 'B' } }, evidence(JSON.stringify(nested(1000)))),
+      createHistoryFact(1, 'RoomCreated', { owner: 'ann', info: {}, unknown: nested(30) }, { unknown: nested(30) }),
+      createHistoryFact(2, 'RoomUpdated', { info: { roomName: 'B' } }, evidence(JSON.stringify(nested(1000)))),
     ],
   },
   {
     what: 'very long values',
     events: [
-      created(1, { notice: 'n'.repeat(250_000) }),
-      fact(2, 'RoomUpdated', { info: { notice: '\\"\n\0\u2028'.repeat(8_000) } }, evidence('{\n"a":"\\n"\n}'.repeat(20_000))),
-      fact(3, 'RoomMetadataSet', { entries: { [`k${'\n'.repeat(20_000)}`]: 'v' } }),
-      fact(4, 'RoomMetadataSet', { entries: { [`k${'\n'.repeat(20_000)}`]: '\0'.repeat(20_000) } }),
-      named(5, 'end'),
+      createdFact(1, { notice: 'n'.repeat(250_000) }),
+      createHistoryFact(2, 'RoomUpdated', { info: { notice: '\\"\n\0\u2028'.repeat(8_000) } }, evidence('{\n"a":"\\n"\n}'.repeat(20_000))),
+      createHistoryFact(3, 'RoomMetadataSet', { entries: { [`k${'\n'.repeat(20_000)}`]: 'v' } }),
+      createHistoryFact(4, 'RoomMetadataSet', { entries: { [`k${'\n'.repeat(20_000)}`]: '\0'.repeat(20_000) } }),
+      renamedFact(5, 'end'),
     ],
   },
   {
     what: '10,000 keys in one callback',
     events: [
-      created(1, { roomName: 'A' }),
-      fact(2, 'RoomMetadataSet', { entries: object(many(10_000, 'k').map((key) => [key, 'v'])) }),
-      fact(3, 'RoomMetadataSet', { entries: object(many(10_000, 'k').map((key) => [key, 'w'])) }),
-      fact(4, 'RoomMetadataDeleted', { keys: many(10_000, 'k') }),
-      fact(1, 'RoomMetadataDeleted', { keys: many(10_000, 'k') }),
-      fact(5, 'RoomUpdated', { info: { roomName: 'B' } }),
+      createdFact(1, { roomName: 'A' }),
+      createHistoryFact(2, 'RoomMetadataSet', { entries: object(many(10_000, 'k').map((key) => [key, 'v'])) }),
+      createHistoryFact(3, 'RoomMetadataSet', { entries: object(many(10_000, 'k').map((key) => [key, 'w'])) }),
+      createHistoryFact(4, 'RoomMetadataDeleted', { keys: many(10_000, 'k') }),
+      createHistoryFact(1, 'RoomMetadataDeleted', { keys: many(10_000, 'k') }),
+      createHistoryFact(5, 'RoomUpdated', { info: { roomName: 'B' } }),
     ],
   },
   {
     what: '10,000 keys with control characters in one callback',
     events: [
-      created(1, { roomName: 'A' }),
-      fact(2, 'RoomMetadataSet', { entries: object(many(10_000, '\n').map((key) => [key, '\0'])) }),
-      fact(3, 'RoomMetadataSet', { entries: object(many(10_000, '\n').map((key) => [key, '\t'])) }),
-      named(5, 'B'),
+      createdFact(1, { roomName: 'A' }),
+      createHistoryFact(2, 'RoomMetadataSet', { entries: object(many(10_000, '\n').map((key) => [key, '\0'])) }),
+      createHistoryFact(3, 'RoomMetadataSet', { entries: object(many(10_000, '\n').map((key) => [key, '\t'])) }),
+      renamedFact(5, 'B'),
     ],
   },
   {
     what: '10,000 admins in one callback',
     events: [
-      created(1, { roomName: 'A' }),
-      fact(5, 'RoomAdminsChanged', { change: 'add', admins: many(10_000, 'a') }),
-      fact(3, 'RoomAdminsChanged', { change: 'delete', admins: many(10_000, 'a') }),
-      fact(7, 'RoomAdminsChanged', { change: 'delete', admins: many(10_000, 'a') }),
-      named(8, 'B'),
+      createdFact(1, { roomName: 'A' }),
+      createHistoryFact(5, 'RoomAdminsChanged', { change: 'add', admins: many(10_000, 'a') }),
+      createHistoryFact(3, 'RoomAdminsChanged', { change: 'delete', admins: many(10_000, 'a') }),
+      createHistoryFact(7, 'RoomAdminsChanged', { change: 'delete', admins: many(10_000, 'a') }),
+      renamedFact(8, 'B'),
     ],
   },
 ]

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
-import { characters, hostileCases } from './hostile-events.js'
-import { created, fact, historyOf } from './history.js'
-import { project } from './run.js'
+import { problematicCharacters, hostileCases } from './hostile-events.js'
+import { createdFact, createHistoryFact, projectHistory } from './history.js'
+import { createProjectionRunner } from './projection-runner.js'
 
 describe('what a remote user can put into an event, on the embedded engine', () => {
   it.each(hostileCases.map(({ what, events }) => [what, events] as const))(
     'given %s, then a run that was begun again before each event emits the same entries',
     (_, events) => {
       for (const { source } of projectionDefinitions) {
-        const [warm, cold] = [project(source), project(source)]
+        const [warm, cold] = [createProjectionRunner(source), createProjectionRunner(source)]
         const numbered = events.map((event, index) => ({ ...event, id: `id-${index}` }))
         warm.feed(...numbered)
         for (const event of numbered) {
@@ -21,14 +21,14 @@ describe('what a remote user can put into an event, on the embedded engine', () 
     },
   )
 
-  it.each(Object.entries(characters).filter(([what]) => what !== 'half surrogate pairs'))(
+  it.each(Object.entries(problematicCharacters).filter(([what]) => what !== 'half surrogate pairs'))(
     'given %s as key, value and account, then entries show exactly that',
     (_, text) => {
-      const { entries } = historyOf(
-        created(1, { roomName: text }, text),
-        fact(2, 'RoomMetadataSet', { entries: { [text]: text } }),
-        fact(3, 'RoomMetadataDeleted', { keys: [text] }),
-        fact(4, 'RoomAdminsChanged', { change: 'add', admins: [text] }),
+      const { entries } = projectHistory(
+        createdFact(1, { roomName: text }, text),
+        createHistoryFact(2, 'RoomMetadataSet', { entries: { [text]: text } }),
+        createHistoryFact(3, 'RoomMetadataDeleted', { keys: [text] }),
+        createHistoryFact(4, 'RoomAdminsChanged', { change: 'add', admins: [text] }),
       )
       expect(entries.map(({ changes }) => changes)).toEqual([
         [
@@ -43,13 +43,13 @@ describe('what a remote user can put into an event, on the embedded engine', () 
   )
 
   it('given half a surrogate pair, then U+FFFD stands for it', () => {
-    const { last } = historyOf(created(1), fact(2, 'RoomMetadataSet', { entries: { 'a\ud83d': '\ude00😀' } }))
+    const { last } = projectHistory(createdFact(1), createHistoryFact(2, 'RoomMetadataSet', { entries: { 'a\ud83d': '\ude00😀' } }))
     expect(last.changes).toEqual([{ field: 'metadata.a\ufffd', before: null, after: '\ufffd😀', applied: true }])
   })
 
   it('given more values than one fact may have, then the first are shown, and how many are left out', () => {
     const entries = Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`k${index}`, 'v']))
-    const { last } = historyOf(created(1), fact(2, 'RoomMetadataSet', { entries }))
+    const { last } = projectHistory(createdFact(1), createHistoryFact(2, 'RoomMetadataSet', { entries }))
     expect(last.changes).toHaveLength(128)
     expect(last).toMatchObject({ omitted: 872 })
   })

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
-import { openFile } from '../../src/sqlite/open-file.js'
+import { openStoreFile } from '../../src/sqlite/open-file.js'
 
 const directory = mkdtempSync(join(process.argv[2] ?? tmpdir(), 'room-ledger-speed-'))
 const seconds = 2
@@ -32,7 +32,7 @@ const throughStore = async (callers: number): Promise<number> => {
 }
 
 const bare = async (batch: number): Promise<number> => {
-  const { db, close } = await openFile(join(directory, `bare-${batch}.db`))
+  const { db, close } = await openStoreFile(join(directory, `bare-${batch}.db`))
   const insert = db.prepare('INSERT INTO events (stream, revision, id, type, data, metadata) VALUES (?, ?, ?, ?, ?, ?)')
   const end = performance.now() + seconds * 1000
   let appends = 0

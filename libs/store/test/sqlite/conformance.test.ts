@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import { eventStoreConformance } from '../conformance.js'
+import { describeEventStoreConformance } from '../conformance.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
-import { removeDirectory, temporaryDirectory } from './temporary-directory.js'
+import { removeDirectory, createTemporaryDirectory } from './temporary-directory.js'
 
-eventStoreConformance('SQLite', async () => {
-  const directory = temporaryDirectory()
+describeEventStoreConformance('SQLite', async () => {
+  const directory = createTemporaryDirectory()
   const path = join(directory, 'made', 'on the way', 'store.db')
   let store = await openSqliteEventStore(path)
   return {

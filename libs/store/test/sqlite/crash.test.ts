@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
-import { directoryForTest } from './temporary-directory.js'
+import { createDirectoryForTest } from './temporary-directory.js'
 
 const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
 
@@ -34,7 +34,7 @@ const startAppending = async (path: string) => {
 }
 
 it('has every acknowledged event exactly once after its process was killed', async () => {
-  const path = join(directoryForTest(), 'store.db')
+  const path = join(createDirectoryForTest(), 'store.db')
   const acknowledged: string[] = []
   for (let round = 0; round < 5; round += 1) {
     const kill = await startAppending(path)
@@ -60,7 +60,7 @@ it('has every acknowledged event exactly once after its process was killed', asy
 })
 
 it('can be opened by the next process the moment the one before was killed', async () => {
-  const path = join(directoryForTest(), 'store.db')
+  const path = join(createDirectoryForTest(), 'store.db')
   const kill = await startAppending(path)
   await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'StoreFileRefused', reason: 'inUse' })
   await kill()

@@ -2,12 +2,12 @@ import { copyFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync,
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { appendOk, collect, event, eventsUpTo } from '../store-fixture.js'
-import { openFile } from '../../src/sqlite/open-file.js'
+import { appendOk, collect, numberedEvent, numberedEvents } from '../store-fixture.js'
+import { openStoreFile } from '../../src/sqlite/open-file.js'
 import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
-import { keepStore } from '../../src/sqlite/sqlite-event-store.js'
-import { filledStore } from './filled-store.js'
-import { directoryForTest } from './temporary-directory.js'
+import { createSqliteEventStore } from '../../src/sqlite/sqlite-event-store.js'
+import { createFilledStore } from './filled-store.js'
+import { createDirectoryForTest } from './temporary-directory.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
 
 const alter = (path: string, sql: string) => {
@@ -42,7 +42,7 @@ const wounds: readonly { name: string; hurt: (path: string) => void; says: RegEx
 
 describe('a damaged file', () => {
   it.each(wounds)('$name: refused with the remedy, and left as it is', async ({ hurt, says }) => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     hurt(path)
     const before = contents(path)
     for (const _ of [1, 2])
@@ -55,10 +55,10 @@ describe('a damaged file', () => {
   })
 
   it('an end that only the write-ahead log had, and has no more: refused, and the log is left as it is', async () => {
-    const path = join(directoryForTest(), 'store.db')
+    const path = join(createDirectoryForTest(), 'store.db')
     const store = await openSqliteEventStore(path)
     onTestFinished(() => store.close())
-    await appendOk(store, 'room-1', eventsUpTo(20))
+    await appendOk(store, 'room-1', numberedEvents(20))
     const copy = `${path}-copy.db`
     for (const suffix of ['', '-wal', '-head']) copyFileSync(path + suffix, copy + suffix)
     const log = readFileSync(`${copy}-wal`)
@@ -72,7 +72,7 @@ describe('a damaged file', () => {
   })
 
   it('the head of another ledger beside it: refused', async () => {
-    const [path, other] = [await filledStore(), await filledStore()]
+    const [path, other] = [await createFilledStore(), await createFilledStore()]
     copyFileSync(`${other}-head`, `${path}-head`)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({
       message: expect.stringMatching(/position 40 is not the one that was acknowledged/),
@@ -80,7 +80,7 @@ describe('a damaged file', () => {
   })
 
   it('a copy without its head is opened, and gets one', async () => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     rmSync(`${path}-head`)
     await (await openSqliteEventStore(path)).close()
     alter(path, 'DELETE FROM events WHERE position > 30')
@@ -97,10 +97,10 @@ describe('a file that was closed in good order', () => {
   }
 
   it('is opened without looking through it; what its disk has lost is found later, ends the store, and is refused from then on', async () => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     loseABit(path)
     const logged: string[] = []
-    const patience = { atOnce: Infinity, waitMs: 0 }
+    const patience = { maxInlineBytes: Infinity, waitMs: 0 }
     const store = await openSqliteEventStore({ path, patience, logger: collectMessages(logged) })
     await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is not as it was written/)])
     await store.close()
@@ -108,7 +108,7 @@ describe('a file that was closed in good order', () => {
   })
 
   it('is looked through at once when another file has taken its place', async () => {
-    const [path, other] = [await filledStore(), await filledStore()]
+    const [path, other] = [await createFilledStore(), await createFilledStore()]
     alter(other, `UPDATE events SET type = 'Other' WHERE position = 8`)
     for (const suffix of ['', '-head']) copyFileSync(other + suffix, path + suffix)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason: 'damaged' })
@@ -117,8 +117,8 @@ describe('a file that was closed in good order', () => {
 
 describe('a large file', () => {
   it('is looked through in a thread, and refused as a small one', async () => {
-    const patience = { atOnce: 0, waitMs: 30_000 }
-    const path = await filledStore({ patience })
+    const patience = { maxInlineBytes: 0, waitMs: 30_000 }
+    const path = await createFilledStore({ patience })
     await (await openSqliteEventStore({ path, patience })).close()
     alter(path, 'UPDATE events SET metadata = data WHERE position = 8')
     await expect(openSqliteEventStore({ path, patience })).rejects.toMatchObject({
@@ -128,15 +128,15 @@ describe('a large file', () => {
   })
 
   it('whose search takes long is opened meanwhile; what is found ends the store and is logged', async () => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     alter(path, `UPDATE events SET type = 'Other' WHERE position = 8`)
     const logged: string[] = []
-    const store = await openSqliteEventStore({ path, patience: { atOnce: 0, waitMs: 0 }, logger: collectMessages(logged) })
+    const store = await openSqliteEventStore({ path, patience: { maxInlineBytes: 0, waitMs: 0 }, logger: collectMessages(logged) })
     onTestFinished(() => store.close())
     await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is not as it was written.*docs\/how-to/)])
     const away = { name: 'StoreUnavailable', message: expect.stringMatching(/damaged/) }
     await expect(store.head()).rejects.toMatchObject(away)
-    await expect(store.append('room-1', [event()], 'any')).rejects.toMatchObject(away)
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toMatchObject(away)
   })
 })
 
@@ -147,9 +147,9 @@ describe('damage that comes while the store is at work', () => {
     ['an event that is gone', (path: string) => alter(path, 'DELETE FROM events WHERE position = 8'), 'stream'],
     ['an event that is gone from the log', (path: string) => alter(path, 'DELETE FROM events WHERE position = 8'), 'log'],
   ])('%s: no answer rather than a wrong one', async (_, hurt, where) => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     const logged: string[] = []
-    const store = keepStore(await openFile(path), { logger: collectMessages(logged) })
+    const store = createSqliteEventStore(await openStoreFile(path), { logger: collectMessages(logged) })
     onTestFinished(() => store.close())
     hurt(path)
     const reading = collect(where === 'log' ? store.readAll() : store.readStream('room-1'))
@@ -161,16 +161,16 @@ describe('damage that comes while the store is at work', () => {
 
 describe('damage that another thread finds', () => {
   it('given a log that is read beside the store, when the damage shows there, then the store answers no more either', async () => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     const logged: string[] = []
-    const store = keepStore(await openFile(path), { logger: collectMessages(logged) })
+    const store = createSqliteEventStore(await openStoreFile(path), { logger: collectMessages(logged) })
     onTestFinished(() => store.close())
     const log = openSqliteEventLog(path)
     onTestFinished(() => log.close())
     alter(path, 'DELETE FROM events WHERE position = 8')
     await expect(collect(log.readAll())).rejects.toThrow(/position 9/)
     await expect.poll(() => logged).toEqual([expect.stringMatching(/position 9/)])
-    await expect(store.append('room-1', [event()], 'any')).rejects.toHaveProperty('name', 'StoreUnavailable')
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toHaveProperty('name', 'StoreUnavailable')
   })
 })
 
@@ -181,14 +181,14 @@ describe('a file of format 1', () => {
   }
 
   it('is brought up to date, with every event as it was, and protected from then on', async () => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     const before = await openSqliteEventStore(path)
     const events = await collect(before.readAll())
     await before.close()
     asFormat1(path)
     const store = await openSqliteEventStore(path)
     expect(await collect(store.readAll())).toEqual(events)
-    await appendOk(store, 'room-1', [event(99)])
+    await appendOk(store, 'room-1', [numberedEvent(99)])
     await store.close()
     alter(path, `UPDATE events SET type = 'Other' WHERE position = 8`)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({
@@ -201,7 +201,7 @@ describe('a file of format 1', () => {
     ['a hole', 'DELETE FROM events WHERE position = 8'],
     ['JSON that is none', `UPDATE events SET data = '{' WHERE position = 8`],
   ])('with %s is refused, not blessed', async (_, sql) => {
-    const path = await filledStore()
+    const path = await createFilledStore()
     asFormat1(path)
     alter(path, sql)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason: 'damaged', message: expect.stringMatching(/position 8/) })

@@ -5,7 +5,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { EventToAppend, JsonObject } from '#store'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
-import { directoryForTest } from './temporary-directory.js'
+import { createDirectoryForTest } from './temporary-directory.js'
 
 const page = readFileSync(new URL('../../../../docs/reference/sqlite-file.md', import.meta.url), 'utf8')
 const queries = [...page.matchAll(/```sql\n(.*?)```/gs)].map(([, sql]) => sql!)
@@ -37,7 +37,7 @@ const story: readonly EventToAppend[] = [
 ]
 
 const openWith = async (events: readonly EventToAppend[]) => {
-  const path = join(directoryForTest(), 'store.db')
+  const path = join(createDirectoryForTest(), 'store.db')
   const store = await openSqliteEventStore(path)
   onTestFinished(() => store.close())
   await store.append('room-demo', events, 'noStream')

@@ -2,33 +2,33 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { StoreUnavailable } from '#store'
-import { appendOk, collect, event, eventsUpTo, eachItem } from '../store-fixture.js'
-import { openFile } from '../../src/sqlite/open-file.js'
-import { keepStore } from '../../src/sqlite/sqlite-event-store.js'
-import { directoryForTest } from './temporary-directory.js'
+import { appendOk, collect, numberedEvent, numberedEvents, flattenBatches } from '../store-fixture.js'
+import { openStoreFile } from '../../src/sqlite/open-file.js'
+import { createSqliteEventStore } from '../../src/sqlite/sqlite-event-store.js'
+import { createDirectoryForTest } from './temporary-directory.js'
 
 const openForTest = async () => {
-  const path = join(directoryForTest(), 'store.db')
-  const file = await openFile(path)
-  const store = keepStore(file)
+  const path = join(createDirectoryForTest(), 'store.db')
+  const file = await openStoreFile(path)
+  const store = createSqliteEventStore(file)
   onTestFinished(() => store.close())
   return { path, store, db: file.db }
 }
-const large = (n: number) => event(n, { data: { n, filling: 'x'.repeat(100_000) } })
+const large = (n: number) => numberedEvent(n, { data: { n, filling: 'x'.repeat(100_000) } })
 
 describe('appends of one round of the event loop', () => {
   it('each have their own outcome', async () => {
     const { store, db } = await openForTest()
     db.exec(`CREATE TRIGGER poison BEFORE INSERT ON events WHEN new.type = 'Poison' BEGIN SELECT raise(ABORT, 'poisoned'); END`)
-    const same = event(1)
+    const same = numberedEvent(1)
     const outcomes = await Promise.allSettled([
       store.append('room-1', [same], 'noStream'),
-      store.append('room-1', [event(2)], 'noStream'),
-      store.append('room-1', [event(3)], 0),
+      store.append('room-1', [numberedEvent(2)], 'noStream'),
+      store.append('room-1', [numberedEvent(3)], 0),
       store.append('room-1', [same], 'noStream'),
-      store.append('room-2', [event(4)], 'exists'),
-      store.append('room-2', [event(5), event(5, { type: 'Poison' })], 'any'),
-      store.append('room-2', [event(6)], 'any'),
+      store.append('room-2', [numberedEvent(4)], 'exists'),
+      store.append('room-2', [numberedEvent(5), numberedEvent(5, { type: 'Poison' })], 'any'),
+      store.append('room-2', [numberedEvent(6)], 'any'),
     ])
     expect(outcomes.map((outcome) => (outcome.status === 'fulfilled' ? outcome.value : outcome.reason))).toEqual([
       { ok: true, revision: 0, position: 1n, idempotent: false },
@@ -44,17 +44,17 @@ describe('appends of one round of the event loop', () => {
 
   it('are all written, however many they are, in the order they were asked for', async () => {
     const { store } = await openForTest()
-    const results = await Promise.all(Array.from({ length: 7_000 }, (_, n) => store.append(`room-${n % 7}`, [event(n)], 'any')))
+    const results = await Promise.all(Array.from({ length: 7_000 }, (_, n) => store.append(`room-${n % 7}`, [numberedEvent(n)], 'any')))
     expect(results.every(({ ok }) => ok)).toBe(true)
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual(Array.from({ length: 7_000 }, (_, n) => n))
   })
 
   it('write no id into a stream twice, whatever is expected', async () => {
     const { store } = await openForTest()
-    const events = eventsUpTo(2)
+    const events = numberedEvents(2)
     await appendOk(store, 'room-1', events, 'noStream')
     expect(await store.append('room-1', events, 1)).toMatchObject({ ok: true, revision: 1, idempotent: true })
-    expect(await store.append('room-1', [events[1]!, event()], 1)).toEqual({ ok: false, expected: 1, actual: 1 })
+    expect(await store.append('room-1', [events[1]!, numberedEvent()], 1)).toEqual({ ok: false, expected: 1, actual: 1 })
     expect(await store.append('room-1', events.toReversed(), 'any')).toEqual({ ok: false, expected: 'any', actual: 1 })
     expect(await store.head()).toBe(2n)
   })
@@ -63,17 +63,17 @@ describe('appends of one round of the event loop', () => {
 describe('what waits for the disk', () => {
   it('is bounded: one more is refused at once, what was taken is written, and then there is room again', async () => {
     const { store } = await openForTest()
-    const asked = Array.from({ length: 10_000 }, (_, n) => store.append(`room-${n % 7}`, [event(n)], 'any'))
-    await expect(store.append('room-1', [event()], 'any')).rejects.toThrow(
+    const asked = Array.from({ length: 10_000 }, (_, n) => store.append(`room-${n % 7}`, [numberedEvent(n)], 'any'))
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(
       new StoreUnavailable('SQLite store: more waits to be written than the disk takes'),
     )
     expect((await Promise.all(asked)).every(({ ok }) => ok)).toBe(true)
-    expect(await store.append('room-8', [event()], 'any')).toMatchObject({ ok: true, position: 10_001n })
+    expect(await store.append('room-8', [numberedEvent()], 'any')).toMatchObject({ ok: true, position: 10_001n })
   })
 
   it('is bounded in bytes too, but for one that is alone', async () => {
     const { store } = await openForTest()
-    const huge = () => event(0, { data: { filling: 'x'.repeat(20_000_000) } })
+    const huge = () => numberedEvent(0, { data: { filling: 'x'.repeat(20_000_000) } })
     const [first, second] = await Promise.allSettled([store.append('room-1', [huge()], 'any'), store.append('room-2', [huge()], 'any')])
     expect(first).toMatchObject({ status: 'fulfilled' })
     expect(second).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
@@ -89,16 +89,16 @@ describe('when the disk is full', () => {
     db.exec(`PRAGMA max_page_count = ${pages + 5}`)
 
     const asked = [
-      store.append('room-1', [event(1)], 0),
+      store.append('room-1', [numberedEvent(1)], 0),
       store.append('room-2', [large(1)], 'noStream'),
-      store.append('room-3', [event(2)], 'any'),
+      store.append('room-3', [numberedEvent(2)], 'any'),
     ]
     for (const outcome of await Promise.allSettled(asked)) {
       expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
       expect(outcome).toMatchObject({ reason: { message: 'SQLite store: the disk is full' } })
     }
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual([0])
-    expect(await store.append('room-1', [event(3)], 0)).toMatchObject({ ok: true, revision: 1 })
+    expect(await store.append('room-1', [numberedEvent(3)], 0)).toMatchObject({ ok: true, revision: 1 })
 
     db.exec('PRAGMA max_page_count = 1000000')
     expect(await store.append('room-2', [large(1)], 'noStream')).toMatchObject({ ok: true, position: 3n })
@@ -110,7 +110,7 @@ describe('when the disk is full', () => {
     db.exec(`PRAGMA max_page_count = ${Number(db.prepare('PRAGMA page_count').get()?.['page_count'])}`)
     const seen: unknown[] = []
     const following = (async () => {
-      for await (const item of eachItem(store.follow())) {
+      for await (const item of flattenBatches(store.follow())) {
         if ('caughtUp' in item) continue
         seen.push(item.data['n'])
         if (seen.length === 2) return
@@ -129,10 +129,10 @@ describe('when another program holds the file for writing', () => {
     const { path, store } = await openForTest()
     using other = new DatabaseSync(path)
     other.exec('BEGIN IMMEDIATE')
-    await expect(store.append('room-1', [event()], 'any')).rejects.toThrow(
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(
       new StoreUnavailable('SQLite store: the file is locked by another program'),
     )
     other.exec('ROLLBACK')
-    expect(await store.append('room-1', [event()], 'any')).toMatchObject({ ok: true, revision: 0 })
+    expect(await store.append('room-1', [numberedEvent()], 'any')).toMatchObject({ ok: true, revision: 0 })
   })
 })

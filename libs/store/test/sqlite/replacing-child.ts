@@ -3,19 +3,19 @@ import { rmSync } from 'node:fs'
 import { setImmediate as turn } from 'node:timers/promises'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { openSqliteEventLog } from '../../src/sqlite/index.js'
-import { openFile } from '../../src/sqlite/open-file.js'
+import { openStoreFile } from '../../src/sqlite/open-file.js'
 
 // Replaces the file of a store again and again, while another thread opens and reads it. Any error ends the process.
 if (isMainThread) {
   const path = process.argv[2]!
   const copy = `${path}-new`
-  const file = await openFile(path, { atOnce: Infinity, waitMs: 600_000 })
+  const file = await openStoreFile(path, { maxInlineBytes: Infinity, waitMs: 600_000 })
   const reader = new Worker(new URL(import.meta.url), { workerData: path })
   await once(reader, 'message')
   for (let replaced = 0; replaced < 300; await turn()) {
     rmSync(copy, { force: true })
     file.db.prepare('VACUUM INTO ?').run(copy)
-    if (file.replaceBy(copy)) replaced += 1
+    if (file.replaceWith(copy)) replaced += 1
   }
   await reader.terminate()
   await file.close(true)

@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { EventStore, RecordedEvent, Rewritten } from '#store'
-import { appendOk, collect, event } from '../store-fixture.js'
+import type { EventStore, RecordedEvent, EventReplacement } from '#store'
+import { appendOk, collect, numberedEvent } from '../store-fixture.js'
 import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
-import { directoryForTest } from './temporary-directory.js'
+import { createDirectoryForTest } from './temporary-directory.js'
 
 const openForTest = async () => {
-  const path = join(directoryForTest(), 'store.db')
+  const path = join(createDirectoryForTest(), 'store.db')
   const store = await openSqliteEventStore(path)
   onTestFinished(() => store.close())
   return { path, store }
@@ -18,9 +18,9 @@ const filesWith = (path: string, text: string): readonly string[] =>
   readdirSync(dirname(path)).filter((name) => readFileSync(join(dirname(path), name)).includes(text))
 
 const name = 'xyzzy'
-const without = (before: RecordedEvent): Rewritten => ({
+const without = (before: RecordedEvent): EventReplacement => ({
   before,
-  now: { ...before, id: crypto.randomUUID(), stream: before.stream.replace(name, 'nobody'), data: { who: 'nobody' } },
+  after: { ...before, id: crypto.randomUUID(), stream: before.stream.replace(name, 'nobody'), data: { who: 'nobody' } },
 })
 
 const fill = async (store: EventStore, rooms: number, each: number): Promise<readonly RecordedEvent[]> => {
@@ -29,12 +29,12 @@ const fill = async (store: EventStore, rooms: number, each: number): Promise<rea
       Array.from({ length: rooms }, (_, room) =>
         store.append(
           room % 3 === 0 ? `room-${name}${room}` : `room-${room}`,
-          [event(n, { data: { who: name, x: 'x'.repeat(n % 700) } })],
+          [numberedEvent(n, { data: { who: name, x: 'x'.repeat(n % 700) } })],
           'any',
         ),
       ),
     )
-  await appendOk(store, 'end', [event(0)])
+  await appendOk(store, 'end', [numberedEvent(0)])
   return (await collect(store.readAll())).filter(({ stream }) => stream.includes(name))
 }
 
@@ -53,7 +53,7 @@ describe('events that are rewritten', () => {
     const changed = named.map(without)
     await store.rewrite!(changed)
     expect(revisions()).toEqual([-1, 19])
-    const expected = before.map((old) => changed.find(({ before }) => before.position === old.position)?.now ?? old)
+    const expected = before.map((old) => changed.find(({ before }) => before.position === old.position)?.after ?? old)
     expect(await collect(store.readAll())).toEqual(expected)
     expect(await collect(store.readStream(`room-${name}0`))).toEqual([])
     expect(await collect(store.readStream('room-nobody0'))).toHaveLength(20)
@@ -94,11 +94,11 @@ describe('a store that is compacted', () => {
     const compacting = store.compact!().finally(() => compacted.abort())
     let appended = 0
     while (!compacted.signal.aborted) {
-      await appendOk(store, 'meanwhile', [event(appended)])
+      await appendOk(store, 'meanwhile', [numberedEvent(appended)])
       appended += 1
     }
     await compacting
-    await appendOk(store, 'meanwhile', [event(appended)])
+    await appendOk(store, 'meanwhile', [numberedEvent(appended)])
 
     expect(filesWith(path, name)).toEqual([])
     expect(existsSync(`${path}-new`)).toBe(false)

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 
-export const temporaryDirectory = (): string => mkdtempSync(join(tmpdir(), 'room-ledger-sqlite-'))
+export const createTemporaryDirectory = (): string => mkdtempSync(join(tmpdir(), 'room-ledger-sqlite-'))
 
 export const removeDirectory = (path: string): void => rmSync(path, { recursive: true, force: true })
 
 /** A directory that goes when the test is over. */
-export const directoryForTest = (): string => {
-  const path = temporaryDirectory()
+export const createDirectoryForTest = (): string => {
+  const path = createTemporaryDirectory()
   onTestFinished(() => removeDirectory(path))
   return path
 }

@@ -1,9 +1,9 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
-import { isRefusal, type Reviews } from '#ledger'
+import type { RoomIndex } from '#index'
+import { isRefusal, type ReviewRecorder } from '#ledger'
 import type { Requester } from '#platform'
-import { type AnomalyKind, type Review, roomIdOf, roomPrefix, usualLateMs } from '#room'
+import { type AnomalyKind, type Review, parseRoomStreamName, roomStreamPrefix, defaultLateCallbackMs } from '#room'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { EventLookupService } from '../event-lookup.service.js'
@@ -28,8 +28,8 @@ export class ReviewAnomaliesCommand extends Command<readonly Review[] | ApiRefus
 export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCommand> {
   constructor(
     private readonly eventLookup: EventLookupService,
-    @Inject(REVIEW_RECORDER) private readonly recordReviews: Reviews,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(REVIEW_RECORDER) private readonly recordReviews: ReviewRecorder,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
   async execute({ eventIds, kinds, note, requester }: ReviewAnomaliesCommand): Promise<readonly Review[] | ApiRefusal> {
@@ -39,13 +39,13 @@ export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCo
       if (isRefusal(event)) {
         return event
       }
-      if (!event.stream.startsWith(roomPrefix)) {
+      if (!event.stream.startsWith(roomStreamPrefix)) {
         return { refused: 'no-anomaly', eventId }
       }
-      events.push({ roomId: roomIdOf(event.stream), eventId })
+      events.push({ roomId: parseRoomStreamName(event.stream), eventId })
     }
     // The reviewer may have listed late callbacks with any `lateMs`, so any delay counts if the request names that kind.
-    const lateMs = kinds?.includes('late-callback') ? 0 : usualLateMs
+    const lateMs = kinds?.includes('late-callback') ? 0 : defaultLateCallbackMs
     const reviews = await this.recordReviews({ events, kinds, note, by: requester, lateMs })
     // Wait for the room index, so that the next list of anomalies shows the reviews.
     await this.roomIndex.catchUp(indexCatchUpTimeoutMs)

@@ -1,10 +1,10 @@
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 
 /** Every event type in the Merkle tree: room events, quarantined and kept callbacks, accesses, reviews, and erasures. */
 const auditedTypes = [
-  ...eventTypes,
+  ...roomEventTypes,
   'CallbackQuarantined',
   'CallbackReplayed',
   'CallbackKept',

@@ -1,12 +1,12 @@
 import { IntersectionType } from '@nestjs/swagger'
-import { anomalyKinds, earlierKinds } from '#room'
+import { anomalyKinds, legacyAnomalyKinds } from '#room'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { PageDto } from '../../common/dto/read.dto.js'
 
 const maxLateMs = 366 * 24 * 3600 * 1000
 
 class AnomalyFilterDto {
-  @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all', earlierKinds)
+  @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all', legacyAnomalyKinds)
   kind?: string[]
 
   @OptionalString(48, 'Return only anomalies of this room. The response is 404 if the ledger does not know the room.')

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 
@@ -13,7 +13,7 @@ export class CountOpenAnomaliesQuery extends Query<OpenAnomalies> {}
 
 @QueryHandler(CountOpenAnomaliesQuery)
 export class CountOpenAnomaliesHandler implements IQueryHandler<CountOpenAnomaliesQuery> {
-  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: Directory) {}
+  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
 
   async execute(): Promise<OpenAnomalies> {
     const page = this.roomIndex.listAnomalies({ reviewed: false, limit: 1 })

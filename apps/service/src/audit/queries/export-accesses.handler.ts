@@ -31,6 +31,6 @@ export class ExportAccessesHandler implements IQueryHandler<ExportAccessesQuery>
     if (cursor !== undefined) {
       return invalidField('cursor', 'goes with format=json alone')
     }
-    return writeAccessesCsv(this.accessLog.all(filter), limit)
+    return writeAccessesCsv(this.accessLog.listAll(filter), limit)
   }
 }

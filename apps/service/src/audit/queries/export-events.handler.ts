@@ -1,9 +1,9 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog } from '#audit'
-import { UnknownPlace, writeCsv, writeNdjson } from '#audit/export'
+import { ResumePointNotFound, writeCsv, writeNdjson } from '#audit/export'
 import { erasuresStream, isRefusal } from '#ledger'
-import { foldRoom, notesOnOwners, type OwnerNote, readOwnerTrail, roomStreamOf, toRoomEvent, trailEntryOf } from '#room'
+import { foldRoom, describeOwnerGaps, type OwnerNote, readOwnerTrail, toRoomStreamName, toRoomEvent, toOwnerTrailEntry } from '#room'
 import type { EventStore } from '#store'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
@@ -73,7 +73,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   }
 
   private async hasEvents(roomId: string): Promise<boolean> {
-    const events = await Array.fromAsync(this.store.readStream(roomStreamOf(roomId), { limit: 1 }))
+    const events = await Array.fromAsync(this.store.readStream(toRoomStreamName(roomId), { limit: 1 }))
     return events.length > 0
   }
 
@@ -89,9 +89,9 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
 
   /** Describes the gaps in the owner trail. It uses only events in the tree of this size, so a repeated export has the same notes. */
   private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnerNote[]> {
-    const events = await Array.fromAsync(this.store.readStream(roomStreamOf(roomId)))
+    const events = await Array.fromAsync(this.store.readStream(toRoomStreamName(roomId)))
     const room = foldRoom(events.filter(({ id }) => this.isInTree(id, treeSize)).map(toRoomEvent))
-    return notesOnOwners(readOwnerTrail(room.sorted.map(trailEntryOf)).items)
+    return describeOwnerGaps(readOwnerTrail(room.facts.map(toOwnerTrailEntry)).items)
   }
 }
 
@@ -117,7 +117,7 @@ const prefetchFirstLine = async (lines: AsyncGenerator<string>): Promise<AsyncGe
   try {
     return prepend(await lines.next(), lines)
   } catch (error) {
-    if (error instanceof UnknownPlace) {
+    if (error instanceof ResumePointNotFound) {
       return afterNotInExport
     }
     throw error

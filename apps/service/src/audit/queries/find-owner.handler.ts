@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { RoomLedger } from '#ledger'
-import { type Interval, type OwnerAnswer, whoOwned } from '#room'
+import { type TimeInterval, type OwnerLookupResult, findOwnerAt } from '#room'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
@@ -19,7 +19,7 @@ export interface OwnerSummary {
 }
 
 /** The owner of a room at a point in time. `since` and `until` span the whole ownership, as it is known now. */
-export interface OwnerAtTime extends OwnerSummary, Interval {
+export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly roomId: string
   readonly at: string
   /** The IDs of the events that the result is based on. */
@@ -49,9 +49,9 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     }
     const at = lookup.at ?? new Date().toISOString()
     const knownAt = lookup.knownAt ?? at
-    const { sorted: facts } = await this.ledger.load(roomId)
-    const knownNow = whoOwned(facts, { at })
-    const knownThen = whoOwned(facts, { at, knownAt })
+    const { facts } = await this.ledger.load(roomId)
+    const knownNow = findOwnerAt(facts, { at })
+    const knownThen = findOwnerAt(facts, { at, knownAt })
     const formatTimes = createTimeFormatter(zone)
     return {
       roomId,
@@ -68,13 +68,13 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
   }
 }
 
-const presentOwner = (ownership: OwnerAnswer): Omit<OwnerSummary, 'sentence'> => ({
+const presentOwner = (ownership: OwnerLookupResult): Omit<OwnerSummary, 'sentence'> => ({
   owner: ownership.is === 'owned' ? ownership.owner : null,
   ...('candidates' in ownership && { candidates: ownership.candidates }),
 })
 
 /** Returns the period of the ownership. If the owner is not known, returns the bounds within which the owner may have changed. */
-const presentInterval = (ownership: OwnerAnswer): Interval => {
+const presentInterval = (ownership: OwnerLookupResult): TimeInterval => {
   if (ownership.is === 'owned') {
     const { since, sinceWithin, until, untilWithin } = ownership
     return { since, ...(sinceWithin && { sinceWithin }), until, ...(untilWithin && { untilWithin }) }

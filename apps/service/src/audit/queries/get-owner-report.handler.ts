@@ -1,9 +1,9 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog } from '#audit'
-import { findRequest, isRefusal, pageOfOwners, type RoomLedger } from '#ledger'
+import { createRequestLookup, isRefusal, buildOwnerPage, type RoomLedger } from '#ledger'
 import type { Requester } from '#platform'
-import { asOf, livesIn, momentOf, placeFacts, type RoomState, trailEntryOf, whoOwned } from '#room'
+import { getRoomStateAsOf, groupIntoLives, summarizeFact, placeFacts, type RoomState, toOwnerTrailEntry, findOwnerAt } from '#room'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { roomAsOf } from '../../common/room.presenter.js'
@@ -45,7 +45,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       return room
     }
     // The trail ignores `at`. It must include later changes, or a past owner would be shown as "still owner".
-    const trail = pageOfOwners(roomId, currentState, currentState.sorted.map(trailEntryOf), { knownAt })
+    const trail = buildOwnerPage(roomId, currentState, currentState.facts.map(toOwnerTrailEntry), { knownAt })
     if (isRefusal(trail)) {
       return trail
     }
@@ -56,7 +56,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     }
 
     const generatedAt = new Date().toISOString()
-    const ownership = whoOwned(currentState.sorted, { ...standpoint, at: at ?? generatedAt })
+    const ownership = findOwnerAt(currentState.facts, { ...standpoint, at: at ?? generatedAt })
     return renderOwnerReport({
       ...standpoint,
       ...trail,
@@ -74,9 +74,9 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
 
   /** Returns one row for each life of the room that was known to have ended at `knownAt`. */
   private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly EndRow[] {
-    const { sorted: facts, life: latestLife } = asOf(currentState, { knownAt }).state
-    const findRequestOf = findRequest(currentState)
-    return livesIn(placeFacts(facts, momentOf)).flatMap(({ life, end, placed }): readonly EndRow[] => {
+    const { facts, life: latestLife } = getRoomStateAsOf(currentState, { knownAt }).state
+    const findRequestOf = createRequestLookup(currentState)
+    return groupIntoLives(placeFacts(facts, summarizeFact)).flatMap(({ life, end, placed }): readonly EndRow[] => {
       if (!end) {
         return []
       }
@@ -93,7 +93,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
 }
 
 /** At least one fact must have been recorded by `knownAt`. */
-const findLastRecordedAt = ({ sorted: facts }: RoomState, knownAt: string | undefined): string => {
+const findLastRecordedAt = ({ facts }: RoomState, knownAt: string | undefined): string => {
   const recordedTimes = facts.map(({ metadata }) => metadata.recordedAt).filter((time) => knownAt === undefined || time <= knownAt)
   return recordedTimes.toSorted().at(-1)!
 }

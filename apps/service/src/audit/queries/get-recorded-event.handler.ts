@@ -1,5 +1,5 @@
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { isRefusal, positionOf } from '#ledger'
+import { isRefusal, encodePosition } from '#ledger'
 import type { CallbackEvidence } from '#room'
 import type { JsonObject } from '#store'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
@@ -42,7 +42,7 @@ export class GetRecordedEventHandler implements IQueryHandler<GetRecordedEventQu
     const { salt: _salt, ...metadataWithoutSalt } = metadata
     return {
       recordedAt: String(metadata['recordedAt']),
-      position: positionOf(event),
+      position: encodePosition(event),
       content: { id, stream, revision, type, data, metadata: metadataWithoutSalt },
       callback: (metadata['callback'] as CallbackEvidence | undefined) ?? null,
     }

@@ -1,13 +1,13 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { type Anomalies, type AnomaliesFound, isRefusal, type Refusal } from '#ledger'
-import { usualLateMs } from '#room'
+import { type AnomalyLister, type AnomalyListPage, isRefusal, type Refusal } from '#ledger'
+import { defaultLateCallbackMs } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { type IndexLag, ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import type { ListAnomaliesDto } from '../dto/list-anomalies.dto.js'
 import { ANOMALY_FINDER } from '../tokens.js'
 
-export class ListAnomaliesQuery extends Query<(AnomaliesFound & IndexLag) | Refusal> {
+export class ListAnomaliesQuery extends Query<(AnomalyListPage & IndexLag) | Refusal> {
   constructor(readonly options: ListAnomaliesDto) {
     super()
   }
@@ -16,12 +16,12 @@ export class ListAnomaliesQuery extends Query<(AnomaliesFound & IndexLag) | Refu
 @QueryHandler(ListAnomaliesQuery)
 export class ListAnomaliesHandler implements IQueryHandler<ListAnomaliesQuery> {
   constructor(
-    @Inject(ANOMALY_FINDER) private readonly findAnomalies: Anomalies,
+    @Inject(ANOMALY_FINDER) private readonly findAnomalies: AnomalyLister,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ options }: ListAnomaliesQuery): Promise<(AnomaliesFound & IndexLag) | Refusal> {
-    const { kind: kinds, lateMs = usualLateMs, limit = defaultPageSize, minPosition, ...filter } = options
+  async execute({ options }: ListAnomaliesQuery): Promise<(AnomalyListPage & IndexLag) | Refusal> {
+    const { kind: kinds, lateMs = defaultLateCallbackMs, limit = defaultPageSize, minPosition, ...filter } = options
     const refusal = await this.readConsistency.waitForIndex(minPosition)
     if (refusal) {
       return refusal

@@ -3,7 +3,7 @@ import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { CheckpointStream, SignedCheckpoint } from '#audit'
 import { readVerifyProgram } from '#audit/export'
 import type { Page } from '#ledger'
-import { fromOpaque, toOpaque } from '#store'
+import { decryptCursor, encryptCursor } from '#store'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { CHECKPOINT_STREAM } from '../tokens.js'
@@ -60,10 +60,10 @@ const presentCheckpoint = ({ size, root, createdAt, note }: SignedCheckpoint): L
   note,
 })
 
-const formatCursor = (revision: number): string => toOpaque(`checkpoints:${revision}`)
+const formatCursor = (revision: number): string => encryptCursor(`checkpoints:${revision}`)
 
 /** Returns the revision in a cursor, or undefined if the cursor is invalid. */
 const parseCursor = (cursor: string): number | undefined => {
-  const digits = /^checkpoints:(\d{1,15})$/.exec(fromOpaque(cursor) ?? '')?.[1]
+  const digits = /^checkpoints:(\d{1,15})$/.exec(decryptCursor(cursor) ?? '')?.[1]
   return digits === undefined ? undefined : Number(digits)
 }

@@ -1,14 +1,14 @@
 import { hash } from 'node:crypto'
 import type { OwnersPage } from '#ledger'
-import type { Standpoint } from '#room'
-import { canonicalJson } from '#audit'
+import type { AsOf } from '#room'
+import { toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
 import { createTimeFormatter } from '../time-formatter.js'
 import { renderEndRow, renderOwnerRow, type EndRow, type OwnerRow } from './report-rows.js'
 import { buildStylesheet } from './report-style.js'
 
-interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, Standpoint {
+interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, AsOf {
   readonly room: PresentedRoom
   /** States who owned the room at `at`, in the same words as `GET /v1/audit/owner`. */
   readonly sentence: string
@@ -31,7 +31,7 @@ export interface ReportPage {
 
 /** The code depends only on the recorded facts, so everyone who requests the same report gets the same code. */
 const computeVerificationCode = ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): string =>
-  hash('sha256', canonicalJson({ roomId, status, name: info.roomName, owners, ends, gaps }))
+  hash('sha256', toCanonicalJson({ roomId, status, name: info.roomName, owners, ends, gaps }))
     .slice(0, 16)
     .toUpperCase()
     .replace(/(?<=.)(?=(.{4})+$)/g, '-')

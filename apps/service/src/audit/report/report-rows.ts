@@ -1,5 +1,5 @@
 import type { OwnersPage } from '#ledger'
-import { inWords, usualLateMs, type RoomEventMetadata, type Within } from '#room'
+import { describeTimeBounds, defaultLateCallbackMs, type RoomEventMetadata, type TimeBounds } from '#room'
 import { html, type Html } from '../../common/html.js'
 import type { TimeFormatter } from '../time-formatter.js'
 
@@ -18,7 +18,7 @@ export type OwnerRow = OwnersItem & Evidence
 /** The end of one of the room's lives. */
 export interface EndRow {
   readonly life: number
-  readonly end: { readonly until: string } | { readonly untilWithin: Within }
+  readonly end: { readonly until: string } | { readonly untilWithin: TimeBounds }
   /** The fact that reports the end, or undefined if the end is known only because the room was created again. */
   readonly destroyed: (Evidence & { readonly cause: string | null }) | undefined
 }
@@ -26,8 +26,8 @@ export interface EndRow {
 export const renderOwnerRow = (item: OwnerRow, formatTimes: TimeFormatter): Html => {
   const { to, from, link, since, sinceWithin, until, untilWithin } = item
   const isInferred = link === 'inferred'
-  const startText = since ?? (sinceWithin ? inWords(sinceWithin) : 'unknown')
-  const endText = until ?? (untilWithin && inWords(untilWithin))
+  const startText = since ?? (sinceWithin ? describeTimeBounds(sinceWithin) : 'unknown')
+  const endText = until ?? (untilWithin && describeTimeBounds(untilWithin))
   return html`<tr>
 <th scope="row"><bdi>${to}</bdi>
 ${(from !== null || link === 'first') && html`<small>${from === null ? 'first owner known' : html`after <bdi>${from}</bdi>`}</small>`}
@@ -43,7 +43,7 @@ export const renderEndRow = ({ end, destroyed }: EndRow, formatTimes: TimeFormat
   const occurredAt = 'until' in end ? end.until : null
   return html`<tr>
 <th scope="row">Room destroyed${destroyed && html` <small>cause: ${destroyed.cause ?? 'not known'}</small>`}</th>
-<td>${markUpTimes(formatTimes('until' in end ? end.until : inWords(end.untilWithin)))}</td>
+<td>${markUpTimes(formatTimes('until' in end ? end.until : describeTimeBounds(end.untilWithin)))}</td>
 <td>${destroyed ? renderAttribution(destroyed) : 'Not reported: the room was created again.'}</td>
 <td>${destroyed && renderEvidence(destroyed, occurredAt, formatTimes)}</td>
 </tr>
@@ -90,7 +90,7 @@ const formatDuration = (ms: number): string => {
 const renderEvidence = (evidence: Evidence, occurredAt: string | null, formatTimes: TimeFormatter): Html => {
   const { source, timeSource, claimedAt, recordedAt, late, eventId, index } = evidence
   const delayMs = occurredAt === null ? 0 : Date.parse(recordedAt) - Date.parse(occurredAt)
-  const isLate = late || delayMs > usualLateMs
+  const isLate = late || delayMs > defaultLateCallbackMs
   return html`${formatTimes(recordedAt)}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
 <small>${delayMs > 0 && `${formatDuration(delayMs)} later, `}by ${source === 'callback' ? 'callback' : 'check'}${index !== undefined && `, event ${index + 1}`}</small>
 ${claimedAt !== undefined && html`<small>The platform's time, ${formatTimes(claimedAt)}, cannot be true.</small>`}

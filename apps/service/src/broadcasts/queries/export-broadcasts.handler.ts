@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
 import type { Broadcast } from '#room'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
@@ -23,7 +23,7 @@ export class ExportBroadcastsQuery extends Query<AsyncGenerator<string> | ApiRef
 @QueryHandler(ExportBroadcastsQuery)
 export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly queryBus: QueryBus,
   ) {}
 

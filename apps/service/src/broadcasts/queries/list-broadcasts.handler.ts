@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import { isRefusal, type Page } from '#ledger'
 import type { Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
@@ -23,7 +23,7 @@ export class ListBroadcastsQuery extends Query<BroadcastsPage | ApiRefusal> {
 @QueryHandler(ListBroadcastsQuery)
 export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 

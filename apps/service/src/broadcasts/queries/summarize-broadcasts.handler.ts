@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { BroadcastSum, Directory } from '#index'
+import type { BroadcastTotals, RoomIndex } from '#index'
 import type { Page } from '#ledger'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
@@ -10,7 +10,7 @@ import { validateTimeRange } from '../dto/broadcast-selection.dto.js'
 import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
 
 /** @schemaName Summary */
-export type BroadcastSummary = Page<BroadcastSum> & IndexLag
+export type BroadcastSummary = Page<BroadcastTotals> & IndexLag
 
 /** The longest range that can be grouped by day. */
 const maxDays = 1_100
@@ -26,7 +26,7 @@ export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiRefusa
 @QueryHandler(SummarizeBroadcastsQuery)
 export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadcastsQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
@@ -43,7 +43,7 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     let from = options.from === undefined ? -Infinity : Date.parse(options.from)
     // Finding the first broadcast is slow, so the range is narrowed only if it could have too many days.
     if (by === 'day' && to - from >= maxDays * shortestDayMs) {
-      from = Math.max(from, this.roomIndex.firstBroadcast() ?? now)
+      from = Math.max(from, this.roomIndex.firstBroadcastStart() ?? now)
     }
     const periods = by === 'day' ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]
     if (!periods) {

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { CallbackImport, ImportResult } from '#ledger'
-import { invalid } from '#platform'
+import type { CallbackImporter, ImportResult } from '#ledger'
+import { invalidFieldProblem } from '#platform'
 import { CALLBACK_IMPORT } from '../tokens.js'
 
 export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
@@ -16,11 +16,11 @@ export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
 /** Records past callbacks, and returns one result per line. */
 @CommandHandler(ImportCallbacksCommand)
 export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacksCommand> {
-  constructor(@Inject(CALLBACK_IMPORT) private readonly importLines: CallbackImport) {}
+  constructor(@Inject(CALLBACK_IMPORT) private readonly importLines: CallbackImporter) {}
 
   async execute({ lines, lineNumbers }: ImportCallbacksCommand): Promise<readonly ImportResult[]> {
     if (lineNumbers && lineNumbers.length !== lines.length) {
-      throw invalid('lineNumbers', 'must have one number for each line')
+      throw invalidFieldProblem('lineNumbers', 'must have one number for each line')
     }
     return this.importLines(lines, lineNumbers)
   }

@@ -3,8 +3,8 @@
 import { applyDecorators } from '@nestjs/common'
 import { Transform } from 'class-transformer'
 import { IsBoolean, IsIn, IsInt, IsString, isTimeZone, Max, MaxLength, Min, ValidateBy } from 'class-validator'
-import { toUtc } from '#ledger'
-import { latestAheadMs } from '#room'
+import { toUtcTimestamp } from '#ledger'
+import { maxVendorClockLeadMs } from '#room'
 import { OptionalField } from './optional-field.js'
 
 /** Parses a string. A value of any other type is left for the validation rules to reject. */
@@ -37,7 +37,7 @@ export const OptionalTime = (description: string): PropertyDecorator =>
     { type: String, format: 'date-time', description },
     // `toUtc` turns an invalid time into null, which this rule rejects.
     IsString({ message: '$property must be a time with its zone, such as 2026-03-26T17:29:16Z' }),
-    Transform(({ value }: { value: unknown }) => toUtc(value)),
+    Transform(({ value }: { value: unknown }) => toUtcTimestamp(value)),
   )
 
 /** The time of a point-in-time query. It may be slightly in the future, because the vendor's clock may be ahead of ours. */
@@ -46,8 +46,8 @@ export const OptionalPastTime = (description: string): PropertyDecorator =>
     ValidateBy({
       name: 'isPast',
       validator: {
-        validate: (value) => typeof value !== 'string' || Date.parse(value) - Date.now() <= latestAheadMs,
-        defaultMessage: () => `$property must not lie more than ${latestAheadMs / 1000} s in the future`,
+        validate: (value) => typeof value !== 'string' || Date.parse(value) - Date.now() <= maxVendorClockLeadMs,
+        defaultMessage: () => `$property must not lie more than ${maxVendorClockLeadMs / 1000} s in the future`,
       },
     }),
     OptionalTime(description),

@@ -1,5 +1,5 @@
 import type { Page } from '#ledger'
-import { decodeCursor, encodeCursor } from '#store'
+import { decodeListCursor, encodeListCursor } from '#store'
 import type { ApiRefusal } from '../errors/refusals.js'
 import { OptionalString, QueryInteger } from './query-fields.js'
 import { defaultPageSize } from './read.dto.js'
@@ -15,10 +15,10 @@ export class ShortListDto {
 
 /** Returns one page of an in-memory list. The cursor is an offset, so the list may grow only at its end. */
 export const paginate = <Item>(items: readonly Item[], { limit = defaultPageSize, cursor }: ShortListDto): Page<Item> | ApiRefusal => {
-  const [start] = cursor === undefined ? [0] : (decodeCursor(cursor, ['count']) ?? [])
+  const [start] = cursor === undefined ? [0] : (decodeListCursor(cursor, ['count']) ?? [])
   if (start === undefined) {
     return { refused: 'bad-cursor' }
   }
   const end = start + limit
-  return { items: items.slice(start, end), nextCursor: end < items.length ? encodeCursor(end) : null }
+  return { items: items.slice(start, end), nextCursor: end < items.length ? encodeListCursor(end) : null }
 }

@@ -1,5 +1,5 @@
 import { problemForVendorCode, type VendorFailure } from '#live-engine'
-import { Problem, type ProblemParts } from '#platform'
+import { Problem, type ProblemOptions } from '#platform'
 import type { VendorAnswer } from '#room'
 
 const unclear = { type: 'vendor-unclear', detail: 'The vendor gave no clear answer.', retryAfter: 5 } as const
@@ -7,7 +7,7 @@ const unclear = { type: 'vendor-unclear', detail: 'The vendor gave no clear answ
 /**
  * The problem for a refusal of the vendor: by its code (contract §2) and in its words. Without a code the answer counts as unclear.
  */
-export const vendorProblem = (vendor: VendorAnswer | undefined, more: Pick<ProblemParts, 'operationId' | 'headers'> = {}): Problem => {
+export const toVendorProblem = (vendor: VendorAnswer | undefined, more: Pick<ProblemOptions, 'operationId' | 'headers'> = {}): Problem => {
   if (vendor?.errorCode === undefined) return new Problem({ ...unclear, ...more })
   const { type, retryAfter } = problemForVendorCode(vendor.errorCode)
   if (type === 'vendor-unclear') return new Problem({ ...unclear, vendor, ...more })
@@ -15,8 +15,8 @@ export const vendorProblem = (vendor: VendorAnswer | undefined, more: Pick<Probl
 }
 
 /** The problem for a look that the vendor did not answer, or that was not made: because of our own limit, or since it cannot be reached. */
-export const vendorFailureProblem = (failure: VendorFailure): Problem => {
-  if (failure.outcome !== 'held') return vendorProblem(failure.vendor)
+export const toVendorFailureProblem = (failure: VendorFailure): Problem => {
+  if (failure.outcome !== 'held') return toVendorProblem(failure.vendor)
   const held = {
     busy: { type: 'too-many-requests', detail: 'Too many calls to the vendor wait for their turn already; nothing was written.' },
     away: { type: 'vendor-away', detail: 'The vendor cannot be reached at the moment; nothing was written.' },

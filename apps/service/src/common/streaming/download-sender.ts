@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify'
-import { createFairRounds, type Authenticated } from '#platform'
+import { createFairScheduler, type AuthenticatedRequest } from '#platform'
 import { CredentialQuota } from './credential-quota.js'
 import { respondToHead, streamResponse } from './stream-response.js'
 
@@ -31,7 +31,7 @@ export const attachmentHeaders = (fileName: string): Record<string, string> => (
 export class DownloadSender {
   private readonly quota: CredentialQuota
   /** All downloads together produce one chunk per event loop iteration, so many downloads delay other requests no more than one does. */
-  private readonly waitForNextChunk = createFairRounds(0)
+  private readonly waitForNextChunk = createFairScheduler(0)
 
   constructor(private readonly options: DownloadSenderOptions) {
     const { maxTotal = 12, maxPerCredential = 3 } = options
@@ -48,7 +48,7 @@ export class DownloadSender {
    * @throws Problem 429 or 503, before anything is sent, if there are too many downloads.
    */
   async send(
-    request: Pick<Authenticated, 'method' | 'requester' | 'recordAnswer'>,
+    request: Pick<AuthenticatedRequest, 'method' | 'requester' | 'recordResponse'>,
     reply: FastifyReply,
     lines: AsyncGenerator<string>,
     headers: Readonly<Record<string, string>>,
@@ -58,7 +58,7 @@ export class DownloadSender {
     let releaseSlot: (() => void) | undefined
     try {
       releaseSlot = isHead ? undefined : this.quota.acquire(request.requester)
-      await request.recordAnswer?.(200)
+      await request.recordResponse?.(200)
       if (isHead) {
         return respondToHead(reply, headers)
       }

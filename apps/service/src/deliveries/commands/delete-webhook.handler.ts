@@ -28,7 +28,7 @@ export class DeleteWebhookHandler implements ICommandHandler<DeleteWebhookComman
       return webhook
     }
     await this.registry.remove(name, requester)
-    await this.webhooks.changed()
+    await this.webhooks.syncNow()
     return undefined
   }
 }

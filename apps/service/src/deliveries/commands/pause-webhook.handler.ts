@@ -28,7 +28,7 @@ export class PauseWebhookHandler implements ICommandHandler<PauseWebhookCommand>
       return webhook
     }
     await this.registry.pause(name, requester)
-    await this.webhooks.changed()
+    await this.webhooks.syncNow()
     return undefined
   }
 }

@@ -28,7 +28,7 @@ export class ResumeWebhookHandler implements ICommandHandler<ResumeWebhookComman
       return webhook
     }
     await this.registry.resume(name, requester)
-    await this.webhooks.changed()
+    await this.webhooks.syncNow()
     return undefined
   }
 }

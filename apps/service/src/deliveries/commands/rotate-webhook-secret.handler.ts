@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import { newSecret, secretProblem, settingsOf, validSecrets } from '#feed/deliveries'
+import { generateWebhookSecret, validateWebhookSecret, getWebhookSettings, getActiveSecrets } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
@@ -31,8 +31,8 @@ export class RotateWebhookSecretHandler implements ICommandHandler<RotateWebhook
   ) {}
 
   async execute({ name, requestedSecret, requester }: RotateWebhookSecretCommand): Promise<{ readonly secret: string } | ApiRefusal> {
-    const secret = requestedSecret ?? newSecret()
-    const secretError = secretProblem(secret)
+    const secret = requestedSecret ?? generateWebhookSecret()
+    const secretError = validateWebhookSecret(secret)
     if (secretError) {
       return { refused: 'bad-field', field: 'secret', message: secretError }
     }
@@ -43,10 +43,13 @@ export class RotateWebhookSecretHandler implements ICommandHandler<RotateWebhook
 
     const now = Date.now()
     const gracePeriodEnd = new Date(now + gracePeriodMs).toISOString()
-    const oldSecrets = validSecrets(settingsOf(webhook.registration), now).map((old) => ({ ...old, until: old.until ?? gracePeriodEnd }))
+    const oldSecrets = getActiveSecrets(getWebhookSettings(webhook.registration), now).map((old) => ({
+      ...old,
+      until: old.until ?? gracePeriodEnd,
+    }))
     const secrets = [{ secret, until: null }, ...oldSecrets].slice(0, maxValidSecrets)
     await this.registry.replaceSecrets(name, secrets, requester)
-    await this.webhooks.changed()
+    await this.webhooks.syncNow()
     return { secret }
   }
 }

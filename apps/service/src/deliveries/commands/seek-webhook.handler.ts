@@ -37,7 +37,7 @@ export class SeekWebhookHandler implements ICommandHandler<SeekWebhookCommand> {
       return place
     }
     await this.registry.seek(name, place)
-    await this.webhooks.changed()
+    await this.webhooks.syncNow()
     return undefined
   }
 }

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { Feed, Registration } from '#feed'
-import { addressProblem, newSecret, secretProblem, settingsOf } from '#feed/deliveries'
+import type { Feed, ConsumerRegistration } from '#feed'
+import { validateTargetUrl, generateWebhookSecret, validateWebhookSecret, getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester, Settings } from '#platform'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
@@ -38,12 +38,12 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
   ) {}
 
   async execute({ name, webhook, requester }: SetWebhookCommand): Promise<SetWebhookResult | ApiRefusal> {
-    const { url, roomId, batch, from, types, secret = newSecret() } = webhook
+    const { url, roomId, batch, from, types, secret = generateWebhookSecret() } = webhook
     const urlRefusal = this.validateUrl(url)
     if (urlRefusal) {
       return urlRefusal
     }
-    const secretError = secretProblem(secret)
+    const secretError = validateWebhookSecret(secret)
     if (secretError) {
       return { refused: 'bad-field', field: 'secret', message: secretError }
     }
@@ -54,13 +54,13 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
 
     const target = { url, ...(roomId !== undefined && { roomId }), ...(batch !== undefined && { batch }) }
     const push = { secrets: [{ secret, until: null }], state: 'active' }
-    const hasDifferentSecret = (existing: Registration): boolean =>
-      webhook.secret !== undefined && settingsOf(existing).secrets[0]?.secret !== secret
+    const hasDifferentSecret = (existing: ConsumerRegistration): boolean =>
+      webhook.secret !== undefined && getWebhookSettings(existing).secrets[0]?.secret !== secret
     const outcome = await this.registry.register({ name, from, cursor: start.cursor, types, target, push }, requester, hasDifferentSecret)
     if (isRefusal(outcome)) {
       return outcome
     }
-    await this.webhooks.changed()
+    await this.webhooks.syncNow()
     return outcome === 'new' ? { isNew: true, secret } : { isNew: false }
   }
 
@@ -69,7 +69,7 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
     if (!URL.canParse(url) && !/^https?:/i.test(url)) {
       return { refused: 'bad-field', field: 'url', message: 'must be an address such as https://example.com/events' }
     }
-    const message = addressProblem(url, this.settings.deliveryAllow)
+    const message = validateTargetUrl(url, this.settings.deliveryAllow)
     return message ? { refused: 'bad-address', message } : undefined
   }
 }

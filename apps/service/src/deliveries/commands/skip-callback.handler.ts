@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { Forwarding } from '#feed/deliveries'
+import type { CallbackForwarder } from '#feed/deliveries'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { FORWARDING } from '../tokens.js'
 
@@ -16,7 +16,7 @@ export class SkipCallbackCommand extends Command<ApiRefusal | undefined> {
 
 @CommandHandler(SkipCallbackCommand)
 export class SkipCallbackHandler implements ICommandHandler<SkipCallbackCommand> {
-  constructor(@Inject(FORWARDING) private readonly forwarding: Forwarding) {}
+  constructor(@Inject(FORWARDING) private readonly forwarding: CallbackForwarder) {}
 
   async execute({ backendName, callback }: SkipCallbackCommand): Promise<ApiRefusal | undefined> {
     const problem = await this.forwarding.skip(backendName, callback)

@@ -1,10 +1,10 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import { decodeCursor, type Feed } from '#feed'
-import { settingsOf } from '#feed/deliveries'
+import { decodeFeedCursor, type Feed } from '#feed'
+import { getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import { roomStreamOf } from '#room'
+import { toRoomStreamName } from '#room'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
@@ -34,13 +34,13 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
       return webhook
     }
     const { types } = webhook.registration
-    const { roomId } = settingsOf(webhook.registration)
+    const { roomId } = getWebhookSettings(webhook.registration)
 
     const place = await resolveCursor(this.feed, cursor, 'cursor')
     if (isRefusal(place)) {
       return place
     }
-    const event = decodeCursor(cursor)
+    const event = decodeFeedCursor(cursor)
     if (!event) {
       return { refused: 'bad-place', field: 'cursor', problem: 'unreadable' }
     }
@@ -48,14 +48,14 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
       return { refused: 'bad-field', field: 'cursor', message: `must be of an event of the room ${roomId}: the webhook has no others` }
     }
 
-    const skippedEvent = { stream: roomStreamOf(event.roomId), revision: event.revision, position: place.position, cursor }
+    const skippedEvent = { stream: toRoomStreamName(event.roomId), revision: event.revision, position: place.position, cursor }
     const problem = await this.registry.skip(name, skippedEvent, {
       locate: async (otherCursor) => {
         const located = await this.feed.locate(otherCursor)
         return located.ok ? located.place.position : undefined
       },
-      after: (position) => this.feed.after({ position }, { types, roomId }),
-      rest: () => this.feed.after(place, { types, roomId: event.roomId }),
+      after: (position) => this.feed.readEventsAfter({ position }, { types, roomId }),
+      rest: () => this.feed.readEventsAfter(place, { types, roomId: event.roomId }),
     })
     return problem && { refused: 'not-skipped', field: 'cursor', problem }
   }

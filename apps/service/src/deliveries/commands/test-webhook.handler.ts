@@ -1,13 +1,13 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { Attempt } from '#feed/deliveries'
+import type { DeliveryAttempt } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-export class TestWebhookCommand extends Command<Attempt | ApiRefusal> {
+export class TestWebhookCommand extends Command<DeliveryAttempt | ApiRefusal> {
   constructor(
     readonly name: string,
     readonly requester: Requester,
@@ -23,11 +23,11 @@ export class TestWebhookHandler implements ICommandHandler<TestWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, requester }: TestWebhookCommand): Promise<Attempt | ApiRefusal> {
+  async execute({ name, requester }: TestWebhookCommand): Promise<DeliveryAttempt | ApiRefusal> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook
     }
-    return this.webhooks.test(webhook.registration)
+    return this.webhooks.sendTestEvent(webhook.registration)
   }
 }

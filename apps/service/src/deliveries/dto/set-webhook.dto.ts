@@ -1,5 +1,5 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import { OptionalEnumArray, OptionalIdentifier, OptionalInteger, RequiredString } from '../../common/dto/body-fields.js'
 import { OptionalString } from '../../common/dto/query-fields.js'
 import { maxCursorLength } from '../../feed/resolve-cursor.js'
@@ -9,7 +9,7 @@ export class SetWebhookDto {
   @RequiredString(2_000, 'The https:// URL that receives the events.')
   url: string
 
-  @OptionalEnumArray(eventTypes, 'Event types to send. Default: all.')
+  @OptionalEnumArray(roomEventTypes, 'Event types to send. Default: all.')
   types?: string[]
 
   @OptionalIdentifier(48, 'Send only events of this room')

@@ -1,11 +1,11 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Attempt } from '#feed/deliveries'
+import type { DeliveryAttempt } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-export class ListWebhookAttemptsQuery extends Query<readonly Attempt[] | ApiRefusal> {
+export class ListWebhookAttemptsQuery extends Query<readonly DeliveryAttempt[] | ApiRefusal> {
   constructor(
     readonly name: string,
     readonly limit: number,
@@ -19,7 +19,7 @@ export class ListWebhookAttemptsQuery extends Query<readonly Attempt[] | ApiRefu
 export class ListWebhookAttemptsHandler implements IQueryHandler<ListWebhookAttemptsQuery> {
   constructor(private readonly registry: WebhookRegistry) {}
 
-  async execute({ name, limit, requester }: ListWebhookAttemptsQuery): Promise<readonly Attempt[] | ApiRefusal> {
+  async execute({ name, limit, requester }: ListWebhookAttemptsQuery): Promise<readonly DeliveryAttempt[] | ApiRefusal> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook

@@ -1,6 +1,6 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { Matches, NotEquals } from 'class-validator'
-import { now } from '#feed'
+import { nowCursor } from '#feed'
 import { RequiredString } from '../../common/dto/body-fields.js'
 import { maxCursorLength } from '../resolve-cursor.js'
 
@@ -9,6 +9,6 @@ import { maxCursorLength } from '../resolve-cursor.js'
 export class EventCursorDto {
   @RequiredString(maxCursorLength, 'The `cursor` of a page or event that the consumer has received.')
   @Matches(/^[\w-]*$/, { message: 'cursor must be one that the consumer was given' })
-  @NotEquals(now, { message: 'cursor must name an event: what is there now may not have been given out' })
+  @NotEquals(nowCursor, { message: 'cursor must name an event: what is there now may not have been given out' })
   cursor: string
 }

@@ -1,4 +1,4 @@
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import { OptionalString, QueryEnumList } from '../../common/dto/query-fields.js'
 import { maxCursorLength } from '../resolve-cursor.js'
 
@@ -9,7 +9,7 @@ export class EventFilterDto {
   )
   after?: string
 
-  @QueryEnumList(eventTypes, 'Return only events of these types')
+  @QueryEnumList(roomEventTypes, 'Return only events of these types')
   types?: string[]
 
   @OptionalString(48, 'Return only events of this room.')

@@ -1,5 +1,5 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import { OptionalEnumArray, RequiredString } from '../../common/dto/body-fields.js'
 import { maxCursorLength } from '../resolve-cursor.js'
 
@@ -8,6 +8,6 @@ export class RegisterConsumerDto {
   @RequiredString(maxCursorLength, 'Where the consumer starts: `start`, `now` (after this request), after a cursor, or at a time.')
   from: string
 
-  @OptionalEnumArray(eventTypes, 'Event types to receive. Default: all.')
+  @OptionalEnumArray(roomEventTypes, 'Event types to receive. Default: all.')
   types?: string[]
 }

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Feed, Page } from '#feed'
+import type { Feed, FeedPage } from '#feed'
 import { isRefusal } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
@@ -8,7 +8,7 @@ import type { ListEventsDto } from '../dto/list-events.dto.js'
 import { resolveCursor } from '../resolve-cursor.js'
 import { FEED } from '../tokens.js'
 
-export class ListEventsQuery extends Query<Page | ApiRefusal> {
+export class ListEventsQuery extends Query<FeedPage | ApiRefusal> {
   constructor(
     readonly params: ListEventsDto,
     /** Aborts when the client disconnects, which ends the wait for events. */
@@ -22,12 +22,12 @@ export class ListEventsQuery extends Query<Page | ApiRefusal> {
 export class ListEventsHandler implements IQueryHandler<ListEventsQuery> {
   constructor(@Inject(FEED) private readonly feed: Feed) {}
 
-  async execute({ params, disconnected }: ListEventsQuery): Promise<Page | ApiRefusal> {
+  async execute({ params, disconnected }: ListEventsQuery): Promise<FeedPage | ApiRefusal> {
     const { after = 'start', types, roomId, limit = defaultPageSize, wait = 0 } = params
     const from = await resolveCursor(this.feed, after, 'after')
     if (isRefusal(from)) {
       return from
     }
-    return this.feed.page({ from, filter: { types, roomId }, limit, waitMs: wait * 1000, signal: disconnected })
+    return this.feed.readPage({ from, filter: { types, roomId }, limit, waitMs: wait * 1000, signal: disconnected })
   }
 }

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Feed, Page } from '#feed'
+import type { Feed, FeedPage } from '#feed'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
@@ -11,7 +11,7 @@ import { resolveCursor } from '../resolve-cursor.js'
 import { FEED } from '../tokens.js'
 
 /** Reads the events after the last one that the consumer acknowledged. */
-export class ReadConsumerEventsQuery extends Query<Page | ApiRefusal> {
+export class ReadConsumerEventsQuery extends Query<FeedPage | ApiRefusal> {
   constructor(
     readonly name: string,
     readonly params: PollDto,
@@ -30,7 +30,7 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
     private readonly consumers: ConsumerService,
   ) {}
 
-  async execute({ name, params, requester, disconnected }: ReadConsumerEventsQuery): Promise<Page | ApiRefusal> {
+  async execute({ name, params, requester, disconnected }: ReadConsumerEventsQuery): Promise<FeedPage | ApiRefusal> {
     const consumer = await this.consumers.findAccessible(name, requester)
     if (isRefusal(consumer)) {
       return consumer
@@ -42,7 +42,7 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
 
     const { limit = defaultPageSize, wait = 0 } = params
     const filter = { types: consumer.registration.types }
-    const page = await this.feed.page({ from, filter, limit, waitMs: wait * 1000, signal: disconnected })
+    const page = await this.feed.readPage({ from, filter, limit, waitMs: wait * 1000, signal: disconnected })
     if (page.place.position <= from.position) {
       return page
     }

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Feed, Place } from '#feed'
+import type { Feed, FeedLocation } from '#feed'
 import { isRefusal } from '#ledger'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import type { StreamEventsDto } from '../dto/stream-events.dto.js'
@@ -34,7 +34,7 @@ export class StreamEventsHandler implements IQueryHandler<StreamEventsQuery> {
   private resolveStart(
     { after = 'start', lastEventId }: StreamEventsDto,
     lastEventIdHeader: string | undefined,
-  ): Promise<Place | ApiRefusal> {
+  ): Promise<FeedLocation | ApiRefusal> {
     if (lastEventIdHeader) {
       return resolveCursor(this.feed, lastEventIdHeader, 'Last-Event-ID')
     }

@@ -52,7 +52,7 @@ export const openTracer = (endpoint: string, logger: Logger) => {
  * The trace of an operation begins here. It follows from the operation's id, which every event of that operation carries: so any instance
  * can name it, at any time.
  */
-export const beginningOf = (operationId: string): SpanContext => {
+export const getOperationSpanContext = (operationId: string): SpanContext => {
   const traceId = operationId.replaceAll('-', '')
   return { traceId, spanId: traceId.slice(16), traceFlags: TraceFlags.SAMPLED, isRemote: true }
 }

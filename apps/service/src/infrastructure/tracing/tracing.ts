@@ -3,11 +3,11 @@ import { defaultTextMapGetter, ROOT_CONTEXT, SpanKind, SpanStatusCode, trace, ty
 import { W3CTraceContextPropagator } from '@opentelemetry/core'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
-import { pathOfCommand, type LiveEngineSettings } from '#live-engine'
-import { publicPath } from '#platform'
-import { beginningOf, openTracer } from './tracer.js'
+import { getCommandPath, type LiveEngineSettings } from '#live-engine'
+import { toRedactedPath } from '#platform'
+import { getOperationSpanContext, openTracer } from './tracer.js'
 
-type Answered = Parameters<NonNullable<LiveEngineSettings['onAnswer']>>
+type Answered = Parameters<NonNullable<LiveEngineSettings['onAttempt']>>
 
 /** Data of a request until its spans are made, at its end. */
 interface InWork {
@@ -30,7 +30,7 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
 
   const startRequest = (request: FastifyRequest, reply: FastifyReply, { calls, causedBy }: InWork, startTime: number): Span => {
     const operationId = causedBy ?? operationIn(reply)
-    const operation = operationId === undefined ? undefined : beginningOf(operationId)
+    const operation = operationId === undefined ? undefined : getOperationSpanContext(operationId)
     // A repetition with the same Idempotency-Key makes no call.
     const isCause = causedBy === undefined && calls.length > 0
     const attributes = { ...attributesOf(request, reply), ...(operationId !== undefined && { 'room_ledger.operation_id': operationId }) }
@@ -50,7 +50,7 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
     const span = startRequest(request, reply, work, endTime - reply.elapsedTime)
     const within = trace.setSpan(ROOT_CONTEXT, span)
     for (const [endedAt, api, outcome, tookMs] of work.calls) {
-      const path = pathOfCommand(api)
+      const path = getCommandPath(api)
       const attributes = {
         'http.request.method': 'POST',
         'url.full': vendor + path,
@@ -80,13 +80,13 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
       })
     },
     /** Notes an answer of the vendor, if the call was made for a request. */
-    vendorAnswered: (...answered: Answered): void => {
+    recordVendorCall: (...answered: Answered): void => {
       const work = requests.getStore()
       // Work that a request has started may go on for good.
       if (work && !work.hasEnded) work.calls.push([Date.now(), ...answered])
     },
     /** Notes, while a callback is in work, which operation caused it. */
-    causedBy: (operationId: string): void => {
+    linkToOperation: (operationId: string): void => {
       const work = requests.getStore()
       if (work) work.causedBy = operationId
     },
@@ -102,7 +102,7 @@ const attributesOf = (request: FastifyRequest, { statusCode }: FastifyReply) => 
   'http.request.method': request.method,
   'http.route': request.routeOptions.url,
   'http.response.status_code': statusCode,
-  'url.path': publicPath(request.url),
+  'url.path': toRedactedPath(request.url),
   'url.scheme': request.protocol,
   ...(statusCode >= 500 && { 'error.type': String(statusCode) }),
 })

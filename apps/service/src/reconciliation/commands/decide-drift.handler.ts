@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, QueryBus, type ICommandHandler } from '@nestjs/cqrs'
-import type { DriftDecision, Settlement } from '#ledger'
+import type { DriftDecision, Reconciler } from '#ledger'
 import type { Requester } from '#platform'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { GetDriftQuery, type DriftReport } from '../queries/get-drift.handler.js'
@@ -20,7 +20,7 @@ export class DecideDriftCommand extends Command<DriftReport | ApiRefusal> {
 @CommandHandler(DecideDriftCommand)
 export class DecideDriftHandler implements ICommandHandler<DecideDriftCommand> {
   constructor(
-    @Inject(RECONCILER) private readonly reconciler: Settlement,
+    @Inject(RECONCILER) private readonly reconciler: Reconciler,
     private readonly queryBus: QueryBus,
   ) {}
 

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { KeyedMutex } from '#async'
-import { reconcile, type RoomLedger } from '#ledger'
+import { reconcileRoom, type RoomLedger } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
@@ -36,7 +36,10 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
   ) {}
 
   async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiRefusal> {
-    const result = await reconcile({ live: this.liveEngine, ledger: this.ledger, roomMutex: this.roomMutex, now: this.clock.now }, roomId)
+    const result = await reconcileRoom(
+      { live: this.liveEngine, ledger: this.ledger, roomMutex: this.roomMutex, now: this.clock.now },
+      roomId,
+    )
     if (result.outcome !== 'looked') {
       return { refused: 'by-vendor', failure: result.failure }
     }

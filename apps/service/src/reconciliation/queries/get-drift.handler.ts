@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
-import type { DriftState, Settlement } from '#ledger'
+import type { RoomIndex } from '#index'
+import type { DriftState, Reconciler } from '#ledger'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { RECONCILER } from '../tokens.js'
 
@@ -15,8 +15,8 @@ export class GetDriftQuery extends Query<DriftReport> {}
 @QueryHandler(GetDriftQuery)
 export class GetDriftHandler implements IQueryHandler<GetDriftQuery> {
   constructor(
-    @Inject(RECONCILER) private readonly reconciler: Settlement,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(RECONCILER) private readonly reconciler: Reconciler,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
   async execute(): Promise<DriftReport> {

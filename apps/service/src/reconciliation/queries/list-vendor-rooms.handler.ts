@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page } from '#ledger'
 import type { LiveEngine, VendorRoom } from '#live-engine'
-import { fromOpaque, toOpaque } from '#store'
+import { decryptCursor, encryptCursor } from '#store'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 
@@ -35,7 +35,7 @@ export class ListVendorRoomsHandler implements IQueryHandler<ListVendorRoomsQuer
   constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
 
   async execute({ limit = maxPageSize, cursor = '' }: ListVendorRoomsQuery): Promise<Page<PresentedVendorRoom> | ApiRefusal> {
-    const next = fromOpaque(cursor)
+    const next = decryptCursor(cursor)
     if (next === undefined) {
       return { refused: 'bad-cursor' }
     }
@@ -43,6 +43,6 @@ export class ListVendorRoomsHandler implements IQueryHandler<ListVendorRoomsQuer
     if (page.outcome !== 'ok') {
       return { refused: 'by-vendor', failure: page }
     }
-    return { items: page.rooms.map(presentVendorRoom), nextCursor: page.next === '' ? null : toOpaque(page.next) }
+    return { items: page.rooms.map(presentVendorRoom), nextCursor: page.next === '' ? null : encryptCursor(page.next) }
   }
 }

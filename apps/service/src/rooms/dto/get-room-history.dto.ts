@@ -1,5 +1,5 @@
 import { IntersectionType } from '@nestjs/swagger'
-import { eventTypes } from '#room'
+import { roomEventTypes } from '#room'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalTime, QueryEnumList } from '../../common/dto/query-fields.js'
 import { AsOfDto, PageDto } from '../../common/dto/read.dto.js'
@@ -8,7 +8,7 @@ class HistoryFiltersDto {
   @OptionalEnum(['asc', 'desc'], 'Ascending or descending recording order. Default: asc.')
   order?: 'asc' | 'desc'
 
-  @QueryEnumList(eventTypes, 'Only events of these types')
+  @QueryEnumList(roomEventTypes, 'Only events of these types')
   types?: string[]
 
   @OptionalTime('Only events that occurred at or after this time.')

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import type { Refusal, RoomLedger } from '#ledger'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -22,7 +22,7 @@ export class GetOperationQuery extends Query<PresentedOperation | Refusal> {
 @QueryHandler(GetOperationQuery)
 export class GetOperationHandler implements IQueryHandler<GetOperationQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     private readonly readConsistency: ReadConsistencyService,
   ) {}

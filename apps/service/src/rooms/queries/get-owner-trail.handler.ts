@@ -1,8 +1,8 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { JsonText } from '#formats'
-import type { Directory } from '#index'
-import { isRefusal, openRoom, readOwnerPage, type OwnersPage, type PageMemory, type Refusal, type RoomLedger } from '#ledger'
+import type { SerializedJson } from '#formats'
+import type { RoomIndex } from '#index'
+import { isRefusal, openRoomReader, readOwnerPage, type OwnersPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
 import type { OwnerTrailEntry } from '#room'
 import type { Projections } from '#store/projections'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
@@ -10,7 +10,7 @@ import { PROJECTIONS, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/token
 import type { PageAsOfDto } from '../dto/page-as-of.dto.js'
 import { PAGE_CACHE } from '../tokens.js'
 
-export class GetOwnerTrailQuery extends Query<JsonText<OwnersPage> | Refusal> {
+export class GetOwnerTrailQuery extends Query<SerializedJson<OwnersPage> | Refusal> {
   constructor(
     readonly roomId: string,
     readonly options: PageAsOfDto,
@@ -25,12 +25,12 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
   constructor(
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
-    @Inject(PAGE_CACHE) private readonly pageCache: PageMemory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ roomId, options: { minPosition, ...options } }: GetOwnerTrailQuery): Promise<JsonText<OwnersPage> | Refusal> {
+  async execute({ roomId, options: { minPosition, ...options } }: GetOwnerTrailQuery): Promise<SerializedJson<OwnersPage> | Refusal> {
     const refusal = await this.readConsistency.waitForLedger(minPosition)
     if (refusal) {
       return refusal
@@ -40,8 +40,8 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
   }
 
   private async readPage(roomId: string, options: PageAsOfDto): Promise<OwnersPage | Refusal> {
-    const sources = { projections: this.projections, ledger: this.ledger, directory: this.roomIndex }
-    const room = await openRoom<OwnerTrailEntry>(sources, { emitted: 'ownerTrail', roomId }, options)
+    const sources = { projections: this.projections, ledger: this.ledger, roomIndex: this.roomIndex }
+    const room = await openRoomReader<OwnerTrailEntry>(sources, { emitted: 'ownerTrail', roomId }, options)
     return isRefusal(room) ? room : readOwnerPage(room, roomId, options)
   }
 }

@@ -1,8 +1,8 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { JsonText } from '#formats'
-import type { Directory } from '#index'
-import { isRefusal, openRoom, readHistoryPage, type PageMemory, type Refusal, type RoomLedger } from '#ledger'
+import type { SerializedJson } from '#formats'
+import type { RoomIndex } from '#index'
+import { isRefusal, openRoomReader, readHistoryPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
 import type { HistoryFact } from '#room'
 import type { Projections } from '#store/projections'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
@@ -13,7 +13,7 @@ import { PAGE_CACHE } from '../tokens.js'
 
 export type HistoryPage = Exclude<Awaited<ReturnType<typeof readHistoryPage>>, Refusal>
 
-export class GetRoomHistoryQuery extends Query<JsonText<HistoryPage> | Refusal> {
+export class GetRoomHistoryQuery extends Query<SerializedJson<HistoryPage> | Refusal> {
   constructor(
     readonly roomId: string,
     readonly options: GetRoomHistoryDto,
@@ -28,12 +28,12 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
   constructor(
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
-    @Inject(PAGE_CACHE) private readonly pageCache: PageMemory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ roomId, options: { minPosition, ...options } }: GetRoomHistoryQuery): Promise<JsonText<HistoryPage> | Refusal> {
+  async execute({ roomId, options: { minPosition, ...options } }: GetRoomHistoryQuery): Promise<SerializedJson<HistoryPage> | Refusal> {
     const refusal = await this.readConsistency.waitForLedger(minPosition)
     if (refusal) {
       return refusal
@@ -43,8 +43,8 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
   }
 
   private async readPage(roomId: string, options: GetRoomHistoryDto): Promise<HistoryPage | Refusal> {
-    const sources = { projections: this.projections, ledger: this.ledger, directory: this.roomIndex }
-    const room = await openRoom<HistoryFact>(sources, { emitted: 'roomHistory', roomId }, options)
+    const sources = { projections: this.projections, ledger: this.ledger, roomIndex: this.roomIndex }
+    const room = await openRoomReader<HistoryFact>(sources, { emitted: 'roomHistory', roomId }, options)
     if (isRefusal(room)) {
       return room
     }

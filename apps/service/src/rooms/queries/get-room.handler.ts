@@ -29,9 +29,9 @@ export class GetRoomHandler implements IQueryHandler<GetRoomQuery> {
       return refusal
     }
     if (options.at === undefined && options.knownAt === undefined) {
-      return presentRoom(roomId, await this.ledger.loadNewest(roomId)) ?? this.ledger.unknown(roomId)
+      return presentRoom(roomId, await this.ledger.loadCurrent(roomId)) ?? this.ledger.unknownRoomRefusal(roomId)
     }
     const state = await this.ledger.load(roomId)
-    return state.life ? roomAsOf(roomId, state, options) : this.ledger.unknown(roomId)
+    return state.life ? roomAsOf(roomId, state, options) : this.ledger.unknownRoomRefusal(roomId)
   }
 }

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import { isRefusal, type Page, type Refusal } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
@@ -20,7 +20,7 @@ export class ListOperationsQuery extends Query<OperationsPage | Refusal> {
 @QueryHandler(ListOperationsQuery)
 export class ListOperationsHandler implements IQueryHandler<ListOperationsQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 

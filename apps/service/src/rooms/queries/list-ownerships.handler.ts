@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Directory } from '#index'
+import type { RoomIndex } from '#index'
 import { isRefusal, readOwnershipsAsOf, type OwnershipAsOf, type Page, type Refusal, type RoomLedger } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
@@ -19,7 +19,7 @@ export class ListOwnershipsQuery extends Query<(Page<OwnershipAsOf> & IndexLag) 
 @QueryHandler(ListOwnershipsQuery)
 export class ListOwnershipsHandler implements IQueryHandler<ListOwnershipsQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     private readonly readConsistency: ReadConsistencyService,
   ) {}

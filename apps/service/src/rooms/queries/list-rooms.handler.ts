@@ -1,8 +1,8 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import { JsonText } from '#formats'
-import type { Directory, IndexedRoom } from '#index'
-import { isRefusal, positionIn, type Page, type PageMemory, type Refusal } from '#ledger'
+import { SerializedJson } from '#formats'
+import type { RoomIndex, IndexedRoom } from '#index'
+import { isRefusal, encodeRoomPosition, type Page, type PageCache, type Refusal } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
@@ -15,7 +15,7 @@ interface ListedRoom extends IndexedRoom {
 
 export type RoomsPage = Page<ListedRoom> & IndexLag & RecordedUntil
 
-export class ListRoomsQuery extends Query<JsonText<RoomsPage> | Refusal> {
+export class ListRoomsQuery extends Query<SerializedJson<RoomsPage> | Refusal> {
   constructor(readonly options: ListRoomsDto) {
     super()
   }
@@ -24,12 +24,12 @@ export class ListRoomsQuery extends Query<JsonText<RoomsPage> | Refusal> {
 @QueryHandler(ListRoomsQuery)
 export class ListRoomsHandler implements IQueryHandler<ListRoomsQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
-    @Inject(PAGE_CACHE) private readonly pageCache: PageMemory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ options }: ListRoomsQuery): Promise<JsonText<RoomsPage> | Refusal> {
+  async execute({ options }: ListRoomsQuery): Promise<SerializedJson<RoomsPage> | Refusal> {
     const { minPosition, limit = defaultPageSize, ...filter } = options
     const refusal = await this.readConsistency.waitForIndex(minPosition)
     if (refusal) {
@@ -50,15 +50,15 @@ export class ListRoomsHandler implements IQueryHandler<ListRoomsQuery> {
 
     // The lag changes while the page stays the same, so it is added after caching.
     const lag = await this.readConsistency.indexLag()
-    return lag.indexLag === undefined ? page : new JsonText({ ...page.parse(), ...lag })
+    return lag.indexLag === undefined ? page : new SerializedJson({ ...page.parse(), ...lag })
   }
 
-  private readPage(filter: Parameters<Directory['listRooms']>[0], recordedUntil: RecordedUntil): RoomsPage | Refusal {
+  private readPage(filter: Parameters<RoomIndex['listRooms']>[0], recordedUntil: RecordedUntil): RoomsPage | Refusal {
     const page = this.roomIndex.listRooms(filter)
     if (isRefusal(page)) {
       return page
     }
-    const items = page.items.map((room) => ({ ...room, position: positionIn(room.roomId, room.revision) }))
+    const items = page.items.map((room) => ({ ...room, position: encodeRoomPosition(room.roomId, room.revision) }))
     return { ...page, items, ...recordedUntil }
   }
 }

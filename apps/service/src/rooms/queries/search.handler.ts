@@ -1,11 +1,11 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { Directory, Found } from '#index'
+import type { RoomIndex, SearchResults } from '#index'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 
 /** @schemaName SearchAnswer */
-export interface SearchResult extends Found, IndexLag {
+export interface SearchResult extends SearchResults, IndexLag {
   readonly operations: readonly { readonly operationId: string; readonly roomId: string }[]
 }
 
@@ -21,7 +21,7 @@ export class SearchQuery extends Query<SearchResult> {
 @QueryHandler(SearchQuery)
 export class SearchHandler implements IQueryHandler<SearchQuery> {
   constructor(
-    @Inject(ROOM_INDEX) private readonly roomIndex: Directory,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 

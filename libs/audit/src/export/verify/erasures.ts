@@ -1,23 +1,23 @@
-import { fromBase64, hashSize } from '#audit/verify'
-import { recordOf } from '../filter.js'
+import { decodeStrictBase64, hashSize } from '#audit/verify'
+import { parseErasureRecord } from '../filter.js'
 import type { ExportRow } from '../format.js'
-import type { Sentence } from './words.js'
+import type { VerifierMessage } from './messages.js'
 
 /** Days that have a sentence of their own in a verdict. */
 const maxDays = 10
 
 /** Finds the record of each erased event. It comes later in the log, and commits to what is left of the event. */
-export const createErasures = () => {
-  const lines = createErasedLines()
+export const createErasureTracker = () => {
+  const lines = createErasedLineTable()
   /** Erased events by the day on which the erasure was recorded. */
   const days = new Map<string, number>()
   return {
     /** @param hash SHA-256 of the content, as canonical JSON */
     addErased: (line: number, hash: Uint8Array): void => lines.add(hash, line),
     addRecord: (content: ExportRow['content']): void => {
-      const record = recordOf(content)
+      const record = parseErasureRecord(content)
       if (!record) return
-      const hashes = record.remains.map((hash) => fromBase64(String(hash)))
+      const hashes = record.remains.map((hash) => decodeStrictBase64(String(hash)))
       const count = hashes.filter((hash) => hash?.length === hashSize && lines.settle(hash)).length
       const day = String(content.metadata['recordedAt']).slice(0, 10)
       if (count > 0) days.set(day, (days.get(day) ?? 0) + count)
@@ -25,7 +25,7 @@ export const createErasures = () => {
     /** Lines of erased events that no record names, in order. */
     withoutRecord: () => lines.unsettled(),
     /** How many events were erased, and when. */
-    notes: (): Sentence[] => {
+    notes: (): VerifierMessage[] => {
       const all = [...days].toSorted(([a], [b]) => (a < b ? -1 : 1))
       const [before, recent] = [all.slice(0, -maxDays), all.slice(-maxDays)]
       const countBefore = before.reduce((sum, [, count]) => sum + count, 0)
@@ -46,7 +46,7 @@ const maxFilled = 0.8
  * Remembers the lines of erased events by the hash of what is left of them, until a record is found that names it. Each takes 45
  * to 68 bytes, where a `Map` takes over 200: retention may have emptied most of a ledger.
  */
-export const createErasedLines = () => {
+export const createErasedLineTable = () => {
   // An open hash table. 0 is a free place; a line is negative once its record was found.
   let lines = new Int32Array(1024)
   let hashes = new Uint32Array(lines.length * words)

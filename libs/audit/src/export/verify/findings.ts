@@ -1,6 +1,6 @@
-import { say, type Code, type Sentence } from './words.js'
+import { formatVerifierMessage, type VerifierMessageCode, type VerifierMessage } from './messages.js'
 
-export type FindingKind =
+export type ExportFindingKind =
   /** Of single lines; `filter`: it does not fit the filter of the export; `proof`: its proof does not lead to the signed root. */
   | 'altered'
   | 'removed'
@@ -21,12 +21,12 @@ export type FindingKind =
   | 'origin'
   | 'inconsistent'
 
-export interface Finding {
-  readonly kind: FindingKind
+export interface ExportFinding {
+  readonly kind: ExportFindingKind
   /** From 1, as an editor counts. */
   readonly line?: number | undefined
   readonly eventId?: string | undefined
-  readonly sentence: Sentence
+  readonly sentence: VerifierMessage
   /** The sentence in English. */
   readonly message: string
 }
@@ -34,25 +34,31 @@ export interface Finding {
 /** Findings that are kept; more are only counted. */
 const maxFindings = 100
 
-export const createFindings = () => {
-  const kept: Finding[] = []
+export const createFindingCollector = () => {
+  const kept: ExportFinding[] = []
   let count = 0
-  const add = (kind: FindingKind, sentence: Sentence, place: Pick<Finding, 'line' | 'eventId'> = {}): void => {
+  const add = (kind: ExportFindingKind, sentence: VerifierMessage, place: Pick<ExportFinding, 'line' | 'eventId'> = {}): void => {
     count += 1
-    if (kept.length < maxFindings) kept.push({ kind, ...place, sentence, message: say(sentence) })
+    if (kept.length < maxFindings) kept.push({ kind, ...place, sentence, message: formatVerifierMessage(sentence) })
   }
   return {
     add,
     /** @param code of a sentence about `{where}` */
-    addLine: (kind: FindingKind, line: number, code: Code, values?: Sentence['values'], eventId?: string): void => {
-      const where: Sentence =
+    addLine: (
+      kind: ExportFindingKind,
+      line: number,
+      code: VerifierMessageCode,
+      values?: VerifierMessage['values'],
+      eventId?: string,
+    ): void => {
+      const where: VerifierMessage =
         eventId === undefined ? { code: 'line', values: { line } } : { code: 'line-of-event', values: { line, eventId } }
       add(kind, { code, values: { ...values, where } }, { line, eventId })
     },
     hasLine: (line: number): boolean => kept.some((finding) => finding.line === line),
     count: (): number => count,
     /** In the order of lines; those about the whole file come last. */
-    list: (): readonly Finding[] => kept.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0),
+    list: (): readonly ExportFinding[] => kept.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0),
   }
 }
-export type Findings = ReturnType<typeof createFindings>
+export type FindingCollector = ReturnType<typeof createFindingCollector>

@@ -1,5 +1,5 @@
 // Verifying an export. It runs in a browser too: no file that this leads to imports Node's modules.
-export { cutLines, inUtf8, linesOf } from './lines-of.js'
-export { reportOf, verifyExport, type Verdict } from './verify-export.js'
-export { readTrust, statementsIn, type Trust } from './trust.js'
-export { english, say, type Sentence, type Words } from './words.js'
+export { splitLines, transcodeToUtf8, readExportLines } from './lines.js'
+export { describeVerdict, verifyExport, type ExportVerdict } from './verify-export.js'
+export { createTrustedKeyLookup, parseRotationStatements, type TrustedKeyLookup } from './trust.js'
+export { englishMessages, formatVerifierMessage, type VerifierMessage, type VerifierMessageCatalog } from './messages.js'

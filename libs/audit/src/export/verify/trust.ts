@@ -1,32 +1,32 @@
-import { tryParse } from '#formats'
-import { keysFrom, openCheckpoint, parseCheckpoint, readVerifier, type Verifier } from '#audit/verify'
+import { tryParseJson } from '#formats'
+import { collectTrustedKeys, verifyCheckpoint, parseCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit/verify'
 
-import { isObject } from './read-line.js'
-import type { Code, Sentence } from './words.js'
+import { isObject } from './parse-line.js'
+import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 
 /** The keys that are trusted in a ledger of this origin. */
-export type Trust = (origin: string) => readonly Verifier[]
+export type TrustedKeyLookup = (origin: string) => readonly NoteVerifier[]
 
 /**
  * Trust begins with one key, and extends to those that it leads to by statements of rotation.
  * @param key verifier string or PEM; PEM has no name, so without `name` it is taken for the key of any ledger that is asked about
  * @param statements notes in which an old key names the new one, in any order; those of other keys are ignored
  */
-export const readTrust = (key: string, statements: readonly string[] = [], name?: string) => {
+export const createTrustedKeyLookup = (key: string, statements: readonly string[] = [], name?: string) => {
   const isNameless = name === undefined && key.trim().startsWith('-----BEGIN')
   // The check of the key itself does not depend on a name.
-  const read = readVerifier(key, isNameless ? 'any' : name)
+  const read = parseNoteVerifier(key, isNameless ? 'any' : name)
   if (!read.ok) return read
-  const trust: Trust = (origin) => {
-    const first = isNameless ? readVerifier(key, origin) : read
-    return first.ok ? keysFrom(first.verifier, statements).map(({ verifier }) => verifier) : []
+  const trust: TrustedKeyLookup = (origin) => {
+    const first = isNameless ? parseNoteVerifier(key, origin) : read
+    return first.ok ? collectTrustedKeys(first.verifier, statements).map(({ verifier }) => verifier) : []
   }
   return { ok: true, trust } as const
 }
 
 /** The statements of rotation in an answer of `GET /v1/audit/public-keys`; undefined for another text. */
-export const statementsIn = (answer: string): readonly string[] | undefined => {
-  const parsed = tryParse(answer)
+export const parseRotationStatements = (answer: string): readonly string[] | undefined => {
+  const parsed = tryParseJson(answer)
   const items: unknown = isObject(parsed) ? parsed['items'] : undefined
   if (!Array.isArray(items) || !items.every(isObject)) return undefined
   return items.map(({ statement }) => statement).filter((statement) => typeof statement === 'string')
@@ -37,9 +37,9 @@ export const statementsIn = (answer: string): readonly string[] | undefined => {
  * @param what the sentence that says why it is not one of theirs is about
  * @returns what it says, whether or not it can be trusted: with it, more can be found; and the flaw, if there is one
  */
-export const openTrusted = (note: string, trust: Trust, what: Sentence) => {
+export const verifyTrustedCheckpoint = (note: string, trust: TrustedKeyLookup, what: VerifierMessage) => {
   const checkpoint = parseCheckpoint(note.slice(0, note.lastIndexOf('\n\n') + 1))
-  const flawed = (kind: 'key' | 'origin', code: Code, values?: Sentence['values']) => ({
+  const flawed = (kind: 'key' | 'origin', code: VerifierMessageCode, values?: VerifierMessage['values']) => ({
     checkpoint,
     flaw: { kind, sentence: { code, values: { ...values, what } } },
   })
@@ -48,7 +48,7 @@ export const openTrusted = (note: string, trust: Trust, what: Sentence) => {
   const trusted = trust(origin)
   const own = trusted.filter(({ name }) => name === origin)
   if (own.length === 0) return flawed('origin', 'other-ledger', { origin, given: trusted[0]?.name ?? '?' })
-  const opened = openCheckpoint(note, own)
+  const opened = verifyCheckpoint(note, own)
   if (opened.ok) return { checkpoint, flaw: undefined }
   if (opened.problem !== 'no-known-key') return flawed('key', 'signature-altered')
   return flawed('key', 'other-key', { keys: own.map(({ keyId }) => keyId).join(', ') })

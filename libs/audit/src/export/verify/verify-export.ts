@@ -1,15 +1,15 @@
-import { areEqual, toBase64 } from '#audit/crypto'
+import { areBytesEqual, toBase64 } from '#audit/crypto'
 import type { Checkpoint } from '#audit/verify'
-import { isWholeRoom } from '../filter.js'
-import { checkEnd } from './check-end.js'
-import { createFindings, type Findings } from './findings.js'
-import type { Line } from './lines-of.js'
-import { readExport, type ReadExport } from './read-export.js'
-import { openTrusted, type Trust } from './trust.js'
-import type { Sentence } from './words.js'
+import { selectsWholeRoom } from '../filter.js'
+import { checkExportFooter } from './check-footer.js'
+import { createFindingCollector, type FindingCollector } from './findings.js'
+import type { RawLine } from './lines.js'
+import { scanExport, type ScannedExport } from './scan-export.js'
+import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
+import type { VerifierMessage } from './messages.js'
 
-export interface VerifyOptions {
-  readonly trust: Trust
+export interface VerifyExportOptions {
+  readonly trust: TrustedKeyLookup
   /** An older checkpoint (signed note), of which the export must be the continuation. */
   readonly old?: string | undefined
   /** Accepts an export without a seal, from which lines may have been removed unnoticed. Default: no. */
@@ -19,21 +19,21 @@ export interface VerifyOptions {
 /** A note with its own line ends: files and clipboards change them, and lose the last. */
 const asWritten = (note: string): string => `${note.replace(/\r{0,9}\n|\r/g, '\n').trim()}\n`
 
-export type Verdict = Awaited<ReturnType<typeof verifyExport>>
+export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 
 /**
  * Verifies an export line by line, in memory that grows by four bytes an event, more for an erased one, and a little for each stream. The verdict
  * rests on SHA-256 and on the signatures of root and seal; the list of leaves in the last line only shows where a file was
  * altered.
  */
-export const verifyExport = async (lines: AsyncIterable<Line>, { trust, old, allowUnsealed = false }: VerifyOptions) => {
-  const findings = createFindings()
-  const opened = old === undefined ? undefined : openTrusted(asWritten(old), trust, { code: 'older-checkpoint' })
+export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, allowUnsealed = false }: VerifyExportOptions) => {
+  const findings = createFindingCollector()
+  const opened = old === undefined ? undefined : verifyTrustedCheckpoint(asWritten(old), trust, { code: 'older-checkpoint' })
   if (opened?.flaw) findings.add(opened.flaw.kind, opened.flaw.sentence)
   const older = opened?.flaw ? undefined : opened?.checkpoint
 
-  const read = await readExport(lines, findings, older?.size)
-  const checkpoint = checkEnd(findings, read, trust, allowUnsealed)
+  const read = await scanExport(lines, findings, older?.size)
+  const checkpoint = checkExportFooter(findings, read, trust, allowUnsealed)
   if (checkpoint && older) checkContinuation(findings, read, checkpoint, older)
   return {
     ok: findings.count() === 0,
@@ -50,22 +50,22 @@ export const verifyExport = async (lines: AsyncIterable<Line>, { trust, old, all
   }
 }
 
-const checkContinuation = (findings: Findings, { head, olderRoot }: ReadExport, now: Checkpoint, older: Checkpoint): void => {
+const checkContinuation = (findings: FindingCollector, { head, olderRoot }: ScannedExport, now: Checkpoint, older: Checkpoint): void => {
   const { origin, size, root } = older
   if (now.origin !== origin) return findings.add('origin', { code: 'older-of-another', values: { origin } })
   if (now.size < size) return findings.add('inconsistent', { code: 'events-lost', values: { older: size, size: now.size } })
   // A filtered export does not show what the tree was before.
   const found = now.size === size ? now.root : head?.filtered ? root : olderRoot
-  if (!found || !areEqual(found, root)) findings.add('inconsistent', { code: 'events-rewritten', values: { older: size } })
+  if (!found || !areBytesEqual(found, root)) findings.add('inconsistent', { code: 'events-rewritten', values: { older: size } })
 }
 
 /** Notes on the scope of a good verdict. */
-const notesOn = ({ head, end, events }: ReadExport, older: Checkpoint | undefined): Sentence[] => {
+const notesOn = ({ head, end, events }: ScannedExport, older: Checkpoint | undefined): VerifierMessage[] => {
   const isSealed = end?.seal !== undefined
-  const notes: Sentence[] = isSealed ? [] : [{ code: head?.filtered ? 'unsealed-filtered' : 'unsealed' }]
+  const notes: VerifierMessage[] = isSealed ? [] : [{ code: head?.filtered ? 'unsealed-filtered' : 'unsealed' }]
   if (!head?.filtered) return older ? [...notes, { code: 'continues', values: { older: older.size } }] : notes
   notes.push({ code: 'filtered' })
-  if (isWholeRoom(head.filter) && events > 0) notes.push({ code: 'whole-room', values: { last: events - 1 } })
+  if (selectsWholeRoom(head.filter) && events > 0) notes.push({ code: 'whole-room', values: { last: events - 1 } })
   if (isSealed) {
     notes.push({ code: 'sealed' })
     for (const note of head.notes ?? []) notes.push({ code: 'of-this-room', values: { note } })
@@ -75,7 +75,16 @@ const notesOn = ({ head, end, events }: ReadExport, older: Checkpoint | undefine
 }
 
 /** A verdict in sentences: the first says whether the export is verified. */
-export const reportOf = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }: Verdict): readonly Sentence[] => {
+export const describeVerdict = ({
+  ok,
+  findings,
+  count,
+  events,
+  filtered,
+  filter,
+  checkpoint,
+  notes,
+}: ExportVerdict): readonly VerifierMessage[] => {
   if (ok && checkpoint)
     return [
       { code: filtered ? 'verified-filtered' : 'verified', values: { events, origin: checkpoint.origin, size: checkpoint.size } },

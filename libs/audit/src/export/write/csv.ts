@@ -1,6 +1,6 @@
-import { csvRow } from '#formats'
-import { roomIdOf, roomPrefix } from '#room'
-import { fieldOf } from '../filter.js'
+import { formatCsvRow } from '#formats'
+import { parseRoomStreamName, roomStreamPrefix } from '#room'
+import { getFieldAtPath } from '../filter.js'
 import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /** Each column is read from the first of these paths that exists; docs/reference/export-format.md explains the columns. */
@@ -35,13 +35,15 @@ export const csvColumns: readonly string[] = Object.keys(columns)
  * @param bom for programs that take a file without a byte order mark for something other than UTF-8
  */
 export async function* writeCsv(source: ExportSource, request: ExportRequest, bom = false): AsyncGenerator<string> {
-  yield `${bom ? '\uFEFF' : ''}${csvRow(csvColumns)}`
+  yield `${bom ? '\uFEFF' : ''}${formatCsvRow(csvColumns)}`
   const notes = Map.groupBy(request.notes ?? [], ({ eventId }) => eventId)
   for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, false)) {
     const texts = notes.get(event.id)?.map(({ text }) => text) ?? []
     if (leaf.erasure !== undefined) texts.push(`Erased by the erasure ${leaf.erasure}.`)
-    const roomId = event.stream.startsWith(roomPrefix) ? roomIdOf(event.stream) : undefined
+    const roomId = event.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(event.stream) : undefined
     const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }
-    yield csvRow(Object.values(columns).map((paths) => paths.map((path) => fieldOf(fields, path)).find((value) => value !== undefined)))
+    yield formatCsvRow(
+      Object.values(columns).map((paths) => paths.map((path) => getFieldAtPath(fields, path)).find((value) => value !== undefined)),
+    )
   }
 }

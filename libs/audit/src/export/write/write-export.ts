@@ -1,11 +1,11 @@
-import { createSum, toBase64 } from '#audit/crypto'
-import { canonicalJson, signNote } from '#audit'
-import { isFiltered, type ExportFilter } from '../filter.js'
-import { rowLine, sealBody, createHints, type ExportEnd, type ExportHead } from '../format.js'
+import { createSha256Hasher, toBase64 } from '#audit/crypto'
+import { toCanonicalJson, signNote } from '#audit'
+import { hasExportFilter, type ExportFilter } from '../filter.js'
+import { formatExportRow, formatSealBody, createLeafHintList, type ExportFooter, type ExportHeader } from '../format.js'
 import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /** The event to continue after is not in the export. */
-export class UnknownPlace extends Error {
+export class ResumePointNotFound extends Error {
   override readonly name = 'UnknownPlace'
 }
 
@@ -17,8 +17,8 @@ export class UnknownPlace extends Error {
 export async function* writeNdjson(source: ExportSource, request: ExportRequest): AsyncGenerator<string> {
   const { filter, checkpoint, signer, notes = [], after } = request
   const { size, origin } = checkpoint
-  const lines = createSum()
-  const hints = createHints()
+  const lines = createSha256Hasher()
+  const hints = createLeafHintList()
   const finished = (line: string): string => {
     lines.update(line).update('\n')
     return `${line}\n`
@@ -26,10 +26,10 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
 
   // Each erasure begins in this stream.
   const [erasure] = await Array.fromAsync(source.store.readStream('erasures', { limit: 1 }))
-  const head: ExportHead = {
+  const head: ExportHeader = {
     roomLedgerExport: erasure && (source.log.indexOf(erasure.id) ?? size) < size ? 2 : 1,
-    filtered: isFiltered(filter),
-    filter: JSON.parse(canonicalJson(filter)) as ExportFilter,
+    filtered: hasExportFilter(filter),
+    filter: JSON.parse(toCanonicalJson(filter)) as ExportFilter,
     size,
     origin,
     ...(signer && { sealed: true }),
@@ -41,19 +41,19 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   // Leaves that the reader already has are written again: the last line covers all of them.
   for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, true)) {
     const proof = head.filtered && { index, proof: source.log.inclusion(index, size).map((node) => node.toString('base64')) }
-    const line = finished(rowLine({ ...leaf, ...proof }))
+    const line = finished(formatExportRow({ ...leaf, ...proof }))
     hints.add(leafHash)
     if (isAfter) yield line
     else isAfter = event.id === after
   }
-  if (!isAfter) throw new UnknownPlace('the event to continue after is not in this export')
+  if (!isAfter) throw new ResumePointNotFound('the event to continue after is not in this export')
 
   const events = hints.count()
-  const end: ExportEnd = {
+  const end: ExportFooter = {
     checkpoint: checkpoint.note,
     events,
     leaves: toBase64(hints.bytes()),
-    ...(signer && { seal: signNote(sealBody(checkpoint, events, lines.digest(), hints.bytes()), signer) }),
+    ...(signer && { seal: signNote(formatSealBody(checkpoint, events, lines.digest(), hints.bytes()), signer) }),
   }
   yield `${JSON.stringify(end)}\n`
 }

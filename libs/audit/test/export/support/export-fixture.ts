@@ -1,18 +1,37 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, hash, type KeyObject } from 'node:crypto'
 import type { EventStore, JsonObject, RecordedEvent } from '#store'
-import { checkpointBody, createGrowingTree, hashLeaf, inclusionProof, leafOf, rootAt, signNote, verifierOf, type Signer } from '#audit'
-import { linesOf, readTrust, verifyExport, writeNdjson, type ExportFilter, type Trust, type Verdict } from '../../../src/export/index.js'
-import type { VerifyOptions } from '../../../src/export/verify/verify-export.js'
+import {
+  formatCheckpoint,
+  createIncrementalTree,
+  hashLeaf,
+  buildInclusionProof,
+  toMerkleLeaf,
+  computeRoot,
+  signNote,
+  createNoteVerifier,
+  type NoteSigner,
+} from '#audit'
+import {
+  readExportLines,
+  createTrustedKeyLookup,
+  verifyExport,
+  writeNdjson,
+  type ExportFilter,
+  type TrustedKeyLookup,
+  type ExportVerdict,
+} from '../../../src/export/index.js'
+import type { VerifyExportOptions } from '../../../src/export/verify/verify-export.js'
 import type { ExportSource } from '../../../src/export/write/select-leaves.js'
 
 export const origin = 'ledger.example/1'
 
-export const newKey = (): KeyObject => createPrivateKey(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }))
-export const signerOf = (privateKey: KeyObject, name = origin): Signer => ({ name, privateKey })
-export const vkeyOfSigner = ({ name, privateKey }: Signer): string => verifierOf(name, createPublicKey(privateKey)).vkey
+export const generateKey = (): KeyObject =>
+  createPrivateKey(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }))
+export const createSigner = (privateKey: KeyObject, name = origin): NoteSigner => ({ name, privateKey })
+export const getVerifierString = ({ name, privateKey }: NoteSigner): string => createNoteVerifier(name, createPublicKey(privateKey)).vkey
 
 /** An event as the service writes it; its id and salt follow from its number. */
-export const eventNo = (n: number, stream: string, revision: number, more: Partial<RecordedEvent> = {}): RecordedEvent => {
+export const buildNumberedEvent = (n: number, stream: string, revision: number, more: Partial<RecordedEvent> = {}): RecordedEvent => {
   const digits = hash('sha256', `event ${n}`, 'hex')
   const at = new Date(1_700_000_000_000 + n * 1000).toISOString()
   return {
@@ -37,12 +56,12 @@ export const eventNo = (n: number, stream: string, revision: number, more: Parti
 }
 
 /** So many events of so many rooms, in turn. */
-export const eventsOf = (count: number, rooms = 3): RecordedEvent[] =>
-  Array.from({ length: count }, (_, n) => eventNo(n, `room-r${n % rooms}`, Math.floor(n / rooms)))
+export const buildEvents = (count: number, rooms = 3): RecordedEvent[] =>
+  Array.from({ length: count }, (_, n) => buildNumberedEvent(n, `room-r${n % rooms}`, Math.floor(n / rooms)))
 
 /** What an erasure leaves of an event. */
-export const emptied = (event: RecordedEvent, erasureId: string, data: JsonObject = {}): RecordedEvent => {
-  const { commitment } = JSON.parse(leafOf(event).leaf) as { commitment: string }
+export const redactEvent = (event: RecordedEvent, erasureId: string, data: JsonObject = {}): RecordedEvent => {
+  const { commitment } = JSON.parse(toMerkleLeaf(event).leaf) as { commitment: string }
   const { salt: _, ...metadata } = event.metadata
   return { ...event, data, metadata: { ...metadata, erasure: { id: erasureId, commitment } } }
 }
@@ -58,16 +77,16 @@ export const withErasure = (
   n = 1,
   at = `2026-03-0${n}T12:00:00.000Z`,
 ): RecordedEvent[] => {
-  const erasureId = eventNo(-n, '', 0).id
+  const erasureId = buildNumberedEvent(-n, '', 0).id
   const left = events.map((event, index): RecordedEvent => {
     if (!isErased(event)) return event
     const data = { roomId: event.stream.slice(5), from: `erased:${n}`, to: `erased:${n}` }
-    return { ...emptied(event, erasureId, data), id: eventNo(-1000 * n - index, '', 0).id }
+    return { ...redactEvent(event, erasureId, data), id: buildNumberedEvent(-1000 * n - index, '', 0).id }
   })
   const after = [...left]
   const append = (stream: string, type: string, data: JsonObject, metadata: JsonObject = {}): void => {
     const revision = after.filter((event) => event.stream === stream).length
-    after.push(eventNo(after.length, stream, revision, { type, data, metadata: { recordedAt: at, ...metadata } }))
+    after.push(buildNumberedEvent(after.length, stream, revision, { type, data, metadata: { recordedAt: at, ...metadata } }))
   }
   append('erasures', 'ErasureRequested', { erasureId })
   const ofStreams = Map.groupBy(
@@ -75,25 +94,30 @@ export const withErasure = (
     ({ stream }) => (stream.startsWith('room-') ? stream : 'erasures'),
   )
   for (const [stream, erased] of ofStreams)
-    append(stream, 'SubjectErased', { erasureId }, { remains: erased.map((event) => hash('sha256', leafOf(event).content, 'base64')) })
+    append(
+      stream,
+      'SubjectErased',
+      { erasureId },
+      { remains: erased.map((event) => hash('sha256', toMerkleLeaf(event).content, 'base64')) },
+    )
   return after
 }
 
 /** A ledger that holds these events, all under its tree. */
-export interface Ledger extends ExportSource {
-  readonly signer: Signer
+export interface FakeLedger extends ExportSource {
+  readonly signer: NoteSigner
   readonly size: number
   checkpoint(size?: number): string
   /** Its export as text. @param options `sealed: false` leaves the seal away */
   export(filter?: ExportFilter, options?: { readonly size?: number; readonly sealed?: boolean; readonly after?: string }): Promise<string>
-  verify(text: string | Buffer, options?: Partial<VerifyOptions>): Promise<Verdict>
+  verify(text: string | Buffer, options?: Partial<VerifyExportOptions>): Promise<ExportVerdict>
 }
 
-export const ledgerOf = (events: readonly RecordedEvent[], signer = signerOf(newKey())): Ledger => {
+export const createFakeLedger = (events: readonly RecordedEvent[], signer = createSigner(generateKey())): FakeLedger => {
   const nodes: Buffer[] = []
   const readNode = (place: number): Buffer => nodes[place]!
-  const tree = createGrowingTree()
-  const hashes = events.map((event) => hashLeaf(leafOf(event).leaf))
+  const tree = createIncrementalTree()
+  const hashes = events.map((event) => hashLeaf(toMerkleLeaf(event).leaf))
   for (const leafHash of hashes) nodes.push(...tree.append(leafHash))
   const places = new Map(events.map(({ id }, index) => [id, index]))
   const store: Pick<EventStore, 'readAll' | 'readStream'> = {
@@ -110,11 +134,11 @@ export const ledgerOf = (events: readonly RecordedEvent[], signer = signerOf(new
       streams: ['room-', 'auditAccess', 'erasures'],
       indexOf: (id) => places.get(id),
       leafHash: (index) => hashes[index]!,
-      inclusion: (index, size) => inclusionProof(index, size, readNode),
+      inclusion: (index, size) => buildInclusionProof(index, size, readNode),
     },
   }
   const checkpoint = (size = events.length): string =>
-    signNote(checkpointBody({ origin: signer.name, size, root: rootAt(size, readNode) }), signer)
+    signNote(formatCheckpoint({ origin: signer.name, size, root: computeRoot(size, readNode) }), signer)
   return {
     ...source,
     signer,
@@ -124,18 +148,19 @@ export const ledgerOf = (events: readonly RecordedEvent[], signer = signerOf(new
       const request = { filter, checkpoint: { size, origin: signer.name, note: checkpoint(size) }, after, ...(sealed && { signer }) }
       return (await Array.fromAsync(writeNdjson(source, request))).join('')
     },
-    verify: (text, { trust = trusting(signer), ...options } = {}) => verifyExport(linesOf(inPieces(text)), { trust, ...options }),
+    verify: (text, { trust = trustSigner(signer), ...options } = {}) =>
+      verifyExport(readExportLines(toChunks(text)), { trust, ...options }),
   }
 }
 
-export const trusting = (signer: Signer, statements: readonly string[] = []): Trust => {
-  const read = readTrust(vkeyOfSigner(signer), statements)
+export const trustSigner = (signer: NoteSigner, statements: readonly string[] = []): TrustedKeyLookup => {
+  const read = createTrustedKeyLookup(getVerifierString(signer), statements)
   if (!read.ok) throw new Error(read.why)
   return read.trust
 }
 
 /** In pieces of odd sizes, as a file or a connection may give them. */
-export async function* inPieces(text: string | Buffer, size = 1000): AsyncGenerator<Buffer> {
+export async function* toChunks(text: string | Buffer, size = 1000): AsyncGenerator<Buffer> {
   const bytes = Buffer.from(text as string)
   for (let from = 0; from < bytes.length; from += size) yield bytes.subarray(from, from + size)
 }

@@ -2,29 +2,34 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { EventStore } from '#store'
-import type { Connection } from '../connection.js'
-import { mayPass } from '../fault.js'
-import { insist } from '../retry.js'
-import { planStep, type Step, type Wanted } from './plan.js'
-import { isRefusal, ProjectionsRefused, type Answer } from './refusal.js'
-import type { ProjectionServer } from './server.js'
+import type { EsdbConnection } from '../connection.js'
+import { isTransient } from '../client-errors.js'
+import { withRetry } from '../retry.js'
+import { planDeploymentStep, type DeploymentStep, type DeploymentTarget } from './plan.js'
+import { isProjectionRejection, ProjectionRequestRejected, type ProjectionErrorReason } from './errors.js'
+import type { ProjectionAdminClient } from './admin-client.js'
 
 /** Milliseconds for one projection to be as it is wanted. */
 const maxMs = 10_000
 
 /** Answers that only say that another instance was faster, or that the server is still at it. */
-const passing: readonly Answer[] = ['Conflict', 'NotFound', 'OperationFailed']
+const passing: readonly ProjectionErrorReason[] = ['Conflict', 'NotFound', 'OperationFailed']
 
 /** The next step. The server's status overrides its records, which a deletion may not have reached. */
-export const nextStep = async (server: ProjectionServer, name: string, wanted: Wanted, refused?: Answer): Promise<Step> => {
+export const findNextDeploymentStep = async (
+  server: ProjectionAdminClient,
+  name: string,
+  wanted: DeploymentTarget,
+  refused?: ProjectionErrorReason,
+): Promise<DeploymentStep> => {
   if (refused === 'NotFound') return 'create'
-  const step = planStep(await server.records(name), wanted)
+  const step = planDeploymentStep(await server.records(name), wanted)
   // The server died between taking the name and writing down the text.
   if (step === 'create' && refused === 'Conflict') return 'update'
   if (step !== 'leave') return step
   const gone = await server.status(name).then(
     () => false,
-    (error: unknown) => isRefusal(error, 'NotFound'),
+    (error: unknown) => isProjectionRejection(error, 'NotFound'),
   )
   return gone ? 'create' : 'leave'
 }
@@ -37,28 +42,28 @@ export const nextStep = async (server: ProjectionServer, name: string, wanted: W
  * @throws ProjectionsRefused
  * @throws StoreUnavailable
  */
-export const deploy = async (
-  server: ProjectionServer,
-  connection: Connection,
+export const deployProjection = async (
+  server: ProjectionAdminClient,
+  connection: EsdbConnection,
   name: string,
-  wanted: Wanted,
+  wanted: DeploymentTarget,
   logger: Logger | undefined,
 ): Promise<void> => {
-  let refused: Answer | undefined
+  let refused: ProjectionErrorReason | undefined
   const passes = (error: unknown): boolean => {
-    refused = error instanceof ProjectionsRefused ? error.answer : undefined
-    return refused ? passing.includes(refused) : mayPass(error)
+    refused = error instanceof ProjectionRequestRejected ? error.reason : undefined
+    return refused ? passing.includes(refused) : isTransient(error)
   }
   const go = async (): Promise<void> => {
     for (;;) {
-      const step = await nextStep(server, name, wanted, refused)
+      const step = await findNextDeploymentStep(server, name, wanted, refused)
       if (step === 'leave') return
-      await server[step](name, wanted.text, wanted.emits)
+      await server[step](name, wanted.query, wanted.emits)
       logger?.info({ projection: name, step }, `Deploying projection ${name}: completed the ${step} step`)
       refused = undefined
     }
   }
-  await insist(connection, maxMs, go, passes)
+  await withRetry(connection, maxMs, go, passes)
 }
 
 const turnsStream = 'projectionDeployments'
@@ -70,7 +75,7 @@ const pollEvery = 50
  * Waits for its turn among all instances on one store, works, and hands the turn on. A turn is taken by an append at the
  * revision that was read. Since it ends by the clock, the work must stand another instance that does the same.
  */
-export const inDeploymentTurn = async (store: EventStore, work: () => Promise<void>): Promise<void> => {
+export const withDeploymentLease = async (store: EventStore, work: () => Promise<void>): Promise<void> => {
   const holder = randomUUID()
   /** @param ends Unix milliseconds @returns the revision of what was written; undefined where another was faster */
   const write = async (type: string, ends: number, after: number | undefined): Promise<number | undefined> => {

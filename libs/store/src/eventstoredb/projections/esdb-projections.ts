@@ -2,19 +2,19 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { EventStore } from '#store'
 import type { ProjectionDefinition, Projections, ProjectionStatus } from '#store/projections'
-import { createCategories } from '../categories.js'
-import type { Connection } from '../connection.js'
-import { mayPass } from '../fault.js'
-import type { Reader } from '../read.js'
-import { insist } from '../retry.js'
-import { deploy, inDeploymentTurn, nextStep } from './deploy.js'
-import { createDeployments } from './epochs.js'
-import { deployedText } from './plan.js'
+import { createCategoryReader } from '../categories.js'
+import type { EsdbConnection } from '../connection.js'
+import { isTransient } from '../client-errors.js'
+import type { EsdbReader } from '../read.js'
+import { withRetry } from '../retry.js'
+import { deployProjection, withDeploymentLease, findNextDeploymentStep } from './deploy.js'
+import { createDeploymentCache } from './deployment-cache.js'
+import { toDeployedSource } from './plan.js'
 import { readEmitted, readEmittedFor } from './read-emitted.js'
-import { isRefusal } from './refusal.js'
-import { createProjectionServer } from './server.js'
-import { stateOf } from './status.js'
-import { requireByCategory, checkSystemProjections } from './system-projections.js'
+import { isProjectionRejection } from './errors.js'
+import { createProjectionAdminClient } from './admin-client.js'
+import { fetchProjectionState } from './status.js'
+import { ensureCategoryProjectionRuns, diagnoseCategoryProjection } from './system-projections.js'
 
 export interface EsdbProjectionsOptions {
   /**
@@ -36,18 +36,18 @@ const pollEvery = 100
 
 /** Projections that the server runs. `start` deploys them; `stop` leaves them running for other instances. */
 export const createEsdbProjections = (
-  connection: Connection,
-  reader: Reader,
+  connection: EsdbConnection,
+  reader: EsdbReader,
   store: EventStore,
   definitions: readonly ProjectionDefinition[],
   { check, logger }: EsdbProjectionsOptions,
 ): Projections => {
-  const checked = new Map(definitions.map((one) => [one.name, { wanted: { ...one, text: deployedText(one) }, ...check(one) }]))
+  const checked = new Map(definitions.map((one) => [one.name, { wanted: { ...one, query: toDeployedSource(one) }, ...check(one) }]))
   if (checked.size !== definitions.length) throw new Error('two projections of the same name')
-  const server = createProjectionServer(connection, deployPatience)
-  const quick = createProjectionServer(connection, statusPatience)
-  const categories = createCategories(connection, statusPatience)
-  const deployments = createDeployments(quick, [...checked.keys()])
+  const server = createProjectionAdminClient(connection, deployPatience)
+  const quick = createProjectionAdminClient(connection, statusPatience)
+  const categories = createCategoryReader(connection, statusPatience)
+  const deployments = createDeploymentCache(quick, [...checked.keys()])
 
   const named = (name: string) => {
     const found = checked.get(name)
@@ -61,9 +61,9 @@ export const createEsdbProjections = (
     const unlinked = await categories.countUnlinked(category)
     const last = await categories.lastEntry(category, types)
     const [{ handled, ...shown }, deployed, unfed] = await Promise.all([
-      stateOf(quick, name),
+      fetchProjectionState(quick, name),
       deployments.find(name),
-      checkSystemProjections(quick),
+      diagnoseCategoryProjection(quick),
     ])
     return {
       name,
@@ -79,17 +79,17 @@ export const createEsdbProjections = (
 
   const change = async (how: 'enable' | 'disable' | 'reset', name: string): Promise<void> => {
     named(name)
-    const passes = (error: unknown) => mayPass(error) || isRefusal(error, 'OperationFailed')
-    await insist(connection, deployPatience, () => server[how](name), passes)
+    const passes = (error: unknown) => isTransient(error) || isProjectionRejection(error, 'OperationFailed')
+    await withRetry(connection, deployPatience, () => server[how](name), passes)
   }
 
   const deployAll = async (): Promise<void> => {
-    for (const [name, { wanted }] of checked) await deploy(server, connection, name, wanted, logger)
+    for (const [name, { wanted }] of checked) await deployProjection(server, connection, name, wanted, logger)
   }
 
   /** The cause of the fault may be over. */
   const reviveFaulted = async (name: string): Promise<void> => {
-    const { status, stateReason } = await stateOf(quick, name)
+    const { status, stateReason } = await fetchProjectionState(quick, name)
     if (status !== 'Faulted') return
     logger?.warn({ projection: name }, `Restarting the faulted projection ${name}: ${stateReason}`)
     await change('enable', name)
@@ -99,9 +99,9 @@ export const createEsdbProjections = (
   return {
     start: async () => {
       try {
-        await requireByCategory(server, connection)
-        const steps = await Promise.all([...checked].map(([name, { wanted }]) => nextStep(server, name, wanted)))
-        if (steps.some((step) => step !== 'leave')) await inDeploymentTurn(store, deployAll)
+        await ensureCategoryProjectionRuns(server, connection)
+        const steps = await Promise.all([...checked].map(([name, { wanted }]) => findNextDeploymentStep(server, name, wanted)))
+        if (steps.some((step) => step !== 'leave')) await withDeploymentLease(store, deployAll)
         for (const name of checked.keys()) await reviveFaulted(name)
       } finally {
         deployments.forget()
@@ -113,14 +113,14 @@ export const createEsdbProjections = (
     status: () => Promise.all([...checked.keys()].map(status)),
     areRunning: async () => {
       const [unfed, ...states] = await Promise.all([
-        checkSystemProjections(quick),
-        ...[...checked.keys()].map((name) => stateOf(quick, name)),
+        diagnoseCategoryProjection(quick),
+        ...[...checked.keys()].map((name) => fetchProjectionState(quick, name)),
       ])
       return unfed === undefined && states.every(({ status }) => status === 'Running')
     },
     enable: async (name) => {
       named(name)
-      await requireByCategory(server, connection)
+      await ensureCategoryProjectionRuns(server, connection)
       await change('enable', name)
     },
     rebuild: async (name) => {

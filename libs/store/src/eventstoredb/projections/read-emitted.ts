@@ -1,6 +1,6 @@
 import type { EmittedEvent, Projections, ReadEmittedOptions } from '#store/projections'
 import type { Json, RecordedEvent } from '#store'
-import type { Reader } from '../read.js'
+import type { EsdbReader } from '../read.js'
 
 /**
  * The server hides what an earlier epoch emitted only when it writes to that stream again, and in a stream that the new
@@ -9,7 +9,7 @@ import type { Reader } from '../read.js'
  * @param epochOf the epoch that a projection is in, by its number; undefined where it is not one of ours
  */
 export async function* readEmitted(
-  reader: Reader,
+  reader: EsdbReader,
   epochOf: (projectionId: number) => Promise<number | undefined>,
   stream: string,
   { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER }: ReadEmittedOptions = {},
@@ -22,7 +22,7 @@ export async function* readEmitted(
     for await (const event of reader.stream(stream, { direction, from: next, limit: asked })) {
       seen += 1
       next = event.revision + (direction === 'forwards' ? 1 : -1)
-      const mark = markOf(event.metadata['$v'])
+      const mark = parseEpochMarker(event.metadata['$v'])
       const epoch = mark && (shown ?? (await epochOf(mark.projectionId)))
       if (!mark || epoch === undefined) continue
       if (mark.epoch < epoch) {
@@ -71,7 +71,7 @@ const toEmitted = ({ stream, revision, id, type, data, metadata }: RecordedEvent
 }
 
 /** `projection:epoch:version:…`, as the server marks what a projection emits. */
-export const markOf = (text: unknown): { readonly projectionId: number; readonly epoch: number } | undefined => {
+export const parseEpochMarker = (text: unknown): { readonly projectionId: number; readonly epoch: number } | undefined => {
   const [, projectionId, epoch] = /^(\d+):(-?\d+):/.exec(typeof text === 'string' ? text : '') ?? []
   return projectionId === undefined ? undefined : { projectionId: Number(projectionId), epoch: Number(epoch) }
 }

@@ -1,7 +1,7 @@
-import { chunkForAppend, type EventToAppend, type JsonObject, type RecordedEvent, type Rewriting, type Rewritten } from '#store'
+import { chunkForAppend, type EventToAppend, type JsonObject, type RecordedEvent, type RewriteSummary, type EventReplacement } from '#store'
 
 /** A stretch of a stream at the server. */
-export interface Stretch {
+export interface StreamSegment {
   /** Its name at the server. */
   readonly stream: string
   readonly first: number
@@ -29,8 +29,8 @@ type RewritingPart = {
 }
 
 /** Cuts a rewriting into parts that one append can hold. */
-export const partsOf = (rewritingId: string, changes: readonly Rewritten[]): readonly RewritingPart[] => {
-  const events = changes.map(({ before, now: { id, type, data, metadata, position } }) => ({
+export const chunkRewrite = (rewritingId: string, changes: readonly EventReplacement[]): readonly RewritingPart[] => {
+  const events = changes.map(({ before, after: { id, type, data, metadata, position } }) => ({
     position: String(position),
     idBefore: before.id,
     id,
@@ -39,9 +39,9 @@ export const partsOf = (rewritingId: string, changes: readonly Rewritten[]): rea
     metadata,
   }))
   const ends = new Map<string, { from: string; to: string; end: number }>()
-  for (const { before, now } of changes)
+  for (const { before, after: now } of changes)
     if (before.stream !== now.stream) ends.set(before.stream, { from: before.stream, to: now.stream, end: before.revision + 1 })
-  const streams = [...new Set(changes.flatMap(({ before, now }) => [before.stream, now.stream]))]
+  const streams = [...new Set(changes.flatMap(({ before, after: now }) => [before.stream, now.stream]))]
   const parts = chunkForAppend(events, (event) => JSON.stringify(event).length)
   return parts.map((some, index) => ({
     rewritingId,
@@ -51,21 +51,21 @@ export const partsOf = (rewritingId: string, changes: readonly Rewritten[]): rea
 }
 
 /** Shows other events in the place of those that the server has. */
-export const createOverlay = () => {
+export const createRewriteOverlay = () => {
   const unfinished = new Map<string, RewritingPart['events']>()
   const contents = new Map<bigint, EventToAppend>()
   /** Of streams whose events stand, or stood, under another name. */
-  const stretches = new Map<string, readonly Stretch[]>()
+  const stretches = new Map<string, readonly StreamSegment[]>()
   /** The same by the name at the server. */
-  let shownIn = new Map<string, readonly (Stretch & { readonly shown: string })[]>()
+  let shownIn = new Map<string, readonly (StreamSegment & { readonly shown: string })[]>()
   const touched = new Set<string>()
-  const rewritings: (Rewriting & { readonly position: bigint })[] = []
+  const rewritings: (RewriteSummary & { readonly position: bigint })[] = []
 
-  const stretchesOf = (stream: string): readonly Stretch[] => stretches.get(stream) ?? [{ stream, first: 0, end: Infinity, shift: 0 }]
+  const stretchesOf = (stream: string): readonly StreamSegment[] => stretches.get(stream) ?? [{ stream, first: 0, end: Infinity, shift: 0 }]
 
   const move = (from: string, to: string, end: number): void => {
     const old = stretchesOf(from)
-    const isLeft = ({ first, end }: Stretch): boolean => first < end
+    const isLeft = ({ first, end }: StreamSegment): boolean => first < end
     const moved = old.map((one) => ({ ...one, end: Math.min(one.end, end - one.shift) })).filter(isLeft)
     const later = old.map((one) => ({ ...one, first: Math.max(one.first, end - one.shift), shift: one.shift - end })).filter(isLeft)
     stretches.set(to, [...moved, ...stretchesOf(to).map((one) => ({ ...one, shift: one.shift + end }))])
@@ -90,7 +90,7 @@ export const createOverlay = () => {
       return { ...event, ...(place && { stream: place.shown, revision: revision + place.shift }), ...contents.get(position) }
     },
     /** Changes between two positions of the log, in any of the wanted streams. */
-    changesIn: (after: bigint, upTo: bigint, isWanted: (stream: string) => boolean): Rewriting | undefined => {
+    changesIn: (after: bigint, upTo: bigint, isWanted: (stream: string) => boolean): RewriteSummary | undefined => {
       const some = rewritings.filter(({ position, streams }) => position > after && position <= upTo && streams.some(isWanted))
       if (some.length === 0) return undefined
       return { streams: [...new Set(some.flatMap(({ streams }) => streams))], ids: some.flatMap(({ ids }) => ids) }

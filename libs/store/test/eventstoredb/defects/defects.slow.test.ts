@@ -6,12 +6,21 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { EventStoreDBClient, isCommandError, jsonEvent, NO_STREAM } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { appendOk, collect, event, eventsUpTo, isCaughtUp, numbersOf, within, eachItem } from '../../store-fixture.js'
+import {
+  appendOk,
+  collect,
+  numberedEvent,
+  numberedEvents,
+  isCaughtUp,
+  getEventNumbers,
+  expectWithin,
+  flattenBatches,
+} from '../../store-fixture.js'
 import { openEsdbEventStore } from '../../../src/eventstoredb/index.js'
-import { aDouble } from '../support.js'
+import { useEsdbDoubles } from '../support.js'
 import { collectMessages } from '../../../../../test/support/test-logger.js'
 
-const { start, store: openStore } = aDouble()
+const { start, store: openStore } = useEsdbDoubles()
 const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
 
 const run = (...args: string[]) => {
@@ -54,8 +63,8 @@ describe('defect 1: pending batch appends of all clients in a process are kept i
     const [well, ill] = [await openStore({ url: url(healthy) }), await openStore({ url: url(dying) }, { patience: 100 })]
     healthy.faults.always({ on: 'append', kind: 'late-answer', ms: 100 })
     dying.faults.always({ on: 'append', kind: 'late', ms: 5_000 })
-    const good = Promise.all(eventsUpTo(20).map((event) => appendOk(well, 'room-1', [event])))
-    const bad = Promise.allSettled(eventsUpTo(20).map((event) => appendOk(ill, 'room-1', [event])))
+    const good = Promise.all(numberedEvents(20).map((event) => appendOk(well, 'room-1', [event])))
+    const bad = Promise.allSettled(numberedEvents(20).map((event) => appendOk(ill, 'room-1', [event])))
     await expect.poll(() => dying.faults.met.length).toBe(20)
     await dying.stop()
     expect((await good).map(({ ok }) => ok)).toEqual(Array.from({ length: 20 }, () => true))
@@ -83,8 +92,8 @@ describe('defect 2: throwOnAppendFailure=false reports a wrong revision, and is 
       /throwOnAppendFailure/,
     )
     const store = await openStore(double)
-    await appendOk(store, 'room-1', eventsUpTo(4))
-    expect(await store.append('room-1', [event()], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
+    await appendOk(store, 'room-1', numberedEvents(4))
+    expect(await store.append('room-1', [numberedEvent()], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
   })
 })
 
@@ -120,7 +129,7 @@ describe('defect 6: an open client keeps the process alive', () => {
       double.url,
     )
     await child.shown('closed')
-    expect(await within('the end of the process', child.ended)).toMatchObject({ code: 0 })
+    expect(await expectWithin('the end of the process', child.ended)).toMatchObject({ code: 0 })
   })
 })
 
@@ -128,11 +137,11 @@ describe('defect 7: older reports of leaks, bursts, restarts and silent lines', 
   it('given readers that break off, then no call stays open behind them', async () => {
     const double = await start()
     const store = await openStore(double)
-    await appendOk(store, 'room-1', eventsUpTo(500))
+    await appendOk(store, 'room-1', numberedEvents(500))
     for (let n = 0; n < 50; n += 1) {
       for await (const _ of store.readStream('room-1')) break
       for await (const _ of store.readAll()) break
-      for await (const _ of eachItem(store.follow())) break
+      for await (const _ of flattenBatches(store.follow())) break
     }
     expect(double.calls.made('read')).toBeGreaterThan(150)
     // The one that stays is the bell of the store itself.
@@ -142,7 +151,7 @@ describe('defect 7: older reports of leaks, bursts, restarts and silent lines', 
   it('given a burst of 1,000 appends on a fresh connection, then each is written once', async () => {
     const double = await start()
     const store = await openStore(double)
-    await Promise.all(eventsUpTo(1_000).map((event) => appendOk(store, `room-${event.data['n']}`, [event], 'noStream')))
+    await Promise.all(numberedEvents(1_000).map((event) => appendOk(store, `room-${event.data['n']}`, [event], 'noStream')))
     expect(await collect(store.readAll())).toHaveLength(1_000)
   })
 
@@ -161,13 +170,13 @@ describe('defect 7: older reports of leaks, bursts, restarts and silent lines', 
     })()
     const write = async (stream: string) => {
       let n = 0
-      for (; !restarting.over || n < 20; n += 1) await appendOk(store, stream, [event(n)], n === 0 ? 'noStream' : n - 1)
+      for (; !restarting.over || n < 20; n += 1) await appendOk(store, stream, [numberedEvent(n)], n === 0 ? 'noStream' : n - 1)
       return n
     }
     const counts = await Promise.all(['room-1', 'room-2', 'room-3', 'room-4'].map(write))
     await restarts
     for (const [index, count] of counts.entries()) {
-      const written = numbersOf(await collect(store.readStream(`room-${index + 1}`)))
+      const written = getEventNumbers(await collect(store.readStream(`room-${index + 1}`)))
       expect(written).toEqual(Array.from({ length: count }, (_, n) => n))
     }
   })
@@ -179,7 +188,7 @@ describe('defect 8: events do not wait for a handler', () => {
     const store = await openStore(double)
     const seen: unknown[] = []
     const following = (async () => {
-      for await (const item of eachItem(store.follow())) {
+      for await (const item of flattenBatches(store.follow())) {
         if (isCaughtUp(item)) continue
         await delay(seen.length % 50 === 0 ? 20 : 0)
         seen.push(item.data['n'])
@@ -187,11 +196,11 @@ describe('defect 8: events do not wait for a handler', () => {
       }
     })()
     for (let n = 0; n < 600; n += 20) {
-      await Promise.all(eventsUpTo(20).map((_, k) => appendOk(store, `room-${k}`, [event(n + k)])))
+      await Promise.all(numberedEvents(20).map((_, k) => appendOk(store, `room-${k}`, [numberedEvent(n + k)])))
       if (n % 100 === 0) double.dropSubscriptions()
     }
-    await within('all events', following)
-    expect(seen).toEqual(numbersOf(await collect(store.readAll())))
+    await expectWithin('all events', following)
+    expect(seen).toEqual(getEventNumbers(await collect(store.readAll())))
     expect(new Set(seen).size).toBe(600)
   })
 })

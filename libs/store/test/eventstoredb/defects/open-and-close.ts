@@ -1,11 +1,11 @@
 // Run by defects.slow.test.ts in a process of its own: it must end by itself once the store is closed.
 import { openEsdbEventStore } from '../../../src/eventstoredb/index.js'
-import { eachItem } from '../../store-fixture.js'
+import { flattenBatches } from '../../store-fixture.js'
 
 const store = await openEsdbEventStore({ connectionString: process.argv[2]! })
 await store.append('room-1', [{ id: crypto.randomUUID(), type: 'T', data: {}, metadata: {} }], 'any')
-for await (const item of eachItem(store.follow())) if ('caughtUp' in item) break
-const waiting = eachItem(store.follow())[Symbol.asyncIterator]()
+for await (const item of flattenBatches(store.follow())) if ('caughtUp' in item) break
+const waiting = flattenBatches(store.follow())[Symbol.asyncIterator]()
 await waiting.next()
 await store.close()
 console.log('closed')

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { NO_STREAM } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { engines } from '../engines.js'
-import { bareClient, event } from './bare-client.js'
+import { esdbTestServers } from '../test-servers.js'
+import { useRawClient, createClientEvent } from './raw-client.js'
 
 const soon = { timeout: 60_000, interval: 50 }
 const message = (call: Promise<unknown>): Promise<string> =>
@@ -11,8 +11,8 @@ const message = (call: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   )
 
-describe.each(engines)('projections on $name', (engine) => {
-  const bare = bareClient(engine)
+describe.each(esdbTestServers)('projections on $name', (engine) => {
+  const bare = useRawClient(engine)
   const status = async (name: string) => (await bare.client.getProjectionStatus(name)).status
 
   /** Creates one that sums up a category of its own, and takes it away again. */
@@ -36,7 +36,7 @@ describe.each(engines)('projections on $name', (engine) => {
 
   it('given events, then state follows a moment later, and what is emitted carries the marks of its projection', async () => {
     const { name, room, category } = await begin(sum)
-    await bare.append(room, [event(1), event(2)], NO_STREAM)
+    await bare.append(room, [createClientEvent(1), createClientEvent(2)], NO_STREAM)
     await vi.waitFor(async () => expect(await bare.client.getProjectionState(name, { partition: room })).toEqual({ n: 3 }), soon)
     const emitted = await vi.waitFor(() => bare.read(`of-${room}`), soon)
     const [cause] = await bare.read(room)
@@ -86,12 +86,12 @@ describe.each(engines)('projections on $name', (engine) => {
 
   it('given it is disabled, then it keeps its state and is not deleted before; enabled, it goes on', async () => {
     const { name, room } = await begin(sum)
-    await bare.append(room, [event(1)], NO_STREAM)
+    await bare.append(room, [createClientEvent(1)], NO_STREAM)
     await vi.waitFor(async () => expect(await bare.client.getProjectionState(name, { partition: room })).toEqual({ n: 1 }), soon)
     expect(await message(bare.client.deleteProjection(name))).toMatch(/received OperationFailed instead$/)
     await bare.client.disableProjection(name)
     await vi.waitFor(async () => expect(await status(name)).toBe('Stopped'), soon)
-    await bare.append(room, [event(2)], 0n)
+    await bare.append(room, [createClientEvent(2)], 0n)
     expect(await bare.client.getProjectionState(name, { partition: room })).toEqual({ n: 1 })
     await bare.client.enableProjection(name)
     await vi.waitFor(async () => expect(await bare.client.getProjectionState(name, { partition: room })).toEqual({ n: 3 }), soon)
@@ -101,10 +101,10 @@ describe.each(engines)('projections on $name', (engine) => {
 
   it('given another text, then the state is kept; given a reset, then all is emitted again at later revisions', async () => {
     const { name, room, category } = await begin(sum)
-    await bare.append(room, [event(1), event(2)], NO_STREAM)
+    await bare.append(room, [createClientEvent(1), createClientEvent(2)], NO_STREAM)
     await vi.waitFor(async () => expect(await bare.client.getProjectionState(name, { partition: room })).toEqual({ n: 3 }), soon)
     await bare.client.updateProjection(name, sum(category).replace('s.n +=', 's.n += 10 *'), { emitEnabled: true })
-    await bare.append(room, [event(1)], 1n)
+    await bare.append(room, [createClientEvent(1)], 1n)
     await vi.waitFor(async () => expect(await bare.client.getProjectionState(name, { partition: room })).toEqual({ n: 13 }), soon)
     await vi.waitFor(async () => expect(await bare.read(`of-${room}`)).toHaveLength(3), soon)
     await bare.client.resetProjection(name)
@@ -130,7 +130,7 @@ describe.each(engines)('projections on $name', (engine) => {
 
   it('given a handler that throws, then it is faulted and says where and why, and still serves its state', async () => {
     const { name, room, category } = await begin(sum)
-    await bare.append(room, [event(5), { ...event(0), type: 'Bad' }], NO_STREAM)
+    await bare.append(room, [createClientEvent(5), { ...createClientEvent(0), type: 'Bad' }], NO_STREAM)
     await vi.waitFor(async () => expect(await status(name)).toBe('Faulted (Enabled)'), soon)
     const { stateReason } = await bare.client.getProjectionStatus(name)
     expect(stateReason).toContain(`Event Position: $ce-${category}: 1`)
@@ -140,7 +140,7 @@ describe.each(engines)('projections on $name', (engine) => {
 
   it('given that it may not emit, then it is faulted once it does', async () => {
     const { name, room } = await begin(sum, false)
-    await bare.append(room, [event(5)], NO_STREAM)
+    await bare.append(room, [createClientEvent(5)], NO_STREAM)
     await vi.waitFor(async () => expect(await status(name)).toBe('Faulted (Enabled)'), soon)
     expect((await bare.client.getProjectionStatus(name)).stateReason).toContain(
       "'emit' is not allowed by the projection/configuration/mode",
@@ -152,7 +152,7 @@ describe.each(engines)('projections on $name', (engine) => {
       (category) => `fromCategory('${category}').when({ $init: () => ({ n: 0 }), Counted: (s, e) => { s.n += e.data.n } }).outputState()`,
       false,
     )
-    await bare.append(`${category}-1`, [event(1), event(0), event(2)], NO_STREAM)
+    await bare.append(`${category}-1`, [createClientEvent(1), createClientEvent(0), createClientEvent(2)], NO_STREAM)
     await vi.waitFor(async () => expect(await bare.client.getProjectionResult(name)).toEqual({ n: 3 }), soon)
     const results = await vi.waitFor(() => bare.read(`$projections-${name}-result`), soon)
     expect(results.map(({ event }) => [event?.type, event?.data])).toEqual([

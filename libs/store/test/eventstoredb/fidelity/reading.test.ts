@@ -1,12 +1,12 @@
 import { ANY, BACKWARDS, END, FORWARDS, jsonEvent, binaryEvent, NO_STREAM, START, type ReadStreamOptions } from '@eventstore/db-client'
 import { describe, expect, it, vi } from 'vitest'
-import { engines } from '../engines.js'
-import { bareClient, event, uniqueStream } from './bare-client.js'
+import { esdbTestServers } from '../test-servers.js'
+import { useRawClient, createClientEvent, createUniqueStreamName } from './raw-client.js'
 
-const events = (count: number) => Array.from({ length: count }, (_, n) => event(n))
+const events = (count: number) => Array.from({ length: count }, (_, n) => createClientEvent(n))
 
-describe.each(engines)('reading on $name', (engine) => {
-  const bare = bareClient(engine)
+describe.each(esdbTestServers)('reading on $name', (engine) => {
+  const bare = useRawClient(engine)
 
   it.each<[ReadStreamOptions, unknown]>([
     [{}, [0, 1, 2, 3, 4]],
@@ -21,13 +21,13 @@ describe.each(engines)('reading on $name', (engine) => {
     [{ fromRevision: END }, { error: 'unknown' }],
     [{ maxCount: 0 }, { error: 'unknown' }],
   ])('given five events and %o, then it gives %o', async (options, expected) => {
-    const stream = uniqueStream()
+    const stream = createUniqueStreamName()
     await bare.append(stream, events(5), NO_STREAM)
     expect(await bare.numbers(stream, options)).toEqual(expected)
   })
 
   it('given 100 events, more than the server reads in one go, then all come, either way', async () => {
-    const stream = uniqueStream()
+    const stream = createUniqueStreamName()
     const numbers = Array.from({ length: 100 }, (_, n) => n)
     await bare.append(stream, events(100), NO_STREAM)
     expect(await bare.numbers(stream)).toEqual(numbers)
@@ -36,11 +36,11 @@ describe.each(engines)('reading on $name', (engine) => {
   })
 
   it('given JSON, other bytes, metadata and none, then all come back as they were, with time and both halves of the position', async () => {
-    const stream = uniqueStream()
+    const stream = createUniqueStreamName()
     const bytes = Uint8Array.from([0, 255, 13])
     await bare.append(
       stream,
-      [jsonEvent({ type: 'A', data: { t: 'ä🙂' }, metadata: { m: [1] } }), binaryEvent({ type: 'B', data: bytes }), event(3)],
+      [jsonEvent({ type: 'A', data: { t: 'ä🙂' }, metadata: { m: [1] } }), binaryEvent({ type: 'B', data: bytes }), createClientEvent(3)],
       ANY,
     )
     const read = await bare.read(stream)
@@ -64,7 +64,7 @@ describe.each(engines)('reading on $name', (engine) => {
   })
 
   it('given a position, then the log is read from there: forwards with the event that stands there, backwards without it', async () => {
-    const stream = uniqueStream()
+    const stream = createUniqueStreamName()
     await bare.append(stream, events(3), NO_STREAM)
     const [, second] = await bare.read(stream)
     const { position } = second!.event!
@@ -79,7 +79,7 @@ describe.each(engines)('reading on $name', (engine) => {
   })
 
   it('given a filter, then readAll of this client ignores it without a word', async () => {
-    const stream = uniqueStream()
+    const stream = createUniqueStreamName()
     await bare.append(stream, events(3), NO_STREAM)
     const filter = { filterOn: 'streamName', prefixes: ['nobody has this name'] }
     const read: unknown[] = []
@@ -97,10 +97,10 @@ describe.each(engines)('reading on $name', (engine) => {
       }, 60_000)
 
     it('given events of a category, then it links them in their order, and resolves to them', async () => {
-      const stream = uniqueStream()
+      const stream = createUniqueStreamName()
       const other = stream.replace(/1$/, 'two-2')
       await bare.append(stream, events(2), NO_STREAM)
-      await bare.append(other, [event(9)], NO_STREAM)
+      await bare.append(other, [createClientEvent(9)], NO_STREAM)
       const read = await linked(stream, 3)
       expect(read.map(({ event }) => [event?.streamId, event?.data])).toEqual([
         [stream, { n: 0 }],
@@ -115,7 +115,7 @@ describe.each(engines)('reading on $name', (engine) => {
     })
 
     it('given a link whose target is gone, then it comes without an event', async () => {
-      const stream = uniqueStream()
+      const stream = createUniqueStreamName()
       await bare.append(stream, events(3), NO_STREAM)
       await linked(stream, 3)
       await bare.client.setStreamMetadata(stream, { truncateBefore: 2 })
@@ -128,7 +128,7 @@ describe.each(engines)('reading on $name', (engine) => {
     })
 
     it.each(['deleteStream', 'tombstoneStream'] as const)('given %s, then a last link says that the stream is gone', async (how) => {
-      const stream = uniqueStream()
+      const stream = createUniqueStreamName()
       await bare.append(stream, events(1), NO_STREAM)
       await linked(stream, 1)
       await bare.client[how](stream)

@@ -13,10 +13,10 @@ import {
   type StreamSubscription,
 } from '@eventstore/db-client'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { engines } from '../engines.js'
-import { bareClient, describeError, event, uniqueStream } from './bare-client.js'
+import { esdbTestServers } from '../test-servers.js'
+import { useRawClient, describeError, createClientEvent, createUniqueStreamName } from './raw-client.js'
 
-const events = (count: number, from = 0) => Array.from({ length: count }, (_, n) => event(from + n))
+const events = (count: number, from = 0) => Array.from({ length: count }, (_, n) => createClientEvent(from + n))
 const soon = 60_000
 
 /** Collects what a subscription says, in one list. */
@@ -37,12 +37,12 @@ const record = (of: StreamSubscription | AllStreamSubscription) => {
   return { seen, positions, until }
 }
 
-describe.each(engines)('subscribing on $name', (engine) => {
-  const bare = bareClient(engine)
+describe.each(esdbTestServers)('subscribing on $name', (engine) => {
+  const bare = useRawClient(engine)
   let stream = ''
   afterEach(() => (stream = ''))
   const begin = async (count: number): Promise<string> => {
-    stream = uniqueStream()
+    stream = createUniqueStreamName()
     await bare.append(stream, events(count), NO_STREAM)
     return stream
   }
@@ -68,7 +68,7 @@ describe.each(engines)('subscribing on $name', (engine) => {
     })
 
     it('given a stream that does not exist yet, then it waits for it', async () => {
-      stream = uniqueStream()
+      stream = createUniqueStreamName()
       const { until } = record(bare.client.subscribeToStream(stream))
       await until(1)
       await bare.append(stream, events(1), NO_STREAM)
@@ -116,7 +116,7 @@ describe.each(engines)('subscribing on $name', (engine) => {
       const stream = await begin(40)
       const { until } = record(bare.client.subscribeToAll({ filter: filter(stream) }))
       await until(41)
-      await bare.append(uniqueStream(), events(2), ANY)
+      await bare.append(createUniqueStreamName(), events(2), ANY)
       await bare.append(stream, events(2, 40), 39n)
       expect(await until(43)).toEqual(['confirmed', ...Array.from({ length: 42 }, (_, n) => n)])
     })
@@ -125,7 +125,7 @@ describe.each(engines)('subscribing on $name', (engine) => {
       const type = `T${crypto.randomUUID()}`
       const stream = await begin(2)
       const { until } = record(bare.client.subscribeToAll({ filter: eventTypeFilter({ prefixes: [type] }) }))
-      await bare.append(stream, [jsonEvent({ type: `${type}Suffix`, data: { n: 7 } }), event(8)], ANY)
+      await bare.append(stream, [jsonEvent({ type: `${type}Suffix`, data: { n: 7 } }), createClientEvent(8)], ANY)
       await bare.append(stream, [jsonEvent({ type, data: { n: 9 } })], ANY)
       expect(await until(3)).toEqual(['confirmed', 7, 9])
     })
@@ -155,15 +155,15 @@ describe.each(engines)('subscribing on $name', (engine) => {
       subscription.on('data', ({ event }: AllStreamResolvedEvent) => void names.add(event!.streamId + event!.type))
       onTestFinished(() => subscription.unsubscribe())
       await bare.client.setStreamMetadata(stream, { maxCount: 9 })
-      await bare.append(stream, [event(1)], 0n)
+      await bare.append(stream, [createClientEvent(1)], 0n)
       await vi.waitFor(() => expect(names).toContain(`${stream}Counted`), soon)
       expect([...names].filter((name) => name.includes('$>'))).toEqual([])
     })
 
     it('given checkpoints are asked for, then they depend on how many were looked at, and resuming from one repeats and loses nothing', async () => {
       const checkpoints: Position[] = []
-      const stream = uniqueStream()
-      const other = uniqueStream()
+      const stream = createUniqueStreamName()
+      const other = createUniqueStreamName()
       await bare.append(other, events(200), NO_STREAM)
       const filter = streamNameFilter({
         prefixes: [stream],
@@ -175,7 +175,7 @@ describe.each(engines)('subscribing on $name', (engine) => {
       await first.until(1)
       await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThanOrEqual(8), soon)
       const caughtUpWith = checkpoints.length
-      for (let n = 0; n < 30; n += 1) await bare.append(n % 10 === 9 ? stream : other, [event(n)], ANY)
+      for (let n = 0; n < 30; n += 1) await bare.append(n % 10 === 9 ? stream : other, [createClientEvent(n)], ANY)
       await first.until(4)
       await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThan(caughtUpWith), soon)
       const commits = checkpoints.map(({ commit }) => commit)

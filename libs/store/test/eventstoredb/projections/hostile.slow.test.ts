@@ -3,10 +3,10 @@ import { afterAll, describe, expect, it } from 'vitest'
 import type { EventToAppend } from '#store'
 import { projectionDefinitions, type ProjectionDefinition } from '#store/projections'
 import { hostileCases } from '../../projections/hostile-events.js'
-import { project } from '../../projections/run.js'
-import { engines, sayWhoTookPart } from '../engines.js'
-import { apart } from './apart.js'
-import { entries, workbench } from './workbench.js'
+import { createProjectionRunner } from '../../projections/projection-runner.js'
+import { esdbTestServers, logTestedServers } from '../test-servers.js'
+import { isolateProjection } from './isolate-projection.js'
+import { readEmittedEntries, useProjectionWorkbench } from './workbench.js'
 
 const soon = { timeout: 60_000, interval: 50 }
 
@@ -30,7 +30,7 @@ const rooms = (): Room[] =>
 
 /** What the embedded engine makes of a room, with its state written down and read back before each event. */
 const embeddedEntries = ({ name, source }: ProjectionDefinition, { id, events }: Room): unknown[] => {
-  const run = project(source, name)
+  const run = createProjectionRunner(source, name)
   for (const event of events) {
     run.feed({ ...event, stream: `room-${id}` })
     run.restart()
@@ -38,15 +38,15 @@ const embeddedEntries = ({ name, source }: ProjectionDefinition, { id, events }:
   return run.emitted.map(({ type, data }) => ({ type, data }))
 }
 
-describe.each(engines)('what a remote user can put into an event, on $name', (engine) => {
-  const bench = workbench(engine.use())
-  afterAll(() => sayWhoTookPart('hostile events'))
+describe.each(esdbTestServers)('what a remote user can put into an event, on $name', (engine) => {
+  const bench = useProjectionWorkbench(engine.use())
+  afterAll(() => logTestedServers('hostile events'))
 
   it.each(projectionDefinitions.map((definition) => [definition.name, definition] as const))(
     'given all of it, then %s shows what the embedded engine shows, also with a state that was read back, and runs on',
     async (_, definition) => {
-      const { definition: own, streamOf, outputOf } = apart(definition)
-      const instance = await bench.started(own)
+      const { definition: own, streamOf, outputOf } = isolateProjection(definition)
+      const instance = await bench.startInstance(own)
       /** The server counts 250 ms an event on the clock, so a busy machine may fault what is sound: that is tried again, as the service does. */
       const status = async () => {
         const [found] = await instance.projections.status()
@@ -64,7 +64,7 @@ describe.each(engines)('what a remote user can put into an event, on $name', (en
 
       for (const room of hostile) await append(room, room.events.slice(0, half(room)))
       await running()
-      const hand = bench.meddler()
+      const hand = bench.openRawClient()
       await hand.disableProjection(own.name)
       await hand.enableProjection(own.name)
       for (const room of hostile) await append(room, room.events.slice(half(room)))
@@ -73,8 +73,10 @@ describe.each(engines)('what a remote user can put into an event, on $name', (en
       for (const room of hostile) {
         const expected = embeddedEntries(definition, room)
         const stream = outputOf(room.id)
-        await expect.poll(async () => (await entries(instance, stream)).length, { ...soon, message: room.what }).toBe(expected.length)
-        const shown = (await entries(instance, stream)).map(({ type, data }) => ({ type, data }))
+        await expect
+          .poll(async () => (await readEmittedEntries(instance, stream)).length, { ...soon, message: room.what })
+          .toBe(expected.length)
+        const shown = (await readEmittedEntries(instance, stream)).map(({ type, data }) => ({ type, data }))
         expect({ what: room.what, shown }).toEqual({ what: room.what, shown: expected })
       }
     },

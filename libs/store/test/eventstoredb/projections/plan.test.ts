@@ -2,16 +2,16 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   countEpochs,
-  deployedText,
-  planStep,
-  versionOf,
+  toDeployedSource,
+  planDeploymentStep,
+  parseProjectionVersion,
   type ProjectionRecord,
-  type Step,
-  type Wanted,
+  type DeploymentStep,
+  type DeploymentTarget,
 } from '../../../src/eventstoredb/projections/plan.js'
 
-const textOf = (version: number, source = 'text') => deployedText({ name: 'p', version, source, emits: true })
-const wanted = (version: number, source?: string): Wanted => ({ text: textOf(version, source), version, emits: true })
+const textOf = (version: number, source = 'text') => toDeployedSource({ name: 'p', version, source, emits: true })
+const wanted = (version: number, source?: string): DeploymentTarget => ({ query: textOf(version, source), version, emits: true })
 const record = (version: number, given: Partial<ProjectionRecord> = {}): ProjectionRecord => ({
   query: textOf(version),
   epoch: -1,
@@ -22,7 +22,7 @@ const record = (version: number, given: Partial<ProjectionRecord> = {}): Project
 })
 
 describe('what is to be done next, by what the server wrote down', () => {
-  it.each<[string, ProjectionRecord[], Step]>([
+  it.each<[string, ProjectionRecord[], DeploymentStep]>([
     ['nothing', [], 'create'],
     ['what is wanted', [record(2)], 'leave'],
     ['what is wanted, stopped', [record(2), record(2, { enabled: false })], 'enable'],
@@ -40,11 +40,15 @@ describe('what is to be done next, by what the server wrote down', () => {
     ['one that was deleted', [record(2), record(2, { deleted: true })], 'create'],
     ['one that was created again', [record(1), record(1, { deleted: true }), record(2)], 'leave'],
   ])('given %s, then %s', (_, records, step) => {
-    expect(planStep(records, wanted(2))).toBe(step)
+    expect(planDeploymentStep(records, wanted(2))).toBe(step)
   })
 
   it('given any history and instances of any releases that take turns and die anywhere, then the newest release that got to its end is what runs', () => {
-    const apply = (records: readonly ProjectionRecord[], step: Step, { text, emits }: Wanted): ProjectionRecord[] => {
+    const apply = (
+      records: readonly ProjectionRecord[],
+      step: DeploymentStep,
+      { query: text, emits }: DeploymentTarget,
+    ): ProjectionRecord[] => {
       const last = records.at(-1)
       const base: ProjectionRecord = last ?? record(0)
       if (step === 'create') return [...records, { query: text, epoch: -1, enabled: true, emitEnabled: emits, deleted: false }]
@@ -62,22 +66,22 @@ describe('what is to be done next, by what the server wrote down', () => {
         let records: ProjectionRecord[] = []
         for (const { version, source, steps } of turns)
           for (let i = 0; i < steps; i += 1) {
-            const step = planStep(records, wanted(version, source))
+            const step = planDeploymentStep(records, wanted(version, source))
             if (step === 'leave') break
             records = apply(records, step, wanted(version, source))
           }
         const mine = wanted(version, 'c')
         let taken = 0
-        for (let step = planStep(records, mine); step !== 'leave'; step = planStep(records, mine)) {
+        for (let step = planDeploymentStep(records, mine); step !== 'leave'; step = planDeploymentStep(records, mine)) {
           records = apply(records, step, mine)
           taken += 1
           expect(taken).toBeLessThan(6)
         }
         const last = records.at(-1)!
-        const newest = Math.max(version, ...records.map(({ query }) => versionOf(query)))
-        expect(versionOf(last.query)).toBe(newest)
+        const newest = Math.max(version, ...records.map(({ query }) => parseProjectionVersion(query)))
+        expect(parseProjectionVersion(last.query)).toBe(newest)
         expect(last.enabled).toBe(true)
-        expect(versionOf(records.find(({ epoch }) => epoch === last.epoch)!.query)).toBe(newest)
+        expect(parseProjectionVersion(records.find(({ epoch }) => epoch === last.epoch)!.query)).toBe(newest)
       }),
       { numRuns: 1000 },
     )
@@ -91,8 +95,8 @@ describe('what is to be done next, by what the server wrote down', () => {
 
 describe('the version of a text', () => {
   it('given a text as it is sent, then its first line says the version; given any other, then it is 0', () => {
-    expect(versionOf(deployedText({ name: 'room-history', version: 12, source: 'fromAll()', emits: true }))).toBe(12)
-    expect(versionOf('fromAll()\n// room-ledger projection p, version 3\n')).toBe(0)
-    expect(versionOf('')).toBe(0)
+    expect(parseProjectionVersion(toDeployedSource({ name: 'room-history', version: 12, source: 'fromAll()', emits: true }))).toBe(12)
+    expect(parseProjectionVersion('fromAll()\n// room-ledger projection p, version 3\n')).toBe(0)
+    expect(parseProjectionVersion('')).toBe(0)
   })
 })

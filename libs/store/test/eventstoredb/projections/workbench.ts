@@ -7,14 +7,14 @@ import { type EmittedEvent, type ProjectionDefinition, type Projections } from '
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
 import { collectMessages } from '../../../../../test/support/test-logger.js'
 
-export interface Instance {
+export interface ProjectionTestInstance {
   readonly store: EventStore
   readonly projections: Projections
-  readonly said: string[]
+  readonly logMessages: string[]
 }
 
 /** Names that no other test uses, and a text that counts what happens in each room and says who counted. */
-export const counting = (version = 1, by = 'first', change: (source: string) => string = (source) => source) => {
+export const createCountingProjection = (version = 1, by = 'first', change: (source: string) => string = (source) => source) => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
   const define = (version: number, by: string, change: (source: string) => string = (source) => source): ProjectionDefinition => ({
     name: `counting-${tag}`,
@@ -32,28 +32,28 @@ export const counting = (version = 1, by = 'first', change: (source: string) => 
   })
   return { tag, definition: define(version, by, change), define, stream: (room: string) => `counted${tag}-${room}` }
 }
-export type Counting = ReturnType<typeof counting>
+export type CountingProjection = ReturnType<typeof createCountingProjection>
 
 /** Instances of the service on one server, and a hand that meddles with it; all are closed behind each test. */
-export const workbench = (server: { readonly url: string }) => {
+export const useProjectionWorkbench = (server: { readonly url: string }) => {
   const open: { close(): Promise<unknown> }[] = []
   afterEach(async () => {
     for (const each of open.splice(0).toReversed()) await each.close()
   })
-  const instance = async (definition: ProjectionDefinition): Promise<Instance> => {
+  const instance = async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
     const { store, projections } = await openEventStoreDb({ connectionString: server.url })
     open.push(store)
     const said: string[] = []
-    return { store, said, projections: projections([definition], { check: checkDefinition, logger: collectMessages(said) }) }
+    return { store, logMessages: said, projections: projections([definition], { check: checkDefinition, logger: collectMessages(said) }) }
   }
   return {
-    instance,
-    started: async (definition: ProjectionDefinition): Promise<Instance> => {
+    openInstance: instance,
+    startInstance: async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
       const made = await instance(definition)
       await made.projections.start()
       return made
     },
-    meddler: (): EventStoreDBClient => {
+    openRawClient: (): EventStoreDBClient => {
       const client = EventStoreDBClient.connectionString(server.url)
       open.push({ close: () => client.dispose() })
       return client
@@ -61,15 +61,25 @@ export const workbench = (server: { readonly url: string }) => {
   }
 }
 
-export const happen = async ({ store }: Instance, { tag }: Counting, room: string, times: number, data = {}): Promise<void> => {
+export const appendCountedEvents = async (
+  { store }: ProjectionTestInstance,
+  { tag }: CountingProjection,
+  room: string,
+  times: number,
+  data = {},
+): Promise<void> => {
   const events = Array.from({ length: times }, () => ({ id: randomUUID(), type: 'Happened', data: { room, ...data }, metadata: {} }))
   await store.append(`${tag}-${room}`, events, 'any')
 }
 
-export const entries = async ({ projections }: Instance, stream: string, options = {}): Promise<EmittedEvent[]> => {
+export const readEmittedEntries = async (
+  { projections }: ProjectionTestInstance,
+  stream: string,
+  options = {},
+): Promise<EmittedEvent[]> => {
   const all: EmittedEvent[] = []
   for await (const entry of projections.readEmitted(stream, options)) all.push(entry)
   return all
 }
-export const countsOf = async (instance: Instance, stream: string): Promise<unknown[]> =>
-  (await entries(instance, stream)).map(({ data }) => (data as { n: number }).n)
+export const readEmittedCounts = async (instance: ProjectionTestInstance, stream: string): Promise<unknown[]> =>
+  (await readEmittedEntries(instance, stream)).map(({ data }) => (data as { n: number }).n)

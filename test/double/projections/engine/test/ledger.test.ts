@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
 import { hostileCases } from '../../../../../libs/store/test/projections/hostile-events.js'
-import { project as projectEmbedded } from '../../../../../libs/store/test/projections/run.js'
+import { createProjectionRunner as projectEmbedded } from '../../../../../libs/store/test/projections/projection-runner.js'
 import { project } from './run.js'
 
 it.each(projectionDefinitions.map(({ name, source }) => [name, source] as const))(

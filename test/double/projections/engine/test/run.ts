@@ -2,14 +2,14 @@ import type { Json, JsonObject, RecordedEvent } from '#store'
 import { createInterpreter, type BatchOutcome, type PartitionState } from '../interpreter.js'
 import { createProcessor } from '../processor.js'
 import type { ProjectionDefinition } from '#store/projections'
-import { recorder, type Fed } from '../../../../../libs/store/test/projections/run.js'
+import { createEventNumberer, type ProjectionInputEvent } from '../../../../../libs/store/test/projections/projection-runner.js'
 
 /** Runs a projection's text without a store: events in, states and emissions out. */
 export const project = (source: string, options: Partial<ProjectionDefinition> & { hotPartitions?: number; onLog?: () => void } = {}) => {
   const partitions = new Map<string, PartitionState>()
   const emitted: { stream: string; type: string; data: Json; metadata: JsonObject }[] = []
   const logged: string[] = []
-  const record = recorder()
+  const record = createEventNumberer()
   const { hotPartitions, onLog, ...given } = options
   const definition: ProjectionDefinition = { name: 'p', version: 1, emits: true, ...given, source }
   const begin = () =>
@@ -30,7 +30,7 @@ export const project = (source: string, options: Partial<ProjectionDefinition> &
   }
   let processor = createProcessor(begin, keep)
 
-  const feed = (...events: Fed[]): void => {
+  const feed = (...events: ProjectionInputEvent[]): void => {
     const recorded = events.map(record)
     for (let i = 0; i < recorded.length; i += 100) processor.process(recorded.slice(i, i + 100))
   }

@@ -1,0 +1,23 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { text } from 'node:stream/consumers'
+import { expect, it } from 'vitest'
+
+const module = new URL('../src/serve/exit-with-npm.ts', import.meta.url).href
+/** Ends by itself after a minute, so that a failing test leaves nothing behind. */
+const service = `
+  const { endWithNpm } = await import(${JSON.stringify(module)})
+  process.on('SIGTERM', () => process.stdout.write('stopped', () => process.exit()))
+  endWithNpm()
+  console.log('started')
+  setTimeout(() => undefined, 60_000)`
+const npm = `
+  process.title = 'npm start'
+  require('node:child_process').spawn(process.execPath, ['--input-type=module', '--eval', ${JSON.stringify(service)}], { stdio: 'inherit' })`
+
+it('given a service that npm started, when npm ends without passing on a signal, then the service stops', async () => {
+  const starter = spawn(process.execPath, ['--eval', npm], { env: { npm_lifecycle_event: 'start' }, stdio: ['ignore', 'pipe', 'ignore'] })
+  await once(starter.stdout, 'readable')
+  starter.kill('SIGKILL')
+  expect(await text(starter.stdout)).toBe('started\nstopped')
+})

@@ -1,0 +1,22 @@
+import { restCommands as commands } from '#live-engine/wire'
+import type { CommandHandler } from '../rooms/context.js'
+import { getAdmins, modifyAdmins } from './admins.js'
+import { changeOwner, destroyRoom, updateRoom } from './change-room.js'
+import { createRoom } from './create-room.js'
+import { deleteMetadata, getMetadata, setMetadata } from './metadata.js'
+import { getRoomInfo, getRoomList } from './read-rooms.js'
+
+/** The commands of `v4/live_engine_http_srv/`, by the last part of their path. */
+export const roomCommandHandlers: ReadonlyMap<string, CommandHandler> = new Map([
+  [commands.createRoom, createRoom],
+  [commands.updateRoomInfo, updateRoom],
+  [commands.changeRoomOwner, changeOwner],
+  [commands.destroyRoom, destroyRoom],
+  [commands.setRoomMetadata, setMetadata],
+  [commands.delRoomMetadata, deleteMetadata],
+  [commands.modifyAdmin, modifyAdmins],
+  [commands.getRoomInfo, getRoomInfo],
+  [commands.getRoomList, getRoomList],
+  [commands.getRoomMetadata, getMetadata],
+  [commands.getAdminList, getAdmins],
+])

@@ -1,0 +1,99 @@
+import fc from 'fast-check'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
+import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
+import { roomIndexSchema } from '../../../libs/index/src/schema.js'
+import { arbitraryLedgers, withTotals } from '../../../libs/room/test/ledgers.js'
+import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/reference/broadcasts.js'
+import { casesOf } from '../../../test/support/random-cases.js'
+import { createDerivedFile } from '#index/derived'
+import type { RoomIndex } from '#index'
+import { foldRoom, type RecordedFact } from '#room'
+import { SummarizeBroadcastsHandler, SummarizeBroadcastsQuery } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
+import { alwaysConsistent } from './always-consistent.js'
+
+const start = Date.UTC(2026, 2, 26, 17)
+const hour = 3_600_000
+const day = 24 * hour
+/** Seconds become days: the clocks of Europe change on 29 March, and those of Lord Howe on 5 April, by half an hour. */
+const overDays = (fact: RecordedFact): RecordedFact => {
+  const later = (time: string): string => {
+    const ms = Date.parse(time) - start
+    return Math.abs(ms) > hour / 2 ? time : new Date(start + ms * 40_000).toISOString()
+  }
+  const { occurredAt, recordedAt } = fact.metadata
+  return { ...fact, metadata: { ...fact.metadata, occurredAt: later(occurredAt), recordedAt: later(recordedAt) } } as RecordedFact
+}
+/** Only the vendor's clock can be wrong by years. */
+const isPossible = ({ metadata: { timeSource, occurredAt } }: RecordedFact): boolean =>
+  timeSource.endsWith('Time') || Math.abs(Date.parse(occurredAt) - start) < day
+
+const zones = [
+  'UTC',
+  'Europe/Berlin',
+  'America/New_York',
+  'Asia/Kolkata',
+  'Asia/Kathmandu',
+  'Australia/Lord_Howe',
+  'Pacific/Apia',
+  '+08:00',
+]
+const moment = fc.integer({ min: -100, max: 3000 }).map((hours) => start + hours * hour)
+const questions = fc.record({
+  by: fc.constantFrom('owner', 'room', 'day'),
+  zone: fc.constantFrom(...zones),
+  period: fc.option(
+    fc.tuple(moment, moment).filter(([from, to]) => from < to),
+    { nil: undefined },
+  ),
+  owner: fc.option(fc.constantFrom('anna', 'ben', 'nobody'), { freq: 2, nil: undefined }),
+})
+
+describe('what broadcasts came to together', () => {
+  afterEach(() => void vi.useRealTimers())
+
+  it('given 2,000 ledgers, then the sums of any period, by owner, room or day, are those that the contract says', async () => {
+    const now = start + 100 * day
+    vi.useFakeTimers({ now, toFake: ['Date'] })
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(arbitraryLedgers, { minLength: 1, maxLength: 3 }),
+        fc.array(questions, { minLength: 5, maxLength: 5 }),
+        async (all, asked) => {
+          using db = createDerivedFile(':memory:', roomIndexSchema)
+          const [writer, reader] = [createBroadcastsWriter(db), createBroadcastReader(db)]
+          const rooms = all.map((facts, n) => ({ roomId: `room ${n}`, facts: facts.filter(isPossible).map(overDays).map(withTotals) }))
+          for (const { roomId, facts } of rooms) {
+            const half = foldRoom(facts.slice(0, facts.length / 2))
+            writer.write({ roomId, state: half, previous: undefined })
+            reader.loadBroadcasts()
+            writer.write({ roomId, state: foldRoom([...facts, ...facts.slice(0, 3)]), previous: half })
+          }
+          const rows = rooms.flatMap(({ roomId, facts }) => referenceBroadcasts(facts).map((row) => ({ roomId, ...row })))
+          const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) => {
+            const sums = reader.sumBroadcasts(...query)
+            while (sums.addNextBatch());
+            return sums.finish()
+          }
+          const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
+          const handler = new SummarizeBroadcastsHandler(directory as unknown as RoomIndex, alwaysConsistent)
+          for (const { by, zone, period, owner } of asked) {
+            const [from, to] = period ?? [0, now + 1]
+            const given = {
+              by,
+              zone,
+              ...(owner && { owner }),
+              ...(period && { from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
+            }
+            const answer = await handler.execute(new SummarizeBroadcastsQuery(given as SummarizeBroadcastsQuery['options']))
+            const expected = referenceTotals(rows, { by, zone, from, to: Math.min(to, now + 1), now, owner })
+            expect({ given, items: 'items' in answer && answer.items.toSorted(byKey) }).toEqual({ given, items: expected.toSorted(byKey) })
+          }
+        },
+      ),
+      { numRuns: casesOf(2000) },
+    )
+  })
+})
+
+const byKey = (a: { readonly key: string | null }, b: { readonly key: string | null }): number => (String(a.key) < String(b.key) ? -1 : 1)

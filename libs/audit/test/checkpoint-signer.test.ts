@@ -1,0 +1,151 @@
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { createMemoryStore } from '../../store/test/memory-store.js'
+import { eventually } from '../../../test/support/eventually.js'
+import type { EventStore } from '#store'
+import { openEsdbEventStore } from '#store/eventstoredb'
+import { startDouble } from '../../../test/double/index.js'
+import { adoptKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
+import { adoptTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
+import { createTestSigner, captureRefusal, readSignedCheckpoints, readCheckpointSizes } from './support/checkpoint-signer.js'
+
+describe('checkpoints', () => {
+  it('given events, when a checkpoint is requested, then it covers exactly what is in the log, and stays the last one until the log grows', async () => {
+    const store = createMemoryStore()
+    const key = await adoptTestKey(store)
+    const auditor = await createTestSigner(store, key)
+    await appendToStreams(store, 'room-a', 'others', 'room-b', 'auditAccess')
+    const { size, root } = await computeExpectedRoot(store)
+    const checkpoint = await auditor.checkpointNow()
+    expect(checkpoint).toMatchObject({ size: 3, root })
+    expect(verifyCheckpoint(checkpoint.note, [key.verifier])).toMatchObject({ ok: true, checkpoint: { origin, size, root } })
+    expect((await auditor.checkpointNow()).note).toBe(checkpoint.note)
+    await appendToStreams(store, 'others')
+    await auditor.checkpointNow()
+    expect(await readCheckpointSizes(store)).toEqual([3])
+    await appendToStreams(store, 'room-c')
+    await auditor.checkpointNow()
+    expect(await readCheckpointSizes(store)).toEqual([3, 4])
+    expect(await openCheckpointStream(store).ofSize(4)).toMatchObject({ size: 4, revision: 1 })
+    expect(await openCheckpointStream(store).ofSize(2)).toBeUndefined()
+  })
+
+  it('given a log without events, then its checkpoint has size 0, but none is signed without a request', async () => {
+    const store = createMemoryStore()
+    const auditor = await createTestSigner(store, await adoptTestKey(store), { intervalMs: 50 })
+    auditor.start()
+    await new Promise((resolve) => setTimeout(resolve, 200))
+    expect(await readCheckpointSizes(store)).toEqual([])
+    expect(await auditor.checkpointNow()).toMatchObject({ size: 0 })
+  })
+
+  it('given a log that grows, then a checkpoint is signed each interval, and one at the end', async () => {
+    const store = createMemoryStore()
+    const key = await adoptTestKey(store)
+    const auditor = await createTestSigner(store, key, { intervalMs: 100 })
+    auditor.start()
+    for (let n = 1; n <= 3; n += 1) {
+      await appendToStreams(store, 'room-a')
+      await eventually(
+        () => readCheckpointSizes(store),
+        (sizes) => sizes.at(-1) === n,
+      )
+    }
+    const times = (await readSignedCheckpoints(store)).map(({ createdAt }) => Date.parse(createdAt)).toReversed()
+    for (const [n, time] of times.entries()) expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(100)
+
+    const slow = await createTestSigner(store, key, { intervalMs: 3_600_000 })
+    slow.start()
+    await auditor.stop()
+    await appendToStreams(store, 'room-a')
+    await slow.stop()
+    expect(await readCheckpointSizes(store)).toEqual([1, 2, 3, 4])
+  })
+
+  const onServer = async (): Promise<EventStore> => {
+    const double = await startDouble()
+    const store = await openEsdbEventStore({ connectionString: double.url })
+    onTestFinished(async () => {
+      await store.close()
+      await double.close()
+    })
+    return store
+  }
+  it.each<[string, () => Promise<EventStore>]>([
+    ['in memory', async () => createMemoryStore()],
+    ['on EventStoreDB', onServer],
+  ])('given two instances with one key %s, then they sign one an interval together, and each size once', async (_, open) => {
+    const store = await open()
+    const key = await adoptTestKey(store)
+    const [a, b] = [await createTestSigner(store, key, { intervalMs: 200 }), await createTestSigner(store, key, { intervalMs: 200 })]
+    a.start()
+    b.start()
+    await eventually(async () => {
+      await appendToStreams(store, 'room-a')
+      return (await readSignedCheckpoints(store)).length >= 4
+    })
+    const times = (await readSignedCheckpoints(store)).map(({ createdAt }) => Date.parse(createdAt)).toReversed()
+    expect(times.length).toBeGreaterThanOrEqual(4)
+    for (const [n, time] of times.entries()) expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(200)
+    const sizes = await readCheckpointSizes(store)
+    expect(sizes).toEqual([...new Set(sizes)].toSorted((x, y) => x - y))
+  })
+
+  it('given another instance that signs a larger tree in between, then that checkpoint is the answer', async () => {
+    const store = createMemoryStore()
+    const key = await adoptTestKey(store)
+    const other = await createTestSigner(store, key)
+    let between = true
+    const interrupted: EventStore = {
+      ...store,
+      append: async (stream, ...rest) => {
+        if (stream === 'auditCheckpoints' && between) {
+          between = false
+          await appendToStreams(store, 'room-b')
+          await other.checkpointNow()
+        }
+        return store.append(stream, ...rest)
+      },
+    }
+    await appendToStreams(store, 'room-a')
+    const { note, size } = await (await createTestSigner(interrupted, key)).checkpointNow()
+    expect([size, note, await readCheckpointSizes(store)]).toEqual([2, other.status().last?.note, [2]])
+  })
+
+  it('given many requests to two instances while the log grows, then sizes only grow, and each answer is in the store', async () => {
+    const store = createMemoryStore()
+    const key = await adoptTestKey(store)
+    const auditors = [await createTestSigner(store, key), await createTestSigner(store, key)]
+    const asked: Promise<{ note: string }>[] = []
+    for (let n = 0; n < 30; n += 1) {
+      await appendToStreams(store, 'room-a')
+      asked.push(auditors[n % 2]!.checkpointNow())
+    }
+    const notes = (await Promise.all(asked)).map(({ note }) => note)
+    const kept = await readSignedCheckpoints(store)
+    expect(notes.every((note) => kept.some((one) => one.note === note))).toBe(true)
+    const sizes = await readCheckpointSizes(store)
+    expect(sizes).toEqual([...new Set(sizes)].toSorted((x, y) => x - y))
+    expect(sizes.at(-1)).toBe(30)
+  })
+})
+
+describe('a key that was replaced', () => {
+  it('given an instance that still has the old key, then it signs nothing and reports why', async () => {
+    const store = createMemoryStore()
+    const old = await adoptTestKey(store)
+    const auditor = await createTestSigner(store, old)
+    await appendToStreams(store, 'room-a')
+    await auditor.checkpointNow()
+    const next = await adoptTestKey(createMemoryStore())
+    const at = new Date().toISOString()
+    const statements = signRotationStatement(
+      { origin, from: old.verifier.vkey, to: next.verifier.vkey, at },
+      { name: origin, privateKey: old.privateKey },
+    )
+    expect(await adoptKey({ store, verifier: next.verifier, statements, now: () => at })).toMatchObject({ ok: true })
+    await appendToStreams(store, 'room-a')
+    expect(await captureRefusal(auditor)).toMatchObject({ kind: 'key-replaced' })
+    expect(await readCheckpointSizes(store)).toEqual([1])
+    expect(await (await createTestSigner(store, next)).checkpointNow()).toMatchObject({ size: 2 })
+  })
+})

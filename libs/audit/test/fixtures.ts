@@ -1,0 +1,21 @@
+import { createIncrementalTree, hashLeaf } from '../src/index.js'
+import type { MerkleNodeReader } from '../src/merkle/tree.js'
+
+export interface StoredTree {
+  readonly tree: ReturnType<typeof createIncrementalTree>
+  readonly readNode: MerkleNodeReader
+  readonly nodes: readonly Buffer[]
+}
+
+/** A tree of these leaves, with its nodes stored in a list as an index would. */
+export const buildTree = (leaves: readonly Uint8Array[]): StoredTree => {
+  const nodes: Buffer[] = []
+  const readNode: MerkleNodeReader = (place) => {
+    const node = nodes[place]
+    if (!node) throw new RangeError(`no node is stored at ${place}`)
+    return node
+  }
+  const tree = createIncrementalTree()
+  for (const leaf of leaves) nodes.push(...tree.append(hashLeaf(leaf)))
+  return { tree, readNode, nodes }
+}

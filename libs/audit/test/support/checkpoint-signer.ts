@@ -1,0 +1,33 @@
+import { onTestFinished } from 'vitest'
+import type { EventStore } from '#store'
+import { createCheckpointSigner, openCheckpointStream, type CheckpointSigner } from '../../src/index.js'
+import type { CheckpointSignerOptions } from '../../src/checkpoints/checkpoint-signer.js'
+import { startAuditLog, type adoptTestKey } from './ledger.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
+
+export type TestSigningKey = Awaited<ReturnType<typeof adoptTestKey>>
+
+/** An auditor of the store, with a tree of its own. */
+export const createTestSigner = async (store: EventStore, key: TestSigningKey, options: Partial<CheckpointSignerOptions> = {}) => {
+  const auditLog = await startAuditLog(store)
+  const messages: string[] = []
+  const auditor = createCheckpointSigner({
+    auditLog,
+    store,
+    ...key,
+    intervalMs: 60_000,
+    now: () => new Date().toISOString(),
+    logger: collectMessages(messages),
+    ...options,
+  })
+  onTestFinished(() => auditor.stop())
+  return Object.assign(auditor, { messages, auditLog })
+}
+export const readSignedCheckpoints = (store: EventStore) => openCheckpointStream(store).page(500)
+export const readCheckpointSizes = async (store: EventStore): Promise<number[]> =>
+  (await readSignedCheckpoints(store)).map(({ size }) => size).toReversed()
+export const captureRefusal = (auditor: CheckpointSigner) =>
+  auditor.checkpointNow().then(
+    () => undefined,
+    (error: unknown) => error,
+  )

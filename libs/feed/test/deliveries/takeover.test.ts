@@ -1,0 +1,33 @@
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { createConsumerStore, createFeed } from '#feed'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { runDeliveryLoop } from '../../src/deliveries/delivery-loop.js'
+import { createGrowingLog } from './simulation.js'
+import { silentLogger } from '../../../../test/support/test-logger.js'
+
+it('given another instance that is silent for lack of work, when work comes, then it has its time to deliver first', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'], fakeNodeBuiltins: true })
+  onTestFinished(() => void vi.useRealTimers())
+  const store = createMemoryStore()
+  const consumers = createConsumerStore({ store, locate: createFeed({ store }).locate, now: () => new Date().toISOString() })
+  await consumers.register({ name: 'one', from: 'start', cursor: '0', types: undefined, createdBy: null })
+  const { registration } = (await consumers.find('one'))!
+  await consumers.saveProgress(registration, { acked: '0', delivered: '0', standing: { lanes: {}, by: 'another' } }, -1)
+  const { source } = createGrowingLog({ rooms: ['a'], every: 20_000, looksAt: 10 })
+  const send = vi.fn<() => Promise<{ status: number }>>(async () => ({ status: 204 }))
+  const stopping = new AbortController()
+  onTestFinished(() => stopping.abort())
+  const unused = {
+    idOf: () => '',
+    maxStoredAttempts: 1,
+    onAttempt: () => undefined,
+    logger: silentLogger,
+    retryDelays: { first: 1, max: 1 },
+  }
+  void runDeliveryLoop(stopping.signal, { ...unused, consumers, registration, instanceId: 'this one', source, send })
+
+  await vi.advanceTimersByTimeAsync(24_000)
+  expect(send).not.toHaveBeenCalled()
+  await vi.advanceTimersByTimeAsync(6_000)
+  expect(send).toHaveBeenCalledOnce()
+})

@@ -1,0 +1,105 @@
+import { BlockList } from 'node:net'
+import { describe, expect, it } from 'vitest'
+import { validateTargetUrl } from '../../src/deliveries/target-allowlist.js'
+import { emptyAllowlist } from './empty-allowlist.js'
+
+const networks = new BlockList()
+networks.addSubnet('10.0.0.0', 8, 'ipv4')
+networks.addSubnet('fd00::', 8, 'ipv6')
+const allowed = { hosts: new Set(['hooks.internal']), networks }
+
+/** However they are written, they lead to this machine, into its network, or to what tells machines their secrets. */
+const privateTargets = [
+  'localhost',
+  'LocalHost',
+  'localhost.',
+  'localhost..',
+  'events.localhost',
+  'localhost.localdomain',
+  '%6c%6f%63%61lhost',
+  'ｌｏｃａｌｈｏｓｔ',
+  '127.0.0.1',
+  '127.0.0.1.',
+  '127.1',
+  '0177.0.0.1',
+  '0x7f.0.0.1',
+  '0x7F000001',
+  '2130706433',
+  '017700000001',
+  '①②⑦.⓪.⓪.①',
+  '１２７。０。０。１',
+  '0.0.0.0',
+  '0',
+  '10.1.2.3',
+  '172.31.255.255',
+  '192.168.0.1',
+  '100.64.0.1',
+  '169.254.169.254',
+  '0xa9fea9fe',
+  '100.100.100.200',
+  '168.63.129.16',
+  '198.18.0.1',
+  '224.0.0.1',
+  '255.255.255.255',
+  '[::]',
+  '[::1]',
+  '[0:0:0:0:0:0:0:1]',
+  '[::ffff:127.0.0.1]',
+  '[::ffff:a9fe:a9fe]',
+  '[::127.0.0.1]',
+  '[::ffff:0:127.0.0.1]',
+  '[64:ff9b::127.0.0.1]',
+  '[64:ff9b:1::10.0.0.1]',
+  '[2002:7f00:1::]',
+  '[2001:0:7f00:1::]',
+  '[fe80::1]',
+  '[fe80::1%25eth0]',
+  '[fec0::1]',
+  '[fd00:ec2::254]',
+  '[ff02::1]',
+  'metadata',
+  'metadata.google.internal',
+  'metadata.google.internal.',
+  'metadata.tencentyun.com',
+  'instance-data.ec2.internal',
+  'printer.local',
+  'router.lan',
+  'nas.home.arpa',
+]
+
+describe('addresses that events may be sent to', () => {
+  it.each(privateTargets)('given %s, then it is refused, with any port and path', (host) => {
+    for (const address of [`https://${host}`, `https://${host}:8443/events?for=us`, `HTTPS:\\\\${host}\\events`])
+      expect(validateTargetUrl(address, emptyAllowlist)).toMatch(/must not lead to a private|must be an address/)
+  })
+
+  it.each([
+    ['http://hooks.example.org/events', 'must begin with https://'],
+    ['ftp://hooks.example.org/events', 'must begin with https://'],
+    ['file:///etc/passwd', 'must begin with https://'],
+    ['https://user@hooks.example.org/', /no user name/],
+    ['https://hooks.example.org@127.0.0.1/', /no user name/],
+    ['https://:secret@hooks.example.org/', /no password/],
+    ['hooks.example.org/events', /must be an address/],
+    ['https://', /must be an address/],
+  ])('given %s, then it is refused, and the reason named', (address, problem) => {
+    expect(validateTargetUrl(address, emptyAllowlist)).toMatch(problem)
+  })
+
+  it.each(['https://hooks.example.org/events', 'https://example.org:8443', 'https://93.184.215.14/', 'https://[2606:4700::6810:84e5]/'])(
+    'given %s, then it is taken',
+    (address) => {
+      expect(validateTargetUrl(address, emptyAllowlist)).toBeUndefined()
+    },
+  )
+
+  it('given hosts and networks that an operator allows, then those are taken, without TLS too, and no others', () => {
+    const good = ['hooks.internal', 'HOOKS.internal.', '10.1.2.3', '[::ffff:10.1.2.3]', '[fd12::1]'].flatMap((host) => [
+      `http://${host}:3000/`,
+      `https://${host}/`,
+    ])
+    for (const address of good) expect([address, validateTargetUrl(address, allowed)]).toEqual([address, undefined])
+    for (const host of ['other.internal', 'sub.hooks.internal', '11.1.2.3', '192.168.0.1', '[fe80::1]'])
+      expect(validateTargetUrl(`http://${host}/`, allowed)).toBe('must begin with https://')
+  })
+})

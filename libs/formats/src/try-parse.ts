@@ -1,8 +1,0 @@
-/** The value of a JSON text; undefined where it is not JSON. */
-export const tryParse = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}

@@ -1,0 +1,44 @@
+import { join } from 'node:path'
+import { MessageChannel } from 'node:worker_threads'
+import { expect, it, onTestFinished } from 'vitest'
+import { serveProjectors, startProjectorThread } from '#index/derived'
+import { createLogGrowthSignal, followLog, type EventLog } from '#store'
+import { openIndexWriter } from '../src/index.js'
+import { createTempDirectory, openTempStore } from './support/open.js'
+import { created, record, roomEvent } from './support/room-events.js'
+import { silentLogger } from '../../../test/support/test-logger.js'
+
+/** A log whose followers hear of nothing new until they are hurried. */
+const gatheringForEver = (store: EventLog): EventLog => {
+  const growth = createLogGrowthSignal()
+  const read = async (after: bigint) => {
+    const events = await Array.fromAsync(store.readAll({ after, prefixes: ['room-'] }))
+    return { events, position: events.at(-1)?.position ?? after, caughtUp: true }
+  }
+  return { ...store, wakeFollowers: growth.notify, follow: ({ after, signal } = {}) => followLog({ read, growth, signal: signal! }, after) }
+}
+
+const inThisThread = (store: EventLog, changed?: () => void) =>
+  openIndexWriter({ store, file: join(createTempDirectory(), 'index.db'), changed })
+
+const behindAPort = async (store: EventLog) => {
+  const { port1, port2 } = new MessageChannel()
+  serveProjectors(port2, async (_log, changed) => ({ store, projectors: { index: await inThisThread(store, () => changed('index')) } }))
+  const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
+  const { follower, stop } = await startProjectorThread(() => thread, silentLogger)
+  return { ...follower('index'), stop }
+}
+
+it.each([
+  ['in this thread', inThisThread],
+  ['in another thread', behindAPort],
+])('given a follower %s that lets events gather, when somebody waits for one, then it reads on', async (_, open) => {
+  const store = await openTempStore()
+  const follower = await open(gatheringForEver(store))
+  onTestFinished(() => follower.stop())
+  await follower.start()
+  for (const roomId of ['a', 'b']) {
+    await record(store, roomId, roomEvent(created(roomId, 'anna'), 0))
+    expect(await follower.waitFor(await store.head(), 10_000)).toBe(true)
+  }
+})

@@ -1,0 +1,74 @@
+import { LRUCache } from 'lru-cache'
+import { SerializedJson } from '#formats'
+import { isRefusal, type Refusal } from '../refusal.js'
+
+/** The total size of all cached pages. */
+const maxCharacters = 8 * 1024 * 1024
+
+interface CachedPage {
+  readonly version: number | string
+  readonly page: SerializedJson<unknown>
+}
+
+/** Caches each page until its source changes, because dashboards request the same pages repeatedly. */
+export const createPageCache = () => {
+  const loadsInFlight = new Map<string, Promise<unknown>>()
+  const pages = new LRUCache<string, CachedPage>({
+    maxSize: maxCharacters,
+    sizeCalculation: ({ page }, key) => key.length + page.text.length,
+  })
+  /** Counts the calls of `clear`. */
+  let generation = 0
+
+  /**
+   * @param keyParts everything that the page depends on, except its source
+   * @param version the version of the source before the page is read, such as the revision of a room
+   */
+  const getOrLoad = async <Page extends object>(
+    keyParts: readonly unknown[],
+    version: CachedPage['version'],
+    read: () => Promise<Page | Refusal>,
+  ): Promise<SerializedJson<Page> | Refusal> => {
+    const key = JSON.stringify(keyParts)
+    const cached = pages.get(key)
+    if (cached?.version === version) {
+      return cached.page as SerializedJson<Page>
+    }
+
+    const readAsText = async (): Promise<SerializedJson<Page> | Refusal> => {
+      const page = await read()
+      return isRefusal(page) ? (page as Refusal) : new SerializedJson(page as Page)
+    }
+    const load = async (): Promise<SerializedJson<Page> | Refusal> => {
+      const generationAtStart = generation
+      const page = await readAsText()
+      if (generation !== generationAtStart) {
+        // The page may contain erased data. `version` is outdated too, so the new result is not cached.
+        return readAsText()
+      }
+      if (!isRefusal(page)) {
+        pages.set(key, { version, page })
+      }
+      return page
+    }
+
+    // Concurrent requests for the same page share one load.
+    const loadKey = `${generation} ${version} ${key}`
+    if (!loadsInFlight.has(loadKey)) {
+      loadsInFlight.set(
+        loadKey,
+        load().finally(() => loadsInFlight.delete(loadKey)),
+      )
+    }
+    return loadsInFlight.get(loadKey) as Promise<SerializedJson<Page> | Refusal>
+  }
+
+  /** Drops all pages, including those that are being loaded. Call this after events were rewritten: versions can then repeat. */
+  const clear = (): void => {
+    generation += 1
+    pages.clear()
+  }
+
+  return { getOrLoad, clear }
+}
+export type PageCache = ReturnType<typeof createPageCache>

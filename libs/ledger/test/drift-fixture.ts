@@ -1,0 +1,61 @@
+import { onTestFinished } from 'vitest'
+import { KeyedMutex } from '#async'
+import { createClock } from '#store'
+import type { LiveEngine } from '#live-engine'
+import { decideObservation, type RecordedFact } from '#room'
+import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createRoomLedger } from '../src/room-ledger.js'
+import { createMassDeletionGuard } from '../src/drift/mass-deletion-guard.js'
+import { createDriftHold } from '../src/drift/drift-hold.js'
+import { createDriftScan, type DriftScanDeps } from '../src/drift/drift-scan.js'
+
+type Answer = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
+export const ownedBy =
+  (owner: string) =>
+  (roomId: string): Answer => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {} } })
+export const unreachable = (): Answer => ({ outcome: 'unknown', cause: 'timeout' })
+export const rejectedWith = (errorCode: number) => (): Answer => ({ outcome: 'refused', vendor: { errorCode } })
+
+export const createRoomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `room-${String(n).padStart(3, '0')}`)
+
+/** A walk over rooms that anna owns, as far as the ledger knows; pages hold two rooms. */
+export const setUpDriftScan = async (roomIds: readonly string[], more: Partial<DriftScanDeps> = {}, store = createMemoryStore()) => {
+  const now = createClock().timestamp
+  const ledger = createRoomLedger(store, { sdkAppId: 1, now })
+  for (const roomId of roomIds) {
+    const seen = { roomId, exists: true, owner: 'anna', observedAt: now(), eventId: (name: string) => `${roomId} ${name}` }
+    await ledger.record(roomId, (state) => decideObservation(state, seen))
+  }
+  const vendor = { says: ownedBy('anna') as (roomId: string) => Answer | Promise<Answer> }
+  const asked: string[] = []
+  const errors: unknown[] = []
+  const found: (readonly [string, readonly RecordedFact[]])[] = []
+  const hold = createDriftHold(store, now)
+  const held: number[] = []
+  const drift = createDriftScan({
+    deletionGuard: createMassDeletionGuard(hold, ({ missing }) => void held.push(missing)),
+    ledger,
+    now,
+    roomMutex: new KeyedMutex(),
+    rate: 200,
+    pauses: { first: 20, max: 40, round: 0, held: 20 },
+    live: {
+      getRoomInfo: async ({ roomId }: { roomId: string }) => {
+        asked.push(roomId)
+        return vendor.says(roomId)
+      },
+    } as LiveEngine,
+    activeRooms: ({ after }) => roomIds.filter((roomId) => after === undefined || roomId > after).slice(0, 2),
+    randomActiveRoom: () => undefined,
+    isBeingReconciled: () => false,
+    isImporting: async () => false,
+    quietMs: 0,
+    onCheck: (_result, roomId, facts) => void (facts.length > 0 && found.push([roomId, facts])),
+    onError: (error) => void errors.push(error),
+    ...more,
+  })
+  onTestFinished(() => drift.stop())
+  return { drift, ledger, vendor, asked, errors, found, hold, held }
+}
+export const countChecksPerRoom = (asked: readonly string[]) =>
+  Object.values(Object.groupBy(asked, (roomId) => roomId)).map((looks) => looks!.length)

@@ -1,0 +1,38 @@
+import { randomUUID } from 'node:crypto'
+import { expect, it } from 'vitest'
+import { createMemoryStore } from '../../store/test/memory-store.js'
+import { initializeLedger, evidenceStreams, readLedgerIdentity } from '../src/index.js'
+
+const now = () => '2026-03-26T17:29:16.000Z'
+const sandbox = { sdkAppId: 1, isSandbox: true }
+const real = { sdkAppId: 1, isSandbox: false }
+
+it('given a new ledger, then its first event says whose it is, which no proof is made over, and nobody changes that', async () => {
+  const store = createMemoryStore()
+  expect(await readLedgerIdentity(store)).toBeUndefined()
+  expect(await initializeLedger(store, sandbox, now)).toEqual(sandbox)
+  expect(await initializeLedger(store, real, now)).toEqual(sandbox)
+  expect(await readLedgerIdentity(store)).toEqual(sandbox)
+  const [event, ...others] = await Array.fromAsync(store.readAll())
+  expect(others).toEqual([])
+  expect(event).toMatchObject({ stream: 'ledger', type: 'LedgerBegun', data: sandbox })
+  expect(evidenceStreams.some((name) => event!.stream.startsWith(name))).toBe(false)
+})
+
+it('given instances that begin it at the same time, then they agree', async () => {
+  const store = createMemoryStore()
+  const answers = await Promise.all([
+    initializeLedger(store, real, now),
+    initializeLedger(store, sandbox, now),
+    initializeLedger(store, real, now),
+  ])
+  expect(new Set(answers.map(({ isSandbox }) => isSandbox)).size).toBe(1)
+})
+
+it('given a ledger of an earlier release, then its rooms tell the application, and who goes on with it says the rest', async () => {
+  const store = createMemoryStore()
+  await store.append('room-a', [{ id: randomUUID(), type: 'RoomCreated', data: {}, metadata: { sdkAppId: 1 } }], 'noStream')
+  expect(await initializeLedger(store, { sdkAppId: 2, isSandbox: false }, now)).toEqual({ sdkAppId: 1, isSandbox: undefined })
+  expect(await initializeLedger(store, real, now)).toEqual(real)
+  expect(await readLedgerIdentity(store)).toEqual(real)
+})

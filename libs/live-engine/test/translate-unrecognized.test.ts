@@ -1,0 +1,150 @@
+import * as fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { otherCallbackCommands, parseVendorJson } from '#live-engine'
+import { translateToFact, translate } from './support/callback.js'
+import * as samples from './support/samples.js'
+import { casesOf } from '../../../test/support/random-cases.js'
+
+const { withFields, withInfoFields } = samples
+
+describe('a body without what makes the fact of its command is not recognised, with the reason', () => {
+  it.each<[string, object, string]>([
+    ['created without RoomInfo', withFields(samples.created, { RoomInfo: undefined, RoomId: 'a' }), 'RoomInfo is required'],
+    ['created with RoomInfo null', withFields(samples.created, { RoomInfo: null, RoomId: 'a' }), 'RoomInfo is required'],
+    ['updated without RoomInfo', withFields(samples.updated, { RoomInfo: '', RoomId: 'a' }), 'RoomInfo is required'],
+    ['RoomInfo is a list', withFields(samples.updated, { RoomInfo: [], RoomId: 'a' }), 'RoomInfo is required'],
+    ['RoomInfo is a number', withFields(samples.created, { RoomInfo: 7, RoomId: 'a' }), 'RoomInfo is required'],
+    ['no room id', withFields(samples.ownerChanged, { RoomId: undefined }), 'RoomId is required'],
+    ['an empty room id', withFields(samples.ownerChanged, { RoomId: '' }), 'RoomId is required'],
+    ['a room id that is no text', withFields(samples.ownerChanged, { RoomId: true }), 'RoomId is required'],
+    ['a room id that is a list', withInfoFields(samples.updated, { RoomId: ['a'] }), 'RoomId is required'],
+    ['a room id with a fraction', withFields(samples.ownerChanged, { RoomId: 1.5 }), 'RoomId is required'],
+    ['a room id of 49 bytes', withFields(samples.ownerChanged, { RoomId: `${'a'.repeat(47)}é` }), 'RoomId must be at most 48 bytes'],
+    ['a room id with a line break', withFields(samples.ownerChanged, { RoomId: 'a\nb' }), 'RoomId must not hold control characters'],
+    ['a room id that is no Unicode', withFields(samples.ownerChanged, { RoomId: 'a\uD800' }), 'RoomId is required'],
+    ['two room ids', withFields(samples.created, { RoomId: 'another' }), 'RoomId and RoomInfo.RoomId differ'],
+    ['an empty new owner', withFields(samples.ownerChanged, { CurrentOwner_Account: '' }), 'CurrentOwner_Account is required'],
+    ['a new owner that is an object', withFields(samples.ownerChanged, { CurrentOwner_Account: {} }), 'CurrentOwner_Account is required'],
+    ['a new owner that is true', withFields(samples.ownerChanged, { CurrentOwner_Account: true }), 'CurrentOwner_Account is required'],
+    ['no metadata at all', withFields(samples.metadataSet, { Metadata: undefined }), 'Metadata is required'],
+    ['metadata as a text', withFields(samples.metadataSet, { Metadata: 'a=b' }), 'Metadata is required'],
+    ['metadata as a map', withFields(samples.metadataSet, { Metadata: { a: 'b' } }), 'no entry of Metadata can be read'],
+    ['metadata without a key', withFields(samples.metadataSet, { Metadata: [{ Value: 'b' }] }), 'no entry of Metadata can be read'],
+    [
+      'metadata without a value',
+      withFields(samples.metadataSet, { Metadata: [{ Key: 'a' }, { Key: 'b', Value: null }] }),
+      'no entry of Metadata can be read',
+    ],
+    [
+      'metadata with nothing but values of other types',
+      withFields(samples.metadataSet, { Metadata: [{ Key: 'a', Value: {} }, { Key: 'b', Value: ['c'] }, 'd', null] }),
+      'no entry of Metadata can be read',
+    ],
+    ['no keys', withFields(samples.metadataDeleted, { Keys: undefined }), 'Keys is required'],
+    ['an empty text as keys', withFields(samples.metadataDeleted, { Keys: '' }), 'Keys is required'],
+    ['a key that is an object', withFields(samples.metadataDeleted, { Keys: ['a', {}] }), 'Keys must be a list of texts'],
+    ['a key that is a flag', withFields(samples.metadataDeleted, { Keys: true }), 'Keys must be a list of texts'],
+    ['no admins', withFields(samples.adminsChanged, { Admin_Account: undefined }), 'Admin_Account is required'],
+    [
+      'an admin that is an object',
+      withFields(samples.adminsChanged, { Admin_Account: ['a', {}] }),
+      'Admin_Account must be a list of accounts',
+    ],
+    [
+      'an admin that is nobody',
+      withFields(samples.adminsChanged, { Admin_Account: ['a', ''] }),
+      'Admin_Account must be a list of accounts',
+    ],
+    ['an admin that is null', withFields(samples.adminsChanged, { Admin_Account: [null] }), 'Admin_Account must be a list of accounts'],
+    ['an unknown change', withFields(samples.adminsChanged, { opType: 'promote' }), 'opType must be add or delete'],
+    ['a change as a number', withFields(samples.adminsChanged, { opType: 1 }), 'opType must be add or delete'],
+    ['no change', withFields(samples.adminsChanged, { opType: undefined }), 'opType must be add or delete'],
+  ])('%s', (_what, body, why) => {
+    const { CallbackCommand: command } = body as { CallbackCommand: string }
+    expect(translate(body)).toEqual({ kind: 'unrecognised', command, why })
+  })
+
+  it('names every reason once, and no value', () => {
+    const translated = translate(
+      withFields(samples.adminsChanged, { RoomId: { secret: 'sesame' }, Admin_Account: [{ sesame: 1 }], opType: 'sesame' }),
+    )
+    expect(translated).toMatchObject({
+      kind: 'unrecognised',
+      why: 'RoomId is required; Admin_Account must be a list of accounts; opType must be add or delete',
+    })
+    expect(JSON.stringify(translated)).not.toContain('sesame')
+  })
+})
+
+describe('which command it is', () => {
+  it.each([...otherCallbackCommands])('%s is known and no fact about a room', (command) => {
+    expect(translate({ CallbackCommand: command, RoomId: 7 })).toMatchObject({ kind: 'ignored' })
+  })
+
+  it.each([
+    'Live.CallbackAfterFly',
+    'LiveGo.Anything',
+    'Group.CallbackAfterNewMemberJoin',
+    'Mic.Other',
+    'Room.CallbackAfterDestroyRoom',
+    'toString',
+  ])('%s is not known', (command) => {
+    expect(translate({ CallbackCommand: command })).toEqual({ kind: 'unrecognised', command, why: 'unknown CallbackCommand' })
+  })
+
+  it('is set aside when address and body disagree', () => {
+    const why = 'the address names another CallbackCommand than the body'
+    expect(translate(samples.ownerChanged, { command: 'Live.CallbackAfterDestroyRoom' })).toEqual({
+      kind: 'unrecognised',
+      command: 'Live.CallbackAfterChangeOwner',
+      why,
+    })
+    expect(translate(samples.memberStateChanged, { command: 'Group.CallbackAfterSendMsg' })).toMatchObject({ kind: 'unrecognised', why })
+    expect(translate(samples.metadataSet, { command: 'Live.CallbackAfterModifyAdmin' })).toMatchObject({ kind: 'unrecognised', why })
+  })
+
+  it('is set aside under a harmless name when there is none that could name a stream', () => {
+    expect(translate({})).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
+    expect(translate({ CallbackCommand: 7 })).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
+    expect(translate({ CallbackCommand: '$ce-room\n' })).toMatchObject({ kind: 'unrecognised', command: 'unnamed' })
+    expect(translate({ CallbackCommand: 'x'.repeat(101) })).toMatchObject({ kind: 'unrecognised', command: 'unnamed' })
+  })
+})
+
+describe('metadata keys come from outside', () => {
+  it('so __proto__ is a key like any other, and the last of two counts', () => {
+    const Metadata = [
+      { Key: '__proto__', Value: 'x' },
+      { Key: 'a', Value: '1' },
+      { Key: 'a', Value: '2' },
+    ]
+    const { fact } = translateToFact(withFields(samples.metadataSet, { Metadata }))
+    const stored = JSON.stringify(fact)
+    expect(stored).toContain('"entries":{"__proto__":"x","a":"2"}')
+    expect(JSON.stringify(JSON.parse(stored))).toBe(stored)
+  })
+})
+
+describe('whatever comes', () => {
+  it('metadata of any kind survives the way into a fact', () => {
+    fc.assert(
+      fc.property(fc.array(fc.tuple(fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }))), (pairs) => {
+        const body = withFields(samples.metadataSet, { Metadata: pairs.map(([Key, Value]) => ({ Key, Value })) })
+        expect((translateToFact(body).fact.data as { entries: object }).entries).toEqual(Object.fromEntries(pairs))
+      }),
+      { numRuns: casesOf(1000) },
+    )
+  })
+
+  it('any body is translated, ignored or set aside, and never throws', () => {
+    const command = fc.constantFrom('Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom', 'Live.CallbackAfterSetMetadata', 'x')
+    const names = fc.constantFrom('RoomId', 'RoomInfo', 'EventTime', 'EventType', 'Statistic', 'Metadata', 'Keys', 'Operator_Account')
+    fc.assert(
+      fc.property(command, fc.dictionary(names, fc.jsonValue()), (CallbackCommand, fields) => {
+        expect(parseVendorJson(JSON.stringify(fields)).ok).toBe(true)
+        expect(['fact', 'ignored', 'unrecognised']).toContain(translate({ CallbackCommand, ...fields }).kind)
+      }),
+      { numRuns: casesOf(2000) },
+    )
+  })
+})

@@ -1,0 +1,135 @@
+import {
+  evolveRoom,
+  toOwnerTrailEntry,
+  type Fact,
+  type HistoryFact,
+  type DecidedEvent,
+  type Observation,
+  type Operation,
+  type Outcome,
+  type RecordedFact,
+  type Request,
+  type RoomEvent,
+  type RoomEventMetadata,
+  type RoomState,
+  type Statistics,
+} from '../src/index.js'
+
+import { getReportedValues } from './reference/history.js'
+
+/** Time of the tests: so many milliseconds after a round second. */
+export const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17, 0, 0) + ms).toISOString()
+
+let counter = 0
+/** Recorded one after another, unless `revision` says otherwise. */
+export const recorded = (
+  event: Fact | Request | Outcome,
+  metadata: Partial<RoomEventMetadata> = {},
+  more: { id?: string; revision?: number } = {},
+): RoomEvent => {
+  const revision = more.revision ?? counter++
+  return {
+    ...event,
+    id: more.id ?? `e-${String(revision).padStart(5, '0')}`,
+    revision,
+    metadata: {
+      schema: 1,
+      occurredAt: at(revision),
+      recordedAt: metadata.occurredAt ?? at(revision),
+      source: 'callback',
+      timeSource: 'eventTime',
+      salt: '',
+      actor: { kind: 'account', id: 'anna' },
+      sdkAppId: 1,
+      ...metadata,
+    },
+  } as RoomEvent
+}
+export const fact = (
+  event: Fact,
+  ms: number,
+  metadata: Partial<RoomEventMetadata> = {},
+  more: { id?: string; revision?: number } = {},
+): RecordedFact => recorded(event, { occurredAt: at(ms), ...metadata }, more) as RecordedFact
+
+const roomId = 'r'
+/** A fact that can be given a time: `created('anna').at(0)` is recorded. It equals the bare fact. */
+const happens = <Event extends Fact>(event: Event) =>
+  Object.defineProperty(event, 'at', {
+    value: (ms: number, ...more: [Partial<RoomEventMetadata>?, { id?: string; revision?: number }?]) => fact(event, ms, ...more),
+  }) as Event & { at(ms: number, metadata?: Partial<RoomEventMetadata>, more?: { id?: string; revision?: number }): RecordedFact }
+
+export const created = (owner: string, info: object = {}) => happens({ type: 'RoomCreated', data: { roomId, owner, info } })
+export const updated = (info: object) => happens({ type: 'RoomUpdated', data: { roomId, info } })
+/** @param from undefined: the vendor did not name the owner before. */
+export const ownerChanged = (from: string | undefined, to: string) =>
+  happens({ type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } })
+export const destroyed = (cause: string | null = 'DestroyByUser') => happens({ type: 'RoomDestroyed', data: { roomId, cause } })
+export const metadataSet = (entries: Record<string, string>) => happens({ type: 'RoomMetadataSet', data: { roomId, entries } })
+export const metadataDeleted = (...keys: string[]) => happens({ type: 'RoomMetadataDeleted', data: { roomId, keys } })
+export const adminsChanged = (change: 'add' | 'delete', ...admins: string[]) =>
+  happens({ type: 'RoomAdminsChanged', data: { roomId, change, admins } })
+export const observed = (exists: boolean, owner?: string, info?: object) =>
+  happens({ type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } })
+
+export const requestedBy = { kind: 'apiKey', id: 'dashboard' } as const
+/** A request as `decideRequest` writes it, recorded at `ms`. */
+export const requested = (type: Request['type'], operationId: string, parameters: object, ms: number): RoomEvent =>
+  recorded({ type, data: { operationId, roomId, parameters, requestedBy } } as Request, {
+    source: 'command',
+    timeSource: 'received',
+    recordedAt: at(ms),
+    occurredAt: at(ms),
+  })
+const outcome = (event: Outcome, ms: number): RoomEvent =>
+  recorded(event, { source: 'command', timeSource: 'received', recordedAt: at(ms), occurredAt: at(ms) })
+export const accepted = (operationId: string, ms = 0, statistics?: Statistics): RoomEvent =>
+  outcome({ type: 'RequestAccepted', data: { operationId, vendor: { errorCode: 0 }, ...(statistics && { statistics }) } }, ms)
+
+/** The vendor's answer about the room, asked for at `ms`; by default after all that the tests record. */
+export const buildObservation = (answer: Omit<Partial<Observation>, 'observedAt'>, ms = 900_000): Observation => ({
+  roomId,
+  exists: true,
+  ...answer,
+  observedAt: at(ms),
+  eventId: (name) => `look-${ms}-${name}`,
+})
+
+/** What the service does with decided events: appends them, recorded at `ms`, and folds on. */
+export const append = (state: RoomState, events: readonly DecidedEvent[], ms: number): RoomState =>
+  evolveRoom(
+    state,
+    events.map(({ id, event, metadata }) => recorded(event, { occurredAt: at(ms), recordedAt: at(ms), ...metadata }, { id })),
+  )
+
+export const getOperation = (state: RoomState, operationId: string): Operation => {
+  const found = state.operations.find((operation) => operation.operationId === operationId)
+  if (!found) throw new Error(`no operation ${operationId}`)
+  return found
+}
+
+/** A fact as the projection `owner-trail` emits it. */
+export const trailEntry = toOwnerTrailEntry
+export { summarizeFact } from '../src/index.js'
+
+/** A fact as the projection `room-history` emits it. */
+export const historyFact = (one: RecordedFact): HistoryFact => {
+  const { occurredAt, timeSource, occurredAfter, claimedAt, recordedAt, source, actor, operationId, attribution } = one.metadata
+  return {
+    revision: one.revision,
+    eventId: one.id,
+    type: one.type,
+    occurredAt,
+    timeSource,
+    ...(occurredAfter !== undefined && { occurredAfter }),
+    ...(claimedAt !== undefined && { claimedAt }),
+    recordedAt,
+    source,
+    actor,
+    ...(operationId !== undefined && { operationId }),
+    ...(attribution && { attribution }),
+    ...('from' in one.data && one.data.from !== undefined && { from: one.data.from }),
+    ...('exists' in one.data && { exists: one.data.exists }),
+    values: getReportedValues(one) as HistoryFact['values'],
+  }
+}

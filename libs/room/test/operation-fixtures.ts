@@ -1,0 +1,37 @@
+import { foldRoom, isContradicted, type Fact, type Observation, type Operation, type Request, type RoomEvent } from '../src/index.js'
+import { accepted, created, fact, buildObservation, observed, getOperation, recorded, requested } from './fixtures.js'
+
+export type RequestType = Request['type']
+export const defaultParameters: Record<RequestType, object> = {
+  RoomCreationRequested: { owner: 'anna', roomName: 'a', seatTemplate: 's' },
+  RoomUpdateRequested: { roomName: 'a', category: [1] },
+  OwnerChangeRequested: { newOwner: 'ben' },
+  RoomDestructionRequested: {},
+}
+export const statistics = { totalViewers: 7 }
+const life = fact(created('anna', { roomName: 'old', category: [] }), 0)
+/** Accepted a second after it was requested, at 10 s. */
+export const acceptedOperationEvents = (kind: RequestType, parameters = defaultParameters[kind]): RoomEvent[] => [
+  ...(kind === 'RoomCreationRequested' ? [] : [life]),
+  requested(kind, 'op', parameters, 10_000),
+  accepted('op', 11_000, statistics),
+]
+export const rejectedBy = (vendor: object = { errorCode: 0 }): RoomEvent =>
+  recorded({ type: 'RequestRejected', data: { operationId: 'op', vendor, cause: 'accepted-but-not-done' } }, { source: 'command' })
+
+/** As the version before wrote down whatever a look showed. */
+export const recordedCheck = (seen: Fact): RoomEvent =>
+  fact(seen, 60_000, { source: 'reconciliation', timeSource: 'observed', operationId: 'op' })
+export const foldOperation = (events: readonly RoomEvent[]): Operation => getOperation(foldRoom(events), 'op')
+export const contradicts = (events: readonly RoomEvent[], seen: Fact): boolean => {
+  const { operations } = foldRoom(events)
+  return isContradicted(foldOperation(events), toObservation(seen), operations)
+}
+export const toObservation = (seen: Fact): Observation => buildObservation(seen.type === 'RoomObserved' ? seen.data : {}, 60_000)
+
+export const destroyedWithLastInfo = (lastInfo: object): Fact => ({
+  type: 'RoomDestroyed',
+  data: { roomId: 'r', cause: 'DestroyByUser', lastInfo },
+})
+export const observedMissing = observed(false)
+export const observedPresent = observed(true, 'anna')

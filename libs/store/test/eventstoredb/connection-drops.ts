@@ -1,0 +1,73 @@
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
+import { describe, expect, it } from 'vitest'
+import type { EventStore } from '#store'
+import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
+import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
+
+/** A line to the server that can be cut while answers are on their way. */
+const cuttableLine = async (url: string) => {
+  const server = new URL(url.replace(/^esdb:/, 'http:'))
+  const target = { port: Number(server.port || 2113), host: server.hostname }
+  const lines = new Set<Socket>()
+  const relay = createServer((near) => {
+    const far = connect(target)
+    for (const end of [near, far]) {
+      lines.add(end)
+      end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), lines.delete(end)))
+    }
+    near.pipe(far).pipe(near)
+  })
+  await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
+  const { port } = relay.address() as AddressInfo
+  server.host = `127.0.0.1:${port}`
+  return {
+    url: server.href.replace(/^http:/, 'esdb:'),
+    cut: () => {
+      for (const line of lines) line.destroy()
+    },
+    close: () => void relay.close(),
+  }
+}
+
+/** Each writer has a stream of its own, so that any doubled or lost event shows in its numbers. */
+const write = async (store: EventStore, stream: string, count: number, expectRevisions: boolean) => {
+  for (let n = 0; n < count; n += 1)
+    await appendOk(store, stream, [numberedEvent(n)], expectRevisions ? (n === 0 ? 'noStream' : n - 1) : 'any')
+}
+
+/** What an interrupted line must not do, whatever server is at its other end. */
+export const describeConnectionDrops = (server: { readonly url: string }): void => {
+  describe('a line that is cut again and again', () => {
+    it('loses and doubles nothing, for writers and followers', async () => {
+      const line = await cuttableLine(server.url)
+      const store = await openEsdbEventStore({ connectionString: line.url })
+      const category = createUniqueCategory()
+      const prefixes = [`${category}-`]
+      const seen: unknown[] = []
+      const follow = async () => {
+        for await (const item of flattenBatches(store.follow({ prefixes }))) {
+          if (!isCaughtUp(item)) seen.push(item)
+          if (seen.length === 600) return
+        }
+      }
+      const following = follow()
+      let cuts = 0
+      const done = Promise.all([0, 1, 2, 3, 4, 5].map((n) => write(store, `${category}-${n}`, 100, n % 2 === 0))).then(() => (cuts = -cuts))
+      while (cuts >= 0 && cuts < 25) {
+        await delay(40)
+        line.cut()
+        cuts += 1
+      }
+      await expectWithin('all appends', done)
+      await expectWithin('all events at the follower', following)
+
+      const inLog = await collect(store.readAll({ prefixes }))
+      expect(Math.abs(cuts)).toBeGreaterThan(3)
+      expect(inLog).toHaveLength(600)
+      expect(seen).toEqual(inLog)
+      await store.close()
+      line.close()
+    })
+  })
+}

@@ -1,0 +1,23 @@
+import { Readable } from 'node:stream'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import type { EsdbConnection } from '../../src/eventstoredb/connection.js'
+import { createEsdbReader } from '../../src/eventstoredb/read.js'
+
+it('given a read that breaks after each event, when it lasts longer than the patience, then it goes on as long as events come', async () => {
+  const revisions: number[] = []
+  let call: Readable
+  const readStream = () => {
+    call = new Readable({ objectMode: true, read: () => undefined })
+    call.push({ event: { streamId: 'room-1', revision: BigInt(revisions.length) } })
+    return Object.assign(call, { cancel: async () => undefined })
+  }
+  const connection = { client: { readStream }, closing: new AbortController().signal } as unknown as EsdbConnection
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => revisions.length * 6_000)
+  onTestFinished(() => clock.mockRestore())
+
+  for await (const { revision } of createEsdbReader(connection, 10_000).stream('room-1', { limit: 4 })) {
+    revisions.push(revision)
+    call!.destroy(Object.assign(new Error('14 UNAVAILABLE: Connection dropped'), { code: 14 }))
+  }
+  expect(revisions).toEqual([0, 1, 2, 3])
+})

@@ -1,0 +1,50 @@
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import { expect, it, onTestFinished } from 'vitest'
+import { appendOk, collect, numberedEvent, isCaughtUp, getEventNumbers, expectWithin, flattenBatches } from '../store-fixture.js'
+import { useEsdbDoubles } from './support.js'
+
+const { start, store: openStore } = useEsdbDoubles()
+
+/** A line that can fall silent: connections that it has swallow everything from then on, as a lost route or a proxy does. */
+const lineTo = async (port: number) => {
+  const pairs = new Set<readonly [Socket, Socket]>()
+  const relay = createServer((near) => {
+    const far = connect(port, '127.0.0.1')
+    const pair = [near, far] as const
+    pairs.add(pair)
+    for (const end of pair) end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), pairs.delete(pair)))
+    near.pipe(far).pipe(near)
+  })
+  await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
+  onTestFinished(() => {
+    for (const pair of pairs) for (const end of pair) end.destroy()
+    relay.close()
+  })
+  return {
+    port: (relay.address() as AddressInfo).port,
+    fallSilent: () => {
+      for (const pair of pairs) for (const end of pair) end.unpipe().resume()
+    },
+  }
+}
+
+it('defect 7: given a line that falls silent without being cut, then writers and followers go on by a new one, and nothing is lost or doubled', async () => {
+  const double = await start()
+  const line = await lineTo(double.port)
+  const store = await openStore({ url: `esdb://127.0.0.1:${line.port}?tls=false&keepAliveInterval=1000&keepAliveTimeout=1000` })
+  const seen: unknown[] = []
+  const following = (async () => {
+    for await (const item of flattenBatches(store.follow())) {
+      if (!isCaughtUp(item)) seen.push(item.data['n'])
+      if (seen.length === 3) return
+    }
+  })()
+  await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
+  line.fallSilent()
+  await expectWithin('an append over a new line', appendOk(store, 'room-1', [numberedEvent(1)], 0))
+  line.fallSilent()
+  await expectWithin('an append over a new line', appendOk(store, 'room-1', [numberedEvent(2)], 'any'))
+  await expectWithin('all events at the follower', following)
+  expect(seen).toEqual([0, 1, 2])
+  expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1, 2])
+})

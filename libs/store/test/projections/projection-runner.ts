@@ -1,0 +1,39 @@
+import type { Json, JsonObject, RecordedEvent } from '#store'
+import { compileProjection } from '../../src/projections/compile.js'
+
+/** An event as a test tells it; what is left out does not matter there. */
+export interface ProjectionInputEvent {
+  readonly stream?: string
+  readonly type?: string
+  readonly data?: JsonObject
+  readonly metadata?: JsonObject
+  readonly id?: string
+}
+
+/** Numbers events as a store does. */
+export const createEventNumberer = (): ((event: ProjectionInputEvent) => RecordedEvent) => {
+  const revisions = new Map<string, number>()
+  let count = 0
+  return ({ stream = 'room-1', type = 'Happened', data = {}, metadata = {}, id = `id-${count}` }) => {
+    const revision = (revisions.get(stream) ?? -1) + 1
+    revisions.set(stream, revision)
+    count += 1
+    return { stream, type, data, metadata, id, revision, position: BigInt(count) }
+  }
+}
+
+/** Runs a projection's text without a store: events in, emitted events out. */
+export const createProjectionRunner = (source: string, name = 'p') => {
+  const compile = () => compileProjection({ name, version: 1, emits: true, source })
+  const record = createEventNumberer()
+  const emitted: { readonly stream: string; readonly type: string; readonly data: Json }[] = []
+  let { run, types } = compile()
+  return {
+    emitted,
+    feed: (...events: readonly ProjectionInputEvent[]): void => {
+      const wanted = events.map(record).filter((event) => types.has(event.type))
+      for (const { stream, type, data } of run(wanted)) emitted.push({ stream, type, data: JSON.parse(data) as Json })
+    },
+    restart: (): void => void ({ run, types } = compile()),
+  }
+}
