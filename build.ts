@@ -45,7 +45,9 @@ const isWhole = lastOutput === checksumOfOutput()
 
 if (!isWhole || lastSources !== checksumOfSources) {
   // The compiler neither looks at its earlier output nor removes any of it.
-  if (!isWhole || lastNames.some((name) => !sources.includes(name))) rmSync('dist', { recursive: true, force: true })
+  if (!isWhole || lastNames.some((name) => !sources.includes(name))) {
+    rmSync('dist', { recursive: true, force: true })
+  }
   const run = async (...program: string[]): Promise<boolean> => {
     const [code] = await once(spawn(process.execPath, program, { stdio: 'inherit' }), 'exit')
     return code === 0
@@ -57,8 +59,12 @@ if (!isWhole || lastSources !== checksumOfSources) {
     compile('tsconfig.sdk.json'),
     run(join('node_modules', 'vite', 'bin', 'vite.js'), 'build', '--config', join('apps', 'console', 'vite.config.ts')),
   ])
-  if (built.includes(false)) process.exit(1)
+  if (built.includes(false)) {
+    process.exit(1)
+  }
   // Read as text while the service runs.
-  for (const file of globSync(nest.assets.map((asset) => join(sourceRoot, asset)))) cpSync(file, join('dist', file))
+  for (const file of globSync(nest.assets.map((asset) => join(sourceRoot, asset)))) {
+    cpSync(file, join('dist', file))
+  }
   writeFileSync(record, [checksumOfOutput(), checksumOfSources, ...sources].join('\n'))
 }

@@ -41,25 +41,35 @@ const askNpm = (...how) => {
 
 const findNode = () => {
   const found = askNpm('--offline', '--yes=false')
-  if (found) return found
+  if (found) {
+    return found
+  }
   const needs = `Room Ledger needs Node ${needed} or later, and this is ${process.version}`
   process.stderr.write(`${needs}. Getting one from npm, once…\n`)
   return askNpm('--prefer-offline', '--yes') || refuse(`${needs}. npm could not get one: install it from https://nodejs.org`)
 }
 
-if (!existsSync(main)) refuse('Room Ledger is not built: its "prepare" script did not run. In its folder, run: npm run build')
+if (!existsSync(main)) {
+  refuse('Room Ledger is not built: its "prepare" script did not run. In its folder, run: npm run build')
+}
 
-if (isFit(process.versions.node)) await import(main.href)
-else {
+if (isFit(process.versions.node)) {
+  await import(main.href)
+} else {
   // A process with an IPC channel cannot restart itself with the service's flags, so they are passed here.
   const { findMissingFlags } = await import(new URL('node-flags.js', main).href)
   const flags = process.argv[2] === 'serve' ? findMissingFlags() : []
   const child = spawn(findNode(), [...flags, fileURLToPath(main), ...process.argv.slice(2)], {
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
   })
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => child.kill(signal))
+  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) {
+    process.on(signal, () => child.kill(signal))
+  }
   child.on('exit', (code, signal) => {
-    if (signal) process.removeAllListeners(signal).kill(process.pid, signal)
-    else process.exit(code)
+    if (signal) {
+      process.removeAllListeners(signal).kill(process.pid, signal)
+    } else {
+      process.exit(code)
+    }
   })
 }

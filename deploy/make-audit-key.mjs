@@ -8,7 +8,9 @@ import { linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
  *   node deploy/make-audit-key.mjs FILE
  */
 const file = process.argv[2]
-if (file === undefined) throw new Error('usage: node make-audit-key.mjs FILE')
+if (file === undefined) {
+  throw new Error('usage: node make-audit-key.mjs FILE')
+}
 
 const whole = `${file}.${process.pid}`
 const { privateKey } = generateKeyPairSync('ed25519')
@@ -18,9 +20,12 @@ try {
   linkSync(whole, file)
   process.stdout.write(`made ${file}\n`)
 } catch (error) {
-  if (error.code !== 'EEXIST') throw error
-  if (createPrivateKey(readFileSync(file)).asymmetricKeyType !== 'ed25519')
+  if (error.code !== 'EEXIST') {
+    throw error
+  }
+  if (createPrivateKey(readFileSync(file)).asymmetricKeyType !== 'ed25519') {
     throw new Error(`${file} is there, but holds no Ed25519 key`, { cause: error })
+  }
   process.stdout.write(`${file} is there already\n`)
 } finally {
   rmSync(whole)

@@ -14,7 +14,9 @@ const inOnePage: Plugin = {
   name: 'in-one-page',
   generateBundle(_, bundle) {
     const script = bundle['verify.js']
-    if (script?.type !== 'chunk') throw new Error('There is no script for the page.')
+    if (script?.type !== 'chunk') {
+      throw new Error('There is no script for the page.')
+    }
     delete bundle['verify.js']
     const style = read('page.css')
     const allowed = (text: string): string => `'sha256-${hash('sha256', text, 'base64')}'`

@@ -11,7 +11,9 @@ const compressed: Plugin = {
   apply: 'build',
   closeBundle: () => {
     for (const { parentPath, name } of readdirSync(outDir, { recursive: true, withFileTypes: true })) {
-      if (!/\.(js|css|svg|html)$/.test(name)) continue
+      if (!/\.(js|css|svg|html)$/.test(name)) {
+        continue
+      }
       const file = join(parentPath, name)
       const content = readFileSync(file)
       writeFileSync(`${file}.br`, brotliCompressSync(content))

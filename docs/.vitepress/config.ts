@@ -36,8 +36,9 @@ export default defineConfig({
   cacheDir: '../node_modules/.cache/vitepress',
   rewrites: { 'README.md': 'index.md' },
   buildEnd: ({ outDir }) => {
-    for (const [from, to] of Object.entries(moved))
+    for (const [from, to] of Object.entries(moved)) {
       writeFileSync(join(outDir, `${from}.html`), `<!doctype html><meta http-equiv="refresh" content="0; url=../${to}.html">`)
+    }
   },
   themeConfig: {
     sidebar: Object.entries(parts).map(([part, text]) => ({ text, items: pagesOf(part), collapsed: part === 'adr' })),

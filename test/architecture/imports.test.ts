@@ -15,8 +15,9 @@ const violationsIn = async (folder: string): Promise<(readonly [rule: string, fi
 /** The code as it stands, with files of one's own: others build the sources meanwhile, so nothing is written among them. */
 const copyWith = async (files: Readonly<Record<string, string>>): Promise<string> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-imports-'))
-  for (const name of ['package.json', 'tsconfig.json', '.dependency-cruiser.cjs', 'vitest.config.ts', 'docs', 'apps', 'libs', 'test'])
+  for (const name of ['package.json', 'tsconfig.json', '.dependency-cruiser.cjs', 'vitest.config.ts', 'docs', 'apps', 'libs', 'test']) {
     await cp(name, join(folder, name), { recursive: true })
+  }
   await symlink(resolve('node_modules'), join(folder, 'node_modules'))
   for (const [name, text] of Object.entries(files)) {
     await mkdir(join(folder, name, '..'), { recursive: true })
@@ -48,7 +49,9 @@ describe('who may import whom', () => {
     )
     try {
       const found = await violationsIn(folder)
-      for (const [rule, file] of planted) expect(found).toContainEqual([rule, file])
+      for (const [rule, file] of planted) {
+        expect(found).toContainEqual([rule, file])
+      }
       expect(found.filter(([, file]) => !file.endsWith('/planted.ts'))).toEqual([])
     } finally {
       await rm(folder, { recursive: true })

@@ -23,7 +23,9 @@ export const startChild = (program: string, args: readonly string[] = []): Child
         once(child, 'message').then(([message]) => message),
         ended.then(() => ({ failed: 'it has ended' })),
       ])
-      if (typeof answer === 'object' && answer && 'failed' in answer) throw new Error(`${program}: ${String(answer.failed)}`)
+      if (typeof answer === 'object' && answer && 'failed' in answer) {
+        throw new Error(`${program}: ${String(answer.failed)}`)
+      }
       return answer as Answer
     },
     end: async () => {

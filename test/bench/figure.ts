@@ -25,7 +25,9 @@ export const ratioOf = ({ values, floor }: Figure): number | undefined =>
 
 export const isMet = (figure: Figure): boolean | undefined => {
   const { target } = figure
-  if (!target) return undefined
+  if (!target) {
+    return undefined
+  }
   const reached = ratioOf(figure) ?? median(figure.values)
   return 'atLeast' in target ? reached >= target.atLeast : reached <= target.atMost
 }

@@ -28,7 +28,9 @@ export const keeperOf =
   async (name, make) => {
     const folder = join(at, name)
     const about = join(folder, 'about.json')
-    if (existsSync(about)) return { ...JSON.parse(await readFile(about, 'utf8')), folder }
+    if (existsSync(about)) {
+      return { ...JSON.parse(await readFile(about, 'utf8')), folder }
+    }
     await rm(folder, { recursive: true, force: true })
     await mkdir(folder, { recursive: true })
     const made = await make(folder)
@@ -49,14 +51,19 @@ export const createLedgers =
 export const importCallbacks = async (folder: string, series: Series, count: number): Promise<number> => {
   const file = join(folder, 'callbacks.ndjson')
   const lines = createWriteStream(file)
-  for (let n = 0; n < count; n += 1) if (!lines.write(`${JSON.stringify({ body: callbackAt(series, n) })}\n`)) await once(lines, 'drain')
+  for (let n = 0; n < count; n += 1) {
+    if (!lines.write(`${JSON.stringify({ body: callbackAt(series, n) })}\n`)) {
+      await once(lines, 'drain')
+    }
+  }
   lines.end()
   await once(lines, 'finish')
   const begun = performance.now()
   const program = runProgram(['import', file], settingsFor(folder), folder, checkout)
   const { code } = await program.ended
-  if (code !== 0 || !program.stdout().startsWith(`${count} recorded`))
+  if (code !== 0 || !program.stdout().startsWith(`${count} recorded`)) {
     throw new Error(`the import failed: ${program.output().slice(0, 2000)}`)
+  }
   await rm(file)
   return count / ((performance.now() - begun) / 1000)
 }

@@ -42,14 +42,18 @@ const end = async (exitCode: number): Promise<never> => {
   await rm(folder, { recursive: true, force: true })
   const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Linux ${release()}, Node ${process.version}`
   const at = new Date().toISOString()
-  if (options.json) await writeFile(options.json, JSON.stringify({ at, machine, figures }, undefined, 2))
+  if (options.json) {
+    await writeFile(options.json, JSON.stringify({ at, machine, figures }, undefined, 2))
+  }
   console.log(`${tableOf(figures)}\n\n${at.slice(0, 10)}, ${machine}`)
   process.exit(exitCode)
 }
 let ending: Promise<never> | undefined
 const finish = (exitCode: number): Promise<never> => (ending ??= end(exitCode))
 // Some send it twice: the second must not cut off the ending.
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => void finish(130))
+for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+  process.on(signal, () => void finish(130))
+}
 
 const { quick: isQuick, rounds = isQuick ? 3 : 5, ledgers = folder, profile, events = isQuick ? 20_000 : 1_000_000 } = options
 const benchFor = createBench({ folder, ledgers, isQuick, rounds: Number(rounds), events: Number(events), profile })

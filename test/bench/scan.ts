@@ -7,6 +7,8 @@ const store = await openSqliteEventStore(process.argv[2]!)
 answerParent(async () => {
   const begun = performance.now()
   let events = 0
-  for await (const _ of store.readAll({ prefixes: ['room-'] })) events += 1
+  for await (const _ of store.readAll({ prefixes: ['room-'] })) {
+    events += 1
+  }
   return { rate: events / ((performance.now() - begun) / 1000) }
 })

@@ -36,7 +36,11 @@ export const startService = async (folder: string, env: Readonly<Record<string, 
   })
   const get = (path: string): Promise<Response> => fetch(url + path, { headers: { Authorization: `Bearer ${secret}` } })
   const caughtUp = async (): Promise<void> => {
-    for (const path of ['/health/ready', '/v1/projections', '/metrics']) while (!(await isCaughtUp(await get(path)))) await delay(50)
+    for (const path of ['/health/ready', '/v1/projections', '/metrics']) {
+      while (!(await isCaughtUp(await get(path)))) {
+        await delay(50)
+      }
+    }
   }
   return {
     url,

@@ -8,7 +8,9 @@ const spread = (values: readonly number[]): string =>
   values.length < 2 ? '' : `${digits(Math.min(...values))}–${digits(Math.max(...values))}`
 
 const target = (figure: Figure): string => {
-  if (!figure.target) return ''
+  if (!figure.target) {
+    return ''
+  }
   const bound = 'atLeast' in figure.target ? `≥ ${figure.target.atLeast}` : `≤ ${figure.target.atMost}`
   return `${bound}${figure.floor ? '' : ` ${figure.unit}`.trimEnd()}, ${isMet(figure) ? 'met' : 'missed'}`
 }

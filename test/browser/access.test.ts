@@ -39,8 +39,9 @@ needing(['chromium'], 'what a key may see in a browser', () => {
       await page.getByRole('link', { name: 'Seen by few' }).click()
       await page.getByText('The owner is anna.').waitFor()
       await page.getByRole('region', { name: 'History' }).getByText('Room created').waitFor()
-      for (const name of ['Change owner', 'Edit room', 'Destroy room', 'Check with the vendor'])
+      for (const name of ['Change owner', 'Edit room', 'Destroy room', 'Check with the vendor']) {
         expect([name, await page.getByRole('button', { name, exact: true }).count()]).toEqual([name, 0])
+      }
       expect(refused).toEqual([])
       await page.close()
     })

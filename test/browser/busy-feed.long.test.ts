@@ -26,7 +26,9 @@ needing(['chromium'], 'a busy feed in a browser', () => {
       let requests = 0
       page.on('request', (request) => void (new URL(request.url()).pathname === asked && (requests += 1)))
       const begun = performance.now()
-      for (let n = begin + 1; n < begin + events; n += 1) await vendor.send(callbackOf(1, n, startedAt).body)
+      for (let n = begin + 1; n < begin + events; n += 1) {
+        await vendor.send(callbackOf(1, n, startedAt).body)
+      }
       await page
         .getByRole('link', { name: `owner-${begin + events - 1}`, exact: true })
         .first()

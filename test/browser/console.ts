@@ -26,7 +26,11 @@ export const setUpBrowserAndService = (
 export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<World, 'url' | 'secret'>, path = '/'): Promise<Page> => {
   const page = await browser.open()
   // Those of earlier tests would go on asking, without a session.
-  for (const other of page.context().pages()) if (other !== page) await other.close()
+  for (const other of page.context().pages()) {
+    if (other !== page) {
+      await other.close()
+    }
+  }
   await page.context().clearCookies()
   await page.addInitScript(`localStorage.preferences ??= '{"language":"en","zone":"utc"}'`)
   await page.goto(`${url}${path}#key=${secret}`)
@@ -38,7 +42,9 @@ const axe = readFile('node_modules/axe-core/axe.min.js', 'utf8')
 
 /** No fault of any level, by all rules that axe has. */
 export const expectAccessible = async (page: Page): Promise<void> => {
-  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(`${await axe}; undefined`)
+  if (!(await page.evaluate("'axe' in window"))) {
+    await page.evaluate(`${await axe}; undefined`)
+  }
   // Describing and handing over all that passes takes longer than the checks.
   const violations = await page.evaluate<AxeResults['violations']>("axe.run({ resultTypes: ['violations'] }).then((all) => all.violations)")
   expect(violations.map(({ id, nodes }) => [id, ...nodes.map(({ html }) => html)])).toEqual([])

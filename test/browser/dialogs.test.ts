@@ -119,7 +119,9 @@ needing(['chromium'], 'commands in a browser', () => {
       const { act, faults } = stepsIn(given.world)
       const live = async () => (await given.world.api('get', '/v1/broadcasts?owner=tired&status=live')).body.items
       const rooms = ['shift-1', 'shift-2', 'shift-3']
-      for (const roomId of rooms) await act('create', roomId, { account: 'tired' })
+      for (const roomId of rooms) {
+        await act('create', roomId, { account: 'tired' })
+      }
       await eventually(live, (items) => items.length === rooms.length)
       // The vendor has it no more, and the ledger does not know.
       await faults({ drop: 1 })

@@ -15,8 +15,9 @@ export const openEventSource = (page: Page, url: string): Promise<void> =>
       const source = new EventSource(address)
       const heard = { source, ids: [] as string[], errors: 0 }
       Object.assign(globalThis, { heard })
-      for (const name of names)
+      for (const name of names) {
         source.addEventListener(name, (event) => heard.ids.push(JSON.parse(String((event as MessageEvent).data)).id))
+      }
       source.addEventListener('error', () => (heard.errors += 1))
     },
     [url, roomEventTypes.map((type) => `room-ledger.${type}`)] as const,

@@ -21,7 +21,9 @@ export const createKeyboardDriver = (page: Page): InputDriver => {
     await target.waitFor()
     const focused = target.and(page.locator(':focus'))
     for (let passed = 0; passed < max; passed += 1) {
-      if ((await focused.count()) > 0) return
+      if ((await focused.count()) > 0) {
+        return
+      }
       await page.keyboard.press('Tab')
     }
     throw new Error(`Tab does not reach ${target}`)
@@ -58,7 +60,9 @@ export const createTimedDriver = (page: Page) => {
     /** Where the focus is; Tab, Enter and an arrow are keys too. */
     type: async (text: string): Promise<void> => {
       done.keys += text.length
-      for (const key of text) await page.keyboard.press({ '\t': 'Tab', '\n': 'Enter', '↓': 'ArrowDown' }[key] ?? key)
+      for (const key of text) {
+        await page.keyboard.press({ '\t': 'Tab', '\n': 'Enter', '↓': 'ArrowDown' }[key] ?? key)
+      }
     },
     /** Chooses a file of this machine: a click, as for whatever else is chosen. */
     choose: (target: Locator, file: string): Promise<void> => {

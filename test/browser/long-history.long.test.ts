@@ -15,7 +15,9 @@ needing(['chromium'], 'a long history in a browser', () => {
     let page: Page
     beforeAll(async () => {
       const vendor = openVendor(given.world.url, 1)
-      for (let n = 0; n < entries; n += 1) await vendor.send(callbackOf(1, n, startedAt).body)
+      for (let n = 0; n < entries; n += 1) {
+        await vendor.send(callbackOf(1, n, startedAt).body)
+      }
       await vendor.close()
       page = await openConsole(given.browser, given.world, `/rooms/${roomId}`)
     })
@@ -24,7 +26,9 @@ needing(['chromium'], 'a long history in a browser', () => {
     /** `move` brings the next rows into view. */
     const reach = async (row: number, move: () => Promise<void>): Promise<void> => {
       const wanted = table('History').locator(`[aria-rowindex="${row}"]`)
-      while ((await wanted.count()) === 0) await move()
+      while ((await wanted.count()) === 0) {
+        await move()
+      }
     }
     const expectFewElements = async () => {
       expect(await page.getByRole('row').count()).toBeLessThan(120)

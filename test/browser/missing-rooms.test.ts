@@ -13,10 +13,14 @@ needing(['chromium'], 'the question about missing rooms', () => {
       const { act, faults } = stepsIn(world)
       const rooms = Array.from({ length: 60 }, (_, n) => `gone-${n}`)
       const countActive = async (): Promise<number> => (await world.api('get', '/v1/rooms?status=active&limit=500')).body.items.length
-      for (const roomId of rooms) await act('create', roomId)
+      for (const roomId of rooms) {
+        await act('create', roomId)
+      }
       await eventually(async () => (await countActive()) === rooms.length)
       await faults({ drop: 1 })
-      for (const roomId of rooms) await act('dissolve', roomId)
+      for (const roomId of rooms) {
+        await act('dissolve', roomId)
+      }
       await world.restart({ RECONCILE_RATE: '1' })
 
       const page = await openConsole(browser, world, '/health')

@@ -28,7 +28,9 @@ needing(['chromium'], "an operator's day in a browser", () => {
       const hands: InputDriver = handsOn(page)
       const send = async (action: string, fields: Readonly<Record<string, string>>) => {
         await hands.press(button(page, action))
-        for (const [label, text] of Object.entries(fields)) await hands.type(page.getByRole('dialog').getByLabel(label), text)
+        for (const [label, text] of Object.entries(fields)) {
+          await hands.type(page.getByRole('dialog').getByLabel(label), text)
+        }
         const sending = page.getByRole('dialog').getByRole('button', { name: 'Send' })
         expect(await sending.innerText()).toBe(action)
         await hands.press(sending)
@@ -79,8 +81,9 @@ needing(['chromium'], "an operator's day in a browser", () => {
       // Ends it.
       await send('Destroy room', { [`Type ${roomId} to confirm`]: roomId })
       await page.getByText('The room is destroyed. Its last owner was dora.').waitFor()
-      for (const action of ['Change owner', 'Edit room', 'Destroy room'])
+      for (const action of ['Change owner', 'Edit room', 'Destroy room']) {
         expect([action, await button(page, action).count()]).toEqual([action, 0])
+      }
       await page.close()
     })
 

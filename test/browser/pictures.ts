@@ -21,7 +21,9 @@ const [, sandbox] = await program.shows(/^ +Sandbox +(\S+)/m)
 const send = async (method: string, address: string, body: object): Promise<void> => {
   const headers = { 'Content-Type': 'application/json', Authorization: `Bearer ${key}`, Prefer: 'wait=5' }
   const answer = await fetch(address, { method, headers, body: JSON.stringify(body) })
-  if (!answer.ok) throw new Error(`${method} ${address}: ${await answer.text()}`)
+  if (!answer.ok) {
+    throw new Error(`${method} ${address}: ${await answer.text()}`)
+  }
 }
 const handOver = (account: string, newOwner: string) =>
   send('POST', `${sandbox}/_sandbox/act`, { roomId: room, account, action: 'transferOwner', newOwner })

@@ -11,7 +11,9 @@ needing(['chromium'], 'the report in a browser', () => {
       const command = (method: 'post' | 'put' | 'delete', path: string, body?: object) =>
         given.world.api(method, path).set('Prefer', 'wait=10').send(body).expect(200)
       await command('post', '/v1/rooms', { roomId: 'printed', seatTemplate: 'Karaoke', owner: 'anna', roomName: 'Morning show' })
-      for (const newOwner of ['ben', 'carl']) await command('put', '/v1/rooms/printed/owner', { newOwner, reason: 'on leave' })
+      for (const newOwner of ['ben', 'carl']) {
+        await command('put', '/v1/rooms/printed/owner', { newOwner, reason: 'on leave' })
+      }
       await command('delete', '/v1/rooms/printed')
     })
 

@@ -87,7 +87,9 @@ needing(['chromium'], 'the screens of the console', () => {
             () => page.locator('.loading:not(.waiting)').count(),
             (count) => count === 0,
           )
-          if (isAll) await page.screenshot({ path: `${folder}/${name}-${width}-${scheme}-${language}.png`, fullPage: true })
+          if (isAll) {
+            await page.screenshot({ path: `${folder}/${name}-${width}-${scheme}-${language}.png`, fullPage: true })
+          }
           await expectAccessible(page)
           expect([name, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([name, width])
           // Each item of the menu is in view.

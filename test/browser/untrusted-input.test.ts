@@ -79,7 +79,9 @@ needing(['chromium'], 'hostile names in a browser', () => {
         await page.goto(`${given.world.url}${path}`)
         await page.getByRole('heading', { level: 1 }).waitFor()
         await page.locator('.loading:not(.waiting)').first().waitFor({ state: 'detached' })
-        for (const summary of await page.locator('main summary').all()) await summary.click()
+        for (const summary of await page.locator('main summary').all()) {
+          await summary.click()
+        }
         expect([path, await page.locator('main :is(img, script, iframe, a[href^="javascript:"])').count()]).toEqual([path, 0])
       }
       expect(seen).toEqual([])

@@ -153,11 +153,12 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       const csv = await verifyText('index,eventId\r\n0,a\r\n', {}, 'all.csv')
       expect(csv).toMatchObject({ is: 'not-an-export', english: [expect.stringMatching(/^all\.csv is no NDJSON export/)] })
       const text = await ledger.export()
-      for (const part of ['', text.slice(0, text.length / 2)])
+      for (const part of ['', text.slice(0, text.length / 2)]) {
         expect(await verifyText(part)).toMatchObject({
           is: 'not-verified',
           english: expect.arrayContaining([expect.stringContaining('was cut off')]),
         })
+      }
     })
 
     it('given a file that was altered since it was chosen, then it asks for it again', async () => {
@@ -183,7 +184,9 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       beforeAll(async () => {
         const out = createWriteStream(file())
         const checkpoint = { size: large.size, origin: large.signer.name, note: large.checkpoint() }
-        for await (const line of writeNdjson(large, { filter: {}, checkpoint, signer: large.signer })) out.write(line)
+        for await (const line of writeNdjson(large, { filter: {}, checkpoint, signer: large.signer })) {
+          out.write(line)
+        }
         await once(out.end(), 'finish')
       })
 

@@ -43,7 +43,9 @@ const sqliteTarget = (): Target => {
     open: () => openSqliteEventStore(file),
     has: async (stream, revision) => {
       // Looked into while it is being made, it could not be made.
-      if (!statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) return false
+      if (!statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) {
+        return false
+      }
       look ??= new DatabaseSync(file, { readOnly: true })
       return look.prepare('SELECT 1 FROM events WHERE stream = ? AND revision = ?').get(stream, revision) !== undefined
     },
@@ -60,7 +62,9 @@ const esdbTarget = async (name: string, url: string, kind: string, close: () => 
     kind,
     open: async () => store,
     has: async (stream, from) => {
-      for await (const _ of store.readStream(stream, { from, limit: 1 })) return true
+      for await (const _ of store.readStream(stream, { from, limit: 1 })) {
+        return true
+      }
       return false
     },
     close,
@@ -68,9 +72,13 @@ const esdbTarget = async (name: string, url: string, kind: string, close: () => 
 }
 
 const openTarget = async (): Promise<Target> => {
-  if (engineUnderTest === 'sqlite') return sqliteTarget()
+  if (engineUnderTest === 'sqlite') {
+    return sqliteTarget()
+  }
   // Others have rooms there.
-  if (realServer) return esdbTarget('EventStoreDB', realServer, `migrated${randomUUID().replaceAll('-', '')}`, async () => undefined)
+  if (realServer) {
+    return esdbTarget('EventStoreDB', realServer, `migrated${randomUUID().replaceAll('-', '')}`, async () => undefined)
+  }
   const double = await startDouble()
   return esdbTarget('a protocol double of EventStoreDB', double.url, 'room', () => double.close())
 }
@@ -90,8 +98,12 @@ it(
       const { stream, revision } = log[Math.floor(events * part)]!
       const run = runMigration(`sqlite:${file}`, target.url)
       // A small one must not be done before we look, on a machine that is busy.
-      if (events < 10_000) run.letOthersGoFirst()
-      while (!run.hasEnded() && !(await target.has(stream, revision))) await delay(10)
+      if (events < 10_000) {
+        run.letOthersGoFirst()
+      }
+      while (!run.hasEnded() && !(await target.has(stream, revision))) {
+        await delay(10)
+      }
       run.kill()
       expect(await run.ended).toEqual({
         code: null,

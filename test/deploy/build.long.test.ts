@@ -55,7 +55,9 @@ describe('the build', () => {
 
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'room-ledger-build-'))
-    for (const name of settings) cpSync(join(root, name), at(name))
+    for (const name of settings) {
+      cpSync(join(root, name), at(name))
+    }
     symlinkSync(join(root, 'node_modules'), at('node_modules'))
     write(`${main}.ts`, 'export const main: number = 1\n')
     write(`${other}.ts`, 'export const other: number = 1\n')

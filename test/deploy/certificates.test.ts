@@ -30,7 +30,9 @@ describe('making certificates', () => {
   let folder: string
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-certificates-'))
-    for (const name of ['bin', 'authority', 'trusted', 'nodes/node1', 'nodes/node2']) await mkdir(join(folder, name), { recursive: true })
+    for (const name of ['bin', 'authority', 'trusted', 'nodes/node1', 'nodes/node2']) {
+      await mkdir(join(folder, name), { recursive: true })
+    }
     await writeFile(join(folder, 'bin/es-gencert-cli'), standIn)
     await chmod(join(folder, 'bin/es-gencert-cli'), 0o755)
   })

@@ -16,12 +16,13 @@ describe.each([
   const each = Object.entries(model.services)
   const lasting = each.filter(([, { restart }]) => restart !== undefined)
 
-  if (composeCommand)
+  if (composeCommand) {
     it('given docker compose, then reading the file comes to the same: what is asserted below holds without it too', () => {
       const read = resolveByReading(profiles)
       // Reading knows all volumes of the file, compose those of the profiles.
       expect({ ...resolveByCompose(profiles), volumes: read.volumes }).toEqual(read)
     })
+  }
 
   it.each(each)('%s: the image is pinned by an exact tag', (_name, { image, built }) => {
     const tag = /:([^/:]+)$/.exec(image)?.[1]
@@ -65,7 +66,9 @@ describe.each([
 
   it.each(each)('%s: gains no privileges, and its ports are open to this machine alone', (_name, { securityOpt, ports }) => {
     expect(securityOpt).toContain('no-new-privileges:true')
-    for (const port of ports) expect(port).toMatch(/^127\.0\.0\.1:\d+:\d+$/)
+    for (const port of ports) {
+      expect(port).toMatch(/^127\.0\.0\.1:\d+:\d+$/)
+    }
   })
 
   it.each(each)('%s: what is mounted is there', (_name, { mounts }) => {
@@ -101,7 +104,9 @@ describe('the two ways to run it', () => {
     const others = Object.entries(services).filter(([name]) => single.has(name))
     const theirs = volumes(others)
     expect([...volumes(own)].filter((volume) => theirs.has(volume))).toEqual([])
-    for (const [, { dependsOn }] of own) expect(Object.keys(dependsOn).filter((name) => single.has(name))).toEqual([])
+    for (const [, { dependsOn }] of own) {
+      expect(Object.keys(dependsOn).filter((name) => single.has(name))).toEqual([])
+    }
   })
 
   it('need no more than what the names at the end of the line bring along', () => {

@@ -102,13 +102,16 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     const load = (name: string) =>
       run(ownPath, consumer, 'node', '--eval', `import('${name}').then((all) => console.log(Object.keys(all).join()))`)
     expect(await load('room-ledger/live-engine')).toMatch(/createCallbackReceiver,createClient,signCallback/)
-    for (const closed of ['room-ledger', 'room-ledger/dist/libs/room/src/index.js'])
+    for (const closed of ['room-ledger', 'room-ledger/dist/libs/room/src/index.js']) {
       await expect(load(closed)).rejects.toThrow('ERR_PACKAGE_PATH_NOT_EXPORTED')
+    }
   })
 
   it('runs the examples of the page on receiving callbacks', async () => {
     const page = join(root, 'docs/how-to/receive-callbacks-in-your-own-service.md')
-    for (const file of ['owners.mjs', 'send-callback.mjs']) await writeFile(join(folder, file), await codeOf(page, `// ${file}`))
+    for (const file of ['owners.mjs', 'send-callback.mjs']) {
+      await writeFile(join(folder, file), await codeOf(page, `// ${file}`))
+    }
     const env = { PATH: ownPath, PORT: String(await freePort()), CALLBACK_TOKEN: 'token' }
     const receiver = startForeign('node', ['owners.mjs'], { cwd: folder, env })
     try {

@@ -29,8 +29,9 @@ describe.each(nodes)('%s', (name, { environment, mounts, ports, dependsOn }) => 
       { type: 'volume', source: `${name}-certificate`, target: '/certificate', readOnly: true },
       { type: 'volume', source: 'trusted', target: '/trusted', readOnly: true },
     ])
-    for (const variable of ['EVENTSTORE_CERTIFICATE_FILE', 'EVENTSTORE_CERTIFICATE_PRIVATE_KEY_FILE'])
+    for (const variable of ['EVENTSTORE_CERTIFICATE_FILE', 'EVENTSTORE_CERTIFICATE_PRIVATE_KEY_FILE']) {
       expect(environment[variable]).toMatch(/^\/certificate\/node\.(crt|key)$/)
+    }
     expect(environment['EVENTSTORE_TRUSTED_ROOT_CERTIFICATES_PATH']).toBe('/trusted/authorities')
   })
 

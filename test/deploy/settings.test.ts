@@ -55,7 +55,9 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
   it('reaches nodes that are there, waits for them, and finds their authority', () => {
     const url = environment['EVENT_STORE_URL']!
     const hosts = /^esdb:\/\/(?:[^@]*@)?([^?]*)/.exec(url)![1]!.split(',')
-    for (const host of hosts) expect(dependsOn).toHaveProperty(host.replace(/:2113$/, ''), 'service_healthy')
+    for (const host of hosts) {
+      expect(dependsOn).toHaveProperty(host.replace(/:2113$/, ''), 'service_healthy')
+    }
     const authority = new URLSearchParams(url.split('?')[1]).get('tlsCAFile')
     const tls = hosts.length > 1
     expect(url.includes('tls=true')).toBe(tls)

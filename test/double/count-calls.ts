@@ -20,7 +20,9 @@ export const countCalls = (): CallCounter => {
     const calls = open.get(method) ?? new Set()
     open.set(method, calls.add(call))
     made.set(method, (made.get(method) ?? 0) + 1)
-    for (const end of ['cancelled', 'close', 'finish', 'error']) call.once(end, () => void calls.delete(call))
+    for (const end of ['cancelled', 'close', 'finish', 'error']) {
+      call.once(end, () => void calls.delete(call))
+    }
   }
   return {
     made: (method) => made.get(method) ?? 0,

@@ -66,13 +66,19 @@ export const createFaults = (): FaultPlan => {
     const found = planned[index]
     if (found) {
       found.left -= 1
-      if (found.left <= 0) planned.splice(index, 1)
+      if (found.left <= 0) {
+        planned.splice(index, 1)
+      }
       return found.fault
     }
-    if (!dice || dice.left <= 0 || dice.roll() >= dice.plan.share) return undefined
+    if (!dice || dice.left <= 0 || dice.roll() >= dice.plan.share) {
+      return undefined
+    }
     const fitting = dice.plan.faults.filter(({ on }) => on === undefined || on === operation)
     const fault = fitting[Math.floor(dice.roll() * fitting.length)]
-    if (fault) dice.left -= 1
+    if (fault) {
+      dice.left -= 1
+    }
     return fault
   }
 
@@ -89,7 +95,9 @@ export const createFaults = (): FaultPlan => {
     },
     take: (operation) => {
       const fault = pick(operation)
-      if (fault) met.push({ ...fault, on: operation })
+      if (fault) {
+        met.push({ ...fault, on: operation })
+      }
       return fault
     },
   }

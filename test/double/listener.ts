@@ -24,7 +24,9 @@ export const createListener = (port: number, take: (socket: Socket) => void): Li
     take(socket)
   })
   const cutAll = () => {
-    for (const socket of sockets.values()) socket.destroy()
+    for (const socket of sockets.values()) {
+      socket.destroy()
+    }
   }
   return {
     get port() {
@@ -35,7 +37,9 @@ export const createListener = (port: number, take: (socket: Socket) => void): Li
       await once(server.listen(bound, '127.0.0.1'), 'listening')
     },
     close: async () => {
-      if (!server.listening) return
+      if (!server.listening) {
+        return
+      }
       const closed = new Promise<void>((resolve) => server.close(() => resolve()))
       cutAll()
       await closed

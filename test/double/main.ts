@@ -11,4 +11,6 @@ import { startDouble } from './start-double.js'
 const { values } = parseArgs({ options: { port: { type: 'string', default: '0' } } })
 const double = await startDouble({ port: Number(values.port) })
 console.log(double.url)
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void double.close())
+for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+  process.once(signal, () => void double.close())
+}

@@ -34,7 +34,9 @@ export const startCluster = async (size = 3): Promise<Cluster> => {
       isAlive: !dead.has(index) && sees(self, index),
       isSelf: index === self,
     }))
-  for (let index = 0; index < size; index += 1) doubles.push(await startDouble({ backend, members: () => describe(index) }))
+  for (let index = 0; index < size; index += 1) {
+    doubles.push(await startDouble({ backend, members: () => describe(index) }))
+  }
   return {
     url: `esdb://${doubles.map(({ port }) => `127.0.0.1:${port}`).join(',')}?tls=false`,
     members: doubles,

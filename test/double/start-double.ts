@@ -110,13 +110,17 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
   }
   server.addService(StreamsService, streams)
   server.addService(GossipService, gossipService(node))
-  if (manager) server.addService(ProjectionsService, projectionsService(node, manager))
+  if (manager) {
+    server.addService(ProjectionsService, projectionsService(node, manager))
+  }
   const services = [StreamsService, GossipService, ServerFeaturesService, ...(manager ? [ProjectionsService] : [])]
   server.addService(ServerFeaturesService, serverFeatures(node, pathsOf(...services)))
   await listener.open()
 
   const endLive = (why: ReturnType<typeof tooSlow>) => {
-    for (const end of node.live) end(why)
+    for (const end of node.live) {
+      end(why)
+    }
   }
   const urlAs = (login: string) =>
     `esdb://${login}127.0.0.1:${listener.port}?tls=${tls}${certificate ? `&tlsCAFile=${certificate.caFile}` : ''}`
@@ -151,11 +155,15 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
       }
     },
     start: async ({ forgetIds = true } = {}) => {
-      if (forgetIds) log.forgetIds()
+      if (forgetIds) {
+        log.forgetIds()
+      }
       await listener.open()
     },
     close: async () => {
-      if (!options.backend) backend.close()
+      if (!options.backend) {
+        backend.close()
+      }
       await listener.close()
       injector.destroy()
       server.forceShutdown()

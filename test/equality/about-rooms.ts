@@ -14,19 +14,29 @@ export const aboutRooms = (ledgers: ProjectionDefinition, rooms: readonly Room[]
     Promise.all(
       some.map(async (room) => {
         const times = room.appendedTwice ? 2 : 1
-        for (const [n, event] of untilRemoved(room).entries())
+        for (const [n, event] of untilRemoved(room).entries()) {
           for (let time = 0; time < times; time += 1) {
             const written = await store.append(streamOf(room.id), [event], n === 0 ? 'noStream' : n - 1)
-            if (!written.ok || written.revision !== n) throw new Error(`${room.what}: event ${n} did not go to its place`)
+            if (!written.ok || written.revision !== n) {
+              throw new Error(`${room.what}: event ${n} did not go to its place`)
+            }
           }
+        }
       }),
     )
   const remove = async (some: readonly Room[], removed: Remove): Promise<void> => {
-    for (const room of some) if (room.removed) await removed(streamOf(room.id), room.removed.how)
+    for (const room of some) {
+      if (room.removed) {
+        await removed(streamOf(room.id), room.removed.how)
+      }
+    }
   }
   const writeOn = async (store: EventStore): Promise<void> => {
-    for (const room of rooms)
-      for (const event of room.events.slice(untilRemoved(room).length)) await store.append(streamOf(room.id), [event], 'any')
+    for (const room of rooms) {
+      for (const event of room.events.slice(untilRemoved(room).length)) {
+        await store.append(streamOf(room.id), [event], 'any')
+      }
+    }
   }
 
   const early = rooms.filter(seenLater)

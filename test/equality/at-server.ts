@@ -24,14 +24,19 @@ export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>,
   for (const step of steps) {
     await step(store, remove)
     await expect.poll(standsStill, { timeout: 200_000, interval: 25 }).toBe(true)
-    if (faulted) break
+    if (faulted) {
+      break
+    }
   }
   const emitted: Record<string, Entry[]> = {}
-  for (const stream of outputs) emitted[stream] = await entriesIn(client, stream)
+  for (const stream of outputs) {
+    emitted[stream] = await entriesIn(client, stream)
+  }
   const states: Record<string, unknown> = {}
   // What a text at fault left behind, the server may not be able to give.
-  for (const partition of faulted ? [] : partitions)
+  for (const partition of faulted ? [] : partitions) {
     states[partition] = await client.getProjectionState(definition.name, { partition, deadline: 3_000 })
+  }
   return { faulted, emitted, states }
 }
 
@@ -39,9 +44,13 @@ export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>,
 const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<Entry[]> => {
   const entries: Entry[] = []
   try {
-    for await (const { event } of client.readStream(stream) as AsyncIterable<ResolvedEvent>) entries.push(toEntry(event!))
+    for await (const { event } of client.readStream(stream) as AsyncIterable<ResolvedEvent>) {
+      entries.push(toEntry(event!))
+    }
   } catch (error) {
-    if (!(error instanceof Error && isCommandError(error)) || error.type !== ErrorType.STREAM_NOT_FOUND) throw error
+    if (!(error instanceof Error && isCommandError(error)) || error.type !== ErrorType.STREAM_NOT_FOUND) {
+      throw error
+    }
   }
   return entries
 }

@@ -45,7 +45,9 @@ describe.each(esdbTestServers)('on $name and on the embedded engine', (engine) =
       expect([expected.faulted, answer.faulted]).toEqual([false, false])
       expect(answer.states).toEqual(expected.states)
       const wanted = byRoom(asked, expected)
-      for (const [n, got] of byRoom(asked, answer).entries()) expect(got).toEqual(wanted[n])
+      for (const [n, got] of byRoom(asked, answer).entries()) {
+        expect(got).toEqual(wanted[n])
+      }
     },
   )
 })
@@ -59,7 +61,9 @@ it.each(cases)(
     const { source } = asked.question.definition
     const streams = whole.map((room) => ({ name: asked.streamOf(room.id), events: room.events }))
     const vendors = await askVendorsEngine({ source, streams })
-    if ('why' in vendors) return void console.log(`The vendor's published engine took no part: ${vendors.why}`)
+    if ('why' in vendors) {
+      return void console.log(`The vendor's published engine took no part: ${vendors.why}`)
+    }
     console.log(`The vendor's published engine took part: ${name}`)
     expect(vendors.unhandled.filter((type) => source.includes(`${type}:`))).toEqual([])
     const expected = await onEmbedded(asked.question)

@@ -5,7 +5,9 @@ import type { Answer, Entry, Question } from './answer.js'
 /** The answer of the service's own engine, over a whole log. It keeps no states. */
 export const onEmbedded = async ({ definition, before, steps, unseen, outputs, partitions }: Question): Promise<Answer> => {
   const store = createMemoryStore()
-  for (const step of [...(before ? [before] : []), ...steps]) await step(store, async () => undefined)
+  for (const step of [...(before ? [before] : []), ...steps]) {
+    await step(store, async () => undefined)
+  }
   const emitted: Record<string, Entry[]> = Object.fromEntries(outputs.map((stream) => [stream, []]))
   const answer = (faulted: boolean): Answer => ({
     faulted,
@@ -15,7 +17,9 @@ export const onEmbedded = async ({ definition, before, steps, unseen, outputs, p
   try {
     const compiled: CompiledProjection = compileProjection(definition)
     for await (const event of store.readAll({ prefixes: [`${compiled.category}-`] })) {
-      if (unseen?.has(event.id) || !compiled.types.has(event.type)) continue
+      if (unseen?.has(event.id) || !compiled.types.has(event.type)) {
+        continue
+      }
       for (const { cause, stream, type, data } of compiled.run([event])) {
         const { $correlationId } = cause.metadata
         const metadata = { $causedBy: cause.id, ...($correlationId !== undefined && { $correlationId }) }
@@ -24,7 +28,9 @@ export const onEmbedded = async ({ definition, before, steps, unseen, outputs, p
     }
     return answer(false)
   } catch (error) {
-    if (error instanceof ProjectionFault) return answer(true)
+    if (error instanceof ProjectionFault) {
+      return answer(true)
+    }
     throw error
   } finally {
     await store.close()

@@ -14,14 +14,18 @@ export const onWholeEngine = async ({ definition, steps, outputs, partitions }: 
   const entriesOf = (stream: string): Entry[] => streams.get(stream) ?? streams.set(stream, []).get(stream)!
 
   const keep = (_: unknown, { emitted, partitions }: BatchOutcome): void => {
-    for (const [partition, state] of partitions) states.set(partition, state)
-    for (const { cause, emissions } of emitted)
-      for (const { stream, type, data, metadata, linkToLast, causeless } of emissions)
+    for (const [partition, state] of partitions) {
+      states.set(partition, state)
+    }
+    for (const { cause, emissions } of emitted) {
+      for (const { stream, type, data, metadata, linkToLast, causeless } of emissions) {
         entriesOf(stream).push({
           type,
           data: linkToLast === undefined ? (JSON.parse(data) as Json) : `${entriesOf(linkToLast).length - 1}@${linkToLast}`,
           metadata: causeless ? {} : { ...inheritedFrom(cause.metadata), ...metadata, $causedBy: cause.id },
         })
+      }
+    }
   }
   const load = (partition: string): PartitionState | undefined => states.get(partition)
   const processor = createProcessor(() => createInterpreter({ definition, load, log: () => undefined }), keep)
@@ -35,7 +39,9 @@ export const onWholeEngine = async ({ definition, steps, outputs, partitions }: 
     try {
       processor.process(events)
     } catch (error) {
-      if (!(error instanceof ProjectionFault)) throw error
+      if (!(error instanceof ProjectionFault)) {
+        throw error
+      }
       faulted = true
       break
     }

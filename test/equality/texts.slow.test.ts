@@ -17,7 +17,9 @@ const aboutText = ({ source, events, partitions }: Text): Question => {
     const end = rest.indexOf('-')
     const some = rest.slice(0, end < 0 ? rest.length : end)
     rest = rest.slice(some.length + 1)
-    if (some.length > 0) steps.push((store) => append(store, some))
+    if (some.length > 0) {
+      steps.push((store) => append(store, some))
+    }
   }
   const append = async (store: Parameters<Step>[0], some: Text['events']): Promise<void> => {
     for (const each of some) {

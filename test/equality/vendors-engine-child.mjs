@@ -23,16 +23,24 @@ const run = createProjection(source, { engineVersion: 1 }).test()
 const emitted = {}
 const unhandled = new Set()
 const longest = Math.max(...streams.map(({ events }) => events.length))
-for (let sequenceNumber = 0; sequenceNumber < longest; sequenceNumber += 1)
+for (let sequenceNumber = 0; sequenceNumber < longest; sequenceNumber += 1) {
   for (const { name, events } of streams) {
     const event = events[sequenceNumber]
-    if (!event) continue
+    if (!event) {
+      continue
+    }
     const { id: eventId, type: eventType, data, metadata } = event
     const step = run.feed({ eventId, eventType, streamId: name, sequenceNumber, isJson: true, data, metadata })
-    if (step.status === 'processed')
-      for (const { streamId, eventType, data } of step.emitted) (emitted[streamId] ??= []).push({ type: eventType, data })
-    else if (step.reason === 'unhandled') unhandled.add(eventType)
-    else throw new Error(`event ${sequenceNumber}@${name} (${eventType}) was ${step.status}: ${step.reason}`)
+    if (step.status === 'processed') {
+      for (const { streamId, eventType, data } of step.emitted) {
+        ;(emitted[streamId] ??= []).push({ type: eventType, data })
+      }
+    } else if (step.reason === 'unhandled') {
+      unhandled.add(eventType)
+    } else {
+      throw new Error(`event ${sequenceNumber}@${name} (${eventType}) was ${step.status}: ${step.reason}`)
+    }
   }
+}
 const states = Object.fromEntries(streams.map(({ name }) => [name, run.getState(name)]))
 process.stdout.write(JSON.stringify({ emitted, states, unhandled: [...unhandled] }), () => process.exit(0))

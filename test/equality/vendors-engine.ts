@@ -34,7 +34,11 @@ export const askVendorsEngine = async (
     child.on('error', reject).on('close', (code, signal) => resolve(signal ?? code))
   })
   const [answer, trouble, code] = await Promise.all([text(child.stdout), text(child.stderr), ended])
-  if (code === cannotBeHad) return { why: trouble.trim() || `it said nothing, and ended with ${code}` }
-  if (code !== 0) throw new Error(`the vendor's published engine ended with ${code}: ${trouble.trim() || 'it said nothing'}`)
+  if (code === cannotBeHad) {
+    return { why: trouble.trim() || `it said nothing, and ended with ${code}` }
+  }
+  if (code !== 0) {
+    throw new Error(`the vendor's published engine ended with ${code}: ${trouble.trim() || 'it said nothing'}`)
+  }
   return JSON.parse(answer) as VendorsAnswer
 }

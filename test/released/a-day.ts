@@ -51,7 +51,9 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
   const command = async (method: string, path: string, body?: object, onBehalfOf?: string): Promise<void> => {
     const headers = { 'Idempotency-Key': `key-${commands.length}`, ...(onBehalfOf !== undefined && { 'On-Behalf-Of': onBehalfOf }) }
     const answer = await ask(method, path, body, { ...headers, Prefer: 'wait=5' })
-    if (answer.status >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(answer.answer)}`)
+    if (answer.status >= 300) {
+      throw new Error(`${method} ${path}: ${JSON.stringify(answer.answer)}`)
+    }
     commands.push({ ...answer, headers })
   }
   const controls: Pick<Answer, 'method' | 'path' | 'body'>[] = []
@@ -59,15 +61,21 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
     const path = `/_sandbox/${name}`
     const headers = { 'Content-Type': 'application/json' }
     const { status } = await fetch(sandbox + path, { method, headers, body: JSON.stringify(body) })
-    if (status === 200) controls.push({ method, path, body })
+    if (status === 200) {
+      controls.push({ method, path, body })
+    }
     return status
   }
   /** What a client does at the vendor. */
   const act = async (account: string, action: string, more: object): Promise<void> => {
     const given = { account, roomId: 'show', ...more }
     // Two names of the same field, of which each release knows at least one.
-    if ((await control('POST', 'act', { ...given, action })) !== 200 && (await control('POST', 'act', { ...given, deed: action })) !== 200)
+    if (
+      (await control('POST', 'act', { ...given, action })) !== 200 &&
+      (await control('POST', 'act', { ...given, deed: action })) !== 200
+    ) {
       throw new Error(`${account} cannot ${action}`)
+    }
   }
   const callback = async (name: string, body: object): Promise<void> => {
     const time = String(Math.floor(Date.now() / 1000))
@@ -76,7 +84,9 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
       .digest('hex')
     const query = new URLSearchParams({ SdkAppid: '1400000000', CallbackCommand: name, contenttype: 'json', RequestTime: time, Sign: sign })
     const { status } = await ask('POST', `/callbacks/live?${query}`, { CallbackCommand: name, ...body })
-    if (status !== 200) throw new Error(`callback ${name}: ${status}`)
+    if (status !== 200) {
+      throw new Error(`callback ${name}: ${status}`)
+    }
   }
 
   const show = { roomId: 'show', seatTemplate: 'Karaoke', owner: 'anna' }
@@ -128,28 +138,45 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
   const answers: Answer[] = []
   const question = async (path: string): Promise<Answer> => {
     const answer = await ask('GET', path)
-    if (answer.status === 200) answers.push({ ...answer, isPassing: passing.test(path) })
+    if (answer.status === 200) {
+      answers.push({ ...answer, isPassing: passing.test(path) })
+    }
     return answer
   }
   for (const [route, { get }] of Object.entries(paths)) {
-    if (!get || unasked.test(route)) continue
+    if (!get || unasked.test(route)) {
+      continue
+    }
     const path = route.replaceAll(/\{(\w+)\}/g, (_, name: string) => known[name] ?? (route.includes('consumers') ? 'warehouse' : 'hook'))
     await question(path)
-    if (passing.test(path) || !get.parameters?.some(({ name }) => name === 'limit')) continue
+    if (passing.test(path) || !get.parameters?.some(({ name }) => name === 'limit')) {
+      continue
+    }
     // Each place in a list stays valid.
     const { nextCursor, cursor = nextCursor } = (await question(`${path}?limit=1`)).answer as Record<string, string | null | undefined>
-    if (cursor) await question(`${path}?limit=2&${route === '/v1/events' ? 'after' : 'cursor'}=${encodeURIComponent(cursor)}`)
+    if (cursor) {
+      await question(`${path}?limit=2&${route === '/v1/events' ? 'after' : 'cursor'}=${encodeURIComponent(cursor)}`)
+    }
   }
   const time = entries[2]!.recordedAt
-  for (const part of ['', '/history', '/owners'])
-    for (const query of [`at=${time}`, `knownAt=${time}`]) await question(`/v1/rooms/show${part}?${query}`)
+  for (const part of ['', '/history', '/owners']) {
+    for (const query of [`at=${time}`, `knownAt=${time}`]) {
+      await question(`/v1/rooms/show${part}?${query}`)
+    }
+  }
   await question('/v1/rooms/show/history?include=operations&order=desc')
-  for (const by of ['owner', 'day', 'room']) await question(`/v1/broadcasts/summary?by=${by}&to=${entries[0]!.recordedAt}`)
-  for (const part of ['', '/history', '/owners']) await question(`/v1/rooms/live_erased%3A1${part}`)
+  for (const by of ['owner', 'day', 'room']) {
+    await question(`/v1/broadcasts/summary?by=${by}&to=${entries[0]!.recordedAt}`)
+  }
+  for (const part of ['', '/history', '/owners']) {
+    await question(`/v1/rooms/live_erased%3A1${part}`)
+  }
   await question(`/v1/audit/anomalies?kind=${kind}`)
   await question('/v1/consumers/warehouse/events?limit=500')
   const { items: problems = [] } = (await ask('GET', '/problems')).answer as { items?: { type: string }[] }
-  for (const { type } of problems) answers.push({ ...(await ask('GET', type)), answer: {} })
+  for (const { type } of problems) {
+    answers.push({ ...(await ask('GET', type)), answer: {} })
+  }
 
   const text = async (path: string): Promise<string> => (await ask('GET', path)).answer as string
   return {

@@ -89,7 +89,9 @@ try {
   const schemas: unknown = JSON.parse(readFileSync(join(checkout, 'libs/feed/src/event-schemas.json'), 'utf8'))
   const offered = { settings: settingsOf(), commands: commandsOf(), metrics, schemas }
   const files = { ...day, 'openapi.json': JSON.stringify(openApi), 'offered.json': JSON.stringify(offered) }
-  for (const [name, content] of Object.entries(files)) writeFileSync(join(home, name), content)
+  for (const [name, content] of Object.entries(files)) {
+    writeFileSync(join(home, name), content)
+  }
   execFileSync('tar', ['-czf', join(import.meta.dirname, `${commit}.tgz`), '-C', home, '.'])
 } finally {
   program?.kill()

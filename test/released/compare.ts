@@ -13,12 +13,19 @@ const named = (value: unknown): Named => (value ?? {}) as Named
 
 /** Puts in the place of each `$ref` what it refers to in the same document, once within itself. */
 export const inline = (document: unknown, part = document, within: readonly string[] = []): unknown => {
-  if (Array.isArray(part)) return part.map((item) => inline(document, item, within))
-  if (typeof part !== 'object' || part === null) return part
+  if (Array.isArray(part)) {
+    return part.map((item) => inline(document, item, within))
+  }
+  if (typeof part !== 'object' || part === null) {
+    return part
+  }
   const { $ref } = part as { $ref?: unknown }
-  if (typeof $ref !== 'string')
+  if (typeof $ref !== 'string') {
     return Object.fromEntries(Object.entries(part).map(([name, value]) => [name, inline(document, value, within)]))
-  if (within.includes($ref)) return {}
+  }
+  if (within.includes($ref)) {
+    return {}
+  }
   const steps = $ref.split('/').slice(1)
   const found = steps.reduce<unknown>((at, step) => named(at)[step.replaceAll('~1', '/').replaceAll('~0', '~')], document)
   return inline(document, found, [...within, $ref])
@@ -28,7 +35,9 @@ const typesOf = ({ type, nullable }: Schema): readonly unknown[] => [...list(typ
 
 /** Compares JSON Schemas without references. */
 export const schemaBreaks = (before: Schema, after: Schema | undefined, way: Way, path: string): readonly string[] => {
-  if (!after) return [`${path} is gone`]
+  if (!after) {
+    return [`${path} is gone`]
+  }
   const [types, typesNow] = [typesOf(before), typesOf(after)]
   const [enumerated, enumeratedNow] = [list(before['enum']), list(after['enum'])]
   const [required, requiredNow] = [list(before['required']), list(after['required'])]
@@ -79,7 +88,9 @@ export const apiBreaks = (before: Schema, after: Schema): readonly string[] => {
   const today = operations(after)
   return [...operations(before)].flatMap(([name, operation]) => {
     const now = today.get(name)
-    if (!now) return [`${name} is gone`]
+    if (!now) {
+      return [`${name} is gone`]
+    }
     const parametersOf = ({ parameters }: Schema) =>
       new Map(
         (list(parameters) as readonly Schema[])
@@ -121,7 +132,9 @@ export const commandBreaks = (before: Readonly<Record<string, Command>>, after: 
   const form = (usage: string): string => usage.replaceAll(/\w+(?=[\]>])/g, '')
   return Object.entries(before).flatMap(([name, command]) => {
     const now = after[name]
-    if (!now) return [`${name} is gone`]
+    if (!now) {
+      return [`${name} is gone`]
+    }
     const names = command.options.map((option) => option.split(' ')[0])
     return [
       ...(form(now.arguments).startsWith(form(command.arguments)) ? [] : [`${name} takes ${now.arguments}`]),
@@ -140,7 +153,9 @@ export interface Metric {
 export const metricBreaks = (before: Readonly<Record<string, Metric>>, after: Readonly<Record<string, Metric>>): readonly string[] =>
   Object.entries(before).flatMap(([name, { type, labels }]) => {
     const now = after[name]
-    if (now?.type !== type) return [`${name} is ${now ? `a ${now.type}` : 'gone'}`]
+    if (now?.type !== type) {
+      return [`${name} is ${now ? `a ${now.type}` : 'gone'}`]
+    }
     return now.labels.length === 0 ? [] : missing(labels, now.labels).map((label) => `${name} has no ${String(label)}`)
   })
 
@@ -150,22 +165,29 @@ export const answerBreaks = (before: unknown, after: unknown, path = ''): readon
     let next = 0
     return before.flatMap((item, i) => {
       const found = after.findIndex((one, place) => place >= next && answerBreaks(item, one).length === 0)
-      if (found < 0) return i < after.length ? answerBreaks(item, after[i], `${path}[${i}]`) : [`${path}[${i}] is gone`]
+      if (found < 0) {
+        return i < after.length ? answerBreaks(item, after[i], `${path}[${i}]`) : [`${path}[${i}] is gone`]
+      }
       next = found + 1
       return []
     })
   }
-  if (typeof before === 'object' && before !== null && typeof after === 'object' && after !== null)
+  if (typeof before === 'object' && before !== null && typeof after === 'object' && after !== null) {
     return Object.entries(before).flatMap(([name, value]) =>
       name in after ? answerBreaks(value, named(after)[name], `${path}.${name}`) : [`${path}.${name} is gone`],
     )
+  }
   return before === after ? [] : [`${path} was ${JSON.stringify(before)} and is ${JSON.stringify(after)}`]
 }
 
 /** What stays of an answer whose values come and go: its fields, their types, and the form of a first item. */
 export const formOf = (value: unknown): unknown => {
-  if (Array.isArray(value)) return value.slice(0, 1).map(formOf)
-  if (typeof value !== 'object') return typeof value
+  if (Array.isArray(value)) {
+    return value.slice(0, 1).map(formOf)
+  }
+  if (typeof value !== 'object') {
+    return typeof value
+  }
   // Null says nothing of the type.
   return value && Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, formOf(inner)]))
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Command as Program } from 'commander'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createProgram } from '../../apps/cli/src/program.js'
-import { createSandbox, readSandboxSettings as readSandboxSettings, type Sandbox } from '../../apps/sandbox/src/index.js'
+import { createSandbox, readSandboxSettings, type Sandbox } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
 import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { readSettings, SettingsError } from '#platform/settings'
@@ -195,7 +195,9 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
       )
     // Anomalies came by room and time.
     const inOrder = ({ status, answer }: Pick<Answer, 'status' | 'answer'>, path: string): unknown => {
-      if (path.split('?')[0] !== '/v1/audit/anomalies') return { status, answer }
+      if (path.split('?')[0] !== '/v1/audit/anomalies') {
+        return { status, answer }
+      }
       const { items, ...page } = answer as { readonly items: readonly { readonly roomId: string; readonly occurredAt: string }[] }
       return { status, answer: { ...page, items: items.toSorted((a, b) => (a.roomId + a.occurredAt < b.roomId + b.occurredAt ? -1 : 1)) } }
     }

@@ -41,21 +41,35 @@ export const flawsOf = (
 ): unknown => {
   const found = paths.find(({ pattern, methods }) => pattern.test(path) && methods[method])
   const responses = found?.methods[method]!['responses']
-  if (!found || !responses) return undefined
+  if (!found || !responses) {
+    return undefined
+  }
   const type = String(headers['content-type'] ?? '').split(';')[0]!
   const response = resolve(responses[status] ?? (type === problemJson ? responses['default'] : undefined))
-  if (!response) return 'its status'
+  if (!response) {
+    return 'its status'
+  }
   const said = response['headers'] ?? {}
   const odd = headerNames.filter((name) =>
     headers[name.toLowerCase()] === undefined ? resolve(said[name])?.['required'] : !said[name] && type !== problemJson,
   )
-  if (odd.length > 0) return `headers, missing or too many: ${odd.join(', ')}`
-  if (type === '') return undefined
+  if (odd.length > 0) {
+    return `headers, missing or too many: ${odd.join(', ')}`
+  }
+  if (type === '') {
+    return undefined
+  }
   const content = response['content']?.[type]
-  if (!content) return `its type ${type}`
+  if (!content) {
+    return `its type ${type}`
+  }
   const isProblem = type === problemJson
-  if (isProblem && !content['examples']![body.type.replace('/problems/', '')]) return `a problem ${body.type}`
-  if (!type.endsWith('json')) return undefined
+  if (isProblem && !content['examples']![body.type.replace('/problems/', '')]) {
+    return `a problem ${body.type}`
+  }
+  if (!type.endsWith('json')) {
+    return undefined
+  }
   const validate = isProblem
     ? schemaAt('components', 'schemas', 'Problem')
     : schemaAt('paths', found.path, method, 'responses', String(status), 'content', type, 'schema')
@@ -67,7 +81,9 @@ const check = (test: Test): Test =>
     // As it was sent: `URL` would turn `/./live` into `/live`.
     const path = /^\w+:\/\/[^/]+([^?#]*)/.exec(test.url)![1]!
     const flaws = flawsOf(test.method.toLowerCase(), path, response)
-    if (flaws) throw new Error(`${test.method} ${path}: ${response.status} is not as docs/openapi.json says: ${JSON.stringify(flaws)}`)
+    if (flaws) {
+      throw new Error(`${test.method} ${path}: ${response.status} is not as docs/openapi.json says: ${JSON.stringify(flaws)}`)
+    }
   })
 
 /** A client whose requests fail where the answer is not as the API is described. */

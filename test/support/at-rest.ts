@@ -7,13 +7,20 @@ import { type Program } from './program.js'
 export const atRest = async (program: Program, url: string, secret: string, patienceMs = 900_000): Promise<void> => {
   const call = callWith(secret)
   const isBusy = async (): Promise<boolean> => {
-    if ((await call(`${url}/health/ready`, 'GET')).status !== 200) return true
+    if ((await call(`${url}/health/ready`, 'GET')).status !== 200) {
+      return true
+    }
     const { items } = (await call(`${url}/v1/projections`, 'GET')).body as { items: readonly { caughtUp: boolean }[] }
-    if (!items.every(({ caughtUp }) => caughtUp)) return true
+    if (!items.every(({ caughtUp }) => caughtUp)) {
+      return true
+    }
     const before = cpuMsOf(program.pid)
     await delay(1000)
     return cpuMsOf(program.pid) - before > 50
   }
-  for (const deadline = Date.now() + patienceMs; await isBusy(); await delay(200))
-    if (Date.now() > deadline) throw new Error(`not at rest in time: ${program.output().slice(-2000)}`)
+  for (const deadline = Date.now() + patienceMs; await isBusy(); await delay(200)) {
+    if (Date.now() > deadline) {
+      throw new Error(`not at rest in time: ${program.output().slice(-2000)}`)
+    }
+  }
 }

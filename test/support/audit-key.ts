@@ -13,10 +13,14 @@ export const originForTests = 'room-ledger.local/tests'
 export const keyForTests = (): string => {
   const file = join(tmpdir(), 'room-ledger-tests-audit-key.pem')
   try {
-    if (!existsSync(file)) createKeyFile(file)
+    if (!existsSync(file)) {
+      createKeyFile(file)
+    }
   } catch (error) {
     // Another test was faster.
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') {
+      throw error
+    }
   }
   return file
 }

@@ -27,7 +27,9 @@ const maxBuild = 120_000
  */
 export const buildProgram = async (): Promise<string> => {
   const built = join(cache, await stateOf(sources))
-  if (!existsSync(built)) await buildOnce(built)
+  if (!existsSync(built)) {
+    await buildOnce(built)
+  }
   return built
 }
 
@@ -38,7 +40,9 @@ const stateOf = async (names: readonly string[]): Promise<string> => {
     const below = (await stat(join(root, name))).isDirectory() ? await readdir(join(root, name), { recursive: true }) : ['']
     for (const path of below.toSorted()) {
       const found = await stat(join(root, name, path))
-      if (found.isFile()) digest.update(JSON.stringify([name, path, found.size, found.mtimeMs]))
+      if (found.isFile()) {
+        digest.update(JSON.stringify([name, path, found.size, found.mtimeMs]))
+      }
     }
   }
   return digest.digest('hex').slice(0, 16)
@@ -61,7 +65,9 @@ const buildOnce = async (built: string): Promise<void> => {
         await rm(lock, { recursive: true, force: true })
       }
     }
-    if (Date.now() > deadline) await rm(lock, { recursive: true, force: true })
+    if (Date.now() > deadline) {
+      await rm(lock, { recursive: true, force: true })
+    }
     await new Promise((resolve) => setTimeout(resolve, 100))
   }
 }
@@ -72,7 +78,9 @@ const build = async (built: string): Promise<void> => {
     // Only the process that builds loads the bundler.
     const { bundleProgram } = await import('./bundle-program.js')
     await bundleProgram(root, folder, built)
-    for (const older of await readdir(cache)) await removeIfOld(join(cache, older))
+    for (const older of await readdir(cache)) {
+      await removeIfOld(join(cache, older))
+    }
     await rename(folder, built)
   } catch (error) {
     await rm(folder, { recursive: true, force: true })
@@ -84,5 +92,7 @@ const build = async (built: string): Promise<void> => {
 const removeIfOld = async (folder: string): Promise<void> => {
   // Or it is gone since it was listed: a lock, or a build that has got its name.
   const found = statSync(folder, { throwIfNoEntry: false })
-  if (found && Date.now() - found.mtimeMs > 24 * 3_600_000) await rm(folder, { recursive: true, force: true })
+  if (found && Date.now() - found.mtimeMs > 24 * 3_600_000) {
+    await rm(folder, { recursive: true, force: true })
+  }
 }

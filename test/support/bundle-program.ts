@@ -52,7 +52,11 @@ export const bundleProgram = async (root: string, folder: string, place: string)
       },
     },
   })
-  for (const name of files) await cp(join(root, name), join(folder, name === 'package.json' ? '' : 'dist', name), { recursive: true })
+  for (const name of files) {
+    await cp(join(root, name), join(folder, name === 'package.json' ? '' : 'dist', name), { recursive: true })
+  }
   // What is found by name at run time: documents, and the files of Swagger UI.
-  for (const name of ['docs', 'node_modules']) await symlink(join(root, name), join(folder, name))
+  for (const name of ['docs', 'node_modules']) {
+    await symlink(join(root, name), join(folder, name))
+  }
 }

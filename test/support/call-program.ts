@@ -24,13 +24,17 @@ export const callProgram = async (args: readonly string[], env: Readonly<Record<
     await createProgram().parseAsync(args, { from: 'user' })
     return { code: Number(process.exitCode ?? 0), ...said }
   } catch (error) {
-    if (error instanceof Exit) return { code: Number(error.code ?? 0), ...said }
+    if (error instanceof Exit) {
+      return { code: Number(error.code ?? 0), ...said }
+    }
     throw error
   } finally {
     process.exitCode = undefined
     process.chdir(ownFolder)
     process.env = ownEnv
-    for (const spy of spies) spy.mockRestore()
+    for (const spy of spies) {
+      spy.mockRestore()
+    }
   }
 }
 

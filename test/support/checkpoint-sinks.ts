@@ -32,8 +32,9 @@ export const httpsForTest = async (): Promise<SinkForTest & { readonly held: Map
   const held = new Map<string, string>()
   const server = createServer({ cert, key }, async (request, response) => {
     const [, name, query] = /^\/of\/this\/([^/?]+)\?(.*)$/.exec(request.url ?? '') ?? []
-    if (name === undefined || query !== 'token=t' || request.headers.authorization !== authorization)
+    if (name === undefined || query !== 'token=t' || request.headers.authorization !== authorization) {
       return void response.writeHead(403).end()
+    }
     if (request.method === 'PUT') {
       const text = Buffer.concat(await Array.fromAsync<Buffer>(request)).toString()
       held.set(name, text)

@@ -20,8 +20,12 @@ export const openCollector = async () => {
   const server = createServer(async (request, response) => {
     const body = (await json(request)) as { resourceSpans: { scopeSpans: { spans: SentSpan[] }[] }[] }
     bodies.push(JSON.stringify(body))
-    if (status === 200) spans.push(...body.resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans)))
-    if (status !== 'never') response.writeHead(status, { 'Content-Type': 'application/json' }).end('{}')
+    if (status === 200) {
+      spans.push(...body.resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans)))
+    }
+    if (status !== 'never') {
+      response.writeHead(status, { 'Content-Type': 'application/json' }).end('{}')
+    }
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   return {

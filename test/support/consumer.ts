@@ -24,7 +24,9 @@ export const idsIn =
   (database: string) =>
   (folder: string): readonly string[] => {
     const file = join(folder, database)
-    if (!existsSync(file)) return []
+    if (!existsSync(file)) {
+      return []
+    }
     const db = new DatabaseSync(file, { readOnly: true, timeout: 5_000 })
     try {
       const table = db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'events'").get()
@@ -128,7 +130,9 @@ export const tryConsumer = async (
     const all = await ledger()
     expect(all).toHaveLength(120)
     expect(handledOf(all)).toEqual(all)
-    if (keepsCopies) await tryErasure(world, `owner-${rooms}`, () => handled(folder))
+    if (keepsCopies) {
+      await tryErasure(world, `owner-${rooms}`, () => handled(folder))
+    }
   } catch (error) {
     throw new Error(`${(error as Error).message}\nThe consumer said:\n${started.map((one) => one.output()).join('\n--\n')}`, {
       cause: error,

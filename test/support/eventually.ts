@@ -6,9 +6,13 @@ export const eventually = async <T>(ask: () => T | Promise<T>, pleases: (answer:
   const begun = Date.now()
   for (;;) {
     const answer = await ask()
-    if (pleases(answer)) return answer
+    if (pleases(answer)) {
+      return answer
+    }
     const waited = Date.now() - begun
-    if (waited > 120_000) throw new Error(`not in time; the last answer was ${JSON.stringify(answer)}`)
+    if (waited > 120_000) {
+      throw new Error(`not in time; the last answer was ${JSON.stringify(answer)}`)
+    }
     await new Promise((resolve) => setTimeout(resolve, Math.min(Math.max(10, waited / 10), 250)))
   }
 }

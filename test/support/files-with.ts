@@ -28,7 +28,9 @@ const readIfThere = (file: string): Buffer => {
   try {
     return readFileSync(file)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') {
+      throw error
+    }
     return Buffer.alloc(0)
   }
 }

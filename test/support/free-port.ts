@@ -19,7 +19,9 @@ export const freePort = async (): Promise<number> => {
       () => true,
       () => false,
     )
-    if (!isFree) continue
+    if (!isFree) {
+      continue
+    }
     await once(server.close(), 'close')
     return port
   }

@@ -7,7 +7,9 @@ import { join } from 'node:path'
 export const codeOf = async (page: string, text: string): Promise<string> => {
   const markdown = await readFile(page, 'utf8')
   const blocks = [...markdown.matchAll(/^```\w+\n(.*?)^```$/gms)].map(([, code]) => code!).filter((code) => code.includes(text))
-  if (blocks.length !== 1) throw new Error(`${page} has ${blocks.length} blocks of code with ${text}`)
+  if (blocks.length !== 1) {
+    throw new Error(`${page} has ${blocks.length} blocks of code with ${text}`)
+  }
   return blocks[0]!
 }
 
@@ -37,14 +39,18 @@ export const startForeign = (
   // The leader of a group of its own, so that a shell does not leave its children behind.
   const child = spawn(command, args, { cwd, env: { PATH, HOME, ...env }, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
   let said = ''
-  for (const channel of [child.stdout, child.stderr]) channel.setEncoding('utf8').on('data', (text: string) => (said += text))
+  for (const channel of [child.stdout, child.stderr]) {
+    channel.setEncoding('utf8').on('data', (text: string) => (said += text))
+  }
   const ended = once(child, 'close')
   return {
     ended,
     output: () => said,
     stop: () => void child.kill('SIGTERM'),
     kill: async () => {
-      if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, 'SIGKILL')
+      if (child.exitCode === null && child.signalCode === null) {
+        process.kill(-child.pid!, 'SIGKILL')
+      }
       await ended
     },
   }

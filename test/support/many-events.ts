@@ -50,7 +50,9 @@ const samplesIn = async (folder: string): Promise<readonly RecordedEvent[]> => {
   const url = `sqlite:${join(here, 'room-ledger.db')}`
   const service = await startService({ ...settingsFor(here), EVENT_STORE_URL: url, LOG_LEVEL: 'silent' })
   const vendor = openVendor(service.url, 1)
-  for (let n = 0; n < 2; n += 1) await vendor.send(callbackOf(1, n, Date.now()).body)
+  for (let n = 0; n < 2; n += 1) {
+    await vendor.send(callbackOf(1, n, Date.now()).body)
+  }
   await vendor.close()
   await service.stop()
   const samples = await readLogOf(url, 'room-')
@@ -61,7 +63,9 @@ const samplesIn = async (folder: string): Promise<readonly RecordedEvent[]> => {
 /** The samples with another room, callback and time in their place. */
 const makerOf = (samples: readonly RecordedEvent[]) => {
   const [created, given] = samples
-  if (created?.type !== 'RoomCreated' || given?.type !== 'OwnerChanged') throw new Error('the service made something else of the samples')
+  if (created?.type !== 'RoomCreated' || given?.type !== 'OwnerChanged') {
+    throw new Error('the service made something else of the samples')
+  }
   const roomOf = String(created.data['roomId'])
   const texts = [created, given].map(({ data }) => JSON.stringify(data))
   return (roomId: string, body: ReturnType<typeof callbackOf>['body'], at: number): EventToAppend => {

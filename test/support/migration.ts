@@ -28,7 +28,9 @@ export const fillLedger = async (folder: string, events: number, kind: string): 
       ),
     )
     n += together
-    if (waiting.length < 500) continue
+    if (waiting.length < 500) {
+      continue
+    }
     await Promise.all(waiting)
     waiting = []
   }
@@ -81,6 +83,8 @@ export const runMigration = (from: string, to: string, env: Readonly<Record<stri
 /** An event by itself, in the order in which it stands in the log; what each store counts in its own way is left out. */
 export const logOf = async (store: EventStore, kind: string): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
   const log: Omit<RecordedEvent, 'position'>[] = []
-  for await (const { position: _, ...event } of store.readAll({ prefixes: [kind] })) log.push(event)
+  for await (const { position: _, ...event } of store.readAll({ prefixes: [kind] })) {
+    log.push(event)
+  }
   return log
 }

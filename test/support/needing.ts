@@ -30,9 +30,12 @@ const find = (program: string): string | undefined =>
 export const needing = (programs: readonly string[], what: string, define: () => void): void => {
   const absent = programs.filter((program) => pathOf(program) === undefined)
   const missing = absent.join(' and no ')
-  if (missing === '') return define()
-  if (!process.env['CI'] || absent.every((program) => notInDebian.includes(program)))
+  if (missing === '') {
+    return define()
+  }
+  if (!process.env['CI'] || absent.every((program) => notInDebian.includes(program))) {
     return console.log(`NOT RUN: ${what}: there is no ${missing} on this machine.`)
+  }
   it(`${what}: needs what is missing here`, () => {
     expect.fail(`There is no ${missing} on this machine. .ci/run installs it with apt where it may; else install it by hand.`)
   })

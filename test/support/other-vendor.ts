@@ -41,8 +41,12 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
 
   /** Version 2.0 of the signature (trtc 69883). @returns 0, or the vendor's code for what is wrong. */
   const check = (query: URLSearchParams): number => {
-    if (query.get('sdkappid') !== String(sdkAppId)) return 60006
-    if (query.get('contenttype') !== 'json' || !/^\d{1,10}$/.test(query.get('random') ?? '')) return 60025
+    if (query.get('sdkappid') !== String(sdkAppId)) {
+      return 60006
+    }
+    if (query.get('contenttype') !== 'json' || !/^\d{1,10}$/.test(query.get('random') ?? '')) {
+      return 60025
+    }
     const packed = (query.get('usersig') ?? '').replaceAll('*', '+').replaceAll('-', '/').replaceAll('_', '=')
     let sig: Record<string, unknown>
     try {
@@ -50,12 +54,20 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
     } catch {
       return 70003
     }
-    if (sig['TLS.ver'] !== '2.0' || sig['TLS.identifier'] !== query.get('identifier')) return 70013
-    if (sig['TLS.sdkappid'] !== sdkAppId) return 70014
+    if (sig['TLS.ver'] !== '2.0' || sig['TLS.identifier'] !== query.get('identifier')) {
+      return 70013
+    }
+    if (sig['TLS.sdkappid'] !== sdkAppId) {
+      return 70014
+    }
     const [time, expire] = [Number(sig['TLS.time']), Number(sig['TLS.expire'])]
     const signed = `TLS.identifier:${String(sig['TLS.identifier'])}\nTLS.sdkappid:${sdkAppId}\nTLS.time:${time}\nTLS.expire:${expire}\n`
-    if (createHmac('sha256', secretKey).update(signed).digest('base64') !== sig['TLS.sig']) return 70009
-    if (Date.now() / 1000 > time + expire) return 70001
+    if (createHmac('sha256', secretKey).update(signed).digest('base64') !== sig['TLS.sig']) {
+      return 70009
+    }
+    if (Date.now() / 1000 > time + expire) {
+      return 70001
+    }
     return sig['TLS.identifier'] === adminAccount ? 0 : 60010
   }
 
@@ -68,7 +80,9 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
     const body = `{"CallbackCommand":"${command}","Operator_Account":${account(adminAccount)},${fields}}`
     const answer = await fetch(address, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }).catch(() => undefined)
     // What reaches nobody is lost: the vendor does not try again.
-    if (answer) acknowledgements.push(await answer.json())
+    if (answer) {
+      acknowledgements.push(await answer.json())
+    }
   }
 
   const done = { code: 0, response: '' }
@@ -76,8 +90,12 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
   const commands: Record<string, (body: Body) => Promise<typeof done>> = {
     create_room: async ({ RoomInfo = {} }: Body) => {
       const { RoomId = '', Owner_Account = adminAccount, RoomName = RoomId, RoomType, SeatTemplate } = RoomInfo
-      if (RoomId === '' || RoomType !== 'Live' || !SeatTemplate) return { code: 100002, response: '' }
-      if (rooms.has(RoomId)) return { code: 100003, response: '' }
+      if (RoomId === '' || RoomType !== 'Live' || !SeatTemplate) {
+        return { code: 100002, response: '' }
+      }
+      if (rooms.has(RoomId)) {
+        return { code: 100003, response: '' }
+      }
       rooms.set(RoomId, { name: RoomName, owner: Owner_Account })
       const info = `"RoomId":"${RoomId}","RoomName":${JSON.stringify(RoomName)},"RoomType":"Live","Owner_Account":${account(Owner_Account)}`
       await tell(
@@ -88,20 +106,26 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
     },
     change_room_owner: async ({ RoomId = '', NewOwner_Account = '' }: Body) => {
       const room = rooms.get(RoomId)
-      if (!room) return absent
+      if (!room) {
+        return absent
+      }
       const owners = `"CurrentOwner_Account":${account(NewOwner_Account)},"OriginalOwner_Account":${account(room.owner)}`
       room.owner = NewOwner_Account
       await tell('Live.CallbackAfterChangeOwner', `"RoomId":"${RoomId}","EventTime":${Date.now()},${owners}`)
       return done
     },
     destroy_room: async ({ RoomId = '' }: Body) => {
-      if (!rooms.delete(RoomId)) return absent
+      if (!rooms.delete(RoomId)) {
+        return absent
+      }
       await tell('Live.CallbackAfterDestroyRoom', `"RoomId":"${RoomId}","EventType":"DestroyByUser","EventTime":${Date.now()}`)
       return done
     },
     get_room_info: async ({ RoomId = '' }: Body) => {
       const room = rooms.get(RoomId)
-      if (!room) return absent
+      if (!room) {
+        return absent
+      }
       const info = `"RoomId":"${RoomId}","RoomName":${JSON.stringify(room.name)},"RoomType":"Live","Owner_Account":${account(room.owner)}`
       return { code: 0, response: `,"Response":{"RoomInfo":{${info},"TakeSeatMode":1}}` }
     },

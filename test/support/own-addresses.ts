@@ -8,14 +8,17 @@ import { hostname, networkInterfaces } from 'node:os'
 const ofThisMachine = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
 const own = new BlockList()
 own.addSubnet('127.0.0.0', 8)
-for (const address of ['::', '::1', '0.0.0.0', ...ofThisMachine.map(({ address }) => address)])
+for (const address of ['::', '::1', '0.0.0.0', ...ofThisMachine.map(({ address }) => address)]) {
   own.addAddress(address, isIPv6(address) ? 'ipv6' : 'ipv4')
+}
 
 /** Addresses of others that something tried to connect to. Files of tests share a process, and this list. */
 export const foreignAddresses: string[] = []
 
 const refuseForeign = (socket: Socket, address = ''): void => {
-  if (isIP(address) === 0 || own.check(address, isIPv6(address) ? 'ipv6' : 'ipv4')) return
+  if (isIP(address) === 0 || own.check(address, isIPv6(address) ? 'ipv6' : 'ipv4')) {
+    return
+  }
   foreignAddresses.push(address)
   socket.destroy(Object.assign(new Error(`tests must not connect to ${address}`), { code: 'ENETUNREACH' }))
 }
@@ -43,7 +46,9 @@ const lookupLater = dns.promises.lookup as Lookup
 const lookupHere: Lookup = (name, ...rest) =>
   isKnown(name) ? lookup(name, ...rest) : process.nextTick(rest.at(-1) as () => void, unknown(name))
 const lookupHereLater: Lookup = async (name, ...rest) => {
-  if (!isKnown(name)) throw unknown(name)
+  if (!isKnown(name)) {
+    throw unknown(name)
+  }
   return lookupLater(name, ...rest)
 }
 Object.assign(dns, { lookup: lookupHere })

@@ -20,7 +20,9 @@ export const startPostgres = async (): Promise<Postgres> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
   // It refuses to run as root.
   const user = process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : {}
-  if (user.uid !== undefined) chownSync(folder, user.uid, user.gid)
+  if (user.uid !== undefined) {
+    chownSync(folder, user.uid, user.gid)
+  }
   const data = join(folder, 'data')
   execFileSync(pathOf('initdb')!, ['-D', data, '-U', 'loader', '-A', 'trust', '-E', 'UTF8', '--no-sync'], {
     ...user,

@@ -61,9 +61,12 @@ export const runProgram = (args: readonly string[], env: Readonly<Record<string,
     shows: async (pattern) => {
       for (const deadline = Date.now() + 120_000; ;) {
         const found = pattern.exec(stdout)
-        if (found) return found
-        if (child.exitCode !== null || child.signalCode !== null || Date.now() > deadline)
+        if (found) {
+          return found
+        }
+        if (child.exitCode !== null || child.signalCode !== null || Date.now() > deadline) {
           throw new Error(`${pattern} was not shown; the program said:\n${output()}`)
+        }
         await new Promise((resolve) => setTimeout(resolve, 20))
       }
     },

@@ -24,7 +24,9 @@ export const startReceiver = async (answer: (delivery: Delivery, count: number) 
     const delivery = { url: request.url!, headers: request.headers, body: bytes.toString(), bytes }
     deliveries.push(delivery)
     const given = await answer(delivery, deliveries.length)
-    if (given === 'reset') return void request.socket.destroy()
+    if (given === 'reset') {
+      return void request.socket.destroy()
+    }
     const { status, headers = {}, body = '' } = typeof given === 'number' ? { status: given } : given
     response.writeHead(status, headers).end(body)
   })
@@ -32,7 +34,9 @@ export const startReceiver = async (answer: (delivery: Delivery, count: number) 
   const port = await freePort()
   await listen(port)
   const close = async (): Promise<void> => {
-    if (!server.listening) return
+    if (!server.listening) {
+      return
+    }
     server.closeAllConnections()
     await once(server.close(), 'close')
   }

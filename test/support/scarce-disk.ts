@@ -39,7 +39,9 @@ const smallFileSystem: Scarcity = {
         const file = openSync(filler, 'w')
         try {
           // The last bytes too.
-          for (const size of [65_536, 4_096, 1]) writeUntilFull(file, Buffer.alloc(size))
+          for (const size of [65_536, 4_096, 1]) {
+            writeUntilFull(file, Buffer.alloc(size))
+          }
         } finally {
           closeSync(file)
         }
@@ -53,9 +55,11 @@ const smallFileSystem: Scarcity = {
 
 const writeUntilFull = (file: number, bytes: Buffer): void => {
   try {
-    while (writeSync(file, bytes) > 0);
+    while (writeSync(file, bytes) > 0) {}
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') {
+      throw error
+    }
   }
 }
 

@@ -11,7 +11,9 @@ const readPieces = (pieces: readonly string[], lastEventId?: string) => {
   const messages: SseMessage[] = []
   const comments: string[] = []
   const parser = createSseParser({ lastEventId, onMessage: (each) => messages.push(each), onComment: (each) => comments.push(each) })
-  for (const piece of pieces) parser.feed(piece)
+  for (const piece of pieces) {
+    parser.feed(piece)
+  }
   return { messages, comments, lastEventId: parser.lastEventId(), within: parser.isWithin() }
 }
 
@@ -55,7 +57,9 @@ describe('reading events that are sent', () => {
 describe('a client of a stream', () => {
   const ends: (() => void)[] = []
   afterEach(() => {
-    for (const end of ends.splice(0)) end()
+    for (const end of ends.splice(0)) {
+      end()
+    }
   })
   const serve = async (answer: (request: IncomingMessage, response: ServerResponse) => void): Promise<string> => {
     const server = createServer(answer).listen(0, '127.0.0.1')
@@ -72,7 +76,9 @@ describe('a client of a stream', () => {
     const url = await serve((request, response) => {
       const from = Number(request.headers['last-event-id'] ?? 0)
       response.writeHead(200, stream)
-      for (let n = from + 1; n <= 4; n += 1) response.write(`id: ${n}\ndata: größe ${n}\n\n`)
+      for (let n = from + 1; n <= 4; n += 1) {
+        response.write(`id: ${n}\ndata: größe ${n}\n\n`)
+      }
     })
     const messages: SseMessage[] = []
     const onMessage = (each: SseMessage) => void messages.push(each)
@@ -106,7 +112,9 @@ describe('a client of a stream', () => {
 
   it('given heartbeats, then they are told; given an answer that is no stream, then it is thrown with its status', async () => {
     const url = await serve((request, response) => {
-      if (request.url === '/no') return void response.writeHead(409, { 'content-type': 'application/problem+json' }).end('{"status":409}')
+      if (request.url === '/no') {
+        return void response.writeHead(409, { 'content-type': 'application/problem+json' }).end('{"status":409}')
+      }
       response.writeHead(200, stream).write(': beat\n\n')
     })
     const beats: string[] = []

@@ -50,18 +50,23 @@ export const openSse = async (url: string, options: SseOptions = {}): Promise<Ss
     })
     sent.once('response', resolve).once('error', reject).end()
   })
-  if (answer.statusCode !== 200 || answer.headers['content-type']?.startsWith('text/event-stream') !== true)
+  if (answer.statusCode !== 200 || answer.headers['content-type']?.startsWith('text/event-stream') !== true) {
     throw new SseRefused(answer.statusCode!, await text(answer))
+  }
 
   const parser = createSseParser({ lastEventId, onMessage, ...(onHeartbeat && { onComment: onHeartbeat }) })
   const decoder = new TextDecoder()
   let left = cutAfterBytes
   // After a cut nothing counts, though a piece may still be on its way to us.
   answer.on('data', (chunk: Buffer) => {
-    if (left <= 0) return
+    if (left <= 0) {
+      return
+    }
     parser.feed(decoder.decode(left < chunk.length ? chunk.subarray(0, left) : chunk, { stream: true }))
     left -= chunk.length
-    if (left <= 0) answer.destroy()
+    if (left <= 0) {
+      answer.destroy()
+    }
   })
   answer.on('error', () => undefined)
   return {

@@ -27,21 +27,29 @@ export const createSseParser = ({ lastEventId, onMessage, onComment = () => unde
   /** A block counts only once its blank line is there; its id does so even without data. */
   const dispatch = (): void => {
     known = id
-    if (data.length > 0) onMessage({ id: known ?? '', event: event || 'message', data: data.join('\n') })
+    if (data.length > 0) {
+      onMessage({ id: known ?? '', event: event || 'message', data: data.join('\n') })
+    }
     event = ''
     data = []
     within = false
   }
 
   const line = (text: string): void => {
-    if (text === '') return dispatch()
+    if (text === '') {
+      return dispatch()
+    }
     const colon = text.indexOf(':')
     const value = colon < 0 ? '' : text.slice(text[colon + 1] === ' ' ? colon + 2 : colon + 1)
-    if (colon === 0) return onComment(value)
+    if (colon === 0) {
+      return onComment(value)
+    }
     within = true
     switch (colon < 0 ? text : text.slice(0, colon)) {
       case 'id':
-        if (!value.includes('\0')) id = value
+        if (!value.includes('\0')) {
+          id = value
+        }
         return
       case 'event':
         event = value
@@ -60,7 +68,9 @@ export const createSseParser = ({ lastEventId, onMessage, onComment = () => unde
       // A carriage return at the very end may be half of a line's end.
       const lines = text.split(text.endsWith('\r') ? /\r\n|\n|\r(?!$)/ : /\r\n|\n|\r/)
       rest = lines.pop()!
-      for (const each of lines) line(each)
+      for (const each of lines) {
+        line(each)
+      }
     },
   }
 }

@@ -10,7 +10,9 @@ export const startedPrograms = () => {
   let programs: Program[] = []
   beforeEach(async () => void (folder = await mkdtemp(join(tmpdir(), 'room-ledger-process-'))))
   afterEach(async () => {
-    for (const program of programs) program.kill('SIGKILL')
+    for (const program of programs) {
+      program.kill('SIGKILL')
+    }
     await Promise.all(programs.map(({ ended }) => ended))
     programs = []
     await rm(folder, { recursive: true, force: true, maxRetries: 10 })

@@ -15,7 +15,9 @@ export const stepsIn = (world: World) => {
   const sandbox = async (method: string, path: string, body?: object) => {
     const answer = await fetch(`${world.sandbox.url}/_sandbox/${path}`, { method, ...(body && { body: JSON.stringify(body) }) })
     const text = await answer.text()
-    if (!answer.ok) throw new Error(`the sandbox refused ${path}: ${text}`)
+    if (!answer.ok) {
+      throw new Error(`the sandbox refused ${path}: ${text}`)
+    }
     return text === '' ? {} : JSON.parse(text)
   }
   const get = async (path: string) => (await world.api('get', path)).body
@@ -53,7 +55,9 @@ export const stepsIn = (world: World) => {
     },
     /** What must stand before a command of that kind can change something. */
     async prepare(kind: CommandKind, roomId: string) {
-      if (kind !== 'create-room') expect((await this.create(roomId).set('Prefer', 'wait=10')).status).toBe(200)
+      if (kind !== 'create-room') {
+        expect((await this.create(roomId).set('Prefer', 'wait=10')).status).toBe(200)
+      }
     },
 
     room: (roomId: string) => get(pathOf(roomId)),

@@ -5,10 +5,11 @@ const { close } = Server.prototype
 Server.prototype.close = function (...args) {
   const bound = this.address()
   close.apply(this, args)
-  if (bound)
+  if (bound) {
     new Server()
       .on('error', () => undefined)
       .listen(bound.port, bound.address)
       .unref()
+  }
   return this
 }

@@ -41,8 +41,9 @@ export const openTestStore = async (folder: string, engine = engineUnderTest): P
     const url = `sqlite:${file}`
     return { url, env: env(url), events: async (prefix) => readFile(file, prefix), close: async () => undefined }
   }
-  if (realServer)
+  if (realServer) {
     return { url: realServer, env: env(realServer), events: (prefix) => readServer(realServer!, prefix), close: async () => undefined }
+  }
   const double = await startDouble()
   return { double, url: double.url, env: env(double.url), events: (prefix) => readServer(double.url, prefix), close: () => double.close() }
 }

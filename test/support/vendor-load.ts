@@ -34,7 +34,9 @@ export const atRate = async (rate: number, seconds: number, work: () => Promise<
     took.push(performance.now() - at)
   }
   for (let due = 0; due < rate * seconds;) {
-    for (const now = ((performance.now() - begun) / 1000) * rate; due < now && due < rate * seconds; due += 1) pending.push(one())
+    for (const now = ((performance.now() - begun) / 1000) * rate; due < now && due < rate * seconds; due += 1) {
+      pending.push(one())
+    }
     await delay(1)
   }
   await Promise.all(pending)
@@ -53,7 +55,9 @@ export const openVendor = (serviceUrl: string, connections: number) => {
     /** @returns the position of what it was recorded as */
     send: async (body: { readonly CallbackCommand: string }): Promise<string> => {
       const now = String(Math.floor(Date.now() / 1000))
-      if (sign.requestTime !== now) sign = { requestTime: now, text: signCallback(token, now) }
+      if (sign.requestTime !== now) {
+        sign = { requestTime: now, text: signCallback(token, now) }
+      }
       const path = `/callbacks/live?SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android&RequestTime=${now}&Sign=${sign.text}`
       const answer = await pool.request({
         method: 'POST',
@@ -62,7 +66,9 @@ export const openVendor = (serviceUrl: string, connections: number) => {
         body: JSON.stringify(body),
       })
       const text = await answer.body.text()
-      if (answer.statusCode !== 200) throw new Error(`${answer.statusCode}: ${text}`)
+      if (answer.statusCode !== 200) {
+        throw new Error(`${answer.statusCode}: ${text}`)
+      }
       return String(answer.headers['ledger-position'])
     },
     close: () => pool.close(),

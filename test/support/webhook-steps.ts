@@ -45,7 +45,7 @@ export const webhookSteps = () => {
   const post = (path: string, body: object = {}) => as('analytics', 'post', `/${path}`).send(body)
   const look = async (name: string) => (await as('analytics', 'get', `/${name}`).expect(200)).body
   const rename = async (roomId: string, times = 1): Promise<void> => {
-    for (let n = 0; n < times; n += 1)
+    for (let n = 0; n < times; n += 1) {
       await world
         .callback({
           CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
@@ -53,6 +53,7 @@ export const webhookSteps = () => {
           RoomInfo: { RoomId: roomId, RoomName: `${n}` },
         })
         .expect(200)
+    }
   }
   const eventsOf = async (roomId: string): Promise<readonly Sent[]> =>
     (await world.anonymous.get(`/v1/events?limit=500&roomId=${roomId}`).set('Authorization', 'Bearer analytics').expect(200)).body.events

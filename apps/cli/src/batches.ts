@@ -23,5 +23,7 @@ export async function* groupIntoBatches<Item>(
     batch.push(item)
     size += added
   }
-  if (batch.length > 0) yield batch
+  if (batch.length > 0) {
+    yield batch
+  }
 }

@@ -16,7 +16,9 @@ interface EraseOptions {
 export const eraseAccount = async (account: string, { reason, dryRun = false }: EraseOptions): Promise<void> => {
   const settings = loadServeSettings()
   const missing = checkStoreExists(settings.eventStore)
-  if (missing) throw new UserError(missing)
+  if (missing) {
+    throw new UserError(missing)
+  }
   const { store, now } = await openLocalLedger(settings, 'can erase it: POST /v1/erasures.')
   const exiting = new AbortController()
   try {
@@ -42,11 +44,15 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
     const show = async (answer: object): Promise<void> => print(`${JSON.stringify({ ...answer, remaining: await remaining() }, null, 2)}\n`)
-    if (dryRun) return await show(await erasures.count(account))
+    if (dryRun) {
+      return await show(await erasures.count(account))
+    }
     const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
     // Even a rejected request first finishes interrupted erasures.
     await erasures.waitForCompaction()
-    if (isRefusal(erasure)) throw new UserError(explain(erasure))
+    if (isRefusal(erasure)) {
+      throw new UserError(explain(erasure))
+    }
     await show((await erasures.list()).find(({ erasureId }) => erasureId === erasure.erasureId)!)
   } finally {
     exiting.abort()

@@ -13,7 +13,9 @@ process.umask(0o077)
 
 // Caches compiled code, which makes every command start a third faster. The variable is for threads and the sandbox.
 const { directory } = module.enableCompileCache()
-if (directory !== undefined) process.env['NODE_COMPILE_CACHE'] ??= dirname(directory)
+if (directory !== undefined) {
+  process.env['NODE_COMPILE_CACHE'] ??= dirname(directory)
+}
 
 const { createProgram } = await import('./program.js')
 await createProgram().parseAsync()

@@ -33,12 +33,18 @@ export const createProgressReporter =
     try {
       return await work((count = 1) => {
         done = (done ?? 0) + count
-        if (stream.isTTY) (bar ??= startBar(stream, name, what, inAll)).update(shown())
-        else if (performance.now() - saidAt >= linesEveryMs) say()
+        if (stream.isTTY) {
+          ;(bar ??= startBar(stream, name, what, inAll)).update(shown())
+        } else if (performance.now() - saidAt >= linesEveryMs) {
+          say()
+        }
       })
     } finally {
-      if (bar) bar.stop()
-      else if (done !== undefined) say()
+      if (bar) {
+        bar.stop()
+      } else if (done !== undefined) {
+        say()
+      }
     }
   }
 

@@ -21,7 +21,9 @@ export const showProjectionStatus = async ({ json = false }: { readonly json?: b
 
 /** Resolves when the projection has read the log from the beginning, however long that takes. */
 export const rebuildProjection = async (name: string): Promise<void> => {
-  if (!names.includes(name)) throw new UserError(`There is no projection "${name}". There are: ${names.join(', ')}`)
+  if (!names.includes(name)) {
+    throw new UserError(`There is no projection "${name}". There are: ${names.join(', ')}`)
+  }
   await withProjections(async (projections, { engine }) => {
     const where = engine === 'sqlite' ? 'here' : 'at the server'
     print(`Rebuilding ${name} ${where}: its old output is discarded, and the log is read from the beginning.\n`)
@@ -59,15 +61,21 @@ const instead = 'runs the projections itself: ask it with GET /v1/projections, o
 const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {
   const { settings, problems } = readSettings(readEnv())
   const problem = problems.find(({ variable }) => variable === 'EVENT_STORE_URL')
-  if (problem) throw new UserError(`${problem.variable} ${problem.message}`)
+  if (problem) {
+    throw new UserError(`${problem.variable} ${problem.message}`)
+  }
   const { eventStore } = settings
   const flaw = checkStoreExists(eventStore)
-  if (flaw !== undefined) throw new UserError(`EVENT_STORE_URL: ${flaw}`)
+  if (flaw !== undefined) {
+    throw new UserError(`EVENT_STORE_URL: ${flaw}`)
+  }
 
   const { store, projections: at } = await openStore(eventStore, { logger }).catch(createStoreErrorHandler(instead, 'EVENT_STORE_URL'))
   try {
     const projections = at(logger)
-    if (store.engine === 'sqlite') await projections.start().catch(createStoreErrorHandler(instead, 'DATA_DIR'))
+    if (store.engine === 'sqlite') {
+      await projections.start().catch(createStoreErrorHandler(instead, 'DATA_DIR'))
+    }
     return await work(projections, store).finally(() => projections.stop())
   } finally {
     await store.close()

@@ -17,7 +17,9 @@ export const retryRequest = async <Answer>(
   for (let tried = 1; ; tried += 1) {
     const answer = await ask()
     const asked = retryAfter(answer)
-    if (asked === undefined || tried === tries) return answer
+    if (asked === undefined || tried === tries) {
+      return answer
+    }
     await sleep(Math.min(maxWaitMs, Math.max(asked, backoff.next())))
   }
 }

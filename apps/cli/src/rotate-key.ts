@@ -7,7 +7,9 @@ export const rotateKey = async ({ key, removeOld = false }: { readonly key?: str
   const { audit, ledgerOrigin } = loadServeSettings()
   const file = key ?? audit.signingKeyFile
   const rotated = await rotateKeyFile({ file, origin: ledgerOrigin, at: new Date().toISOString(), removeOld })
-  if (!rotated.ok) throw new UserError(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)
+  if (!rotated.ok) {
+    throw new UserError(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)
+  }
   const { from, to, rotationFile, oldPublicFile, oldPrivateFile } = rotated
   const oldPrivate = oldPrivateFile && `old private  ${oldPrivateFile}: remove it once every instance runs with the new key`
   print(`new key      ${file}  ${to.vkey}

@@ -9,7 +9,9 @@ export class UserError extends Error {
 export const runCommand = async (command: () => unknown, refused = 1): Promise<void> => {
   try {
     const exitCode = await command()
-    if (typeof exitCode === 'number') process.exitCode = exitCode
+    if (typeof exitCode === 'number') {
+      process.exitCode = exitCode
+    }
   } catch (error) {
     reportFailure(error, error instanceof UserError ? refused : 1)
   }
@@ -26,7 +28,9 @@ export const reportFailure = (error: unknown, exitCode: number): void => {
 /** Work that the same command continues after an error: the message says so. A refusal would only be repeated. */
 export const withResumeHint = <Result>(work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {
-    if (error instanceof UserError) throw error
+    if (error instanceof UserError) {
+      throw error
+    }
     throw new Error(`${(error as Error).message}\nRun the same command again: it continues where it stopped.`, { cause: error })
   })
 

@@ -33,9 +33,15 @@ export const createServiceClient = (
     const mayPass = status === 429 || status >= 500
     const retryAfterMs = mayPass ? Number(headers.get('retry-after')) * 1000 || 0 : undefined
     const failure = (why: string): ServiceFailure => ({ status, type, why, retryAfterMs })
-    if (status === 401) return failure(`${key[0]}: the service does not take the key in ${key[1]}`)
-    if (status === 403) return failure(`${key[0]}: the key in ${key[1]} lacks the scope ${scope}`)
-    if (type === undefined && !mayPass) return failure(`${url[0]}: there is no Room Ledger at ${address} (HTTP ${status})`)
+    if (status === 401) {
+      return failure(`${key[0]}: the service does not take the key in ${key[1]}`)
+    }
+    if (status === 403) {
+      return failure(`${key[0]}: the key in ${key[1]} lacks the scope ${scope}`)
+    }
+    if (type === undefined && !mayPass) {
+      return failure(`${url[0]}: there is no Room Ledger at ${address} (HTTP ${status})`)
+    }
     return failure(`${title}: ${detail}${vendor?.errorCode === undefined ? '' : ` (${vendor.errorCode})`}`)
   }
 
@@ -60,11 +66,17 @@ export interface ServiceOptions {
 
 /** The service that shall do the work in place of this process, if the options name one. @throws Refused when it does not take the key */
 export const connectToService = async ({ service, keyFile }: ServiceOptions): Promise<ServiceClient | undefined> => {
-  if (service === undefined && keyFile === undefined) return undefined
-  if (service === undefined || keyFile === undefined) throw new UserError('--service and --key-file go together.')
+  if (service === undefined && keyFile === undefined) {
+    return undefined
+  }
+  if (service === undefined || keyFile === undefined) {
+    throw new UserError('--service and --key-file go together.')
+  }
   const found = createServiceClient(['--service', service], ['--key-file', keyFile], 'admin')
   const answer = await found.call('/v1/projections')
-  if (!(answer instanceof Response) && (answer.status === 0 || answer.retryAfterMs === undefined)) throw new UserError(answer.why)
+  if (!(answer instanceof Response) && (answer.status === 0 || answer.retryAfterMs === undefined)) {
+    throw new UserError(answer.why)
+  }
   return found
 }
 
@@ -87,16 +99,18 @@ export const sendJsonRequest = (
 /** @throws Refused naming the option when it holds no address */
 export const parseUrlOption = ([option, text]: OptionValue<string>): string => {
   const url = URL.parse(text)
-  if (!url || !/^https?:$/.test(url.protocol) || url.username || url.password || url.search || url.hash)
+  if (!url || !/^https?:$/.test(url.protocol) || url.username || url.password || url.search || url.hash) {
     throw new UserError(`${option} must be an address such as http://127.0.0.1:3000`)
+  }
   return url.href.replace(/\/+$/, '')
 }
 
 const secretOf = ([option, holder]: OptionValue<string>): string => {
   const text = (option === '--key-env' ? (process.env[holder] ?? '') : readFileOption([option, holder])).trim()
   // The file of API keys is easily taken for it, and holds hashes.
-  if (!/^[\x21-\x7e]+$/.test(text) || text.startsWith('['))
+  if (!/^[\x21-\x7e]+$/.test(text) || text.startsWith('[')) {
     throw new UserError(`${option}: ${holder} must hold the secret of an API key, and nothing else`)
+  }
   return text
 }
 

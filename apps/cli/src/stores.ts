@@ -28,8 +28,12 @@ export const createStoreErrorHandler =
 
 /** Why there is nothing to read in a store. To be asked before it is opened: that would make the file, or a store of an empty one. */
 export const checkStoreExists = (store: EventStoreSettings): string | undefined => {
-  if (store.kind === 'eventstoredb') return undefined
+  if (store.kind === 'eventstoredb') {
+    return undefined
+  }
   const found = statSync(store.path, { throwIfNoEntry: false })
-  if (!found) return `${describeEventStore(store)}: there is no such file. The service makes it when it first starts`
+  if (!found) {
+    return `${describeEventStore(store)}: there is no such file. The service makes it when it first starts`
+  }
   return found.isFile() && found.size === 0 ? `${describeEventStore(store)}: the file is empty, there is no store in it` : undefined
 }

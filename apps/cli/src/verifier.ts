@@ -31,6 +31,8 @@ await runCommand(() => {
     positionals: [file, ...more],
     values: { key, 'allow-unsealed': allowUnsealed, ...options },
   } = read()
-  if (file === undefined || more.length > 0 || key === undefined) throw new UserError(usage)
+  if (file === undefined || more.length > 0 || key === undefined) {
+    throw new UserError(usage)
+  }
   return verifyExportFile(file, { key, allowUnsealed, ...options })
 }, 2)

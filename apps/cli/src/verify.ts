@@ -35,8 +35,9 @@ export const verifyExportFile = async (file: string, options: VerifyOptions, inS
   const verdict = await inStep('Verifying', size, (advance) =>
     verifyExport(readExportLines(bytesOf(file, advance)), { trust, old, allowUnsealed }),
   )
-  if (!verdict.isExport)
+  if (!verdict.isExport) {
     throw new UserError(formatVerifierMessage({ code: 'not-an-export', values: { file: file === '-' ? 'Standard input' : file } }))
+  }
   print(textOf(verdict))
   return verdict.ok ? 0 : 1
 }
@@ -49,13 +50,17 @@ const trustIn = ({ key, rotations, origin }: VerifyOptions): TrustedKeyLookup =>
     rotations === undefined ? [] : rotationsIn(rotations),
     origin,
   )
-  if (!read.ok) throw new UserError(`--key: ${read.why}`)
+  if (!read.ok) {
+    throw new UserError(`--key: ${read.why}`)
+  }
   return read.trust
 }
 
 const rotationsIn = (file: string): readonly string[] => {
   const statements = parseRotationStatements(readFileOption(['--rotations', file]))
-  if (!statements) throw new UserError(`--rotations: ${file} is not what GET /v1/audit/public-keys answers`)
+  if (!statements) {
+    throw new UserError(`--rotations: ${file} is not what GET /v1/audit/public-keys answers`)
+  }
   return statements
 }
 

@@ -66,7 +66,9 @@ interface SetOptions extends Options {
 const ask = async <Answer>({ service, keyFile }: Options, method: string, path: string, body?: object): Promise<Answer> => {
   const { call } = createServiceClient(['--service', service], ['--key-file', keyFile], 'events:read')
   const answer = await call(path, { method, ...(body && { body: JSON.stringify(body) }) })
-  if (!(answer instanceof Response)) throw new UserError(answer.why)
+  if (!(answer instanceof Response)) {
+    throw new UserError(answer.why)
+  }
   return (answer.status === 204 ? undefined : await answer.json()) as Answer
 }
 const show = (options: Options, answer: unknown, text: string): void =>
@@ -121,12 +123,18 @@ export const skipWebhookEvent = async (name: string, roomId: string | undefined,
   const webhook = await ask<Webhook>(options, 'GET', at(name))
   const waiting = webhook.waitingRooms.find((room) => roomId === undefined || room.roomId === roomId)
   const where = roomId === undefined ? '' : ` in ${roomId}`
-  if (!waiting) throw new UserError(`No event is waiting${where}: 'webhooks show ${name}' lists the rooms that wait`)
+  if (!waiting) {
+    throw new UserError(`No event is waiting${where}: 'webhooks show ${name}' lists the rooms that wait`)
+  }
   const query = new URLSearchParams({ after: waiting.position, limit: '1', roomId: waiting.roomId })
-  if (webhook.types) query.set('types', webhook.types.join(','))
+  if (webhook.types) {
+    query.set('types', webhook.types.join(','))
+  }
   const { events } = await ask<{ events: readonly { cursor: string }[] }>(options, 'GET', `/v1/events?${query}`)
   // None: it was taken a moment ago.
-  if (!events[0]) return showWebhook(name, options)
+  if (!events[0]) {
+    return showWebhook(name, options)
+  }
   await askAndShow(options, 'POST', at(name, '/skip'), { cursor: events[0].cursor })
 }
 

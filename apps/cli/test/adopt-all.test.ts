@@ -73,7 +73,9 @@ describe('listing public rooms', () => {
 
   it('given pages that lead back to an earlier one, then it ends', async () => {
     const { adopter, advance } = given(nothing, (next, time) => {
-      if (time > 3) throw new Error('it goes on for ever')
+      if (time > 3) {
+        throw new Error('it goes on for ever')
+      }
       return { roomIds: [`of ${next}`], next: next === '1' ? '2' : '1' }
     })
     expect(await listPublicRooms(adopter, advance)).toEqual(['of ', 'of 1', 'of 2'])

@@ -35,7 +35,9 @@ const act = async (action: object): Promise<void> => {
 }
 const faults = (settings: object) => fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(settings) })
 const roomsAtVendor = async (...roomIds: string[]): Promise<void> => {
-  for (const roomId of roomIds) await act({ action: 'create', roomId })
+  for (const roomId of roomIds) {
+    await act({ action: 'create', roomId })
+  }
 }
 const list = (...lines: string[]): string => {
   const file = join(folder, 'rooms.txt')

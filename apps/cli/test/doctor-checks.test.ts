@@ -174,8 +174,9 @@ describe('a SQLite store, to the doctor', () => {
   it('given none yet, then that is no trouble; given one, then it opens, and is let go again', async () => {
     expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/when it first starts/) }])
     await (await openSqliteEventStore(path())).close()
-    for (let time = 0; time < 2; time += 1)
+    for (let time = 0; time < 2; time += 1) {
       expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'ok', says: expect.stringMatching(/opens.*empty/) }])
+    }
   })
 
   it('given another process that has it, then it matters whether that is the service', async () => {
@@ -219,12 +220,13 @@ describe('EventStoreDB, to the doctor', () => {
   }
 
   it('given a fresh one, then its projections are still to come, and looking deploys none; later they run', async () => {
-    for (let time = 0; time < 2; time += 1)
+    for (let time = 0; time < 2; time += 1) {
       expect(await look()).toMatchObject([
         { verdict: 'ok', says: expect.stringMatching(/^EventStoreDB opens/) },
         { verdict: 'ok', says: expect.stringMatching(/room-history is deployed when/) },
         { verdict: 'ok', says: expect.stringMatching(/owner-trail is deployed when/) },
       ])
+    }
     await deploy()
     await expect.poll(look).toMatchObject([{}, { says: 'room-history runs' }, { says: 'owner-trail runs' }])
   })

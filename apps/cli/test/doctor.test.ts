@@ -29,7 +29,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 const run = async (env: Readonly<Record<string, string>> = {}, ...options: readonly string[]) => {
   const { code, stdout, stderr } = await callProgram(['doctor', ...options], env, folder)
   expect(stdout + stderr).not.toMatch(/^\s+at /m)
-  for (const secret of secrets) expect(stdout + stderr).not.toContain(secret)
+  for (const secret of secrets) {
+    expect(stdout + stderr).not.toContain(secret)
+  }
   const [findings = '', conclusion = ''] = stdout.split('\n\n')
   return { code, lines: findings.split('\n'), conclusion, stderr }
 }

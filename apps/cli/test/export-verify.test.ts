@@ -43,8 +43,9 @@ describe('export and verify', () => {
     service = serve(folder, { ...settingsFor(folder, sandbox.url), EVENT_STORE_URL: `sqlite:${at('ledger.db')}` })
     url = await urlOf(service)
     sandbox.setCallback(`${url}/callbacks/live`, token)
-    for (const roomId of ['one', 'two', 'three'])
+    for (const roomId of ['one', 'two', 'three']) {
       await api('/v1/rooms', 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: `for ${roomId}` })
+    }
     // As PowerShell saves it.
     writeFileSync(at('old.txt'), Buffer.from(`\uFEFF${(await api('/v1/audit/checkpoints/latest')).replaceAll('\n', '\r\n')}`, 'utf16le'))
     writeFileSync(at('key.vkey'), await api('/v1/audit/public-key?format=vkey'))
@@ -56,8 +57,11 @@ describe('export and verify', () => {
         answer.writeHead(given.statusCode!, given.headers)
         let sent = 0
         given.on('data', (piece: Buffer) => {
-          if (sent + piece.length <= max) answer.write(piece)
-          else answer.write(piece.subarray(0, max - sent), () => answer.destroy())
+          if (sent + piece.length <= max) {
+            answer.write(piece)
+          } else {
+            answer.write(piece.subarray(0, max - sent), () => answer.destroy())
+          }
           sent += piece.length
         })
         given.on('end', () => void (sent <= max && answer.end()))
@@ -153,12 +157,13 @@ describe('export and verify', () => {
   it('given a file that is not an NDJSON export, then exit code 2 and a sentence that says so', async () => {
     await exported('some.csv', '--format', 'csv')
     writeFileSync(at('empty.json'), '{}')
-    for (const name of ['some.csv', 'empty.json', 'key.pem'])
+    for (const name of ['some.csv', 'empty.json', 'key.pem']) {
       expect(await run(['verify', at(name), '--key', at('key.vkey')])).toMatchObject({
         code: 2,
         stdout: '',
         stderr: expect.stringContaining('is no NDJSON export'),
       })
+    }
   })
 
   it('given names with control characters or that change the direction of text, then they are escaped on the terminal', async () => {
@@ -176,7 +181,9 @@ describe('export and verify', () => {
     symlinkSync(at('victim'), at('linked.ndjson.part'))
     linkSync(at('victim'), at('hard.ndjson.part'))
     mkdirSync(at('folder.ndjson.part'))
-    for (const name of ['linked', 'hard', 'folder']) expect((await exported(`${name}.ndjson`)).code).not.toBe(0)
+    for (const name of ['linked', 'hard', 'folder']) {
+      expect((await exported(`${name}.ndjson`)).code).not.toBe(0)
+    }
     symlinkSync(at('nothing-yet'), at('dangling.ndjson.part'))
     expect(await exported('dangling.ndjson')).toMatchObject({ code: 2, stderr: expect.stringContaining('is a symbolic link') })
     expect(await exported('linked.csv', '--format', 'csv')).toMatchObject({ code: 0 })
@@ -194,7 +201,9 @@ describe('export and verify', () => {
     } finally {
       process.umask(before)
     }
-    for (const name of ['private.ndjson', 'opened.ndjson']) expect(statSync(at(name)).mode & 0o777).toBe(0o600)
+    for (const name of ['private.ndjson', 'opened.ndjson']) {
+      expect(statSync(at(name)).mode & 0o777).toBe(0o600)
+    }
   })
 
   it('given a limit on its size, then no more is written, and a higher limit continues', async () => {

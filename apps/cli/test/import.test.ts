@@ -98,7 +98,9 @@ const whole = [true, ['a', 'b', 'c', 'd']]
 const eventsInStore = async (): Promise<number> => {
   const store = await openSqliteEventStore(join(folder, 'ledger.db'))
   let count = 0
-  for await (const _ of store.readAll({ prefixes: ['room-'] })) count += 1
+  for await (const _ of store.readAll({ prefixes: ['room-'] })) {
+    count += 1
+  }
   await store.close()
   return count
 }
@@ -132,7 +134,9 @@ describe('importing while no service runs', () => {
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(0, 80) })
     expect([existsSync(`${file}.progress`), existsSync(`${file}.rejected`)]).toEqual([false, false])
     await withService(async (url) => {
-      for (const roomId of ['room-0', 'room-19']) expect(await ownersAt(url, roomId)).toEqual(whole)
+      for (const roomId of ['room-0', 'room-19']) {
+        expect(await ownersAt(url, roomId)).toEqual(whole)
+      }
       const query = 'SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterCreateRoom&contenttype=json'
       const live = await call(`${url}/callbacks/live?${query}`, 'POST', create('room-3', 'a', begun))
       expect(live).toMatchObject({ status: 200, body: { ActionStatus: 'OK' } })
@@ -163,7 +167,9 @@ describe('importing while no service runs', () => {
     expect(stdout).toContain(`${file}.rejected`)
     const rejected = rejectedOf(file)
     expect(rejected.map(({ line }) => line)).toEqual(bad.map((_, n) => 2 + 2 * n))
-    for (const [n, [, why]] of bad.entries()) expect(rejected[n]!.why).toMatch(why)
+    for (const [n, [, why]] of bad.entries()) {
+      expect(rejected[n]!.why).toMatch(why)
+    }
     expect(rejected[0]!.text).toBe('{"body":')
     expect(statSync(`${file}.rejected`).mode & 0o077).toBe(0)
 
@@ -263,7 +269,9 @@ describe('an import that is cut off', () => {
     Object.assign(env, { DATA_DIR: elsewhere, EVENT_STORE_URL: `sqlite:${join(elsewhere, 'other.db')}` })
     expect(await run(file)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/begun into sqlite:.*ledger\.db\. Delete/) })
     Object.assign(env, here)
-    for (const end of ['', '-wal', '-shm', '-head']) rmSync(join(folder, `ledger.db${end}`), { force: true })
+    for (const end of ['', '-wal', '-shm', '-head']) {
+      rmSync(join(folder, `ledger.db${end}`), { force: true })
+    }
     expect(await run(file)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/is not the one that the import/) })
     rmSync(`${file}.progress`)
     writeFileSync(file, [bad[0], ...livesOf(10)].join('\n'))

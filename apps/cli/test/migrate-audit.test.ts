@@ -29,7 +29,9 @@ beforeEach(async () => {
   server = await openEsdbEventStore({ connectionString: double.url })
 })
 afterEach(async () => {
-  for (const one of opened.splice(0)) await one.stop()
+  for (const one of opened.splice(0)) {
+    await one.stop()
+  }
   await server.close()
   await double.close()
   rmSync(folder, { recursive: true, force: true })
@@ -54,7 +56,9 @@ it('given a log with checkpoints, when it is taken to EventStoreDB and back, the
   const odd = { text: 'lone \ud800, \u0000, "quotes", 名', big: 9_007_199_254_740_991, small: 1e-7, deep: [{ b: [], a: {} }], '': null }
   for (let n = 0; n < 60; n += 1) {
     await source.append(kinds[(n * 5) % kinds.length]!, [createTestEvent(n, n % 7 === 0 ? { data: odd } : {})], 'any')
-    if (n % 20 === 10) await before.auditor.checkpointNow()
+    if (n % 20 === 10) {
+      await before.auditor.checkpointNow()
+    }
   }
   const last = await before.auditor.checkpointNow()
 
@@ -70,6 +74,8 @@ it('given a log with checkpoints, when it is taken to EventStoreDB and back, the
     expect((await after.auditor.checkpointNow()).size).toBe(last.size + 1)
     expect(await openCheckpointStream(store).page(10)).toHaveLength(5)
   }
-  for (const one of opened.splice(0)) await one.stop()
+  for (const one of opened.splice(0)) {
+    await one.stop()
+  }
   await Promise.all([source.close(), back.close()])
 })

@@ -21,13 +21,17 @@ const on = (store: EventStore) => {
     read: async (name: string, acknowledged: number): Promise<string[]> => {
       const { registration, progress } = (await consumers.find(name))!
       const from = await feed.locate(progress.acked)
-      if (!from.ok) throw new Error(from.problem)
+      if (!from.ok) {
+        throw new Error(from.problem)
+      }
       const { types } = registration
       const page = await feed.readPage({ from: from.place, filter: { types }, limit: 100, waitMs: 0, signal: new AbortController().signal })
       await consumers.markDelivered(name, page.place)
       const events = page.events.map((text) => JSON.parse(text) as { id: string; cursor: string })
       const upTo = await feed.locate(events[acknowledged - 1]?.cursor ?? progress.acked)
-      if (upTo.ok) await consumers.acknowledge(name, upTo.place)
+      if (upTo.ok) {
+        await consumers.acknowledge(name, upTo.place)
+      }
       return events.map(({ id }) => id)
     },
   }
@@ -40,7 +44,9 @@ it('given consumers of a file, when it is migrated to a server, then they are th
   const server = await openEsdbEventStore({ connectionString: double.url })
   const before = on(file)
   await appendEvents(file, ledgerStream, buildEvent('LedgerBegun'))
-  for (const n of [1, 2, 3, 4, 5, 6]) await appendEvents(file, `room-${n % 2}`, buildEvent(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
+  for (const n of [1, 2, 3, 4, 5, 6]) {
+    await appendEvents(file, `room-${n % 2}`, buildEvent(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
+  }
   const wanted = { from: 'start', cursor: 'start', types: undefined, createdBy: 'me' }
   await before.consumers.register({ ...wanted, name: 'removed' })
   await before.consumers.register({ ...wanted, name: 'all' })
@@ -53,12 +59,16 @@ it('given consumers of a file, when it is migrated to a server, then they are th
   expect(await migrateLog(file, server, withoutProgress)).toMatchObject({ difference: undefined })
   const after = on(server)
   expect(await after.consumers.list()).toEqual(await before.consumers.list())
-  for (const name of ['all', 'some']) expect(await after.consumers.find(name)).toEqual(await before.consumers.find(name))
+  for (const name of ['all', 'some']) {
+    expect(await after.consumers.find(name)).toEqual(await before.consumers.find(name))
+  }
   expect(await after.read('all', 0)).toEqual(all.slice(4))
   expect(await after.read('some', 0)).toEqual(some.slice(1))
   expect([all.length, some.length]).toEqual([6, 2])
 
-  for (const { feed } of [before, after]) feed.stop()
+  for (const { feed } of [before, after]) {
+    feed.stop()
+  }
   await Promise.all([file.close(), server.close()])
   await double.close()
   await rm(folder, { recursive: true })

@@ -81,7 +81,9 @@ it('given cursors out of a log, when EventStoreDB has taken it over, then each l
       const page = await feed.readPage({ from: place, filter: {}, limit: 1, waitMs: 0, signal: new AbortController().signal })
       place = page.place
       count = page.events.length
-      if (count > 0) cursors.push(place.cursor)
+      if (count > 0) {
+        cursors.push(place.cursor)
+      }
     }
     feed.stop()
     return cursors
@@ -91,6 +93,7 @@ it('given cursors out of a log, when EventStoreDB has taken it over, then each l
   expect(await cursorsOf(server)).toEqual(cursors)
   const inLog = await Array.fromAsync(server.readAll({ prefixes: ['room-'] }))
   const feed = createFeed({ store: server })
-  for (const [index, cursor] of cursors.entries())
+  for (const [index, cursor] of cursors.entries()) {
     expect(await feed.locate(cursor)).toEqual({ ok: true, place: { position: inLog[index]!.position, cursor } })
+  }
 })

@@ -15,13 +15,17 @@ export const createTestEvent = (n: number, extra: Partial<EventToAppend> = {}): 
 /** Writes one event for each name, in this order. */
 export const appendToStreams = async (store: EventStore, streams: readonly string[]): Promise<readonly EventToAppend[]> => {
   const events = streams.map((_, n) => createTestEvent(n))
-  for (const [n, stream] of streams.entries()) await store.append(stream, [events[n]!], 'any')
+  for (const [n, stream] of streams.entries()) {
+    await store.append(stream, [events[n]!], 'any')
+  }
   return events
 }
 
 /** The log without what each store counts in its own way. */
 export const readLogContent = async (store: EventStore): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
   const content: Omit<RecordedEvent, 'position'>[] = []
-  for await (const { position: _, ...event } of store.readAll()) content.push(event)
+  for await (const { position: _, ...event } of store.readAll()) {
+    content.push(event)
+  }
   return content
 }

@@ -69,8 +69,9 @@ describe('stores that cannot be opened', () => {
     await makeStore('store.db')
     symlinkSync(file('store.db'), file('symbolic.db'))
     linkSync(file('store.db'), file('hard.db'))
-    for (const other of ['store.db', './store.db', 'symbolic.db', 'hard.db'])
+    for (const other of ['store.db', './store.db', 'symbolic.db', 'hard.db']) {
       await expect(open(`sqlite:${file('store.db')}`, `sqlite:${folder}/${other}`)).rejects.toThrow(/--from and --to name the same store/)
+    }
     await expect(open(`sqlite:${file('new.db')}`, `sqlite:${folder}/./new.db`)).rejects.toThrow(/same store/)
     const esdb = 'esdb://admin:hidden@one:2113'
     await expect(open(esdb, esdb)).rejects.toThrow('--from and --to name the same store: esdb://one:2113')

@@ -30,8 +30,12 @@ const killedAt = (store: EventStore, appends: number, written: boolean): EventSt
     ...store,
     append: async (...append) => {
       left -= 1
-      if (left >= 0) return store.append(...append)
-      if (written) await store.append(...append)
+      if (left >= 0) {
+        return store.append(...append)
+      }
+      if (written) {
+        await store.append(...append)
+      }
       throw new StoreUnavailable('killed')
     },
   }
@@ -46,14 +50,18 @@ it('given any log and a target with other streams, when it is killed again and a
       const ids = new Set<string>()
       for (const { stream, events } of log) {
         const fresh = events.filter(({ id }) => !ids.has(id) && ids.add(id))
-        if (fresh.length > 0) await source.append(stream, fresh, 'any')
+        if (fresh.length > 0) {
+          await source.append(stream, fresh, 'any')
+        }
       }
       const foreign = { id: crypto.randomUUID(), type: 'Noted', data: {}, metadata: {} }
       await target.append('unrelated-stream', [foreign], 'noStream')
 
       for (const { appends, written } of kills) {
         await migrateLog(source, killedAt(target, appends, written), withoutProgress).catch((error: Error) => {
-          if (error.message !== 'killed') throw error
+          if (error.message !== 'killed') {
+            throw error
+          }
         })
         await target.append('unrelated-stream', [{ ...foreign, id: crypto.randomUUID() }], 'any')
       }

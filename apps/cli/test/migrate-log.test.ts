@@ -34,7 +34,9 @@ describe('a migration', () => {
     await migrateLog(source, target, async (name, total, work) => {
       let done = 0
       const result = await work((count = 1) => void (done += count))
-      if (total !== undefined) steps[name] = [done, total]
+      if (total !== undefined) {
+        steps[name] = [done, total]
+      }
       return result
     })
     expect(steps).toEqual({ Copying: [7, 7], Verifying: [14, 14] })
@@ -79,9 +81,12 @@ describe('a migration', () => {
 
   it('given the same events in another order, then it is refused', async () => {
     const events: RecordedEvent[] = []
-    for await (const event of source.readAll()) events.push(event)
-    for (const { stream, id, type, data, metadata } of [events[1]!, events[0]!])
+    for await (const event of source.readAll()) {
+      events.push(event)
+    }
+    for (const { stream, id, type, data, metadata } of [events[1]!, events[0]!]) {
       await target.append(stream, [{ id, type, data, metadata }], 'any')
+    }
     await expect(migrateLog(source, target, withoutProgress)).rejects.toThrow(/Event 1 of the log/)
   })
 
@@ -89,7 +94,9 @@ describe('a migration', () => {
     const busy: EventStore = {
       ...target,
       append: async (stream, events, expected) => {
-        if (expected === 1) await appendToStreams(target, [stream])
+        if (expected === 1) {
+          await appendToStreams(target, [stream])
+        }
         return target.append(stream, events, expected)
       },
     }
@@ -118,7 +125,11 @@ describe('a migration', () => {
     const forgetful: EventStore = {
       ...target,
       async *readAll(options) {
-        for await (const event of target.readAll(options)) if (event.stream !== 'erasures') yield event
+        for await (const event of target.readAll(options)) {
+          if (event.stream !== 'erasures') {
+            yield event
+          }
+        }
       },
     }
     const migrated = await migrateLog(source, forgetful, withoutProgress)
@@ -153,7 +164,9 @@ describe('a migration', () => {
       ...target,
       append: async (...append) => {
         // The first of each pair takes longer than the second.
-        for (let rounds = (sent++ + 1) % 2; rounds > 0; rounds -= 1) await nextRound()
+        for (let rounds = (sent++ + 1) % 2; rounds > 0; rounds -= 1) {
+          await nextRound()
+        }
         return target.append(...append)
       },
     }
@@ -201,7 +214,9 @@ describe('batches', () => {
   }
   const sizes = async (log: AsyncIterable<RecordedEvent>) => {
     const found: string[] = []
-    for await (const batch of batchByStream(log)) found.push(`${batch[0]!.stream} ${batch.length}`)
+    for await (const batch of batchByStream(log)) {
+      found.push(`${batch[0]!.stream} ${batch.length}`)
+    }
     return found
   }
 

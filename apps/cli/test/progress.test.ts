@@ -19,7 +19,9 @@ describe('progress', () => {
   it('given a terminal, then it shows a bar that ends full', async () => {
     const { stream, text } = output(true)
     await createProgressReporter(stream)('Copying', 2_000, async (advance) => {
-      for (let n = 0; n < 2_000; n += 500) advance(500)
+      for (let n = 0; n < 2_000; n += 500) {
+        advance(500)
+      }
     })
     expect(text()).toMatch(/Copying\s+\[.*\] 0% \| 0 of 2000 events/)
     expect(text()).toMatch(/Copying\s+\[[^-\]]+\] 100% \| 2000 of 2000 events/)

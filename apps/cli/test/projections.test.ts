@@ -83,7 +83,9 @@ describe('on SQLite', () => {
     const { code, stdout, stderr } = await run(env(), 'status')
     expect([code, stderr]).toEqual([0, ''])
     expect(stdout).toMatch(/^name +status +version +epoch +position +head +lag +reason\n/)
-    for (const name of names) expect(stdout).toMatch(new RegExp(`^${name} +Running +2 +1 +(\\d+) +\\1 +0$`, 'm'))
+    for (const name of names) {
+      expect(stdout).toMatch(new RegExp(`^${name} +Running +2 +1 +(\\d+) +\\1 +0$`, 'm'))
+    }
   })
 
   it('given the settings in .env, then they count, and JSON can be asked for', async () => {

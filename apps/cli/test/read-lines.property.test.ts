@@ -17,7 +17,9 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const linesOf = async (content: Buffer | string, from = { bytes: 0, lines: 0 }): Promise<InputRecord[]> => {
   writeFileSync(file, content)
   const lines: InputRecord[] = []
-  for await (const line of readLines(file, from)) lines.push(line)
+  for await (const line of readLines(file, from)) {
+    lines.push(line)
+  }
   return lines
 }
 const limit = 2 * 1024 * 1024

@@ -55,8 +55,9 @@ describe('a file of JSON objects, however it is written', () => {
   it.each(ways)('given %s, then each is read, and from any of them on the rest', async (_way, content) => {
     expect(await valuesIn(content)).toEqual(records)
     const all = await read(content)
-    for (const [index, { end: bytes, number: lines }] of all.entries())
+    for (const [index, { end: bytes, number: lines }] of all.entries()) {
       expect(await read(content, { bytes, lines })).toEqual(all.slice(index + 1))
+    }
     expect((await fingerprintFile(file)).bytes).toBeGreaterThanOrEqual(all.at(-1)!.end)
   })
 

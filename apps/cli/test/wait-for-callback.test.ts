@@ -8,7 +8,9 @@ const at = (seconds: string): string => `2026-03-26T17:30:${seconds}Z`
 const serviceAnswering = async (...times: readonly (string | null | 'reset')[]): Promise<string> => {
   const service = await startReceiver((_request, count) => {
     const lastReceivedAt = times[Math.min(count, times.length) - 1]
-    if (lastReceivedAt === 'reset') return 'reset'
+    if (lastReceivedAt === 'reset') {
+      return 'reset'
+    }
     const headers = { date: new Date(at('10')).toUTCString() }
     return { status: 200, headers, body: JSON.stringify({ details: { callbacks: { lastReceivedAt } } }) }
   })

@@ -57,7 +57,9 @@ describe('room-ledger webhooks', () => {
     expect(JSON.parse((await webhooks('show', 'warehouse', '--json')).stdout)).toMatchObject({ name: 'warehouse', batch: 10 })
     expect((await webhooks('attempts', 'warehouse')).stdout).toMatch(/^at +taken/)
     expect(await webhooks('delete', 'warehouse')).toMatchObject({ code: 0, stdout: 'Deleted: warehouse\n' })
-    for (const hidden of [secret, renewed, 'only-for-us']) expect(service.output()).not.toContain(hidden)
+    for (const hidden of [secret, renewed, 'only-for-us']) {
+      expect(service.output()).not.toContain(hidden)
+    }
   })
 
   it('given what the service refuses, then its words are printed, and the exit code is 1', async () => {

@@ -18,17 +18,32 @@ const signatureRefusals: Readonly<Record<Exclude<UserSigVerdict, 'ok'>, readonly
  */
 export function authenticateRestCall({ settings, now }: SandboxContext, query: Readonly<Record<string, unknown>>): string {
   const { sdkappid, identifier, usersig, random, contenttype } = query
-  if (sdkappid === undefined || sdkappid === '') throw new VendorApiError(60012, 'sdkappid is missing')
-  if (sdkappid !== String(settings.sdkAppId)) throw new VendorApiError(60006, 'sdkappid is invalid')
-  if (typeof identifier !== 'string' || identifier === '') throw new VendorApiError(60004, 'identifier is missing')
-  if (typeof usersig !== 'string' || usersig === '') throw new VendorApiError(60005, 'usersig is missing')
-  if (typeof random !== 'string' || !/^\d{1,10}$/.test(random) || Number(random) > 0xffffffff)
+  if (sdkappid === undefined || sdkappid === '') {
+    throw new VendorApiError(60012, 'sdkappid is missing')
+  }
+  if (sdkappid !== String(settings.sdkAppId)) {
+    throw new VendorApiError(60006, 'sdkappid is invalid')
+  }
+  if (typeof identifier !== 'string' || identifier === '') {
+    throw new VendorApiError(60004, 'identifier is missing')
+  }
+  if (typeof usersig !== 'string' || usersig === '') {
+    throw new VendorApiError(60005, 'usersig is missing')
+  }
+  if (typeof random !== 'string' || !/^\d{1,10}$/.test(random) || Number(random) > 0xffffffff) {
     throw new VendorApiError(60002, 'random must be an unsigned 32-bit integer')
-  if (contenttype !== 'json') throw new VendorApiError(60025, 'contenttype must be json')
+  }
+  if (contenttype !== 'json') {
+    throw new VendorApiError(60025, 'contenttype must be json')
+  }
   const { secretKey, sdkAppId } = settings
   const verdict = verifyUserSig(usersig, { secretKey, sdkAppId, identifier, now: now() })
-  if (verdict !== 'ok') throw new VendorApiError(...signatureRefusals[verdict])
-  if (!settings.adminAccounts.includes(identifier)) throw new VendorApiError(60010, 'identifier is not an App admin')
+  if (verdict !== 'ok') {
+    throw new VendorApiError(...signatureRefusals[verdict])
+  }
+  if (!settings.adminAccounts.includes(identifier)) {
+    throw new VendorApiError(60010, 'identifier is not an App admin')
+  }
   return identifier
 }
 
@@ -41,7 +56,9 @@ export function createRateLimitCheck({ settings: { rateLimit }, now }: SandboxCo
   return (command: string): void => {
     const limit = command === restCommands.getRoomList ? Math.min(LIST_PER_SECOND, rateLimit) : rateLimit
     const recent = (calls.get(command) ?? []).filter((at) => at > now() - 1000)
-    if (recent.length >= limit) throw new VendorApiError(60007, 'API is called too frequently')
+    if (recent.length >= limit) {
+      throw new VendorApiError(60007, 'API is called too frequently')
+    }
     calls.set(command, [...recent, now()])
   }
 }

@@ -69,11 +69,15 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
 
   const hold = async (callbacks: Callback[], roomId: string): Promise<void> => {
     const waiting = held.get(roomId)
-    if (waiting) return void waiting.push(...callbacks)
+    if (waiting) {
+      return void waiting.push(...callbacks)
+    }
     held.set(roomId, callbacks)
     const { signal } = stop
     await sleep(SHUFFLE_WINDOW_MS, undefined, { signal, ref: false }).catch(() => undefined)
-    if (signal.aborted) return
+    if (signal.aborted) {
+      return
+    }
     held.delete(roomId)
     faults.shuffle(callbacks, roomId).forEach(enqueue)
   }
@@ -82,28 +86,40 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
     try {
       await actor.responseSent
       const wait = notBefore - now()
-      if (wait > 0) await sleep(wait, undefined, { signal, ref: false })
+      if (wait > 0) {
+        await sleep(wait, undefined, { signal, ref: false })
+      }
       for (let left = faults.settings().callbacks.retry; !signal.aborted; left -= 1) {
         delivery.attempts += 1
         const status = await post(delivery.command, json, actor, signal)
-        if (status !== undefined) delivery.httpStatus = status
+        if (status !== undefined) {
+          delivery.httpStatus = status
+        }
         if (status === 200) {
           delivery.status = 'delivered'
           return
         }
-        if (left <= 0) break
+        if (left <= 0) {
+          break
+        }
         await sleep(RETRY_PAUSE_MS, undefined, { signal, ref: false })
       }
     } catch (error) {
-      if (!signal.aborted) throw error
+      if (!signal.aborted) {
+        throw error
+      }
     }
     // The other copy of a doubled callback may have arrived.
-    if (delivery.status === 'pending') delivery.status = signal.aborted ? 'cancelled' : 'failed'
+    if (delivery.status === 'pending') {
+      delivery.status = signal.aborted ? 'cancelled' : 'failed'
+    }
   }
 
   /** @returns the HTTP status, undefined when there was none in time. The body is of no interest: After-hooks ignore it. */
   const post = async (command: string, json: string, actor: SandboxActor, signal: AbortSignal): Promise<number | undefined> => {
-    if (target.url === undefined) return undefined
+    if (target.url === undefined) {
+      return undefined
+    }
     const address = addCallbackQuery(target.url, {
       sdkAppId: settings.sdkAppId,
       command,
@@ -129,7 +145,9 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
   const cancel = () => {
     stop.abort()
     stop = new AbortController()
-    for (const callback of [...held.values()].flat()) callback.delivery.status = 'cancelled'
+    for (const callback of [...held.values()].flat()) {
+      callback.delivery.status = 'cancelled'
+    }
     held.clear()
     lanes.clear()
   }
@@ -138,22 +156,33 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
     /** Returns at once. */
     send(body: CallbackBody, roomId: string, actor: SandboxActor): void {
       const { CallbackCommand: command, EventTime: eventTime } = body
-      if (target.url === undefined || !target.commands.includes(command)) return
+      if (target.url === undefined || !target.commands.includes(command)) {
+        return
+      }
       const fault = faults.forCallback(roomId)
       const delivery: CallbackDelivery = { command, roomId, eventTime, status: fault.drop ? 'dropped' : 'pending', attempts: 0 }
       log.push(delivery)
-      if (log.length > LOG_LENGTH) log.shift()
-      if (fault.drop) return
+      if (log.length > LOG_LENGTH) {
+        log.shift()
+      }
+      if (fault.drop) {
+        return
+      }
       const callback: Callback = { delivery, json: JSON.stringify(body), actor, notBefore: now() + faults.settings().callbacks.delayMs }
       const callbacks = fault.duplicate ? [callback, { ...callback }] : [callback]
-      if (fault.shuffle) track(hold(callbacks, roomId))
-      else callbacks.forEach(enqueue)
+      if (fault.shuffle) {
+        track(hold(callbacks, roomId))
+      } else {
+        callbacks.forEach(enqueue)
+      }
     },
     /** The latest deliveries, oldest first. */
     deliveries: (): readonly CallbackDelivery[] => log,
     /** Resolves when nothing is on its way any more. */
     async idle(): Promise<void> {
-      while (inFlight.size > 0) await Promise.all(inFlight)
+      while (inFlight.size > 0) {
+        await Promise.all(inFlight)
+      }
     },
     cancel,
     async close(): Promise<void> {

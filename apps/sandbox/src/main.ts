@@ -27,7 +27,9 @@ process.on('SIGTERM', end)
 process.on('SIGINT', end)
 
 const listening = sandbox.listen().catch((error: NodeJS.ErrnoException) => {
-  if (error.code !== 'EADDRINUSE') throw error
+  if (error.code !== 'EADDRINUSE') {
+    throw error
+  }
   console.error(`Port ${read.settings.port} is in use by another program: set SANDBOX_PORT to another port, or to 0 for any free one.`)
   process.exit(BAD_SETTINGS)
 })

@@ -9,7 +9,9 @@ import type { FastifyInstance } from 'fastify'
 export function rejectCrossOriginRequests(app: FastifyInstance): void {
   app.addHook('onRequest', async ({ headers: { origin, host } }, reply) => {
     const isOwn = origin === undefined || origin === `http://${host}`
-    if (isOwn && (host === undefined || isLocalName(host))) return
+    if (isOwn && (host === undefined || isLocalName(host))) {
+      return
+    }
     await reply
       .code(403)
       .send({ ok: false, error: isOwn ? 'call the sandbox by its address or localhost' : 'pages of other origins are refused' })

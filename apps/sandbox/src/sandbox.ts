@@ -25,7 +25,9 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
   const setCallback = (url: string, token?: string) =>
     void Object.assign(target, { url, commands: supportedCallbackCommands, token, tokenEnabled: token !== undefined })
   // An address from outside wins over the kept one: after a restart the service may listen elsewhere.
-  if (settings.callbackUrl !== undefined) setCallback(settings.callbackUrl, settings.callbackToken)
+  if (settings.callbackUrl !== undefined) {
+    setCallback(settings.callbackUrl, settings.callbackToken)
+  }
 
   const timers: AutoDestroyTimers = { ...(kept?.timers ?? defaultTimers) }
   const faults = createFaultInjector()

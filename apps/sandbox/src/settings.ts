@@ -41,13 +41,19 @@ export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: Sandbox
       .filter((item) => item !== '')
   const integer = (name: string, fallback: number, highest: number) => {
     const value = text(name)
-    if (value === undefined) return fallback
-    if (/^\d{1,15}$/.test(value) && Number(value) <= highest) return Number(value)
+    if (value === undefined) {
+      return fallback
+    }
+    if (/^\d{1,15}$/.test(value) && Number(value) <= highest) {
+      return Number(value)
+    }
     problems.push(`${name} must be a whole number from 0 to ${highest}`)
     return fallback
   }
   const callbackUrl = text('SANDBOX_CALLBACK_URL')
-  if (callbackUrl !== undefined && !isHttpUrl(callbackUrl)) problems.push('SANDBOX_CALLBACK_URL must be an http or https address')
+  if (callbackUrl !== undefined && !isHttpUrl(callbackUrl)) {
+    problems.push('SANDBOX_CALLBACK_URL must be an http or https address')
+  }
   const settings: SandboxSettings = {
     ...defaultSandboxSettings,
     // PORT is for platforms that hand every program its port; a service that forks us has a PORT of its own in the environment.
@@ -62,7 +68,9 @@ export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: Sandbox
     stateFile: text('SANDBOX_STATE_FILE'),
     importedAccounts: list('SANDBOX_IMPORTED_ACCOUNTS'),
   }
-  if (settings.adminAccounts.length === 0) problems.push('SANDBOX_ADMIN_ACCOUNTS must name at least one account')
+  if (settings.adminAccounts.length === 0) {
+    problems.push('SANDBOX_ADMIN_ACCOUNTS must name at least one account')
+  }
   return problems.length > 0 ? { problems } : { settings }
 }
 

@@ -16,9 +16,13 @@ const WRITE_AFTER_MS = 200
 
 /** @throws if the file is there and is not one of ours: better no sandbox than one that overwrites something else */
 export function readStateFile(path: string): KeptState | undefined {
-  if (!existsSync(path)) return undefined
+  if (!existsSync(path)) {
+    return undefined
+  }
   const state = JSON.parse(readFileSync(path, 'utf8')) as Partial<KeptState> | null
-  if (state?.version !== 1 || !Array.isArray(state.rooms)) throw new Error(`${path} is not a state file of the sandbox`)
+  if (state?.version !== 1 || !Array.isArray(state.rooms)) {
+    throw new Error(`${path} is not a state file of the sandbox`)
+  }
   return state as KeptState
 }
 

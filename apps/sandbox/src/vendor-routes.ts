@@ -18,10 +18,13 @@ export function registerVendorRoutes(app: FastifyInstance, world: SandboxContext
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body))
   app.setErrorHandler((error: FastifyError, request, reply) => {
-    if (error instanceof VendorApiError) return reply.send(failed(error))
+    if (error instanceof VendorApiError) {
+      return reply.send(failed(error))
+    }
     // A refusal by Fastify itself (a body beyond its limit, say) is a format error to the vendor's callers; the rest is a defect.
-    if (request.url.startsWith('/v4/') && (error.statusCode ?? 500) < 500)
+    if (request.url.startsWith('/v4/') && (error.statusCode ?? 500) < 500) {
       return reply.code(200).send(failed(new VendorApiError(60003, error.message)))
+    }
     return reply.send(error)
   })
 
@@ -29,11 +32,15 @@ export function registerVendorRoutes(app: FastifyInstance, world: SandboxContext
   /** Checks path, signature, rate and JSON, in this order. */
   const admit = <Command>(commands: ReadonlyMap<string, Command>, request: FastifyRequest<Call>) => {
     const run = commands.get(request.params.command)
-    if (!run) throw wrongPath
+    if (!run) {
+      throw wrongPath
+    }
     const account = authenticateRestCall(world, request.query)
     countCall(request.params.command)
     const body = parseJsonObject(request.body)
-    if (!body) throw new VendorApiError(60003, 'request body is not a JSON object')
+    if (!body) {
+      throw new VendorApiError(60003, 'request body is not a JSON object')
+    }
     return { run, account, body }
   }
 
@@ -49,12 +56,22 @@ export function registerVendorRoutes(app: FastifyInstance, world: SandboxContext
     const writes = !command.startsWith('get_')
     const { RoomId: roomId } = isJsonObject(body['RoomInfo']) ? body['RoomInfo'] : body
     const fault = world.faults.forCall(command, String(roomId), writes)
-    if (fault.kind === 'http502') return reply.code(502).type('text/html').send('<html><body>502 Bad Gateway</body></html>')
-    if (fault.kind === 'timeout') return hang(reply, world.settings.hangMs)
-    if (fault.kind === 'failWith') throw new VendorApiError(fault.code, 'refused by a fault of the sandbox')
+    if (fault.kind === 'http502') {
+      return reply.code(502).type('text/html').send('<html><body>502 Bad Gateway</body></html>')
+    }
+    if (fault.kind === 'timeout') {
+      return hang(reply, world.settings.hangMs)
+    }
+    if (fault.kind === 'failWith') {
+      throw new VendorApiError(fault.code, 'refused by a fault of the sandbox')
+    }
     const lost = fault.kind === 'acceptThenTimeout'
-    if (lost) hang(reply, world.settings.hangMs)
-    if (writes) world.markChanged()
+    if (lost) {
+      hang(reply, world.settings.hangMs)
+    }
+    if (writes) {
+      world.markChanged()
+    }
     const actor = { account, platform: restPlatform, clientIp: request.ip, responseSent: lost ? Promise.resolve() : answered(reply) }
     return succeeded(run(fault.kind === 'acceptWithoutEffect' ? withoutSideEffects(world) : world, actor, body))
   })

@@ -51,7 +51,9 @@ describe('what clients do', () => {
 
   it('comes and goes, is lost and found again', async () => {
     await vendor.act('r', 'bob', 'enter')
-    for (const action of ['loseHeartbeat', 'loseHeartbeat', 'resumeHeartbeat', 'leave']) await vendor.act('r', 'bob', action)
+    for (const action of ['loseHeartbeat', 'loseHeartbeat', 'resumeHeartbeat', 'leave']) {
+      await vendor.act('r', 'bob', action)
+    }
     await sandbox.idle()
     expect(receiver.received.slice(1).map(({ body }) => body)).toEqual(
       [

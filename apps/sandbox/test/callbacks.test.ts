@@ -179,7 +179,9 @@ describe('callbacks', () => {
     }
     await vendor.create('r')
     const statuses = Array.from({ length: 30 }, (_, index) => index + 1)
-    for (const ActivityStatus of statuses) await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus } })
+    for (const ActivityStatus of statuses) {
+      await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus } })
+    }
     const told = (await bodies()).slice(1).map((body) => (body['RoomInfo'] as Record<string, unknown>)['ActivityStatus'])
     expect(told).toEqual(statuses)
     expect(maxOpen).toBe(1)
@@ -201,7 +203,9 @@ describe('callbacks', () => {
   it('does not let one room wait for another', async () => {
     const all = Promise.withResolvers<number>()
     answer = () => {
-      if (receiver.received.length === 20) all.resolve(200)
+      if (receiver.received.length === 20) {
+        all.resolve(200)
+      }
       return all.promise
     }
     await Promise.all(Array.from({ length: 20 }, (_, index) => vendor.create(`room-${index}`)))

@@ -15,8 +15,9 @@ describe('faults', () => {
 
   const faults = async (body: unknown) => expect((await vendor.control('PUT', 'faults', body)).status).toBe(200)
   const updates = async (count: number, roomId = 'r') => {
-    for (let status = 1; status <= count; status += 1)
+    for (let status = 1; status <= count; status += 1) {
       await vendor.code('update_room_info', { RoomInfo: { RoomId: roomId, ActivityStatus: status } })
+    }
     await sandbox.idle()
   }
   const statuses = () =>
@@ -195,7 +196,9 @@ describe('faults', () => {
       const codes = async (more: object) => {
         await faults({ seed: 5, failWith: { code: 100001, probability: 0.5 }, ...more })
         const all: number[] = []
-        for (let i = 0; i < 20; i += 1) all.push(await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus: i } }))
+        for (let i = 0; i < 20; i += 1) {
+          all.push(await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus: i } }))
+        }
         return all
       }
       await vendor.create('r')

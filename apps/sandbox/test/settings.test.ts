@@ -32,6 +32,8 @@ it('names every variable that it cannot use, and repeats no value', () => {
   const env = { PORT: '99999', SANDBOX_SDK_APP_ID: 'x', SANDBOX_CALLBACK_URL: 'ftp://hidden', SANDBOX_ADMIN_ACCOUNTS: ',' }
   const read = readSandboxSettings(env)
   const problems = 'problems' in read ? read.problems.join('\n') : ''
-  for (const name of Object.keys(env)) expect(problems).toContain(name)
+  for (const name of Object.keys(env)) {
+    expect(problems).toContain(name)
+  }
   expect(problems).not.toContain('hidden')
 })

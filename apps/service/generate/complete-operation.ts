@@ -34,7 +34,9 @@ export const completeOperation = (
     })),
   ]
   const asked = requestBody && 'content' in requestBody ? requestBody.content['application/json'] : undefined
-  if (asked) asked.example = buildExample(asked.schema as JsonSchema, named)
+  if (asked) {
+    asked.example = buildExample(asked.schema as JsonSchema, named)
+  }
   const schema = withoutText(answer)
   const contentOf = (status: number) => ({
     ...(schema && {
@@ -86,7 +88,9 @@ const withoutText = (schema: JsonSchema | undefined): JsonSchema | undefined =>
 
 /** What the example of an operation has of the command. */
 const ofCommand = (kind: string | undefined, status: number, body: unknown): object => {
-  if (kind === undefined) return {}
+  if (kind === undefined) {
+    return {}
+  }
   const { roomId: _, reason: __, ...parameters } = (body ?? {}) as Readonly<Record<string, unknown>>
   return { kind, parameters, ...(status === 202 && { status: 'accepted', confirmation: null }) }
 }

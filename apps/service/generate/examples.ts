@@ -137,14 +137,20 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
 /** An example that a schema takes. Of what may be absent it has what the story names. */
 export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, JsonSchema>>, name = '', owner = ''): unknown => {
   const own = [...(values[`${owner}.${name}`] ?? []), ...(values[name] ?? [])].find((value) => fits(value, schema))
-  if (own !== undefined) return own
+  if (own !== undefined) {
+    return own
+  }
   const { $ref, anyOf, type, items, properties = {}, required = [], enum: some, format } = schema
   if (typeof $ref === 'string') {
     const target = $ref.split('/').at(-1)!
     return buildExample(named[target]!, named, name, target)
   }
-  if (Array.isArray(anyOf)) return buildExample(anyOf.find((one: JsonSchema) => one['type'] !== 'null') as JsonSchema, named, name, owner)
-  if (Array.isArray(some)) return some[0]
+  if (Array.isArray(anyOf)) {
+    return buildExample(anyOf.find((one: JsonSchema) => one['type'] !== 'null') as JsonSchema, named, name, owner)
+  }
+  if (Array.isArray(some)) {
+    return some[0]
+  }
   switch ([type].flat()[0]) {
     case 'object':
       return Object.fromEntries(
@@ -167,8 +173,12 @@ export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, 
 }
 
 const fits = (value: unknown, { type, enum: some, $ref, anyOf }: JsonSchema): boolean => {
-  if (Array.isArray(anyOf)) return anyOf.some((one: JsonSchema) => fits(value, one))
-  if (Array.isArray(some)) return some.includes(value)
+  if (Array.isArray(anyOf)) {
+    return anyOf.some((one: JsonSchema) => fits(value, one))
+  }
+  if (Array.isArray(some)) {
+    return some.includes(value)
+  }
   const kind = value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value === 'number' ? 'integer' : typeof value
   return $ref === undefined ? [type].flat().includes(kind) : kind === 'object'
 }

@@ -36,7 +36,9 @@ export const describeApi = async (): Promise<object> => {
     .setLicense('Apache-2.0', 'https://www.apache.org/licenses/LICENSE-2.0')
     .addServer('/')
     .addBearerAuth({ type: 'http', description: 'An API key, or an access token of the issuer that the service trusts.' })
-  for (const [name, description] of Object.entries(tagDescriptions)) config.addTag(name, description)
+  for (const [name, description] of Object.entries(tagDescriptions)) {
+    config.addTag(name, description)
+  }
   const { paths, components, ...document } = SwaggerModule.createDocument(app, config.build(), {
     operationIdFactory: (_, method) => method,
   })

@@ -38,7 +38,9 @@ export const readResponseSchemas = (roots: readonly string[], written: Readonly<
   const objectOf = (type: ts.Type): JsonSchema => {
     const properties = checker.getPropertiesOfType(type).filter((one) => !(checker.getTypeOfSymbol(one).flags & TypeFlags.Undefined))
     const [index] = checker.getIndexInfosOfType(type)
-    if (properties.length === 0) return { type: 'object', ...(index && { additionalProperties: schemaOf(index.type) }) }
+    if (properties.length === 0) {
+      return { type: 'object', ...(index && { additionalProperties: schemaOf(index.type) }) }
+    }
     const required = properties.filter((one) => !(one.flags & SymbolFlags.Optional) && !mayBeUndefined(checker.getTypeOfSymbol(one)))
     return {
       type: 'object',
@@ -49,12 +51,16 @@ export const readResponseSchemas = (roots: readonly string[], written: Readonly<
   }
   const nameOf = (type: ts.Type): string | undefined => {
     const { aliasSymbol, aliasTypeArguments, symbol } = type
-    if (aliasSymbol) return aliasTypeArguments ? undefined : publicName(aliasSymbol)
+    if (aliasSymbol) {
+      return aliasTypeArguments ? undefined : publicName(aliasSymbol)
+    }
     const isOwn = symbol?.flags & SymbolFlags.Interface && !program.isSourceFileDefaultLibrary(symbol.declarations![0]!.getSourceFile())
     return isOwn && checker.getTypeArguments(type as ts.TypeReference).length === 0 ? publicName(symbol) : undefined
   }
   const referTo = (name: string, type: ts.Type): JsonSchema => {
-    if ((types.get(name) ?? type) !== type) throw new Error(`two types are called ${name}`)
+    if ((types.get(name) ?? type) !== type) {
+      throw new Error(`two types are called ${name}`)
+    }
     if (!types.has(name)) {
       types.set(name, type)
       named[name] = { ...objectOf(type), ...describe(type.aliasSymbol ?? type.symbol) }
@@ -62,16 +68,36 @@ export const readResponseSchemas = (roots: readonly string[], written: Readonly<
     return { $ref: `#/components/schemas/${name}` }
   }
   const schemaOf = (type: ts.Type): JsonSchema => {
-    if (type.aliasSymbol?.name === 'Json') return {}
-    if (type.symbol?.name === 'JsonText') return schemaOf(checker.getTypeArguments(type as ts.TypeReference)[0]!)
-    if (type.flags & TypeFlags.BooleanLike) return { type: 'boolean' }
-    if (type.isUnion()) return unionOf(type.types.filter(({ flags }) => !(flags & TypeFlags.Undefined)).map(schemaOf))
-    if (type.isLiteral()) return { type: typeof type.value, enum: [type.value] }
-    if (type.flags & TypeFlags.StringLike) return { type: 'string' }
-    if (type.flags & TypeFlags.NumberLike) return { type: 'integer' }
-    if (type.flags & TypeFlags.Null) return { type: 'null' }
-    if (!(type.flags & (TypeFlags.Object | TypeFlags.Intersection))) return {}
-    if (checker.isArrayLikeType(type)) return { type: 'array', items: schemaOf(type.getNumberIndexType()!) }
+    if (type.aliasSymbol?.name === 'Json') {
+      return {}
+    }
+    if (type.symbol?.name === 'JsonText') {
+      return schemaOf(checker.getTypeArguments(type as ts.TypeReference)[0]!)
+    }
+    if (type.flags & TypeFlags.BooleanLike) {
+      return { type: 'boolean' }
+    }
+    if (type.isUnion()) {
+      return unionOf(type.types.filter(({ flags }) => !(flags & TypeFlags.Undefined)).map(schemaOf))
+    }
+    if (type.isLiteral()) {
+      return { type: typeof type.value, enum: [type.value] }
+    }
+    if (type.flags & TypeFlags.StringLike) {
+      return { type: 'string' }
+    }
+    if (type.flags & TypeFlags.NumberLike) {
+      return { type: 'integer' }
+    }
+    if (type.flags & TypeFlags.Null) {
+      return { type: 'null' }
+    }
+    if (!(type.flags & (TypeFlags.Object | TypeFlags.Intersection))) {
+      return {}
+    }
+    if (checker.isArrayLikeType(type)) {
+      return { type: 'array', items: schemaOf(type.getNumberIndexType()!) }
+    }
     const name = nameOf(type)
     return name === undefined ? objectOf(type) : referTo(name, type)
   }
@@ -81,17 +107,24 @@ export const readResponseSchemas = (roots: readonly string[], written: Readonly<
     const name = method.name.getText()
     const [file, of] = written[name] ?? []
     const symbol = file && checker.getSymbolAtLocation(program.getSourceFile(file)!)
-    if (symbol) return schemaOf(checker.getDeclaredTypeOfSymbol(checker.getExportsOfModule(symbol).find((one) => one.name === of)!))
+    if (symbol) {
+      return schemaOf(checker.getDeclaredTypeOfSymbol(checker.getExportsOfModule(symbol).find((one) => one.name === of)!))
+    }
     const type = checker.getAwaitedType(checker.getSignatureFromDeclaration(method)!.getReturnType())!
     return type.flags & TypeFlags.Void ? undefined : schemaOf(type)
   }
-  for (const root of roots)
+  for (const root of roots) {
     ts.forEachChild(program.getSourceFile(root)!, (node) => {
-      if (!ts.isClassDeclaration(node) || !node.name?.text.endsWith('Controller')) return
-      for (const member of node.members)
-        if (ts.isMethodDeclaration(member) && ts.getDecorators(member))
+      if (!ts.isClassDeclaration(node) || !node.name?.text.endsWith('Controller')) {
+        return
+      }
+      for (const member of node.members) {
+        if (ts.isMethodDeclaration(member) && ts.getDecorators(member)) {
           byMethod.set(member.name.getText(), withName(member.name.getText(), answerOf(member), named))
+        }
+      }
     })
+  }
   return { byMethod, named }
 }
 
@@ -104,7 +137,9 @@ const publicName = (symbol: ts.Symbol): string => {
 /** Shapes that have no name in the code get that of their operation, so that those of generated clients have one. */
 const withName = (method: string, schema: JsonSchema | undefined, named: Record<string, JsonSchema>): JsonSchema | undefined => {
   const { properties, ...rest } = schema ?? {}
-  if (!properties) return schema
+  if (!properties) {
+    return schema
+  }
   const short = method.replace(/^(get|list)/, '')
   const name = short[0]!.toUpperCase() + short.slice(1)
   const hoisted = (suffix: string, shape: JsonSchema): JsonSchema => {
@@ -112,7 +147,9 @@ const withName = (method: string, schema: JsonSchema | undefined, named: Record<
     return { $ref: `#/components/schemas/${name}${suffix}` }
   }
   const { items, ...others } = properties as Readonly<Record<string, JsonSchema>>
-  if (!items) return hoisted(short === method ? 'Answer' : '', schema!)
+  if (!items) {
+    return hoisted(short === method ? 'Answer' : '', schema!)
+  }
   const item = items['items'] as JsonSchema
   return item['$ref'] ? schema : { ...rest, properties: { items: { ...items, items: hoisted('Item', item) }, ...others } }
 }
@@ -122,7 +159,9 @@ const mayBeUndefined = (type: ts.Type): boolean => type.isUnion() && type.types.
 /** One schema where the members are of the plain kinds; else any of them. */
 const unionOf = (members: readonly JsonSchema[]): JsonSchema => {
   const different = [...new Map(members.map((one) => [JSON.stringify(one), one])).values()]
-  if (different.length === 1) return different[0]!
+  if (different.length === 1) {
+    return different[0]!
+  }
   const rest = different.filter((one) => one['type'] !== 'null')
   const values = rest.flatMap((one) => (one['enum'] as unknown[] | undefined) ?? [])
   const orNull = rest.length < different.length ? ['null'] : []
@@ -131,6 +170,8 @@ const unionOf = (members: readonly JsonSchema[]): JsonSchema => {
     return { type: kinds.length === 1 ? kinds[0] : kinds, enum: [...values, ...orNull.map(() => null)] }
   }
   const [only] = rest
-  if (rest.length === 1 && only!['type']) return { ...only, type: [only!['type'], ...orNull].flat() }
+  if (rest.length === 1 && only!['type']) {
+    return { ...only, type: [only!['type'], ...orNull].flat() }
+  }
   return { anyOf: different }
 }

@@ -26,7 +26,9 @@ describe('the callbacks of the last hour', () => {
 
   it('given callbacks of two minutes, then each minute has its counts and its longest delay, if any is known', () => {
     const log = open()
-    for (const delayMs of [20, 700, 30]) log.add(arrival('17:28:10', delayMs))
+    for (const delayMs of [20, 700, 30]) {
+      log.add(arrival('17:28:10', delayMs))
+    }
     log.add(arrival('17:28:59', null, 'duplicate'))
     log.add(arrival('17:29:00', null, 'ignored'))
     expect(log.report().minutes).toEqual([
@@ -37,13 +39,17 @@ describe('the callbacks of the last hour', () => {
 
   it('given a minute that began an hour ago, then it is left out', () => {
     const log = open()
-    for (const time of ['16:30:59', '16:31:00']) log.add(arrival(time, 1))
+    for (const time of ['16:30:59', '16:31:00']) {
+      log.add(arrival(time, 1))
+    }
     expect(log.report().minutes.map(({ at }) => at)).toEqual(['2026-03-26T16:31:00.000Z'])
   })
 
   it('given a restart, then the counts and the last 50 callbacks are still there, the newest first', () => {
     const log = open()
-    for (let delayMs = 0; delayMs < 60; delayMs += 1) log.add(arrival('17:29:00', delayMs))
+    for (let delayMs = 0; delayMs < 60; delayMs += 1) {
+      log.add(arrival('17:29:00', delayMs))
+    }
     log.stop()
     const { minutes, recent } = open().report()
     expect(minutes).toMatchObject([{ results: { recorded: 60 } }])

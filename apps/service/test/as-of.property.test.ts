@@ -43,7 +43,9 @@ describe('what is seen from another time', () => {
         'noStream',
       )
     const results = await Promise.all(all.filter(({ events }) => events.length > 0).map(append))
-    if (results.some(({ ok }) => !ok)) throw new Error('the ledgers could not be written')
+    if (results.some(({ ok }) => !ok)) {
+      throw new Error('the ledgers could not be written')
+    }
     directory = await openRoomIndex({ store, file: join(folder, 'directory.db') })
     projections = createEmbeddedProjections(store, projectionDefinitions)
     ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
@@ -67,16 +69,19 @@ describe('what is seen from another time', () => {
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
   /** What is answered where nothing had happened, as far as it was known; undefined: something had. A room that never was there is not known at all. */
   const nothing = (one: RandomLedger): string | undefined => {
-    if (!referenceRoom(one.events.filter(isFact))) return 'unknown-room'
+    if (!referenceRoom(one.events.filter(isFact))) {
+      return 'unknown-room'
+    }
     return referenceHistory(known(one), one.standpoint.at).length === 0 ? 'room-not-known-at' : undefined
   }
   const check = async (expectOf: (one: RandomLedger) => Promise<void>) => {
-    for (const one of all)
+    for (const one of all) {
       await expectOf(one).catch((error: unknown) => {
         throw new Error(`seed ${seed}, ${one.roomId} from ${JSON.stringify(one.standpoint)}:\n${JSON.stringify(one.events)}`, {
           cause: error,
         })
       })
+    }
   }
 
   it('given 1,000 ledgers, when a room is asked for, then it is what the contract says of what was known', async () => {
@@ -108,7 +113,9 @@ describe('what is seen from another time', () => {
       do {
         const query = { limit: 4, include: 'operations', ...params, ...(cursor !== null && { cursor }) } as const
         const page = await histories.execute(new GetRoomHistoryQuery(roomId, query))
-        if (isRefusal(page)) return page
+        if (isRefusal(page)) {
+          return page
+        }
         items.push(...page.parse().items)
         cursor = page.parse().nextCursor
       } while (cursor !== null)
@@ -134,7 +141,9 @@ describe('what is seen from another time', () => {
       let cursor: string | null = null
       do {
         const page = await ownerships.execute(new ListOwnershipsQuery(account, { limit: 3, ...params, ...(cursor !== null && { cursor }) }))
-        if (isRefusal(page)) throw new Error(page.refused)
+        if (isRefusal(page)) {
+          throw new Error(page.refused)
+        }
         items.push(...page.items)
         cursor = page.nextCursor
       } while (cursor !== null)

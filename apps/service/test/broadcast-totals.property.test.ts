@@ -72,7 +72,7 @@ describe('what broadcasts came to together', () => {
           const rows = rooms.flatMap(({ roomId, facts }) => referenceBroadcasts(facts).map((row) => ({ roomId, ...row })))
           const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) => {
             const sums = reader.sumBroadcasts(...query)
-            while (sums.addNextBatch());
+            while (sums.addNextBatch()) {}
             return sums.finish()
           }
           const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }

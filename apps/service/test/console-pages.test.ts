@@ -55,8 +55,9 @@ describe('the files of the console', () => {
     const { statusCode, body, headers } = await get('/romos/live-42', browser)
     expect([statusCode, body, headers['content-type']]).toEqual([404, page, 'text/html; charset=utf-8'])
     expect(headers['content-security-policy']).toContain("script-src 'self'")
-    for (const answer of [await get('/romos/live-42'), await get('/v1/romos', browser)])
+    for (const answer of [await get('/romos/live-42'), await get('/v1/romos', browser)]) {
       expect([answer.statusCode, answer.headers['content-type']]).toEqual([404, expect.stringContaining('application/json')])
+    }
   })
 
   it('given a file, then it is kept for a year, and sent as small as the browser takes it', async () => {

@@ -33,7 +33,7 @@ export const indexBroadcasts = async (
     throw new Error('The index rejected the request for all broadcasts.')
   }
   const totals = reader.sumBroadcasts('owner', [{ key: '', from: -Infinity, to: now + 1 }], now)
-  while (totals.addNextBatch());
+  while (totals.addNextBatch()) {}
 
   // No value in the random ledgers contains a comma.
   const lines = await Array.fromAsync(broadcastsToCsv([page.items]))

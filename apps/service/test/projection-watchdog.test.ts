@@ -73,7 +73,9 @@ describe('a projection that faulted', () => {
     const { projections, enabled } = faultingProjections(1)
     let refusals = 8
     const enable = async (name: string) => {
-      if ((refusals -= 1) >= 0) throw new Error('no leader')
+      if ((refusals -= 1) >= 0) {
+        throw new Error('no leader')
+      }
       await projections.enable(name)
     }
     const watchdog = new ProjectionWatchdog({ ...projections, enable }, createLogger('silent'))

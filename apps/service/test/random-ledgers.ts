@@ -80,9 +80,13 @@ const inTurn = (events: readonly RoomEvent[]): RoomEvent[] => {
   const asked = new Set<string>()
   return events.filter((event) => {
     const operationId = getOperationId(event)
-    if (operationId === undefined) return true
+    if (operationId === undefined) {
+      return true
+    }
     const was = asked.has(operationId)
-    if (isFact(event) || !('parameters' in event.data)) return was
+    if (isFact(event) || !('parameters' in event.data)) {
+      return was
+    }
     asked.add(operationId)
     return !was
   })

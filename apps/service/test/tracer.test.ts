@@ -22,7 +22,9 @@ describe('given a collector that takes no traces', () => {
   })
   afterEach(() => collector.close())
   const send = (spans: number): void => {
-    for (let i = 0; i < spans; i += 1) opened.tracer.startSpan('one').end()
+    for (let i = 0; i < spans; i += 1) {
+      opened.tracer.startSpan('one').end()
+    }
   }
 
   it('when several batches fail, then one warning; when it is back, then one line more', async () => {

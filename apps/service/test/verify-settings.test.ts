@@ -24,7 +24,9 @@ describe.runIf(process.platform === 'linux')('files that the process may not use
     ['API_KEYS_FILE', 'keys.json', unreadable],
   ])('given that %s leads to %s, then the message names both, and what helps', async (variable, name, closed) => {
     const { file } = await writeKey(folder)
-    if (name === 'keys.json') await rm(file)
+    if (name === 'keys.json') {
+      await rm(file)
+    }
     await mkdir(dirname(join(folder, name)), { recursive: true })
     await symlink(closed, join(folder, name))
     const settings = { ...settingsFor(folder), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(folder, name) }) }

@@ -14,7 +14,9 @@ export const toCanonicalJson = (value: unknown): string => {
     return stringify(value)!
   } catch (error) {
     // Nested too deep for recursion. Our own store refuses such an event, but EventStoreDB takes it from others.
-    if (error instanceof RangeError) return toCanonicalJsonIteratively(value)
+    if (error instanceof RangeError) {
+      return toCanonicalJsonIteratively(value)
+    }
     throw error
   }
 }
@@ -25,9 +27,15 @@ export const toCanonicalJsonIteratively = (value: unknown): string => {
   /** Pieces that are left to write, the next one last: finished text, or a value. */
   const rest: Piece[] = [{ value }]
   for (let next = rest.pop(); next !== undefined; next = rest.pop()) {
-    if (typeof next === 'string') text += next
-    else if (typeof next.value !== 'object' || next.value === null) text += JSON.stringify(next.value)
-    else for (const piece of piecesOf(next.value).toReversed()) rest.push(piece)
+    if (typeof next === 'string') {
+      text += next
+    } else if (typeof next.value !== 'object' || next.value === null) {
+      text += JSON.stringify(next.value)
+    } else {
+      for (const piece of piecesOf(next.value).toReversed()) {
+        rest.push(piece)
+      }
+    }
   }
   return text
 }
@@ -35,7 +43,9 @@ export const toCanonicalJsonIteratively = (value: unknown): string => {
 type Piece = string | { readonly value: unknown }
 
 const piecesOf = (value: object): Piece[] => {
-  if (Array.isArray(value)) return ['[', ...value.flatMap((item, n) => [n === 0 ? '' : ',', { value: item }]), ']']
+  if (Array.isArray(value)) {
+    return ['[', ...value.flatMap((item, n) => [n === 0 ? '' : ',', { value: item }]), ']']
+  }
   const members = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))
   return ['{', ...members.flatMap(([name, item], n) => [`${n === 0 ? '' : ','}${JSON.stringify(name)}:`, { value: item }]), '}']
 }

@@ -48,7 +48,9 @@ export const toMerkleLeaf = ({ id, stream, revision, type, data, metadata }: Omi
 /** `metadata.erasure`, when it has the form of one; others may write anything there. */
 const readErasure = (value: unknown): ErasureMarker | undefined => {
   const { id, commitment } = (value ?? {}) as Partial<Record<keyof ErasureMarker, unknown>>
-  if (typeof id !== 'string' || typeof commitment !== 'string') return undefined
+  if (typeof id !== 'string' || typeof commitment !== 'string') {
+    return undefined
+  }
   return decodeStrictBase64(commitment)?.length === hashSize ? { id, commitment } : undefined
 }
 

@@ -44,10 +44,14 @@ const alteredProofs = (proof: readonly Buffer[], bit: number, place: number): Bu
     proof.toSpliced(at, 0, Buffer.alloc(32)),
     [Buffer.alloc(32), ...proof],
   ]
-  if (proof.length === 0) return others
+  if (proof.length === 0) {
+    return others
+  }
   others.push(proof.with(at, flipped(proof[at]!, bit)), proof.toSpliced(at, 1), proof.with(at, proof[at]!.subarray(1)))
   others.push([...proof, proof.at(-1)!], proof.with(at, Buffer.concat([proof[at]!, Buffer.of(0)])))
-  if (proof.length > 1) others.push(proof.toReversed(), [proof[1]!, proof[0]!, ...proof.slice(2)])
+  if (proof.length > 1) {
+    others.push(proof.toReversed(), [proof[1]!, proof[0]!, ...proof.slice(2)])
+  }
   return others
 }
 
@@ -148,7 +152,9 @@ describe('an altered proof', () => {
           leaves.toSpliced(at, 1),
           leaves.toSpliced(at, 0, Buffer.from('inserted')),
         ]
-        if (from > 1) rewritten.push([leaves[1]!, leaves[0]!, ...leaves.slice(2)])
+        if (from > 1) {
+          rewritten.push([leaves[1]!, leaves[0]!, ...leaves.slice(2)])
+        }
         for (const other of rewritten.filter(({ length }) => length > from)) {
           const { readNode, tree } = buildTree(other)
           const proof = buildConsistencyProof(from, other.length, readNode)

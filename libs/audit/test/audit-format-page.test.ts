@@ -22,7 +22,9 @@ describe('the page on the format of the audit log', () => {
   beforeAll(async () => {
     page = await readFile('docs/reference/audit-format.md', 'utf8')
     const read = parseNoteVerifier(examples('vkey')[0]!)
-    if (!read.ok) throw new Error(read.why)
+    if (!read.ok) {
+      throw new Error(read.why)
+    }
     verifier = read.verifier
   })
 

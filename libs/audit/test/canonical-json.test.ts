@@ -6,8 +6,12 @@ import { casesOf } from '../../../test/support/random-cases.js'
 
 /** RFC 8785 §3.2 as plainly as it can be put: nothing between tokens, members sorted by UTF-16 code units. */
 const definition = (value: unknown): string => {
-  if (Array.isArray(value)) return `[${value.map(definition).join(',')}]`
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  if (Array.isArray(value)) {
+    return `[${value.map(definition).join(',')}]`
+  }
+  if (typeof value !== 'object' || value === null) {
+    return JSON.stringify(value)
+  }
   const members = Object.entries(value).map(([name, value]) => ({
     units: [...unitsOf(name)],
     text: `${JSON.stringify(name)}:${definition(value)}`,

@@ -35,7 +35,9 @@ describe('the sink', () => {
     const { store, key, folder, sink } = await given()
     const complete = createMemoryStore()
     const events = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
-    for (const { id, type, data, metadata } of events) await complete.append('room-a', [{ id, type, data, metadata }], 'any')
+    for (const { id, type, data, metadata } of events) {
+      await complete.append('room-a', [{ id, type, data, metadata }], 'any')
+    }
     await appendToStreams(complete, 'room-z')
     mkdirSync(folder)
     writeFileSync(join(folder, 'latest.txt'), noteOf(key, 4, (await computeExpectedRoot(complete)).root))
@@ -150,8 +152,9 @@ describe('a store that is not what was signed', () => {
     const altered: EventStore = {
       ...store,
       follow: async function* (options) {
-        for await (const batch of store.follow(options))
+        for await (const batch of store.follow(options)) {
           yield { ...batch, events: batch.events.map((one) => (one.stream === 'room-b' ? { ...one, data: { roomId: 'altered' } } : one)) }
+        }
       },
     }
     const auditor = await createTestSigner(altered, key)
@@ -174,8 +177,9 @@ describe('a store that is not what was signed', () => {
       follow: async function* (options) {
         const alters = first
         first = false
-        for await (const batch of store.follow(options))
+        for await (const batch of store.follow(options)) {
           yield alters ? { ...batch, events: batch.events.map((one) => ({ ...one, data: { roomId: 'altered' } })) } : batch
+        }
       },
     }
     const auditor = await createTestSigner(once, key)

@@ -51,7 +51,9 @@ describe('checkpoints', () => {
       )
     }
     const times = (await readSignedCheckpoints(store)).map(({ createdAt }) => Date.parse(createdAt)).toReversed()
-    for (const [n, time] of times.entries()) expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(100)
+    for (const [n, time] of times.entries()) {
+      expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(100)
+    }
 
     const slow = await createTestSigner(store, key, { intervalMs: 3_600_000 })
     slow.start()
@@ -85,7 +87,9 @@ describe('checkpoints', () => {
     })
     const times = (await readSignedCheckpoints(store)).map(({ createdAt }) => Date.parse(createdAt)).toReversed()
     expect(times.length).toBeGreaterThanOrEqual(4)
-    for (const [n, time] of times.entries()) expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(200)
+    for (const [n, time] of times.entries()) {
+      expect(time - (times[n - 1] ?? -Infinity)).toBeGreaterThanOrEqual(200)
+    }
     const sizes = await readCheckpointSizes(store)
     expect(sizes).toEqual([...new Set(sizes)].toSorted((x, y) => x - y))
   })

@@ -12,10 +12,14 @@ export const buildTree = (leaves: readonly Uint8Array[]): StoredTree => {
   const nodes: Buffer[] = []
   const readNode: MerkleNodeReader = (place) => {
     const node = nodes[place]
-    if (!node) throw new RangeError(`no node is stored at ${place}`)
+    if (!node) {
+      throw new RangeError(`no node is stored at ${place}`)
+    }
     return node
   }
   const tree = createIncrementalTree()
-  for (const leaf of leaves) nodes.push(...tree.append(hashLeaf(leaf)))
+  for (const leaf of leaves) {
+    nodes.push(...tree.append(hashLeaf(leaf)))
+  }
   return { tree, readNode, nodes }
 }

@@ -64,7 +64,9 @@ const accepts = ({ leaf, index, size, proof, note }: Claim): boolean => {
     sigstore.verify(entity)
     return true
   } catch (error) {
-    if ((error as { code?: unknown }).code === 'TLOG_INCLUSION_PROOF_ERROR') return false
+    if ((error as { code?: unknown }).code === 'TLOG_INCLUSION_PROOF_ERROR') {
+      return false
+    }
     throw error
   }
 }

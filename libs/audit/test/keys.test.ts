@@ -77,7 +77,9 @@ describe('the keys of a ledger', () => {
   it('given no keys, then the first is adopted as it is; given it again, then nothing is written', async () => {
     const store = createMemoryStore()
     const key = newKey()
-    for (let time = 0; time < 2; time += 1) expect(await adopt(store, key)).toMatchObject({ ok: true })
+    for (let time = 0; time < 2; time += 1) {
+      expect(await adopt(store, key)).toMatchObject({ ok: true })
+    }
     expect(await readAdoptedKeys(store)).toMatchObject([{ verifier: { vkey: key.verifier.vkey }, statement: null, adoptedAt: at }])
   })
 
@@ -86,8 +88,9 @@ describe('the keys of a ledger', () => {
     const [old, next, foreign] = [newKey(), newKey(), newKey()]
     await adopt(store, old)
     expect(await adopt(store, next)).toMatchObject({ ok: false, problem: 'other-key', current: { vkey: old.verifier.vkey } })
-    for (const bad of ['', 'nonsense', stated(foreign, next), stated(old, foreign), stated(next, old)])
+    for (const bad of ['', 'nonsense', stated(foreign, next), stated(old, foreign), stated(next, old)]) {
       expect(await adopt(store, next, bad)).toMatchObject({ ok: false, problem: 'bad-statement' })
+    }
     expect(await readAdoptedKeys(store)).toHaveLength(1)
 
     expect(await adopt(store, next, stated(old, next))).toMatchObject({ ok: true })
@@ -124,12 +127,16 @@ describe('a rotation in the file', () => {
   }
   const rotate = async (file: string, removeOld = false) => {
     const rotated = await rotateKeyFile({ file, origin, at, removeOld })
-    if (!rotated.ok) throw new Error(rotated.why)
+    if (!rotated.ok) {
+      throw new Error(rotated.why)
+    }
     return rotated
   }
   const keyIn = (file: string): NoteVerifier => {
     const read = readKeyFile(file)
-    if (!read.ok) throw new Error(read.why)
+    if (!read.ok) {
+      throw new Error(read.why)
+    }
     return createNoteVerifier(origin, createPublicKey(read.privateKey))
   }
 

@@ -17,7 +17,9 @@ const event: RecordedEvent = {
 }
 const sha256 = (...parts: readonly (string | Uint8Array)[]): Buffer => {
   const hash = createHash('sha256')
-  for (const part of parts) hash.update(part)
+  for (const part of parts) {
+    hash.update(part)
+  }
   return hash.digest()
 }
 

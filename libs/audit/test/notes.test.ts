@@ -8,7 +8,9 @@ const privateKeyOf = (seed: Buffer): KeyObject =>
 
 const known = (text: string): NoteVerifier => {
   const read = parseNoteVerifier(text)
-  if (!read.ok) throw new Error(read.why)
+  if (!read.ok) {
+    throw new Error(read.why)
+  }
   return read.verifier
 }
 
@@ -46,8 +48,9 @@ describe('notes as others publish them', () => {
 
   it('given a second signature, then either verifier opens it, and both together', () => {
     const both = note + enoch.line
-    for (const verifiers of [[known(enoch.vkey)], [known(peter.vkey)], [known(peter.vkey), known(enoch.vkey)]])
+    for (const verifiers of [[known(enoch.vkey)], [known(peter.vkey)], [known(peter.vkey), known(enoch.vkey)]]) {
       expect(verifyNote(both, verifiers)).toEqual({ ok: true, body: peter.text })
+    }
   })
 
   it('given the example of the C2SP specification, then its verifier opens it', () => {

@@ -58,14 +58,16 @@ describe('the tree that follows the log', () => {
     await expectCaughtUp(auditLog)
     for (let size = 1; size <= 40; size += 1) {
       const root = auditLog.root(size)
-      for (let index = 0; index < size; index += 1)
+      for (let index = 0; index < size; index += 1) {
         expect(verifyInclusion({ index, size, leafHash: auditLog.leafHash(index), proof: auditLog.inclusion(index, size), root })).toBe(
           true,
         )
-      for (let from = 1; from <= size; from += 1)
+      }
+      for (let from = 1; from <= size; from += 1) {
         expect(
           verifyConsistencyProof({ from, to: size, fromRoot: auditLog.root(from), toRoot: root, proof: auditLog.consistency(from, size) }),
         ).toBe(true)
+      }
     }
     expect(() => auditLog.root(41)).toThrow(RangeError)
     expect(() => auditLog.root(1.5)).toThrow(RangeError)
@@ -81,7 +83,9 @@ describe('the tree that follows the log', () => {
     const store = createMemoryStore()
     const auditLog = await startAuditLog(store)
     const ids = ['0F2C6F0E-6A51-5C0B-9A44-3F0A7F1D5B7E', '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e', 'not a UUID', 'é']
-    for (const [n, id] of ids.entries()) await store.append(`room-${n}`, [buildEvent(n, id)], 'noStream')
+    for (const [n, id] of ids.entries()) {
+      await store.append(`room-${n}`, [buildEvent(n, id)], 'noStream')
+    }
     await expectCaughtUp(auditLog)
     expect(ids.map((id) => auditLog.indexOf(id))).toEqual([0, 1, 2, 3])
   })
@@ -158,14 +162,24 @@ describe('a tree that is opened again', () => {
         let auditLog = await openAuditLog({ store, file, streams, batchSize })
         await auditLog.start()
         for (const one of steps) {
-          if (one.kind === 'record') await appendToStreams(store, ...one.streams)
-          else if (one.kind === 'rebuild') await auditLog.rebuild()
-          else {
+          if (one.kind === 'record') {
+            await appendToStreams(store, ...one.streams)
+          } else if (one.kind === 'rebuild') {
+            await auditLog.rebuild()
+          } else {
             // A killed process leaves what is on the disk while the file is open.
             const left = join(createTestDirectory(), 'audit.db')
-            if (one.kind === 'kill') for (const end of ['', '-wal']) if (existsSync(file + end)) copyFileSync(file + end, left + end)
+            if (one.kind === 'kill') {
+              for (const end of ['', '-wal']) {
+                if (existsSync(file + end)) {
+                  copyFileSync(file + end, left + end)
+                }
+              }
+            }
             await auditLog.stop()
-            if (one.kind === 'kill') file = left
+            if (one.kind === 'kill') {
+              file = left
+            }
             auditLog = await openAuditLog({ store, file, streams, batchSize })
             await auditLog.start()
           }

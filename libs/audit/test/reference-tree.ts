@@ -4,7 +4,9 @@ import { createHash } from 'node:crypto'
 
 const sha256 = (...parts: readonly Uint8Array[]): Buffer => {
   const hash = createHash('sha256')
-  for (const part of parts) hash.update(part)
+  for (const part of parts) {
+    hash.update(part)
+  }
   return hash.digest()
 }
 
@@ -14,8 +16,12 @@ const largestBelow = (n: number): number => 2 ** (Math.ceil(Math.log2(n)) - 1)
 /** MTH(D[n]). */
 export const referenceTreeHash = (leaves: readonly Uint8Array[]): Buffer => {
   const n = leaves.length
-  if (n === 0) return sha256()
-  if (n === 1) return sha256(Buffer.of(0), leaves[0]!)
+  if (n === 0) {
+    return sha256()
+  }
+  if (n === 1) {
+    return sha256(Buffer.of(0), leaves[0]!)
+  }
   const k = largestBelow(n)
   return sha256(Buffer.of(1), referenceTreeHash(leaves.slice(0, k)), referenceTreeHash(leaves.slice(k)))
 }
@@ -23,7 +29,9 @@ export const referenceTreeHash = (leaves: readonly Uint8Array[]): Buffer => {
 /** PATH(m, D[n]). */
 export const referenceInclusionProof = (m: number, leaves: readonly Uint8Array[]): Buffer[] => {
   const n = leaves.length
-  if (n === 1) return []
+  if (n === 1) {
+    return []
+  }
   const k = largestBelow(n)
   return m < k
     ? [...referenceInclusionProof(m, leaves.slice(0, k)), referenceTreeHash(leaves.slice(k))]
@@ -36,7 +44,9 @@ export const referenceConsistencyProof = (m: number, leaves: readonly Uint8Array
 /** SUBPROOF(m, D[n], b). */
 const subProof = (m: number, leaves: readonly Uint8Array[], whole: boolean): Buffer[] => {
   const n = leaves.length
-  if (m === n) return whole ? [] : [referenceTreeHash(leaves)]
+  if (m === n) {
+    return whole ? [] : [referenceTreeHash(leaves)]
+  }
   const k = largestBelow(n)
   return m <= k
     ? [...subProof(m, leaves.slice(0, k), whole), referenceTreeHash(leaves.slice(k))]

@@ -17,7 +17,9 @@ describe('a directory', () => {
     const sink = openCheckpointSink(folder)
     expect(await sink.latest(false)).toBeUndefined()
     await expect(sink.latest(true)).rejects.toThrow(/there is no directory/)
-    for (const size of [1, 22]) await sink.put(size, `note ${size}\n`)
+    for (const size of [1, 22]) {
+      await sink.put(size, `note ${size}\n`)
+    }
     expect(await sink.latest(true)).toBe('note 22\n')
     expect(readdirSync(folder).toSorted()).toEqual(['checkpoint-1.txt', 'checkpoint-22.txt', 'latest.txt'])
     expect(readFileSync(join(folder, 'checkpoint-1.txt'), 'utf8')).toBe('note 1\n')

@@ -35,6 +35,8 @@ it('given a size, then it is taken when the tree has so many leaves, and refused
   createStoredTreeWriter(db, ['room-']).writeBatch([event(0), event(1)])
   const { within } = createStoredTreeReader(db)
   expect([0, 1, 2].map(within)).toEqual([0, 1, 2])
-  for (const size of [3, -1, 0.5]) expect(() => within(size)).toThrow(RangeError)
+  for (const size of [3, -1, 0.5]) {
+    expect(() => within(size)).toThrow(RangeError)
+  }
   db.close()
 })

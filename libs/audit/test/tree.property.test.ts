@@ -27,9 +27,11 @@ describe('a tree that grows', () => {
       expect([again.root(), computeRoot(n + 1, readNode)]).toEqual([root, root])
     })
     expect(nodes.length).toBe(countStoredNodes(300))
-    for (let level = 0; 2 ** level <= 300; level += 1)
-      for (let n = 0; (n + 1) * 2 ** level <= 300; n += 1)
+    for (let level = 0; 2 ** level <= 300; level += 1) {
+      for (let n = 0; (n + 1) * 2 ** level <= 300; n += 1) {
         expect(nodes[getStoredNodeIndex(level, n)]).toEqual(definition.referenceTreeHash(all.slice(n * 2 ** level, (n + 1) * 2 ** level)))
+      }
+    }
   })
 
   it('given larger sizes at random, then the root is that of the definition', () => {

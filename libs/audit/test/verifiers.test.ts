@@ -15,8 +15,13 @@ describe('a verifier string', () => {
 
   it('given any byte of it altered, or only a part of it, then it is refused', () => {
     const manglings: string[] = []
-    for (let start = 0; start < vkey.length; start += 1)
-      for (let end = start + 1; end <= vkey.length; end += 1) if (end - start < vkey.length) manglings.push(vkey.slice(start, end))
+    for (let start = 0; start < vkey.length; start += 1) {
+      for (let end = start + 1; end <= vkey.length; end += 1) {
+        if (end - start < vkey.length) {
+          manglings.push(vkey.slice(start, end))
+        }
+      }
+    }
     for (const place of Buffer.from(vkey).keys()) {
       const altered = Buffer.from(vkey)
       altered[place]! += 1

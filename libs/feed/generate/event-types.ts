@@ -15,7 +15,9 @@ export const readEventTypes = () =>
     const shared = pickObjectSchemas(union.definitions)
     return (union.anyOf ?? [union]).map((member) => {
       const { type, data } = pickObjectSchemas((member as Schema).properties)
-      if (!type || !data) throw new Error(`${group} holds something that is no event`)
+      if (!type || !data) {
+        throw new Error(`${group} holds something that is no event`)
+      }
       const shape = resolveRef(data, shared)
       const definitions = collectUsedDefinitions(shape, shared)
       return {

@@ -99,9 +99,17 @@ const kindOf = ({ $ref, const: one, enum: some, type, items, format, additionalP
     const name = $ref.replace('#/definitions/', '')
     return `[${name}](#${name.toLowerCase()})`
   }
-  if (one !== undefined) return `\`${JSON.stringify(one)}\``
-  if (some) return some.map((value) => `\`${String(value)}\``).join(', ')
-  if (type === 'array' && typeof items === 'object' && !Array.isArray(items)) return `list of ${kindOf(items)}`
-  if (type === 'object' && typeof additionalProperties === 'object') return `any keys, each ${kindOf(additionalProperties)}`
+  if (one !== undefined) {
+    return `\`${JSON.stringify(one)}\``
+  }
+  if (some) {
+    return some.map((value) => `\`${String(value)}\``).join(', ')
+  }
+  if (type === 'array' && typeof items === 'object' && !Array.isArray(items)) {
+    return `list of ${kindOf(items)}`
+  }
+  if (type === 'object' && typeof additionalProperties === 'object') {
+    return `any keys, each ${kindOf(additionalProperties)}`
+  }
   return [type].flat().join(' or ') + (format === undefined ? '' : `, ${format}`)
 }

@@ -23,6 +23,8 @@ const style = JSON.parse(await readFile('.oxfmtrc.json', 'utf8')) as FormatOptio
 /** A text as the formatter would have it in that file. */
 export const formatGeneratedFile = async (filepath: string, text: string): Promise<string> => {
   const { code, errors } = await format(filepath, text, style)
-  if (errors.length > 0) throw new Error(`${filepath}: ${JSON.stringify(errors)}`)
+  if (errors.length > 0) {
+    throw new Error(`${filepath}: ${JSON.stringify(errors)}`)
+  }
   return code
 }

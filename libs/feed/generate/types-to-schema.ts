@@ -23,9 +23,13 @@ export const collectUsedDefinitions = (
   found: Map<string, Schema> = new Map(),
 ): SchemasByName => {
   for (const [, name] of JSON.stringify(schema).matchAll(/"#\/definitions\/([^"]+)"/g)) {
-    if (name === undefined || found.has(name)) continue
+    if (name === undefined || found.has(name)) {
+      continue
+    }
     const definition = definitions[name]
-    if (!definition) throw new Error(`no definition of ${name}`)
+    if (!definition) {
+      throw new Error(`no definition of ${name}`)
+    }
     found.set(name, definition)
     collectUsedDefinitions(definition, definitions, found)
   }

@@ -53,7 +53,9 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
       }
     }
     // The newest events may not be in memory yet.
-    if (after < upTo) yield* store.readAll({ after, prefixes: [roomStreamPrefix], limit })
+    if (after < upTo) {
+      yield* store.readAll({ after, prefixes: [roomStreamPrefix], limit })
+    }
   }
 
   /** Counts by the room's own stream, so events of other rooms are not read. */
@@ -65,7 +67,9 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
     let oldest: string | undefined
     for await (const event of await readUnfilteredEventsAfter(store, from, reader, limit)) {
       looked += 1
-      if (!types.includes(event.type)) continue
+      if (!types.includes(event.type)) {
+        continue
+      }
       count += 1
       oldest ??= timeOf(event)
     }
@@ -74,12 +78,16 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
 
   /** @throws StoreUnavailable */
   return async (readers: readonly Behind[], { events, ms }: BacklogBudget): Promise<readonly ConsumerBacklog[]> => {
-    if (readers.length === 0) return []
+    if (readers.length === 0) {
+      return []
+    }
     const answers: ConsumerBacklog[] = []
     const deadline = performance.now() + ms
     let left = events
     for (const [index, reader] of readers.entries()) {
-      if (reader.roomId === undefined) continue
+      if (reader.roomId === undefined) {
+        continue
+      }
       const { looked, waiting } = await countInRoom(reader, Math.max(performance.now() < deadline ? left : 0, minLooked))
       answers[index] = waiting
       left -= looked
@@ -96,14 +104,20 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
         let { count } = sum(tallies, types)
         let looked = 0
         for await (const event of eventsAfter(ring, from.position, upTo, Math.max(left, minLooked))) {
-          if (event.position > upTo) break
+          if (event.position > upTo) {
+            break
+          }
           tally(tallies, event)
-          if (wanted.has(event.type)) count += 1
+          if (wanted.has(event.type)) {
+            count += 1
+          }
           looked += 1
           left -= 1
           const isSpent = looked >= minLooked && (left <= 0 || performance.now() >= deadline)
           whole &&= count <= maxCounted && !isSpent
-          if (count > maxCounted || isSpent) break
+          if (count > maxCounted || isSpent) {
+            break
+          }
         }
         upTo = from.position
         await nextRound()

@@ -44,7 +44,9 @@ const textOf = (event: RecordedEvent): string => {
 const parse = (text: string): Cursor | undefined => {
   const [, time, first, event, revision, roomId] =
     /^(?:(\d{1,15})\.(?:\d{10}\.)?|([\da-f]{8}|-{8})([\da-f]{8}|-{8}))(0|[1-9]\d{0,14})@(.+)$/s.exec(text) ?? []
-  if (roomId === undefined) return undefined
+  if (roomId === undefined) {
+    return undefined
+  }
   const named = { roomId, revision: Number(revision) }
   return time === undefined ? { ...named, ids: [first!, event!] } : { ...named, recordedAt: Number(time) }
 }
@@ -97,7 +99,9 @@ export const createCursorResolver = (store: EventStore, marks: string | undefine
   const placeOf = async (event: RecordedEvent): Promise<FeedLocation> => ({ position: event.position, cursor: (await writer())(event) })
 
   const isOfAnother = async ({ ids }: Cursor): Promise<boolean> => {
-    if (!ids) return false
+    if (!ids) {
+      return false
+    }
     const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomStreamPrefix, emptiedPrefix], limit: 1 }))
     return first !== undefined && !fits(ids[0], first)
   }
@@ -108,11 +112,17 @@ export const createCursorResolver = (store: EventStore, marks: string | undefine
   const findErased = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
     const { recordedAt } = cursor
     // Nothing leads from the former name to the event: at least once, all is given again.
-    if (recordedAt === undefined) return (await eventAt('erasures', 0)) && feedStart
+    if (recordedAt === undefined) {
+      return (await eventAt('erasures', 0)) && feedStart
+    }
     const after = await positionOf(await markBefore(recordedAt))
     for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix, emptiedPrefix] })) {
-      if (isErased(event) && isNamedBy(cursor, event)) return placeOf(event)
-      if (timeOf(event) > recordedAt + clockDifference) return undefined
+      if (isErased(event) && isNamedBy(cursor, event)) {
+        return placeOf(event)
+      }
+      if (timeOf(event) > recordedAt + clockDifference) {
+        return undefined
+      }
     }
     return undefined
   }
@@ -122,7 +132,9 @@ export const createCursorResolver = (store: EventStore, marks: string | undefine
     getEncoder: writer,
     /** @throws StoreUnavailable */
     locate: async (text: string): Promise<LocateCursorResult> => {
-      if (text === start) return { ok: true, place: feedStart }
+      if (text === start) {
+        return { ok: true, place: feedStart }
+      }
       seal ??= await loadCursorCipher(store)
       if (text === nowCursor) {
         const last = await store.last([roomStreamPrefix])
@@ -130,9 +142,15 @@ export const createCursorResolver = (store: EventStore, marks: string | undefine
       }
       const cursor = decodeFeedCursor(text)
       // Another ledger may be open in this process too.
-      if (isEncryptedStreamCursor(text) && seal.decrypt(text) === undefined) return { ok: false, problem: 'another-ledger' }
-      if (!cursor) return { ok: false, problem: 'unreadable' }
-      if (await isOfAnother(cursor)) return { ok: false, problem: 'another-ledger' }
+      if (isEncryptedStreamCursor(text) && seal.decrypt(text) === undefined) {
+        return { ok: false, problem: 'another-ledger' }
+      }
+      if (!cursor) {
+        return { ok: false, problem: 'unreadable' }
+      }
+      if (await isOfAnother(cursor)) {
+        return { ok: false, problem: 'another-ledger' }
+      }
       const event = await eventAt(toRoomStreamName(cursor.roomId), cursor.revision)
       const place = event && isNamedBy(cursor, event) ? await placeOf(event) : await findErased(cursor)
       return place ? { ok: true, place } : { ok: false, problem: 'not-in-ledger' }
@@ -149,11 +167,17 @@ export const createCursorResolver = (store: EventStore, marks: string | undefine
         const after = await positionOf(mark)
         let last: RecordedEvent | undefined
         for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix] })) {
-          if (timeOf(event) >= wanted) break
+          if (timeOf(event) >= wanted) {
+            break
+          }
           last = event
         }
-        if (last) return placeOf(last)
-        if (after < 0n) return feedStart
+        if (last) {
+          return placeOf(last)
+        }
+        if (after < 0n) {
+          return feedStart
+        }
       }
     },
   }

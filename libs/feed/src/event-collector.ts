@@ -43,10 +43,14 @@ export const createCollectorFactory = (store: EventStore, cursors: CursorResolve
         let place = from
         let looked = 0
         for (const entry of ring.after(from.position)) {
-          if (looked === scan || isFull()) return { place, end: false }
+          if (looked === scan || isFull()) {
+            return { place, end: false }
+          }
           looked += 1
           place = entry
-          if (isWanted(entry.event)) take(entry.event, entry.cursor)
+          if (isWanted(entry.event)) {
+            take(entry.event, entry.cursor)
+          }
         }
         return { place, end: true }
       },
@@ -64,8 +68,12 @@ export const createCollectorFactory = (store: EventStore, cursors: CursorResolve
           cursorOf ??= await cursors.getEncoder()
           last = event
           looked += 1
-          if (isWanted(event)) take(event, cursorOf(event))
-          if (isFull()) break
+          if (isWanted(event)) {
+            take(event, cursorOf(event))
+          }
+          if (isFull()) {
+            break
+          }
         }
         const place = last && cursorOf ? { position: last.position, cursor: cursorOf(last) } : from
         const end = looked < scan && !isFull()

@@ -25,7 +25,9 @@ export const readUnfilteredEventsAfter = async (
   { roomId }: Pick<FeedFilter, 'roomId'>,
   limit?: number,
 ): Promise<AsyncIterable<RecordedEvent>> => {
-  if (roomId === undefined) return store.readAll({ after: position, prefixes: [roomStreamPrefix], limit })
+  if (roomId === undefined) {
+    return store.readAll({ after: position, prefixes: [roomStreamPrefix], limit })
+  }
   const stream = toRoomStreamName(roomId)
   const known = cursor === undefined ? undefined : decodeFeedCursor(cursor)
   const from = known?.roomId === roomId ? known.revision + 1 : await bisectStream(store, stream, (event) => event.position <= position)
@@ -35,5 +37,9 @@ export const readUnfilteredEventsAfter = async (
 /** Events after a place that pass the filter, as stored, in recorded order. */
 export async function* readMatchingEventsAfter(store: EventStore, place: After, filter: FeedFilter): AsyncGenerator<RecordedEvent> {
   const isWanted = createEventMatcher(filter)
-  for await (const event of await readUnfilteredEventsAfter(store, place, filter)) if (isWanted(event)) yield event
+  for await (const event of await readUnfilteredEventsAfter(store, place, filter)) {
+    if (isWanted(event)) {
+      yield event
+    }
+  }
 }

@@ -32,7 +32,9 @@ export const createLogTail = (
     const began = performance.now()
     for (const [index, wake] of [...waiting].entries()) {
       wake()
-      if (index % wokenAtOnce === wokenAtOnce - 1) await nextRound()
+      if (index % wokenAtOnce === wokenAtOnce - 1) {
+        await nextRound()
+      }
     }
     await nextRound()
     await pauseFor(Math.min(maxRestMs, performance.now() - began), stopping)
@@ -58,7 +60,9 @@ export const createLogTail = (
   }
   const follow = async (growing: RingBuffer, signal: AbortSignal): Promise<void> => {
     for await (const { events } of store.follow({ after: growing.last().position, prefixes: [roomStreamPrefix], signal })) {
-      if (events.length === 0) continue
+      if (events.length === 0) {
+        continue
+      }
       const cursorOf = await cursors.getEncoder()
       for (const event of events) {
         // The callback is evidence for auditors and most of the memory; the feed does not show it.
@@ -73,14 +77,18 @@ export const createLogTail = (
   return {
     /** @throws StoreUnavailable when the end of the log cannot be read. */
     getBuffer: (): Promise<RingBuffer> => {
-      if (ring) return ring
+      if (ring) {
+        return ring
+      }
       ring = begin()
       // Taken now, so that `forget` also ends a subscription whose ring is still being created.
       const signal = AbortSignal.any([stopping, following.signal])
       ring
         .then((created) => follow(created, signal))
         .catch((error: unknown) => {
-          if (signal.aborted) return
+          if (signal.aborted) {
+            return
+          }
           // The next follower starts over; those that are woken read the store themselves, and get its error.
           ring = undefined
           logger?.error({ err: error }, 'The feed lost its subscription to the event log')
@@ -100,7 +108,9 @@ export const createLogTail = (
         const timer = setTimeout(wake, timeoutMs)
         signal.addEventListener('abort', wake)
         waiting.add(wake)
-        if (signal.aborted) wake()
+        if (signal.aborted) {
+          wake()
+        }
       }),
     /** Forgets what is held: the events are others in the store now. */
     reset: (): void => {

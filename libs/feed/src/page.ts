@@ -41,16 +41,24 @@ export const readFeedPage = async (
     const live = ring.covers(place.position) && (confirmed || ring.last().position > place.position)
     const reached = live ? readRing(ring, place) : await readStore(ring, place)
     place = reached.place
-    if (isFull()) break
+    if (isFull()) {
+      break
+    }
     if (!reached.end) {
       looked += scannedAtOnce
       continue
     }
-    if (live && !confirmed) continue
+    if (live && !confirmed) {
+      continue
+    }
     confirmed = true
     const leftMs = deadline - performance.now()
-    if (events.length > 0 || leftMs <= 0 || signal.aborted) break
-    if (ring.last().position <= place.position) await tail.waitForChange(signal, leftMs)
+    if (events.length > 0 || leftMs <= 0 || signal.aborted) {
+      break
+    }
+    if (ring.last().position <= place.position) {
+      await tail.waitForChange(signal, leftMs)
+    }
   }
   return { events, place }
 }

@@ -34,7 +34,9 @@ export const createRingBuffer = (from: FeedLocation, maxEntries: number) => {
       weight += entry.weight
       last = entry
       // To let them go one by one would move all the others each time.
-      if (entries.length > maxEntries * 1.25 || weight > maxWeight * 1.25) makeRoom()
+      if (entries.length > maxEntries * 1.25 || weight > maxWeight * 1.25) {
+        makeRoom()
+      }
     },
     /** The newest place that was looked at. */
     last: (): FeedLocation => last,
@@ -43,7 +45,9 @@ export const createRingBuffer = (from: FeedLocation, maxEntries: number) => {
     *after(position: bigint): Generator<BufferedEvent> {
       // Most readers are near the end.
       const first = entries.findLastIndex((entry) => entry.position <= position) + 1
-      for (let index = first; index < entries.length; index += 1) yield entries[index]!
+      for (let index = first; index < entries.length; index += 1) {
+        yield entries[index]!
+      }
     },
   }
 }

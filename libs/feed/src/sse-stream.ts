@@ -48,10 +48,14 @@ export const createSseStreamer = (tail: LogTail, collect: CollectorFactory, hear
   let shared = { ring: undefined as RingBuffer | undefined, upTo: -1n, texts: new Map<string, Stretch>() }
   const fromRing = (ring: RingBuffer, place: FeedLocation, filter: FeedFilter, wanted: string): Stretch => {
     const upTo = ring.last().position
-    if (shared.ring !== ring || shared.upTo !== upTo) shared = { ring, upTo, texts: new Map() }
+    if (shared.ring !== ring || shared.upTo !== upTo) {
+      shared = { ring, upTo, texts: new Map() }
+    }
     const key = `${place.position} ${wanted}`
     const known = shared.texts.get(key)
-    if (known) return known
+    if (known) {
+      return known
+    }
     const { readRing, texts } = collect(filter, stretch, sseEvent)
     const read = { ...readRing(ring, place), parts: partsOf(texts) }
     shared.texts.set(key, read)
@@ -76,10 +80,14 @@ export const createSseStreamer = (tail: LogTail, collect: CollectorFactory, hear
       const { parts, place: reached, end } = live ? fromRing(ring, place, filter, wanted) : await fromStore(ring, place, filter)
       place = reached
       const silentMs = performance.now() - sentAt
-      if (parts.length > 0) yield* parts
-      else if (silentMs >= heartbeatMs) yield Buffer.from(sseHeartbeat(reported.cursor === place.cursor ? undefined : place.cursor))
-      else {
-        if (end && live) await tail.waitForChange(signal, heartbeatMs - silentMs)
+      if (parts.length > 0) {
+        yield* parts
+      } else if (silentMs >= heartbeatMs) {
+        yield Buffer.from(sseHeartbeat(reported.cursor === place.cursor ? undefined : place.cursor))
+      } else {
+        if (end && live) {
+          await tail.waitForChange(signal, heartbeatMs - silentMs)
+        }
         continue
       }
       reported = place

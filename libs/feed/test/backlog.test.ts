@@ -29,7 +29,9 @@ describe('what waits for readers', () => {
           const store = createMemoryStore()
           const feed = createFeed({ store, maxEntries })
           const append = async (from: number, to: number) => {
-            for (const [n, type] of log.slice(from, to).entries()) await appendEvents(store, `room-${n % 2}`, written(type, from + n))
+            for (const [n, type] of log.slice(from, to).entries()) {
+              await appendEvents(store, `room-${n % 2}`, written(type, from + n))
+            }
           }
           await append(0, before)
           // From here on the memory holds what comes, or some of it.

@@ -13,7 +13,9 @@ const types = ['OwnerChanged', 'RoomUpdated']
 const slow = (store: EventStore, pauses: readonly number[]): EventStore => {
   let turn = 0
   const pause = async (): Promise<void> => {
-    for (let rest = pauses[turn++ % pauses.length]!; rest > 0; rest -= 1) await new Promise((resolve) => setImmediate(resolve))
+    for (let rest = pauses[turn++ % pauses.length]!; rest > 0; rest -= 1) {
+      await new Promise((resolve) => setImmediate(resolve))
+    }
   }
   return {
     ...store,
@@ -84,13 +86,19 @@ describe('a named consumer', () => {
           const first = events.length > 0 ? wanted.indexOf(events[0]!.id) : 0
           expect(events.map(({ id }) => id)).toEqual(wanted.slice(first, first + events.length))
           // Whatever lies before it was acknowledged, so a reader has received it.
-          for (const id of wanted.slice(0, first)) expect(received).toContain(id)
-          for (const { id } of events) received.add(id)
+          for (const id of wanted.slice(0, first)) {
+            expect(received).toContain(id)
+          }
+          for (const { id } of events) {
+            received.add(id)
+          }
         }
         const happen = async (one: (typeof what)[number][number], seen: readonly (Answer | undefined)[]): Promise<void> => {
           if (one.do === 'write') {
             const event = buildEvent(one.type)
-            if (types.includes(one.type)) wanted.push(event.id)
+            if (types.includes(one.type)) {
+              wanted.push(event.id)
+            }
             await appendEvents(store, 'room-a', event)
           } else if (one.do === 'read') {
             const answer = await read(instances[one.instance]!, one.limit)
@@ -103,7 +111,9 @@ describe('a named consumer', () => {
             instances[one.instance] = open(stores[one.instance]!)
           } else {
             const page = seen[one.reader]
-            if (!page) return
+            if (!page) {
+              return
+            }
             const cursor = page.events[one.which]?.cursor ?? page.cursor
             const { feed, consumers } = instances[one.instance]!
             const moved = await consumers.acknowledge(name, await locateOrThrow(feed, cursor))
@@ -119,7 +129,9 @@ describe('a named consumer', () => {
           const answer = await read(fresh, 3)
           take(answer)
           expect(await fresh.consumers.acknowledge(name, await locateOrThrow(fresh.feed, answer.cursor))).toMatchObject({ ok: true })
-          if (answer.events.length === 0) break
+          if (answer.events.length === 0) {
+            break
+          }
         }
         expect(wanted.filter((id) => !received.has(id))).toEqual([])
         // What a reader was given was delivered, so all that can be wrong is that another went further.
@@ -134,7 +146,9 @@ describe('a named consumer', () => {
           expect(to.acked.position >= acked && to.delivered.position >= delivered && to.acked.position <= to.delivered.position).toBe(true)
           ;[acked, delivered] = [to.acked.position, to.delivered.position]
         }
-        for (const { feed } of instances) feed.stop()
+        for (const { feed } of instances) {
+          feed.stop()
+        }
       }),
       { numRuns: casesOf(300) },
     )

@@ -28,7 +28,9 @@ const place = async (n: number) => locateOrThrow(feed, await cursorOf(n))
 const interrupted = (by: () => Promise<unknown>, times = 1): EventStore => ({
   ...store,
   append: async (stream, ...rest) => {
-    if (stream.startsWith('feedConsumer-') && (times -= 1) >= 0) await by()
+    if (stream.startsWith('feedConsumer-') && (times -= 1) >= 0) {
+      await by()
+    }
     return store.append(stream, ...rest)
   },
 })
@@ -51,7 +53,9 @@ describe('the registry of consumers', () => {
 
   it('given as many as there may be, then one more is refused until one goes', async () => {
     const by = (n: number) => ({ kind: 'apiKey', id: String(n % 10) })
-    for (let n = 0; n < maxConsumers; n += 1) expect(await consumers.register({ ...wanted, name: `n${n}`, createdBy: by(n) })).toBe('new')
+    for (let n = 0; n < maxConsumers; n += 1) {
+      expect(await consumers.register({ ...wanted, name: `n${n}`, createdBy: by(n) })).toBe('new')
+    }
     expect(await consumers.register(wanted)).toBe('too-many')
     expect(await consumers.register({ ...wanted, name: 'n7' })).toBe('same')
     expect(await consumers.remove('n7', null)).toBe(true)
@@ -60,7 +64,9 @@ describe('the registry of consumers', () => {
   })
 
   it('given as many of one credential as it may have, then others go on, and it goes on when one of its own goes', async () => {
-    for (let n = 0; n < maxConsumersPerOwner; n += 1) await consumers.register({ ...wanted, name: `n${n}` })
+    for (let n = 0; n < maxConsumersPerOwner; n += 1) {
+      await consumers.register({ ...wanted, name: `n${n}` })
+    }
     const forOther = { ...wanted.createdBy, onBehalfOf: 'ann' }
     expect(await consumers.register({ ...wanted, createdBy: forOther })).toBe('too-many-of-one')
     expect(await consumers.register({ ...wanted, createdBy: { kind: 'oidc', id: 'me' } })).toBe('new')
@@ -143,7 +149,9 @@ describe('how far a consumer is', () => {
       ...store,
       async *readStream(stream, options) {
         yield* store.readStream(stream, options)
-        if (!stream.startsWith('feedConsumer') || (looks += 1) !== 1) return
+        if (!stream.startsWith('feedConsumer') || (looks += 1) !== 1) {
+          return
+        }
         await consumers.remove(name, null)
         await consumers.register(wanted)
         await consumers.markDelivered(name, await place(3))
@@ -181,8 +189,9 @@ describe('how far a consumer is', () => {
   it('given none of that name, then it is not known', async () => {
     await consumers.remove(name, null)
     expect(await consumers.find(name)).toBeUndefined()
-    for (const moved of [await consumers.markDelivered(name, await place(1)), await consumers.acknowledge(name, await place(1))])
+    for (const moved of [await consumers.markDelivered(name, await place(1)), await consumers.acknowledge(name, await place(1))]) {
       expect(moved).toEqual({ ok: false, problem: 'unknown' })
+    }
   })
 
   it('given a stream of many steps, then only its last event is read', async () => {
@@ -195,7 +204,9 @@ describe('how far a consumer is', () => {
       ...store,
       async *readStream(stream, options) {
         for await (const event of store.readStream(stream, options)) {
-          if (stream === `feedConsumer-${name}`) given += 1
+          if (stream === `feedConsumer-${name}`) {
+            given += 1
+          }
           yield event
         }
       },
@@ -209,8 +220,11 @@ describe('how far a consumer is', () => {
     await consumers.acknowledge(name, await place(3))
     const lost = createMemoryStore()
     await appendEvents(lost, 'room-a', buildEvent())
-    for (const stream of ['feedConsumers', `feedConsumer-${name}`])
-      for await (const event of store.readStream(stream)) await lost.append(stream, [event], 'any')
+    for (const stream of ['feedConsumers', `feedConsumer-${name}`]) {
+      for await (const event of store.readStream(stream)) {
+        await lost.append(stream, [event], 'any')
+      }
+    }
     const other = createFeed({ store: lost })
     const astray = createConsumerStore({ store: lost, locate: other.locate, now: () => '' })
     expect(await astray.acknowledge(name, await locateOrThrow(other, 'start'))).toEqual({ ok: false, problem: 'not-in-ledger' })

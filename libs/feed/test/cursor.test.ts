@@ -22,7 +22,9 @@ const copyOf = async (store: EventStore, change: (event: RecordedEvent) => Recor
   const copy = createMemoryStore()
   for await (const event of store.readAll()) {
     const { stream, id, type, data, metadata } = change(event) ?? {}
-    if (stream !== undefined) await appendEvents(copy, stream, { id: id!, type: type!, data: data!, metadata: metadata! })
+    if (stream !== undefined) {
+      await appendEvents(copy, stream, { id: id!, type: type!, data: data!, metadata: metadata! })
+    }
   }
   return { store: copy, feed: createFeed({ store: copy }) }
 }
@@ -38,8 +40,9 @@ describe('a cursor', () => {
     const { cursor } = await locateOrThrow(feed, 'now')
     expect(decodeFeedCursor(cursor)).toMatchObject({ roomId: 'a', revision: 0 })
     fc.assert(fc.property(fc.string(), (text) => void expect(decodeFeedCursor(text)).toBeUndefined()))
-    for (const altered of [`${cursor}=`, cursor.slice(0, -1), ` ${cursor}`, cursor.toLowerCase()])
+    for (const altered of [`${cursor}=`, cursor.slice(0, -1), ` ${cursor}`, cursor.toLowerCase()]) {
       expect(decodeFeedCursor(altered)).toBeUndefined()
+    }
   })
 
   it('given an event, then its cursor leads behind it, also on another store that holds the same events', async () => {
@@ -47,7 +50,11 @@ describe('a cursor', () => {
     const stores = [createMemoryStore(), createMemoryStore()] as const
     // Positions differ where something else stands between.
     await appendEvents(stores[1], 'callbackQuarantine-x', buildEvent('CallbackQuarantined'))
-    for (const store of stores) for (const [n, event] of events.entries()) await appendEvents(store, `room-${n % 2}`, event)
+    for (const store of stores) {
+      for (const [n, event] of events.entries()) {
+        await appendEvents(store, `room-${n % 2}`, event)
+      }
+    }
     const [a, b] = stores.map((store) => createFeed({ store })) as [ReturnType<typeof createFeed>, ReturnType<typeof createFeed>]
     const signal = new AbortController().signal
     const page = await a.readPage({ from: await locateOrThrow(a, 'start'), filter: {}, limit: 2, waitMs: 0, signal })
@@ -58,7 +65,9 @@ describe('a cursor', () => {
 
   it('given an empty ledger, then both ends are its start', async () => {
     const { feed } = await ledgerOf()
-    for (const text of ['start', 'now']) expect(await feed.locate(text)).toEqual({ ok: true, place: { position: -1n, cursor: 'start' } })
+    for (const text of ['start', 'now']) {
+      expect(await feed.locate(text)).toEqual({ ok: true, place: { position: -1n, cursor: 'start' } })
+    }
   })
 
   it('given the first event of all, written at any moment while it is asked for, then its cursor leads behind it', async () => {
@@ -71,15 +80,18 @@ describe('a cursor', () => {
         readAll: async function* (options) {
           // What is read was there when the reading began.
           const events = await Array.fromAsync(store.readAll(options))
-          if (read++ === moment) await appendEvents(store, 'room-a', buildEvent())
+          if (read++ === moment) {
+            await appendEvents(store, 'room-a', buildEvent())
+          }
           yield* events
         },
       }
       const feed = createFeed({ store: meanwhile })
       const from = await locateOrThrow(feed, 'start')
       let page = await feed.readPage({ from, filter: {}, limit: 10, waitMs: 0, signal })
-      for (let tries = 0; page.events.length === 0 && tries < 10; tries += 1)
+      for (let tries = 0; page.events.length === 0 && tries < 10; tries += 1) {
         page = await feed.readPage({ from, filter: {}, limit: 10, waitMs: 0, signal })
+      }
       expect(await feed.locate(page.place.cursor)).toEqual({ ok: true, place: expect.objectContaining({ cursor: page.place.cursor }) })
       expect(decodeFeedCursor(page.place.cursor)).toMatchObject({ roomId: 'a', revision: 0 })
       feed.stop()
@@ -119,7 +131,9 @@ describe('a cursor from before an erasure', () => {
         const cursors = await Promise.all(events.map(async (_, index) => (await pageOf(feed, index)).place.cursor))
         const commitment = Buffer.alloc(32).toString('base64')
         const erased = await copyOf(store, (event) => {
-          if (!/ann|old/.test(event.stream)) return event
+          if (!/ann|old/.test(event.stream)) {
+            return event
+          }
           const { salt: _, ...metadata } = event.metadata
           const stream = event.stream.replace('room-old', 'emptied-1').replace('ann', 'erased:1')
           return { ...event, id: randomUUID(), stream, data: {}, metadata: { ...metadata, erasure: { id: randomUUID(), commitment } } }

@@ -26,7 +26,9 @@ const readers = fc.array(fc.record({ filter: filters, cuts: fc.array(fc.integer(
 })
 
 const rounds = async (count: number): Promise<void> => {
-  for (let n = 0; n < count; n += 1) await new Promise((resolve) => setImmediate(resolve))
+  for (let n = 0; n < count; n += 1) {
+    await new Promise((resolve) => setImmediate(resolve))
+  }
 }
 
 describe('the feed', () => {
@@ -50,33 +52,45 @@ describe('the feed', () => {
             const from = await locateOrThrow(feed, last)
             for await (const bytes of feed.follow({ from, filter, signal: AbortSignal.any([gone.signal, over.signal]) })) {
               await rounds(dawdles)
-              for (const { data } of parseStream(bytes.toString())) got.push(data.id)
+              for (const { data } of parseStream(bytes.toString())) {
+                got.push(data.id)
+              }
               last = [...bytes.toString().matchAll(/^id: (.*)$/gm)].at(-1)?.[1] ?? last
-              if ((count += 1) === pieces) break
+              if ((count += 1) === pieces) {
+                break
+              }
             }
             gone.abort()
           }
         }
         const reading = who.map(read)
         for (const action of what) {
-          if (action === 'rest') await rounds(10)
-          else if (action === 'elsewhere') await appendEvents(store, 'callbackQuarantine-x', buildEvent('CallbackQuarantined'))
-          else {
+          if (action === 'rest') {
+            await rounds(10)
+          } else if (action === 'elsewhere') {
+            await appendEvents(store, 'callbackQuarantine-x', buildEvent('CallbackQuarantined'))
+          } else {
             const event = buildEvent(action.type)
             await appendEvents(store, `room-${action.room}`, event)
             written.push({ id: event.id, ...action })
           }
         }
         const isComplete = () => who.every(({ filter }, index) => all[index]!.length >= wantedBy(filter).length)
-        for (const deadline = Date.now() + 60_000; !isComplete() && Date.now() < deadline;) await rounds(10)
+        for (const deadline = Date.now() + 60_000; !isComplete() && Date.now() < deadline;) {
+          await rounds(10)
+        }
         // An event too many would come now.
         await rounds(50)
         over.abort()
         await Promise.all(reading)
-        for (const [index, got] of all.entries()) expect(got).toEqual(wantedBy(who[index]!.filter))
-        for (const { filter } of who)
-          for (const limit of [1, 3, 500])
+        for (const [index, got] of all.entries()) {
+          expect(got).toEqual(wantedBy(who[index]!.filter))
+        }
+        for (const { filter } of who) {
+          for (const limit of [1, 3, 500]) {
             expect((await readPages(feed, feedStart, filter, limit)).map(({ id }) => id)).toEqual(wantedBy(filter))
+          }
+        }
         feed.stop()
       }),
       { numRuns: 60 },

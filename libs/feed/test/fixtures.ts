@@ -27,7 +27,9 @@ export const appendEvents = async (store: EventStore, stream: string, ...events:
 
 export const locateOrThrow = async (feed: Feed, cursor: string): Promise<FeedLocation> => {
   const located = await feed.locate(cursor)
-  if (!located.ok) throw new Error(`no such place: ${located.problem}`)
+  if (!located.ok) {
+    throw new Error(`no such place: ${located.problem}`)
+  }
   return located.place
 }
 
@@ -54,10 +56,14 @@ export const takeStreamedEvents = async (
 ): Promise<ReceivedSseEvent[]> => {
   const enough = new AbortController()
   let text = ''
-  if (count === 0) return []
+  if (count === 0) {
+    return []
+  }
   for await (const bytes of feed.follow({ from, filter, signal: enough.signal })) {
     text += bytes.toString()
-    if (parseStream(text).length >= count) break
+    if (parseStream(text).length >= count) {
+      break
+    }
   }
   enough.abort()
   return parseStream(text)
@@ -68,7 +74,9 @@ export const readPages = async (feed: Feed, from: FeedLocation, filter: FeedFilt
   const events: ReceivedSseEvent['data'][] = []
   for (let place = from; ;) {
     const page = await feed.readPage({ from: place, filter, limit, waitMs: 0, signal: new AbortController().signal })
-    if (page.events.length === 0) return events
+    if (page.events.length === 0) {
+      return events
+    }
     events.push(...page.events.map((text) => JSON.parse(text) as ReceivedSseEvent['data']))
     place = await locateOrThrow(feed, page.place.cursor)
   }

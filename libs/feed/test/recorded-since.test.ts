@@ -22,7 +22,9 @@ it('given any log and any time, then reading on gives all events that were recor
       for (const one of events) {
         now += one.after
         await write(store, one.stream, minutes(now))
-        if (one.stream.startsWith('room-') && now >= asked) expected.push(minutes(now))
+        if (one.stream.startsWith('room-') && now >= asked) {
+          expected.push(minutes(now))
+        }
       }
       const feed = createFeed({ store, ...(marked && { timeIndexStream: 'marks' }) })
       const found = await readPages(feed, await feed.locateTime(minutes(asked)), {}, 7)
@@ -33,7 +35,11 @@ it('given any log and any time, then reading on gives all events that were recor
 
 it('given a mark a minute, then a search reads some minutes of the log, not all of it', async () => {
   const store = createMemoryStore()
-  for (let minute = 0; minute < 500; minute += 1) for (const stream of ['room-a', 'marks']) await write(store, stream, minutes(minute))
+  for (let minute = 0; minute < 500; minute += 1) {
+    for (const stream of ['room-a', 'marks']) {
+      await write(store, stream, minutes(minute))
+    }
+  }
   let given = 0
   const counting: EventStore = {
     ...store,

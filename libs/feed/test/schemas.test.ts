@@ -17,8 +17,9 @@ interface Parsed {
 
 describe('what is published of the types of events', () => {
   it('given the definitions in the code, then the files made of them say the same (else: npm run schemas)', async () => {
-    for (const [path, text] of Object.entries(await generateSchemaFiles()))
+    for (const [path, text] of Object.entries(await generateSchemaFiles())) {
       expect([path, await readFile(path, 'utf8')]).toEqual([path, text])
+    }
   })
 
   it('given each type of event, then it has a schema that stands for itself and takes nothing beside what it names', () => {
@@ -37,8 +38,9 @@ describe('what is published of the types of events', () => {
       ['Nothing', '1'],
       ['constructor', '1'],
       ['', ''],
-    ] as const)
+    ] as const) {
       expect(findEventSchema(type, version)).toBeUndefined()
+    }
   })
 
   it('given the description of the feed, when the parser of AsyncAPI reads it, then it has nothing to object to', async () => {

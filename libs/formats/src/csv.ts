@@ -13,13 +13,17 @@ const maxInFormula = 255
  * gives just that text, `="0042"`: the one form that Excel, LibreOffice and Gnumeric all show as it was.
  */
 const contentOf = (text: string): string => {
-  if (misread.test(text) && text.length <= maxInFormula) return `="${text}"`
+  if (misread.test(text) && text.length <= maxInFormula) {
+    return `="${text}"`
+  }
   return formula.test(text) ? `'${text}` : text
 }
 
 /** The text that a cell was written for, by the content of the cell. */
 export const decodeCsvCell = (content: string): string => {
-  if (/^="[^]*"$/.test(content)) return content.slice(2, -1)
+  if (/^="[^]*"$/.test(content)) {
+    return content.slice(2, -1)
+  }
   return content.startsWith("'") && contentOf(content.slice(1)) === content ? content.slice(1) : content
 }
 
@@ -33,7 +37,11 @@ const quote = (cell: string): string => (/[",\r\n]|^\s|\s$/.test(cell) ? `"${cel
 export const formatCsvRow = (cells: readonly unknown[]): string => `${cells.map((cell) => quote(textOf(cell))).join(',')}\r\n`
 
 const textOf = (cell: unknown): string => {
-  if (cell === null || cell === undefined) return ''
-  if (typeof cell === 'string') return contentOf(cell)
+  if (cell === null || cell === undefined) {
+    return ''
+  }
+  if (typeof cell === 'string') {
+    return contentOf(cell)
+  }
   return typeof cell === 'object' ? contentOf(JSON.stringify(cell)) : String(cell)
 }

@@ -10,11 +10,18 @@ export const readRawJsonMembers = (text: string): readonly (readonly [name: stri
   let name: string | undefined
   let from = 0
   scanJson(text, (char, at, level) => {
-    if (level !== 1) return
+    if (level !== 1) {
+      return
+    }
     const part = text.slice(from, at).trim()
-    if (char === ':') name = JSON.parse(part) as string
-    else if (name !== undefined) members.push([name, part])
-    if (char !== ':') name = undefined
+    if (char === ':') {
+      name = JSON.parse(part) as string
+    } else if (name !== undefined) {
+      members.push([name, part])
+    }
+    if (char !== ':') {
+      name = undefined
+    }
     from = at + 1
   })
   return members

@@ -33,12 +33,16 @@ export const scanJson = (text: string, visit: (char: string, at: number, level: 
 /** Index of the quote that closes the text which begins there. */
 const endOfText = (text: string, start: number): number => {
   let end = text.indexOf('"', start + 1)
-  while (isEscaped(text, end)) end = text.indexOf('"', end + 1)
+  while (isEscaped(text, end)) {
+    end = text.indexOf('"', end + 1)
+  }
   return end < 0 ? text.length : end
 }
 
 const isEscaped = (text: string, at: number): boolean => {
   let slashes = 0
-  while (text[at - 1 - slashes] === '\\') slashes += 1
+  while (text[at - 1 - slashes] === '\\') {
+    slashes += 1
+  }
   return slashes % 2 === 1
 }

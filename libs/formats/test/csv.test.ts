@@ -9,20 +9,26 @@ const parseCsv = (text: string): string[][] => {
   for (let at = 0; at < text.length; at += 1) {
     const sign = text[at]!
     if (quoted) {
-      if (sign !== '"') cell += sign
-      else if (text[at + 1] === '"') {
+      if (sign !== '"') {
+        cell += sign
+      } else if (text[at + 1] === '"') {
         cell += '"'
         at += 1
-      } else quoted = false
-    } else if (sign === '"') quoted = true
-    else if (sign === ',') {
+      } else {
+        quoted = false
+      }
+    } else if (sign === '"') {
+      quoted = true
+    } else if (sign === ',') {
       row.push(cell)
       cell = ''
     } else if (sign === '\r' && text[at + 1] === '\n') {
       rows.push([...row, cell])
       ;[row, cell] = [[], '']
       at += 1
-    } else cell += sign
+    } else {
+      cell += sign
+    }
   }
   expect(quoted).toBe(false)
   return rows

@@ -46,12 +46,20 @@ const addWhole = (columns: BroadcastColumns['columns'], question: TotalsQuery, s
   let place = 0
   for (let broadcast = first; broadcast < behind; broadcast += 1) {
     const last = latest[broadcast]!
-    if (life[broadcast] === 0 || last < begin || from[broadcast]! >= end) continue
-    if (roomId !== undefined && room[broadcast] !== roomId) continue
+    if (life[broadcast] === 0 || last < begin || from[broadcast]! >= end) {
+      continue
+    }
+    if (roomId !== undefined && room[broadcast] !== roomId) {
+      continue
+    }
     const isParted = isByOwner && isShared[broadcast] === 1
-    if (owner !== undefined && leader[broadcast] !== owner && !isParted) continue
+    if (owner !== undefined && leader[broadcast] !== owner && !isParted) {
+      continue
+    }
     // Mostly that of the broadcast before.
-    if (!(last >= starts[place]! && last < ends[place]!)) place = placeOf(last, starts)
+    if (!(last >= starts[place]! && last < ends[place]!)) {
+      place = placeOf(last, starts)
+    }
     const isWhole = from[broadcast]! >= starts[place]! && to[broadcast]! <= last && last < ends[place]!
     if (!isWhole || isParted) {
       others.push(broadcast)
@@ -86,12 +94,16 @@ const addParts = ({ columns, ownersOf }: BroadcastColumns, question: TotalsQuery
   const isParted = (by === 'owner' || owner !== undefined) && isShared[broadcast] === 1
   for (const { account, from: since, to: known } of isParted ? ownersOf(broadcast)! : [all]) {
     const until = Number.isNaN(known) ? Math.max(now, since) : known
-    if (since >= end || (until <= begin && since < begin) || (owner !== undefined && account !== owner)) continue
+    if (since >= end || (until <= begin && since < begin) || (owner !== undefined && account !== owner)) {
+      continue
+    }
     for (let each = placeOf(since, starts); each < starts.length && starts[each]! < Math.max(until, since + 1); each += 1) {
       const sum = sumOf(each, account)
       sums[sum + totalsOffsets.ms]! += Math.min(until, ends[each]!) - Math.max(since, starts[each]!)
       // An owner may have had it twice.
-      if (sums[sum + totalsOffsets.last] === broadcast + 1) continue
+      if (sums[sum + totalsOffsets.last] === broadcast + 1) {
+        continue
+      }
       sums[sum + totalsOffsets.last] = broadcast + 1
       sums[sum + totalsOffsets.broadcasts]! += 1
       sums[sum + totalsOffsets.uncertain]! += isUncertain[broadcast]!
@@ -99,10 +111,14 @@ const addParts = ({ columns, ownersOf }: BroadcastColumns, question: TotalsQuery
   }
 
   const last = latest[broadcast]!
-  if (!(last < end) || (owner !== undefined && all.account !== owner)) return
+  if (!(last < end) || (owner !== undefined && all.account !== owner)) {
+    return
+  }
   const sum = sumOf(placeOf(last, starts), all.account)
   sums[sum + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
-  for (const name of totals) sums[sum + totalsOffsets[name]]! += columns[name][broadcast]! || 0
+  for (const name of totals) {
+    sums[sum + totalsOffsets[name]]! += columns[name][broadcast]! || 0
+  }
 }
 
 /** Adds up the broadcasts from the first to the one before `behind`, each in the sums that its time and its totals belong to. */
@@ -113,7 +129,9 @@ export const addBroadcasts = (
   first: number,
   behind: number,
 ): void => {
-  for (const other of addWhole(broadcasts.columns, question, sums, first, behind)) addParts(broadcasts, question, sums, other)
+  for (const other of addWhole(broadcasts.columns, question, sums, first, behind)) {
+    addParts(broadcasts, question, sums, other)
+  }
 }
 
 /** Of the last stretch that begins no later, or of the first one. */
@@ -121,8 +139,11 @@ const placeOf = (time: number, starts: Float64Array): number => {
   let [low, high] = [0, starts.length]
   while (high - low > 1) {
     const middle = (low + high) >> 1
-    if (starts[middle]! <= time) low = middle
-    else high = middle
+    if (starts[middle]! <= time) {
+      low = middle
+    } else {
+      high = middle
+    }
   }
   return low
 }

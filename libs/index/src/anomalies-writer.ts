@@ -18,7 +18,9 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
   }
   return ({ roomId, state, previous }) => {
     const added = previous && findNewAnomalies(roomId, previous, state, options)
-    if (added) return added.forEach((anomaly) => write(anomaly))
+    if (added) {
+      return added.forEach((anomaly) => write(anomaly))
+    }
     // Of a long room, only what is held can have changed.
     const rows = !previous
       ? []
@@ -28,10 +30,14 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
     const written = new Map(rows.map((row) => [keyOf(row), row]))
     for (const anomaly of findRoomAnomalies(roomId, state, options)) {
       const row = toRow(anomaly)
-      if (written.get(keyOf(row))?.view !== row.view) write(anomaly, row.view)
+      if (written.get(keyOf(row))?.view !== row.view) {
+        write(anomaly, row.view)
+      }
       written.delete(keyOf(row))
     }
-    for (const { eventId, kind } of written.values()) drop.run(roomId, eventId, kind)
+    for (const { eventId, kind } of written.values()) {
+      drop.run(roomId, eventId, kind)
+    }
   }
 }
 

@@ -41,7 +41,9 @@ export const createAnomalyReader = (db: DatabaseSync) => ({
   listAnomalies: (filter: AnomalyFilter & PageRequest): AnomaliesPage | { readonly refused: 'bad-cursor' } => {
     const where = anomalyConditions(filter)
     const page = readPage<Anomaly>(db, filter, { table: 'anomalies', where, ...anomalyOrder })
-    if ('refused' in page) return page
+    if ('refused' in page) {
+      return page
+    }
     const totals = db.prepare(anomalyTotalsSql(filter)).all(...where.flatMap(([, ...values]) => values))
     return { ...page, total: Object.fromEntries(totals.map(({ kind, total }) => [kind, total])) }
   },

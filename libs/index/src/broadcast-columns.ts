@@ -59,26 +59,33 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
 
   const numberOf = (text: string | null): number => {
     const known = numbers.get(text)
-    if (known !== undefined) return known
+    if (known !== undefined) {
+      return known
+    }
     numbers.set(text, texts.length)
     return texts.push(text) - 1
   }
   const grow = (): void => {
     const longer = columnsFor(2 * columns.life.length)
-    for (const name of names) longer[name].set(columns[name])
+    for (const name of names) {
+      longer[name].set(columns[name])
+    }
     Object.assign(columns, longer)
   }
   const put = ([change, id, shared, ...values]: readonly unknown[]): void => {
     const broadcast = Number(id)
-    while (broadcast >= columns.life.length) grow()
+    while (broadcast >= columns.life.length) {
+      grow()
+    }
     for (let index = 0; index < namesInTable.length; index += 1) {
       const name = namesInTable[index]!
       const value = values[index]
       columns[name][broadcast] = isText[index] ? numberOf(value as string | null) : ((value as number | null) ?? NaN)
     }
     columns.isShared[broadcast] = Number(shared !== null)
-    if (shared === null) owners.delete(broadcast)
-    else {
+    if (shared === null) {
+      owners.delete(broadcast)
+    } else {
       const times = JSON.parse(String(shared)) as readonly KnownOwnerPeriod[]
       owners.set(
         broadcast,
@@ -105,7 +112,9 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     /** Reads the next changes. @returns whether there may be more */
     loadNextBatch: (): boolean => {
       const rows = changes.all(lastChange, loadedAtOnce) as unknown as readonly (readonly unknown[])[]
-      for (const row of rows) put(row)
+      for (const row of rows) {
+        put(row)
+      }
       return rows.length === loadedAtOnce
     },
   }

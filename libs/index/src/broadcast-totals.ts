@@ -90,9 +90,13 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
       let least = -1
       const length = lengthNow()
       for (let key = 0; key < length; key += 1) {
-        if (sums[totalsRowWidth * key + totalsOffsets.isNamed] === 0 || sums[totalsRowWidth * key + totalsOffsets.ms]! < least) continue
+        if (sums[totalsRowWidth * key + totalsOffsets.isNamed] === 0 || sums[totalsRowWidth * key + totalsOffsets.ms]! < least) {
+          continue
+        }
         const last = first.add(key)
-        if (last !== undefined && by !== 'day') least = timeOf(last)
+        if (last !== undefined && by !== 'day') {
+          least = timeOf(last)
+        }
       }
       return first.end().slice(skip)
     }

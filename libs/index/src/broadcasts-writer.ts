@@ -29,7 +29,9 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
 
   const write = (broadcast: StoredBroadcast): void => {
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
-    if (putView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) return
+    if (putView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) {
+      return
+    }
     const from = Date.parse(startedAt ?? startedWithin!.by)
     const to = getEarliestBroadcastEnd(broadcast)
     const times = getKnownOwnerPeriods(broadcast)
@@ -67,11 +69,17 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   return {
     remove,
     write: ({ roomId, state, previous }: Omit<RoomChange, 'recordedAt'>): void => {
-      if (previous && !mayChangeBroadcasts(previous, state)) return
+      if (previous && !mayChangeBroadcasts(previous, state)) {
+        return
+      }
       const rows = buildBroadcasts(roomId, state)
-      for (const row of rows) write(row)
+      for (const row of rows) {
+        write(row)
+      }
       const lives = rows.at(-1)?.life ?? 0
-      if (lives < (previous?.life?.life ?? 0)) remove(roomId, lives)
+      if (lives < (previous?.life?.life ?? 0)) {
+        remove(roomId, lives)
+      }
     },
   }
 }

@@ -36,7 +36,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
   const beginSums = createTotalsCalculator(figures)
   const view = db.prepare('SELECT view FROM broadcasts WHERE id = ?')
   const load = (): void => {
-    while (figures.loadNextBatch());
+    while (figures.loadNextBatch()) {}
   }
 
   /** @param now Unix milliseconds; a live broadcast counts up to this time */
@@ -44,7 +44,9 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const { limit, cursor, sort = '-startedAt', ...filter } = request
     const list = `broadcasts:${sort}`
     const after = cursor === undefined ? undefined : decodePageCursor(cursor, list, 3)
-    if (cursor !== undefined && !after) return { refused: 'bad-cursor' }
+    if (cursor !== undefined && !after) {
+      return { refused: 'bad-cursor' }
+    }
     load()
     const { room, life, [orders[sort.replace('-', '') as keyof typeof orders]]: column } = figures.columns
     const isDescending = sort.startsWith('-')
@@ -68,10 +70,16 @@ export const createBroadcastReader = (db: DatabaseSync) => {
       // Mostly numbered as they began: those that come first are found first.
       const broadcast = isDescending ? size - 1 - step : step
       // Most of them, and the value alone tells.
-      if (isDescending ? column[broadcast]! < least : column[broadcast]! > least) continue
-      if (!matches(broadcast) || (last !== undefined && compare(broadcast, last) > 0) || (after && !isBeyond(after, broadcast))) continue
+      if (isDescending ? column[broadcast]! < least : column[broadcast]! > least) {
+        continue
+      }
+      if (!matches(broadcast) || (last !== undefined && compare(broadcast, last) > 0) || (after && !isBeyond(after, broadcast))) {
+        continue
+      }
       last = first.add(broadcast)
-      if (last !== undefined) least = column[last]!
+      if (last !== undefined) {
+        least = column[last]!
+      }
     }
     const found = first.end()
     const page = found.slice(0, limit)
@@ -90,8 +98,11 @@ export const createBroadcastReader = (db: DatabaseSync) => {
       load()
       const { from, life } = figures.columns
       let first = Infinity
-      for (let broadcast = 0; broadcast < figures.size(); broadcast += 1)
-        if (life[broadcast] !== 0 && from[broadcast]! < first) first = from[broadcast]!
+      for (let broadcast = 0; broadcast < figures.size(); broadcast += 1) {
+        if (life[broadcast] !== 0 && from[broadcast]! < first) {
+          first = from[broadcast]!
+        }
+      }
       return first === Infinity ? undefined : first
     },
     /**

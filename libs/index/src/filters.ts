@@ -53,7 +53,9 @@ export const operationConditions = ({ status, roomId, requestedBy, since }: Oper
 
 /** Several: each index but that of the status keeps the order. Open operations are few and have one of their own; of the others there are many. */
 const statusConditions = (status: readonly OperationStatus[]): readonly SqlCondition[] => {
-  if (status.length === 1) return [['status = ?', status[0]!]]
+  if (status.length === 1) {
+    return [['status = ?', status[0]!]]
+  }
   const isOneOf: SqlCondition = [`+status IN (${status.map(() => '?').join()})`, ...status]
   return status.every((one) => isOperationOpen({ status: one })) ? [['is_open = 1'], isOneOf] : [isOneOf]
 }

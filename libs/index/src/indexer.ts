@@ -32,8 +32,11 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const behind = new Map<string, string>()
     for (const event of events) {
       const recordedAt = recordedAtOf(event)
-      if (recordedAt < newest) behind.set(event.stream, newest)
-      else newest = recordedAt
+      if (recordedAt < newest) {
+        behind.set(event.stream, newest)
+      } else {
+        newest = recordedAt
+      }
     }
     return behind
   }
@@ -42,13 +45,22 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const reduced = folded.map((room) => ({ ...room, state: folder.reduce(room.state) }))
     inTransaction(db, () => {
       writer.write(folded)
-      for (const room of reduced)
-        if (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot) states.write(room.roomId, room)
-      for (const [stream, recordedAt] of behind) raise.run({ roomId: parseRoomStreamName(stream), recordedAt })
-      if (checkpoint) writeCheckpoint(checkpoint)
+      for (const room of reduced) {
+        if (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot) {
+          states.write(room.roomId, room)
+        }
+      }
+      for (const [stream, recordedAt] of behind) {
+        raise.run({ roomId: parseRoomStreamName(stream), recordedAt })
+      }
+      if (checkpoint) {
+        writeCheckpoint(checkpoint)
+      }
     })
     // Rooms that are written whole, as in a rebuild, are mostly old: they would only fill the memory.
-    if (checkpoint) folder.keep(reduced)
+    if (checkpoint) {
+      folder.keep(reduced)
+    }
   }
   /**
    * Writes each room whole when its first event comes: in the order of the log it would be read and written again for most of its
@@ -68,9 +80,13 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
 
   const remove = (streams: readonly string[]): void => {
     inTransaction(db, () => {
-      for (const stream of streams) writer.remove(parseRoomStreamName(stream))
+      for (const stream of streams) {
+        writer.remove(parseRoomStreamName(stream))
+      }
     })
-    for (const stream of streams) folder.forget(stream)
+    for (const stream of streams) {
+      folder.forget(stream)
+    }
   }
   /** Writes rooms as they are up to a position. */
   const writeWhole = async (streams: readonly string[], end: bigint): Promise<void> => {
@@ -78,9 +94,13 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     let facts = 0
     for (const stream of streams) {
       const room = await folder.foldWhole(stream, end)
-      if (room) folded.push(room)
+      if (room) {
+        folded.push(room)
+      }
       facts += room?.state.facts.length ?? 0
-      if (facts < factsAtOnce) continue
+      if (facts < factsAtOnce) {
+        continue
+      }
       write(folded, new Map())
       folded = []
       facts = 0
@@ -103,8 +123,12 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       const end = (builtTo ??= (await store.last([roomStreamPrefix]))!.position)
       const old = events.filter(({ position }) => position <= end)
       const recent = events.slice(old.length)
-      if (old.length > 0) await build(old, end)
-      if (recent.length > 0) write(await folder.fold(recent), behindOthers(recent), recent.at(-1))
+      if (old.length > 0) {
+        await build(old, end)
+      }
+      if (recent.length > 0) {
+        write(await folder.fold(recent), behindOthers(recent), recent.at(-1))
+      }
     },
   }
 }

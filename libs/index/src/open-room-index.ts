@@ -43,7 +43,9 @@ export const openIndexReader = (keeper: Projector, options: DerivedFileOptions) 
   }
   const repairing = new Set<string>()
   const repairRoom = (roomId: string): void => {
-    if (repairing.has(roomId)) return
+    if (repairing.has(roomId)) {
+      return
+    }
     repairing.add(roomId)
     // The room ID is not logged: an erasure can cause the mismatch, and the ID may contain the erased account.
     logger?.warn('The summary of a room does not match its events. Rebuilding it from the event log')
@@ -75,11 +77,15 @@ export const openIndexReader = (keeper: Projector, options: DerivedFileOptions) 
     roomsPossiblyOwnedBy: query('roomsPossiblyOwnedBy'),
     /** Brings the figures of all broadcasts into memory, bit by bit: otherwise the first list or sum does it at once, and all else waits. */
     loadBroadcasts: async (): Promise<void> => {
-      while (ask((reader) => reader.loadBroadcasts())) await turn()
+      while (ask((reader) => reader.loadBroadcasts())) {
+        await turn()
+      }
     },
     sumBroadcasts: async (...given: Parameters<IndexQueries['sumBroadcasts']>) => {
       const sums = query('sumBroadcasts')(...given)
-      while (sums.addNextBatch()) await turn()
+      while (sums.addNextBatch()) {
+        await turn()
+      }
       return sums.finish()
     },
     /** Has all rows of a room computed again from its events, in the background. */

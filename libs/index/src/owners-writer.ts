@@ -24,18 +24,27 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
        until = CASE WHEN excluded.since IS NULL THEN until ELSE excluded.until END`,
   )
   return ({ roomId, state, previous }) => {
-    if (previous && !mayMoveOwnerships(previous, state)) return
+    if (previous && !mayMoveOwnerships(previous, state)) {
+      return
+    }
     const before = previous && toRows(roomId, previous)
     const { ownerships, named } = toRows(roomId, state)
-    for (const [key, { account, since, eventId }] of before?.ownerships ?? [])
-      if (!ownerships.has(key)) dropOwnership.run(account, since, roomId, eventId)
-    for (const [key, { account, since, eventId, view }] of ownerships)
-      if (before?.ownerships.get(key)?.view !== view) putOwnership.run(account, since, roomId, eventId, view)
+    for (const [key, { account, since, eventId }] of before?.ownerships ?? []) {
+      if (!ownerships.has(key)) {
+        dropOwnership.run(account, since, roomId, eventId)
+      }
+    }
+    for (const [key, { account, since, eventId, view }] of ownerships) {
+      if (before?.ownerships.get(key)?.view !== view) {
+        putOwnership.run(account, since, roomId, eventId, view)
+      }
+    }
     // An account that was once named stays so.
     for (const [account, { knownAt, since, until }] of named) {
       const row = before?.named.get(account)
-      if (row?.knownAt !== knownAt || row.since !== since || row.until !== until)
-        (state.snapshot ? widenNamed : putNamed).run(account, roomId, knownAt, since, until)
+      if (row?.knownAt !== knownAt || row.since !== since || row.until !== until) {
+        ;(state.snapshot ? widenNamed : putNamed).run(account, roomId, knownAt, since, until)
+      }
     }
   }
 }
@@ -47,17 +56,23 @@ const toRows = (roomId: string, state: RoomState) => {
     const { from, to } = getReportedOwners(fact)
     const { recordedAt: knownAt } = fact.metadata
     // The facts stand in the order in which they happened, not in that in which they were recorded.
-    for (const account of [from, to])
-      if (account !== undefined && knownAt <= (named.get(account)?.knownAt ?? knownAt))
+    for (const account of [from, to]) {
+      if (account !== undefined && knownAt <= (named.get(account)?.knownAt ?? knownAt)) {
         named.set(account, { knownAt, since: null, until: null })
+      }
+    }
   }
   for (const { account, ...ownership } of getRoomOwnerships(roomId, state)) {
     const { eventId, since, sinceWithin, until, untilWithin } = ownership
     ownerships.set(`${since} ${eventId} ${account}`, { account, since: since ?? '', eventId, view: JSON.stringify(ownership) })
     const owner = named.get(account)!
     const [first, last] = [since ?? sinceWithin?.after ?? '', until ?? untilWithin?.by ?? null]
-    if (owner.since === null || last === null || (owner.until !== null && owner.until < last)) owner.until = last
-    if (owner.since === null || first < owner.since) owner.since = first
+    if (owner.since === null || last === null || (owner.until !== null && owner.until < last)) {
+      owner.until = last
+    }
+    if (owner.since === null || first < owner.since) {
+      owner.since = first
+    }
   }
   return { ownerships, named }
 }
@@ -66,7 +81,9 @@ const tellOfOwners = new Set<RecordedFact['type']>(['RoomCreated', 'OwnerChanged
 
 /** Whether the facts that came in since can have moved an interval: those of another kind, at the end, cannot. */
 const mayMoveOwnerships = ({ facts: before }: RoomState, { facts: sorted }: RoomState): boolean => {
-  if (sorted.length === before.length) return false
+  if (sorted.length === before.length) {
+    return false
+  }
   const onlyAtTheEnd = before.length > 0 && sorted[before.length - 1] === before.at(-1)
   return !onlyAtTheEnd || sorted.slice(before.length).some(({ type }) => tellOfOwners.has(type))
 }

@@ -45,7 +45,9 @@ export const readPage = <Item>(db: DatabaseSync, { limit, cursor }: PageRequest,
   const { table, order, descending } = query
   const list = `${table}:${descending ? '-' : ''}${order.join()}`
   const after = cursor === undefined ? undefined : decodePageCursor(cursor, list, order.length)
-  if (cursor !== undefined && !after) return { refused: 'bad-cursor' }
+  if (cursor !== undefined && !after) {
+    return { refused: 'bad-cursor' }
+  }
   const { sql, values } = buildPageSql({ view: 'view', ...query }, after)
   // One more than asked for shows whether there is another page.
   const found = db.prepare(sql).all(...values, limit + 1)

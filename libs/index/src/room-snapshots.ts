@@ -18,9 +18,13 @@ export const createRoomSnapshotStore = (db: DatabaseSync) => {
     /** @param onDamaged called for one that is not as it was written */
     read: (roomId: string, onDamaged?: () => void): VersionedState<RoomState> | undefined => {
       const row = find.get(roomId)
-      if (!row) return undefined
+      if (!row) {
+        return undefined
+      }
       const [revision, text] = [Number(row['revision']), String(row['state'])]
-      if (checksumOf(roomId, revision, text) !== row['sha256']) return void onDamaged?.()
+      if (checksumOf(roomId, revision, text) !== row['sha256']) {
+        return void onDamaged?.()
+      }
       return { state: JSON.parse(text) as RoomState, revision, position: BigInt(Number(row['position'])) }
     },
   }

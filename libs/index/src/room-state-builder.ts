@@ -58,9 +58,13 @@ export const createRoomStateBuilder = (
         )
   /** The room as it was before its event `revision`, however far its stream has grown since: the index must not run ahead of its checkpoint. */
   const before = async (stream: string, revision: number): Promise<RoomState | undefined> => {
-    if (revision === 0) return undefined
+    if (revision === 0) {
+      return undefined
+    }
     const known = rooms.get(stream) ?? stored(parseRoomStreamName(stream))
-    if (!known || known.revision >= revision) return wholeBefore(stream, revision)
+    if (!known || known.revision >= revision) {
+      return wholeBefore(stream, revision)
+    }
     const events = await readUpTo(stream, revision - 1, known.revision + 1)
     return events.length > 0 ? foldOn(stream, events, known.state).state : known.state
   }
@@ -74,11 +78,17 @@ export const createRoomStateBuilder = (
       events = []
     }
     for await (const event of store.readStream(stream)) {
-      if (!isWanted(event)) break
+      if (!isWanted(event)) {
+        break
+      }
       events.push(event)
-      if (events.length === eventsAFold) foldEvents()
+      if (events.length === eventsAFold) {
+        foldEvents()
+      }
     }
-    if (events.length > 0) foldEvents()
+    if (events.length > 0) {
+      foldEvents()
+    }
     return folded
   }
   const wholeBefore = async (stream: string, end: number): Promise<RoomState | undefined> =>
@@ -88,7 +98,9 @@ export const createRoomStateBuilder = (
     try {
       return foldOn(stream, events, await before(stream, revision))
     } catch (error) {
-      if (!(error instanceof FullHistoryRequired)) throw error
+      if (!(error instanceof FullHistoryRequired)) {
+        throw error
+      }
       return foldOn(stream, events, await wholeBefore(stream, revision))
     }
   }
@@ -96,7 +108,9 @@ export const createRoomStateBuilder = (
   return {
     fold: async (batch: readonly RecordedEvent[]): Promise<readonly FoldedRoom[]> => {
       const folded: FoldedRoom[] = []
-      for (const [stream, events] of Map.groupBy(batch, (event) => event.stream)) folded.push(await foldNext(stream, events))
+      for (const [stream, events] of Map.groupBy(batch, (event) => event.stream)) {
+        folded.push(await foldNext(stream, events))
+      }
       return folded
     },
     /** Folds a room as it was at a position of the log; undefined where the store has nothing of it any more. */
@@ -105,7 +119,9 @@ export const createRoomStateBuilder = (
     reduce: (state: RoomState): RoomState => compactRoom(state, held),
     /** Keeps what is in the file now. */
     keep: (folded: readonly Pick<FoldedRoom, 'stream' | 'state' | 'revision'>[]): void => {
-      for (const { stream, state, revision } of folded) rooms.set(stream, { state, revision })
+      for (const { stream, state, revision } of folded) {
+        rooms.set(stream, { state, revision })
+      }
     },
   }
 }

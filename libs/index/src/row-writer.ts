@@ -28,12 +28,20 @@ export const createRowWriter = (db: DatabaseSync) => {
   return {
     write: (changes: readonly RoomChange[]): void => {
       // Table by table: code and pages stay in the processor's cache, which saves a tenth of the time.
-      for (const write of writers) for (const change of changes) write(change)
+      for (const write of writers) {
+        for (const change of changes) {
+          write(change)
+        }
+      }
       const heardAt = changes.map(lastCallbackAt).reduce(maxTimestamp, '')
-      if (heardAt !== '') heard.run(heardAt)
+      if (heardAt !== '') {
+        heard.run(heardAt)
+      }
     },
     remove: (roomId: string): void => {
-      for (const drop of drops) drop.run(roomId)
+      for (const drop of drops) {
+        drop.run(roomId)
+      }
       broadcasts.remove(roomId)
     },
   }
@@ -53,11 +61,17 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
   )
   return ({ roomId, state, previous, recordedAt }) => {
     const room = toRoomView(roomId, state)
-    if (!room) return
+    if (!room) {
+      return
+    }
     putView.run(roomId, recordedAt, JSON.stringify({ ...room, flags: computeRoomFlags(state) }))
-    if (previous?.life === state.life) return
+    if (previous?.life === state.life) {
+      return
+    }
     // The status is part of the key.
-    if (previous?.life?.status !== room.status) dropRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
+    if (previous?.life?.status !== room.status) {
+      dropRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
+    }
     const { roomName = '', category = [], activityStatus = null, isPublicVisible } = room.info
     putRoom.run(
       roomId,
@@ -79,7 +93,9 @@ const createOperationsWriter = (db: DatabaseSync): TableWriter => {
   const put = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?)')
   return ({ state, previous }) => {
     for (const [index, operation] of state.operations.entries()) {
-      if (previous?.operations[index] === operation) continue
+      if (previous?.operations[index] === operation) {
+        continue
+      }
       const { operationId, roomId, status, requestedBy, requestedAt } = operation
       put.run(operationId, roomId, status, Number(isOperationOpen(operation)), requestedBy.id, requestedAt, JSON.stringify(operation))
     }
@@ -93,10 +109,16 @@ const createLooksWriter = (db: DatabaseSync): TableWriter => {
   const put = db.prepare('INSERT INTO unreported_changes VALUES (?, ?, ?, ?)')
   const drop = db.prepare('DELETE FROM unreported_changes WHERE room_id = ? AND event_id = ?')
   return ({ roomId, state, previous }) => {
-    if (needsReconciliation(state)) putToAskAbout.run(roomId)
-    else if (previous && needsReconciliation(previous)) dropToAskAbout.run(roomId)
-    for (const { eventId } of previous ? findUnreportedChanges(previous) : []) drop.run(roomId, eventId)
-    for (const { eventId, recordedAt, isUnexplainedOwner } of findUnreportedChanges(state))
+    if (needsReconciliation(state)) {
+      putToAskAbout.run(roomId)
+    } else if (previous && needsReconciliation(previous)) {
+      dropToAskAbout.run(roomId)
+    }
+    for (const { eventId } of previous ? findUnreportedChanges(previous) : []) {
+      drop.run(roomId, eventId)
+    }
+    for (const { eventId, recordedAt, isUnexplainedOwner } of findUnreportedChanges(state)) {
       put.run(roomId, eventId, recordedAt, Number(isUnexplainedOwner))
+    }
   }
 }

@@ -26,8 +26,13 @@ export const createSearch = (db: DatabaseSync) => {
     search: (text: string, limit: number): SearchResults => {
       const [, ...values] = textSearchCondition(text)
       const roomIds = new Set([text])
-      for (const statement of [active, destroyed])
-        if (roomIds.size <= limit) for (const row of statement.all(...values, limit)) roomIds.add(String(row['room_id']))
+      for (const statement of [active, destroyed]) {
+        if (roomIds.size <= limit) {
+          for (const row of statement.all(...values, limit)) {
+            roomIds.add(String(row['room_id']))
+          }
+        }
+      }
       const rooms = [...roomIds].flatMap((roomId) => view.all(roomId).map(parseViewColumn<RoomView>))
       const found = [...named.all(text), ...accounts.all(text, normalizeForSearch(text), limit)].map((row) => String(row['account']))
       return {

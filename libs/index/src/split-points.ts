@@ -30,15 +30,25 @@ export const createSplitPointWriter = (db: DatabaseSync): TableWriter => {
   const findLast = db.prepare('SELECT max(revision) AS revision FROM room_cuts WHERE room_id = ?')
   const drop = db.prepare('DELETE FROM room_cuts WHERE room_id = ? AND created_at >= ?')
   return ({ roomId, state, previous }) => {
-    if (!previous && (state.life?.life ?? 0) < 2) return
+    if (!previous && (state.life?.life ?? 0) < 2) {
+      return
+    }
     const added = state.facts.filter(({ revision }) => revision > (previous?.factRevision ?? -1))
     const [earliest] = added
-    if (!earliest) return
-    if (earliest.metadata.occurredAt <= (previous?.facts.at(-1)?.metadata.occurredAt ?? '')) drop.run(roomId, earliest.metadata.occurredAt)
-    if (!added.some(({ type }) => type === 'RoomCreated')) return
+    if (!earliest) {
+      return
+    }
+    if (earliest.metadata.occurredAt <= (previous?.facts.at(-1)?.metadata.occurredAt ?? '')) {
+      drop.run(roomId, earliest.metadata.occurredAt)
+    }
+    if (!added.some(({ type }) => type === 'RoomCreated')) {
+      return
+    }
     let last = Number(findLast.get(roomId)?.['revision'] ?? 0)
     for (const { revision, life, createdAt } of findSplitPoints(state)) {
-      if (revision < last + spacing) continue
+      if (revision < last + spacing) {
+        continue
+      }
       put.run(roomId, revision, life, createdAt, checksumOf(roomId, revision, life, createdAt))
       last = revision
     }
@@ -65,7 +75,9 @@ export const createSplitPointReader = (db: DatabaseSync) => {
   const firstOf = (roomId: string, rows: Iterable<Record<string, SQLOutputValue>>): SplitPoint | undefined => {
     for (const row of rows) {
       const [revision, life, createdAt] = [Number(row['revision']), Number(row['life']), String(row['created_at'])]
-      if (checksumOf(roomId, revision, life, createdAt) === row['sha256']) return { revision, life, createdAt }
+      if (checksumOf(roomId, revision, life, createdAt) === row['sha256']) {
+        return { revision, life, createdAt }
+      }
     }
     return undefined
   }

@@ -11,7 +11,9 @@ describe('rooms that are there', () => {
     const store = await openTempStore()
     const directory = await startTestIndex(store, { file: join(createTempDirectory(), 'directory.db') })
     expect([directory.activeRooms({ limit: 10 }), directory.randomActiveRoom()]).toEqual([[], undefined])
-    for (const id of ['d', 'b', 'a', 'c']) await record(store, id, roomEvent(created(id, 'anna'), 0))
+    for (const id of ['d', 'b', 'a', 'c']) {
+      await record(store, id, roomEvent(created(id, 'anna'), 0))
+    }
     await record(store, 'b', roomEvent(destroyed('b'), 5))
     await waitUntilCaughtUp(directory)
     expect(directory.activeRooms({ limit: 2 })).toEqual(['a', 'c'])

@@ -8,7 +8,9 @@ const rooms = ['r1', 'r2', 'r3']
 
 const given = async () => {
   const store = await openTempStore()
-  for (const id of rooms) await record(store, id, roomEvent(created(id, 'anna', { roomName: `name of ${id}` }), 0))
+  for (const id of rooms) {
+    await record(store, id, roomEvent(created(id, 'anna', { roomName: `name of ${id}` }), 0))
+  }
   const file = join(createTempDirectory(), 'directory.db')
   const directory = await startTestIndex(store, { file })
   await waitUntilCaughtUp(directory)

@@ -99,7 +99,9 @@ const byHand = async (store: EventStore): Promise<Map<string, RoomState>> => {
   const states = new Map<string, RoomState>()
   for (const id of rooms) {
     const events = []
-    for await (const event of store.readStream(`room-${id}`)) events.push(toRoomEvent(event))
+    for await (const event of store.readStream(`room-${id}`)) {
+      events.push(toRoomEvent(event))
+    }
     states.set(id, foldRoom(events))
   }
   return states
@@ -232,23 +234,38 @@ describe('the index of any log', () => {
               if (next.kind === 'tell' && 'told' in next) {
                 const [id, event] = next.told
                 const operationId = 'operationId' in event.data ? event.data.operationId : undefined
-                if (event.type === 'RoomUpdateRequested' && asked.has(operationId!)) continue
-                if (operationId !== undefined) asked.add(operationId)
+                if (event.type === 'RoomUpdateRequested' && asked.has(operationId!)) {
+                  continue
+                }
+                if (operationId !== undefined) {
+                  asked.add(operationId)
+                }
                 const confirms = operationId === undefined && next.mine ? `${id}-op-${rooms.indexOf(id) + 1}` : undefined
                 await tell.record(store, id, eventOf(next, n, confirms))
                 told.set(n, id)
               } else if (next.kind === 'review' && 'of' in next) {
                 const [of, id] = [...told][next.of % told.size] ?? []
-                if (id !== undefined) await tell.record(store, id, reviewOf(tell.idOf(String(of)), n))
-              } else if (next.kind === 'wait') await waitUntilCaughtUp(directory)
-              else if (next.kind === 'rebuild') await directory.rebuild()
-              else {
+                if (id !== undefined) {
+                  await tell.record(store, id, reviewOf(tell.idOf(String(of)), n))
+                }
+              } else if (next.kind === 'wait') {
+                await waitUntilCaughtUp(directory)
+              } else if (next.kind === 'rebuild') {
+                await directory.rebuild()
+              } else {
                 const crashed = join(folder, `${(files += 1)}.db`)
                 // What a process that was killed now would have left behind.
-                if (next.kind === 'crash')
-                  for (const end of ['', '-wal']) if (existsSync(file + end)) copyFileSync(file + end, crashed + end)
+                if (next.kind === 'crash') {
+                  for (const end of ['', '-wal']) {
+                    if (existsSync(file + end)) {
+                      copyFileSync(file + end, crashed + end)
+                    }
+                  }
+                }
                 await directory.stop()
-                if (next.kind === 'crash') file = crashed
+                if (next.kind === 'crash') {
+                  file = crashed
+                }
                 directory = await open()
               }
             }

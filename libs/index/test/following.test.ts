@@ -40,8 +40,9 @@ describe('following the log', () => {
     const reporting: EventStore = {
       ...memory,
       async *follow(options) {
-        for await (const batch of memory.follow(options))
+        for await (const batch of memory.follow(options)) {
           yield batch.events.some(({ stream }) => stream === 'room-r2') ? { ...batch, deleted: ['room-r1'] } : batch
+        }
       },
     }
     await recordRoom(memory, 'r1')
@@ -78,7 +79,9 @@ describe('following the log', () => {
         }
       },
     }
-    for (let n = 0; n < 20; n += 1) await recordRoom(memory, `r${n}`)
+    for (let n = 0; n < 20; n += 1) {
+      await recordRoom(memory, `r${n}`)
+    }
     const directory = await startTestIndex(shaky, { batchSize: 2 })
     await waitUntilCaughtUp(directory)
     expect(itemsOf(directory.listRooms({ limit: 99 }))).toHaveLength(20)

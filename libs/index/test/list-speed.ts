@@ -24,7 +24,7 @@ const infoOf = (n: number): object => ({
 
 try {
   const store = await openSqliteEventStore(join(folder, 'store.db'))
-  for (let start = 0; start < rooms; start += 1000)
+  for (let start = 0; start < rooms; start += 1000) {
     await Promise.all(
       Array.from({ length: 1000 }, (_, i) => {
         const n = start + i
@@ -44,6 +44,7 @@ try {
         )
       }),
     )
+  }
   let since = performance.now()
   const building = await openRoomIndex({ file, store })
   await building.start()
@@ -105,7 +106,9 @@ try {
     const roomId = `live-${n}`
     const appended = await store.append(`room-${roomId}`, [roomEvent(created(roomId, 'anna', infoOf(n)), n)], 'noStream')
     const begin = performance.now()
-    if (appended.ok) await directory.waitFor(appended.position, 10_000)
+    if (appended.ok) {
+      await directory.waitFor(appended.position, 10_000)
+    }
     lags.push(performance.now() - begin)
   }
   const sorted = lags.toSorted((a, b) => a - b)

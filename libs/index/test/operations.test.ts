@@ -49,7 +49,9 @@ describe('operations in the index', () => {
   it('given operations, when listed, then each is whole, as the room itself has it', async () => {
     const { store, directory } = await given()
     const events = []
-    for await (const event of store.readStream('room-r2')) events.push(toRoomEvent(event))
+    for await (const event of store.readStream('room-r2')) {
+      events.push(toRoomEvent(event))
+    }
     expect(itemsOf(directory.listOperations({ limit: 10, roomId: 'r2' }))).toEqual(foldRoom(events).operations.toReversed())
   })
 

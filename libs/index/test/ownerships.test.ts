@@ -5,7 +5,9 @@ import { at, created, destroyed, idOf, observed, ownerChanged, record, roomEvent
 
 const given = async (rooms: Record<string, EventToAppend[]>) => {
   const store = await openTempStore()
-  for (const [roomId, events] of Object.entries(rooms)) await record(store, roomId, ...events)
+  for (const [roomId, events] of Object.entries(rooms)) {
+    await record(store, roomId, ...events)
+  }
   const directory = await startTestIndex(store)
   await waitUntilCaughtUp(directory)
   const of = (account: string) =>

@@ -28,38 +28,48 @@ const usedOfRooms = (...page: Parameters<typeof planOfRooms>): string[] =>
 
 describe('how SQLite finds a page', () => {
   it('given any order, with or without an owner and a status, when a page is read, then rows come in order, without sorting', () => {
-    for (const sort of sorts)
-      for (const owner of [{}, { owner: 'anna' }])
-        for (const status of [{}, { status: 'active' as const }, { status: 'destroyed' as const }])
-          for (const after of [undefined, keyOf(sort)])
+    for (const sort of sorts) {
+      for (const owner of [{}, { owner: 'anna' }]) {
+        for (const status of [{}, { status: 'active' as const }, { status: 'destroyed' as const }]) {
+          for (const after of [undefined, keyOf(sort)]) {
             expect(planOfRooms({ ...owner, ...status }, sort, after)).not.toContain('TEMP B-TREE')
+          }
+        }
+      }
+    }
   })
 
   it('given filters that few rooms fit, when the rooms are walked, then only the narrow rows of one index are', () => {
     const filters: RoomFilter[] = [{ q: 'x' }, { category: 1 }, { activityStatus: 1 }, { isPublicVisible: true }]
-    for (const filter of filters)
+    for (const filter of filters) {
       for (const sort of sorts.filter((name) => !name.endsWith('roomId'))) {
         const walk = `COVERING INDEX rooms_by_${sort.endsWith('updatedAt') ? 'update' : 'creation'} (status=?)`
         expect(usedOfRooms(filter, sort)).toEqual([walk, walk])
         expect(usedOfRooms({ ...filter, status: 'active' }, sort)).toEqual([walk])
         expect(planOfRooms({ ...filter, updatedSince: 'x' }, sort)).toContain('COVERING INDEX rooms_by_')
       }
+    }
   })
 
   it('given an owner and any other filter, when a page is read, then only the rooms of that owner are looked at', () => {
     const filters: RoomFilter[] = [{}, { q: 'x' }, { category: 1 }, { updatedSince: 'x' }, { recordedSince: 'x' }]
     const ofOwner = expect.stringContaining('(status=? AND owner=?')
-    for (const filter of filters)
-      for (const sort of sorts)
-        for (const after of [undefined, keyOf(sort)])
+    for (const filter of filters) {
+      for (const sort of sorts) {
+        for (const after of [undefined, keyOf(sort)]) {
           expect(usedOfRooms({ ...filter, owner: 'anna' }, sort, after)).toEqual([ofOwner, ofOwner])
+        }
+      }
+    }
   })
 
   it('given what was recorded since, when a page is read, then only rooms of which something was are looked at', () => {
     const byId = 'PRIMARY KEY (status=? AND room_id=?)'
     for (const sort of sorts) {
       expect(planOfRooms({ recordedSince: 'x' }, sort)).toContain('SEARCH room_views USING COVERING INDEX rooms_by_recording')
-      for (const after of [undefined, keyOf(sort)]) expect(usedOfRooms({ recordedSince: 'x' }, sort, after)).toEqual([byId, byId])
+      for (const after of [undefined, keyOf(sort)]) {
+        expect(usedOfRooms({ recordedSince: 'x' }, sort, after)).toEqual([byId, byId])
+      }
     }
   })
 
@@ -96,7 +106,9 @@ describe('how SQLite finds a page', () => {
   it('given anomalies by any one filter but the room, when a page is read, then rows come in order, without sorting', () => {
     const filters: AnomalyFilter[] = [{}, { kinds: ['owner-gap'] }, { reviewed: false }, { reviewed: true }, { since: 'x' }]
     const plans = filters.map((filter) => planOf(buildPageSql({ table: 'anomalies', where: anomalyConditions(filter), ...anomalyOrder })))
-    for (const plan of plans) expect(plan).toMatch(/^(SCAN|SEARCH) anomalies USING COVERING INDEX \w+( \(\S+\))?$/)
+    for (const plan of plans) {
+      expect(plan).toMatch(/^(SCAN|SEARCH) anomalies USING COVERING INDEX \w+( \(\S+\))?$/)
+    }
     expect(plans[1]).toContain('anomalies_of_kind')
     expect(plans[3]).toContain('reviewed_anomalies')
   })

@@ -13,7 +13,9 @@ const idsOf = (directory: RoomIndex): string[] => itemsOf(directory.listRooms({ 
 
 const recordRooms = async (store: EventStore, ...ids: string[]): Promise<void> => recordRoomsOf('anna', store, ids)
 const recordRoomsOf = async (owner: string, store: EventStore, ids: readonly string[]): Promise<void> => {
-  for (const id of ids) await record(store, id, roomEvent(created(id, owner, { roomName: id.repeat(200) }), 0))
+  for (const id of ids) {
+    await record(store, id, roomEvent(created(id, owner, { roomName: id.repeat(200) }), 0))
+  }
 }
 
 /** A store of three rooms, and an index of them that has stopped. */
@@ -175,8 +177,9 @@ describe('a rebuild', () => {
     const store = createMemoryStore()
     // More than is held in memory, so that the file is read again.
     const entries = { k: 'v'.repeat(250_000) }
-    for (let n = 0; n < 400; n += 1)
+    for (let n = 0; n < 400; n += 1) {
       await record(store, `r${n}`, roomEvent({ type: 'RoomMetadataSet', data: { roomId: `r${n}`, entries } }, 0))
+    }
     const file = join(createTempDirectory(), 'directory.db')
     const directory = await startTestIndex(store, { file })
     await waitUntilCaughtUp(directory)

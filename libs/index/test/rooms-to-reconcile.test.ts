@@ -12,7 +12,7 @@ describe('rooms to ask the vendor about', () => {
     const store = await openTempStore()
     const file = join(createTempDirectory(), 'directory.db')
     const directory = await startTestIndex(store, { file })
-    for (const id of ['a', 'b', 'c'])
+    for (const id of ['a', 'b', 'c']) {
       await record(
         store,
         id,
@@ -20,6 +20,7 @@ describe('rooms to ask the vendor about', () => {
         roomEvent(gone(id), 5),
         ...(id === 'b' ? [] : [roomEvent(updated(id, {}), 9)]),
       )
+    }
     await waitUntilCaughtUp(directory)
     expect(directory.roomsToReconcile({ limit: 1 })).toEqual(['a'])
     expect(directory.roomsToReconcile({ limit: 10, after: 'a' })).toEqual(['c'])

@@ -79,8 +79,9 @@ describe('a room in the list', () => {
 
   it('given rooms of which something is odd, when listed, then each is marked with it, whether it came at once or later', async () => {
     const directory = await given(async (store) => {
-      for (const id of ['plain', 'gap', 'late', 'future'])
+      for (const id of ['plain', 'gap', 'late', 'future']) {
         await record(store, id, roomEvent(created(id, 'anna'), 0), roomEvent(updated(id, { roomName: 'b' }), 9))
+      }
       await record(
         store,
         'ended',
@@ -94,8 +95,9 @@ describe('a room in the list', () => {
     await record(directory.store, 'late', roomEvent(updated('late', { roomName: 'a' }), 4))
     await record(directory.store, 'future', roomEvent(updated('future', { roomName: 'c' }), 10, { claimedAt: at(99_999) }))
     await waitUntilCaughtUp(directory)
-    for (const id of ['plain', 'gap', 'late', 'future'])
+    for (const id of ['plain', 'gap', 'late', 'future']) {
       await record(directory.store, id, roomEvent(updated(id, { roomName: 'd' }), 11), roomEvent(updated(id, { roomName: 'e' }), 12))
+    }
     await waitUntilCaughtUp(directory)
     expect(Object.fromEntries(allOf(directory).map(({ roomId, flags }) => [roomId, flags]))).toEqual({
       plain: [],
@@ -119,10 +121,14 @@ describe('a room in the list', () => {
   it('given room ids with every sort of character, when found by them, then each is itself', async () => {
     const ids = ['a/b', 'a%2Fb', 'a b', 'a-b', `it's "q"`, '房间', 'a_b', 'a%b', 'x'.repeat(48)]
     const directory = await given(async (store) => {
-      for (const id of ids) await record(store, id, roomEvent(created(id, 'anna'), 0))
+      for (const id of ids) {
+        await record(store, id, roomEvent(created(id, 'anna'), 0))
+      }
     })
     expect(idsOf(allOf(directory, { sort: 'roomId' }))).toEqual(ids.toSorted())
-    for (const id of ids) expect(idsOf(allOf(directory, { q: id }))).toContain(id)
+    for (const id of ids) {
+      expect(idsOf(allOf(directory, { q: id }))).toContain(id)
+    }
   })
 })
 
@@ -175,7 +181,9 @@ describe('what rooms are looked for by', () => {
 
   it('given three rooms, when filtered and sorted, then exactly those that fit come, in order', async () => {
     const directory = await rooms()
-    for (const [filter, ids] of cases) expect([filter, idsOf(allOf(directory, filter))]).toEqual([filter, ids])
+    for (const [filter, ids] of cases) {
+      expect([filter, idsOf(allOf(directory, filter))]).toEqual([filter, ids])
+    }
   })
 
   it('given a part of an id, a name or an owner, when it is searched, then what it names exactly comes first, then active rooms', async () => {
@@ -222,7 +230,9 @@ describe('what rooms are looked for by', () => {
     ])
     const rebuilt = await startTestIndex(directory.store)
     await waitUntilCaughtUp(rebuilt)
-    for (const [since] of seen) expect(allOf(rebuilt, { recordedSince: since })).toEqual(allOf(directory, { recordedSince: since }))
+    for (const [since] of seen) {
+      expect(allOf(rebuilt, { recordedSince: since })).toEqual(allOf(directory, { recordedSince: since }))
+    }
     expect(idsOf(allOf(rebuilt, { recordedSince: at(102) }))).toEqual(['a'])
     expect(idsOf(allOf(rebuilt, { recordedSince: at(103) }))).toEqual([])
   })
@@ -253,8 +263,9 @@ describe('pages of rooms', () => {
     for (const sort of sorts) {
       const whole = idsOf(allOf(directory, { sort }))
       expect(new Set(whole).size).toBe(25)
-      for (const limit of [1, 4, 5, 25])
+      for (const limit of [1, 4, 5, 25]) {
         expect(idsOf(readAllPages((cursor) => directory.listRooms({ sort, limit, ...(cursor && { cursor }) })))).toEqual(whole)
+      }
     }
   })
 
@@ -285,8 +296,12 @@ describe('pages of rooms', () => {
       Buffer.from('[]').toString('base64url'),
       Buffer.from('null').toString('base64url'),
     ]
-    for (const text of garbage) expect(directory.listRooms({ sort: 'updatedAt', limit: 3, cursor: text })).toEqual(badCursor)
-    for (const sort of sorts.slice(1)) expect(directory.listRooms({ sort, limit: 3, cursor })).toEqual(badCursor)
+    for (const text of garbage) {
+      expect(directory.listRooms({ sort: 'updatedAt', limit: 3, cursor: text })).toEqual(badCursor)
+    }
+    for (const sort of sorts.slice(1)) {
+      expect(directory.listRooms({ sort, limit: 3, cursor })).toEqual(badCursor)
+    }
     expect(directory.listOperations({ limit: 3, cursor })).toEqual(badCursor)
     expect(directory.ownerships('anna', { limit: 3, cursor })).toEqual(badCursor)
     expect(itemsOf(directory.listRooms({ sort: 'updatedAt', limit: 3, cursor }))).toHaveLength(3)

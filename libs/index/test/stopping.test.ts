@@ -56,7 +56,9 @@ describe('stopping', () => {
     const opened: DatabaseSync[] = []
     const exec = vi.spyOn(DatabaseSync.prototype, 'exec').mockImplementation(function (this: DatabaseSync, sql: string) {
       opened.push(this)
-      if (sql.startsWith('BEGIN')) throw new Error('the disk is full')
+      if (sql.startsWith('BEGIN')) {
+        throw new Error('the disk is full')
+      }
     })
     try {
       await expect(openRoomIndex({ store, file: join(createTempDirectory(), 'directory.db') })).rejects.toThrow('the disk is full')

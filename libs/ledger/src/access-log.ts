@@ -91,9 +91,13 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
   const latest = to === undefined ? undefined : Date.parse(to) + maxClockSkewMs
   const end =
     before ?? (latest === undefined ? undefined : await bisectStream(store, accessStream, (event) => millisecondsOf(event) < latest))
-  if (end === 0) return
+  if (end === 0) {
+    return
+  }
   for await (const event of store.readStream(accessStream, { direction: 'backwards', ...(end !== undefined && { from: end - 1 }) })) {
-    if (millisecondsOf(event) < earliest) return
+    if (millisecondsOf(event) < earliest) {
+      return
+    }
     const isWanted = event.type === accessEventType && matches(event, filter)
     yield { revision: event.revision, access: isWanted ? present(event) : undefined }
   }
@@ -164,12 +168,18 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeCo
     /** The newest first. A filter that leaves much out gives few items, or none, and still a `nextCursor`. */
     list: async ({ limit, cursor, ...filter }: AccessFilter & PageRequest): Promise<AccessPage | Refusal> => {
       const [before] = cursor === undefined ? [undefined] : (decodeListCursor(cursor, ['count']) ?? [-1])
-      if (before === -1) return { refused: 'bad-cursor' }
+      if (before === -1) {
+        return { refused: 'bad-cursor' }
+      }
       const items: AccessLogEntry[] = []
       let [looked, last] = [0, 0]
       for await (const { revision, access } of readAccesses(store, filter, before)) {
-        if (looked === maxLookedAt || (access && items.length === limit)) return { items, nextCursor: encodeListCursor(last) }
-        if (access) items.push(access)
+        if (looked === maxLookedAt || (access && items.length === limit)) {
+          return { items, nextCursor: encodeListCursor(last) }
+        }
+        if (access) {
+          items.push(access)
+        }
         looked += 1
         last = revision
       }
@@ -178,7 +188,11 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeCo
 
     /** All matching accesses, the newest first. */
     async *listAll(filter: AccessFilter): AsyncGenerator<AccessLogEntry> {
-      for await (const { access } of readAccesses(store, filter)) if (access) yield access
+      for await (const { access } of readAccesses(store, filter)) {
+        if (access) {
+          yield access
+        }
+      }
     },
   }
 }

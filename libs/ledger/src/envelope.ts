@@ -66,7 +66,9 @@ let pool = Buffer.alloc(0)
 /** 32 random bytes, base64: content can be erased later together with its salt, and every proof still holds. */
 export const createSalt = (): string => {
   // A call for each would take longer than all else that an event needs beside its JSON.
-  if (pool.length === 0) pool = randomBytes(saltBytes * 256)
+  if (pool.length === 0) {
+    pool = randomBytes(saltBytes * 256)
+  }
   const salt = pool.toString('base64', 0, saltBytes)
   pool = pool.subarray(saltBytes)
   return salt

@@ -9,10 +9,12 @@ interface Beginning {
 
 /** Reads one event, two at the most. @returns undefined when nothing was recorded yet. @throws StoreUnavailable */
 export const readLedgerIdentity = async (store: EventLog): Promise<Beginning | undefined> => {
-  for await (const { data } of store.readStream(ledgerStream, { limit: 1 }))
+  for await (const { data } of store.readStream(ledgerStream, { limit: 1 })) {
     return { sdkAppId: Number(data['sdkAppId']), isSandbox: data['isSandbox'] === true }
-  for await (const { metadata } of store.readAll({ prefixes: evidenceStreams, limit: 1 }))
+  }
+  for await (const { metadata } of store.readAll({ prefixes: evidenceStreams, limit: 1 })) {
     return typeof metadata['sdkAppId'] === 'number' ? { sdkAppId: metadata['sdkAppId'], isSandbox: undefined } : undefined
+  }
   return undefined
 }
 
@@ -24,7 +26,9 @@ export const readLedgerIdentity = async (store: EventLog): Promise<Beginning | u
  */
 export const initializeLedger = async (store: EventStore, wanted: Beginning, now: () => string): Promise<Beginning> => {
   const found = await readLedgerIdentity(store)
-  if (found && (found.isSandbox !== undefined || found.sdkAppId !== wanted.sdkAppId)) return found
+  if (found && (found.isSandbox !== undefined || found.sdkAppId !== wanted.sdkAppId)) {
+    return found
+  }
   const { sdkAppId, isSandbox = false } = wanted
   // Its id is random, not derived: it distinguishes ledgers of the same application.
   const { ok } = await store.append(ledgerStream, [createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())], 'noStream')

@@ -27,9 +27,13 @@ describe('the access log', () => {
     const found: string[][] = []
     for (let cursor: string | undefined; ;) {
       const page = await log.list({ ...filter, limit, cursor })
-      if ('refused' in page) throw new Error(page.refused)
+      if ('refused' in page) {
+        throw new Error(page.refused)
+      }
       found.push(page.items.map(({ requestId }) => requestId))
-      if (page.nextCursor === null) return found
+      if (page.nextCursor === null) {
+        return found
+      }
       cursor = page.nextCursor
     }
   }

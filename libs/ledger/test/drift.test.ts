@@ -26,7 +26,9 @@ describe('the walk for drift', () => {
     const { drift, asked, ledger, found } = await setUpDriftScan(createRoomIds(3))
     drift.start()
     await eventually(() => asked.length >= 9)
-    for (const roomId of createRoomIds(3)) expect((await ledger.load(roomId)).facts).toHaveLength(1)
+    for (const roomId of createRoomIds(3)) {
+      expect((await ledger.load(roomId)).facts).toHaveLength(1)
+    }
     expect(found).toEqual([])
   })
 
@@ -179,14 +181,18 @@ describe('the walk for drift', () => {
     await new Promise((resolve) => setTimeout(resolve, 50))
     expect(asked).toHaveLength(16)
     vendor.says = ownedBy('anna')
-    for (const answer of answers) answer()
+    for (const answer of answers) {
+      answer()
+    }
   })
 
   it('given an index that cannot be read, then it is told, and the walk goes on later', async () => {
     let broken = true
     const { drift, asked, errors } = await setUpDriftScan(['one'], {
       activeRooms: () => {
-        if (broken) throw new Error('the index is damaged')
+        if (broken) {
+          throw new Error('the index is damaged')
+        }
         return ['one']
       },
     })

@@ -58,7 +58,9 @@ const endingBefore = (store: EventStore, change: number): EventStore => {
   let changes = 0
   const unlessEnded = () => {
     changes += 1
-    if (changes > change) throw new Error('ended')
+    if (changes > change) {
+      throw new Error('ended')
+    }
   }
   return {
     ...store,
@@ -97,7 +99,9 @@ it('given an erasure that ends anywhere on its way, when it goes on, then the ac
     const again = erasuresOf(store)
     await again.resume()
     await again.waitForCompaction()
-    if (change === 0) continue
+    if (change === 0) {
+      continue
+    }
 
     const after = await contentsOf(store)
     expect(JSON.stringify(after.map(({ content }) => content))).not.toMatch(/\bann\b|_ann/)

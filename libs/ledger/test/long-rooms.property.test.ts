@@ -20,8 +20,11 @@ const deliveries = fc
   .map((odd) => {
     const order = Array.from({ length: callbacks }, (_, n) => ({ n, at: n }))
     for (const { n, delay, isAgain } of odd) {
-      if (isAgain) order.push({ n, at: n + delay + 0.5 })
-      else order[n] = { n, at: n + delay + 0.5 }
+      if (isAgain) {
+        order.push({ n, at: n + delay + 0.5 })
+      } else {
+        order[n] = { n, at: n + delay + 0.5 }
+      }
     }
     return order.toSorted((a, b) => a.at - b.at).map(({ n }) => n)
   })
@@ -34,7 +37,11 @@ const withLookUp = (store: EventStore): EventStore => {
     hasEvent: (_, id) => ids.has(id),
     append: async (stream, events, expected) => {
       const result = await store.append(stream, events, expected)
-      if (result.ok) for (const { id } of events) ids.add(id)
+      if (result.ok) {
+        for (const { id } of events) {
+          ids.add(id)
+        }
+      }
       return result
     },
   }
@@ -51,11 +58,15 @@ describe('a room with a long past', () => {
         const store = open(createMemoryStore())
         let { receive, ledger } = createTestReceiver(store)
         for (const [index, n] of order.entries()) {
-          if (index === restartAt) ({ receive, ledger } = createTestReceiver(store))
+          if (index === restartAt) {
+            ;({ receive, ledger } = createTestReceiver(store))
+          }
           await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
         }
         const room = await ledger.loadCurrent('long-0')
-        if (room.snapshot) reduced += 1
+        if (room.snapshot) {
+          reduced += 1
+        }
         const events = (await Array.fromAsync(store.readStream('room-long-0'))).map(toRoomEvent)
         expect(events.filter(isFact)).toHaveLength(callbacks)
         expect(toRoomView('long-0', room)).toEqual(toRoomView('long-0', foldRoom(events)))
@@ -78,7 +89,9 @@ describe('a room with a long past', () => {
         }
       },
     })
-    for (let n = 0; n < callbacks; n += 1) await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
+    for (let n = 0; n < callbacks; n += 1) {
+      await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
+    }
     expect(read).toBe(0)
     expect((await ledger.loadCurrent('long-0')).facts.length).toBeLessThan(100)
   })

@@ -84,7 +84,9 @@ describe('the settlement', () => {
 
   it('given rooms that the log says are to be asked about, when it starts, then each is asked about, on every page', async () => {
     const { asked, toAskAbout } = await given([], () => thereWith('anna'))
-    for (const roomId of ['a', 'b', 'c', 'd', 'e']) toAskAbout.add(roomId)
+    for (const roomId of ['a', 'b', 'c', 'd', 'e']) {
+      toAskAbout.add(roomId)
+    }
     await eventually(
       async () => asked.toSorted(),
       (rooms) => rooms.length >= 5,

@@ -47,7 +47,9 @@ const given = async (rooms: Readonly<Record<string, number>>) => {
     for (let cursor: string | null | undefined; cursor !== null;) {
       read = 0
       const page = await anomalies({ lateMs: 59_999, limit, kinds, cursor })
-      if (isRefusal(page)) throw new Error(page.refused)
+      if (isRefusal(page)) {
+        throw new Error(page.refused)
+      }
       pages.push({ items: page.items, read })
       cursor = page.nextCursor
     }
@@ -80,7 +82,9 @@ describe('a walk for callbacks that the index lacks', () => {
     const { walk } = await given({ a: 3, b: 1, c: 0, d: 7, e: 2 })
     const pages = await walk(limit)
     expect(eventsOf(pages)).toEqual(['a-0', 'a-1', 'a-2', 'b-0', 'd-0', 'd-1', 'd-2', 'd-3', 'd-4', 'd-5', 'd-6', 'e-0', 'e-1'])
-    for (const { items } of pages) expect(items.length).toBeLessThanOrEqual(limit)
+    for (const { items } of pages) {
+      expect(items.length).toBeLessThanOrEqual(limit)
+    }
   })
 
   it('given no room, then there is nothing', async () => {

@@ -27,7 +27,11 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
       if (waiting.length < callers) {
         await new Promise<void>((resolve) => {
           waiting.push(resolve)
-          if (waiting.length === callers) for (const go of waiting) go()
+          if (waiting.length === callers) {
+            for (const go of waiting) {
+              go()
+            }
+          }
         })
       }
       return store.append(...args)
@@ -76,7 +80,9 @@ describe('recorded events', () => {
     })
     let count = 1
 
-    for (const exists of [true, false, true]) await ledger.record('lives', (state) => decideObservation(state, look(exists)))
+    for (const exists of [true, false, true]) {
+      await ledger.record('lives', (state) => decideObservation(state, look(exists)))
+    }
     await ledger.record('lives', request)
 
     const written = await Array.fromAsync(log.readStream('room-lives'))

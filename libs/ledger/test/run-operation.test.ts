@@ -26,7 +26,9 @@ const given = () => {
   let away = false
   let goesAway: 'before the outcome' | 'after the outcome' | 'never' = 'never'
   const fail = () => {
-    if (away) throw new StoreUnavailable('away')
+    if (away) {
+      throw new StoreUnavailable('away')
+    }
   }
   const store: EventStore = {
     ...log,

@@ -69,7 +69,9 @@ const given = async (
       onError: (error) => void errors.push(error),
     }),
   )
-  for (const settler of settlers) settler.start()
+  for (const settler of settlers) {
+    settler.start()
+  }
   const stop = () => Promise.all(settlers.map((settler) => settler.stop()))
   onTestFinished(() => void stop())
   const ended = await eventually(operation, ({ status }) => status !== 'accepted')
@@ -135,8 +137,9 @@ describe('an accepted operation that a look contradicts', () => {
   it('given that something is told while the vendor is asked, then that look counts for nothing', async () => {
     const { ended, looks } = await given(...toBen, async (n, ledger) => {
       const info = { roomName: `at ${n}` }
-      if (n < 2)
+      if (n < 2) {
         await ledger.record(roomId, (state) => tell(state, { type: 'RoomUpdated', data: { roomId, info } }, new Date().toISOString()))
+      }
       return thereWith('anna')
     })
     expect([ended.status, looks.length]).toEqual(['rejected', 4])

@@ -49,11 +49,15 @@ export const findCallbackConfigProblems = (
   { url, commands, token }: CallbackConfig,
   needs: CallbackRequirements,
 ): readonly CallbackConfigProblem[] => {
-  if (url === undefined) return ['off']
+  if (url === undefined) {
+    return ['off']
+  }
   // As it was typed into a console: `HTTPS://Host:443` is `https://host`.
   const address = URL.parse(url)?.href ?? url
   const [host = '', ...path] = address.split(callbackPath)
-  if (path.length === 0 || (needs.publicUrl ?? host) !== host) return ['other-address']
+  if (path.length === 0 || (needs.publicUrl ?? host) !== host) {
+    return ['other-address']
+  }
   const { callbackPathSecret, callbackTokens } = needs
   const flaws: Readonly<Record<Exclude<CallbackConfigProblem, 'off' | 'other-address'>, boolean>> = {
     'other-path-secret': address !== buildCallbackUrl(host, callbackPathSecret),

@@ -87,7 +87,9 @@ export interface VendorRoom {
 export const readVendorRoom = (reader: FieldReader, asked?: string): VendorRoom | undefined => {
   const roomId = reader.account('RoomId') ?? asked
   const created = readCreateTime(reader)
-  if (roomId === undefined) return undefined
+  if (roomId === undefined) {
+    return undefined
+  }
   const more = { owner: reader.account('Owner_Account'), createdAt: created && toRfc3339(created), viewCount: reader.integer('ViewCount') }
   return { roomId, info: readRoomInfo(reader), ...omitUndefined(Object.entries(more)) }
 }
@@ -110,6 +112,10 @@ export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
 /** Leaves out undefined values. */
 export const omitUndefined = (entries: readonly (readonly [string, unknown])[]): object => {
   const fields: Record<string, unknown> = {}
-  for (const [name, value] of entries) if (value !== undefined) fields[name] = value
+  for (const [name, value] of entries) {
+    if (value !== undefined) {
+      fields[name] = value
+    }
+  }
   return fields
 }

@@ -33,8 +33,9 @@ describe('the signature of a callback', () => {
     expect(verifyCallbackSign({ sign: '', requestTime: '' }, [token], now)).toBe('missing')
     expect(verifyCallbackSign({ sign: sign.slice(1), requestTime }, [token], now)).toBe('wrong')
     expect(verifyCallbackSign({ sign: sign.toUpperCase(), requestTime }, [token], now)).toBe('wrong')
-    for (const time of ['soon', '1669872112.0', '-1669872112', '16698721120000000', ' 1669872112'])
+    for (const time of ['soon', '1669872112.0', '-1669872112', '16698721120000000', ' 1669872112']) {
       expect(verifyCallbackSign({ sign, requestTime: time }, [token], now)).toBe('wrong')
+    }
   })
 
   it('of one token and time fits no other', () => {

@@ -137,7 +137,9 @@ describe('calls under the vendor’s names', () => {
       (response) => response.writeHead(502).end('<html>Bad Gateway</html>'),
       ok(),
     ])
-    for (let i = 0; i < 40; i += 1) await live.destroyRoom({ roomId: `r-${i}` })
+    for (let i = 0; i < 40; i += 1) {
+      await live.destroyRoom({ roomId: `r-${i}` })
+    }
     expect(vendor.calls).toHaveLength(40)
     // The pool may open a second one when a call follows an answer so closely that the first is not yet free.
     expect(vendor.connections()).toBeLessThanOrEqual(2)

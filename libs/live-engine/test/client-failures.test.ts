@@ -70,7 +70,9 @@ describe('an unknown outcome is reported as such, and a write is never repeated'
   ])('cut off when the vendor has sent %s, and from then on', async (_what, behaviour) => {
     const { live, vendor } = await startClient([behaviour], { timeoutMs: 60_000 })
     const waiting = live.destroyRoom({ roomId: 'r' })
-    while (vendor.calls.length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
+    while (vendor.calls.length === 0) {
+      await new Promise((resolve) => setTimeout(resolve, 5))
+    }
     live.cutOff()
     expect(await waiting).toEqual({ outcome: 'unknown', cause: 'shutdown' })
     expect(await live.getRoomInfo({ roomId: 'r' })).toEqual({ outcome: 'unknown', cause: 'shutdown' })
@@ -80,7 +82,9 @@ describe('an unknown outcome is reported as such, and a write is never repeated'
   it('cut off between two tries', async () => {
     const { live, vendor } = await startClient([fail(100012), fail(100012), ok()], { timeoutMs: 60_000 })
     const waiting = live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
-    while (vendor.calls.length === 0 || live.status().inFlight > 0) await new Promise(setImmediate)
+    while (vendor.calls.length === 0 || live.status().inFlight > 0) {
+      await new Promise(setImmediate)
+    }
     live.cutOff()
     expect(await waiting).toMatchObject({ outcome: 'throttled', vendor: { errorCode: 100012 } })
     expect(vendor.calls).toHaveLength(1)

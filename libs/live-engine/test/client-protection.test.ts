@@ -83,7 +83,9 @@ describe('calls beyond the rate', () => {
 describe('a vendor that is away', () => {
   it('given ten calls without an answer, then none is made, until one that costs nothing finds it back', async () => {
     const { live, vendor, comesBack } = await vendorThatLeaves()
-    for (const _ of times(breakerFailureThreshold, Number)) expect(await destroy(live)).toEqual({ outcome: 'unknown', cause: 'http-502' })
+    for (const _ of times(breakerFailureThreshold, Number)) {
+      expect(await destroy(live)).toEqual({ outcome: 'unknown', cause: 'http-502' })
+    }
     expect(live.status().breaker).toBe('open')
     expect(await destroy(live)).toMatchObject({ outcome: 'held', cause: 'away', retryAfterMs: expect.any(Number) })
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({ outcome: 'held', cause: 'away' })
@@ -104,7 +106,9 @@ describe('a vendor that is away', () => {
 
   it('given it is still away, then one call a pause finds that out, and the pauses grow', async () => {
     const { live, vendor } = await vendorThatLeaves((response) => response.destroy())
-    for (const _ of times(breakerFailureThreshold, Number)) await destroy(live)
+    for (const _ of times(breakerFailureThreshold, Number)) {
+      await destroy(live)
+    }
     while (vendor.calls.length < breakerFailureThreshold + 2) {
       await Promise.all(times(10, () => destroy(live)))
       await new Promise((resolve) => setTimeout(resolve, 20))
@@ -117,7 +121,9 @@ describe('a vendor that is away', () => {
   it('given it was admitted before, then a write is made all the same: its answer is open, not "come again"', async () => {
     const { live, vendor } = await vendorThatLeaves()
     const { permit } = await live.admit('destroyRoom')
-    for (const _ of times(breakerFailureThreshold, Number)) await destroy(live)
+    for (const _ of times(breakerFailureThreshold, Number)) {
+      await destroy(live)
+    }
     expect(live.status().breaker).toBe('open')
     expect(await live.destroyRoom({ roomId: 'r' }, permit)).toEqual({ outcome: 'unknown', cause: 'http-502' })
     expect(vendor.calls).toHaveLength(breakerFailureThreshold + 1)
@@ -132,7 +138,9 @@ describe('a vendor that is away', () => {
     ['HTTP 404', (response) => response.writeHead(404).end()],
   ] satisfies [string, VendorBehavior][])('given %s without end, then it is there', async (_what, behaviour) => {
     const { live, vendor } = await startClient([behaviour])
-    for (const _ of times(2 * breakerFailureThreshold, Number)) await destroy(live)
+    for (const _ of times(2 * breakerFailureThreshold, Number)) {
+      await destroy(live)
+    }
     expect(live.status().breaker).toBe('closed')
     expect(vendor.calls).toHaveLength(2 * breakerFailureThreshold)
   })
@@ -155,7 +163,9 @@ describe('faults of the configuration', () => {
       now: () => now,
       onConfigurationFault: (fault) => void reported.push(fault),
     })
-    for (const _ of times(6, Number)) await destroy(live)
+    for (const _ of times(6, Number)) {
+      await destroy(live)
+    }
     expect(vendor.calls).toHaveLength(6)
     const at = '2026-03-26T00:00:00.000Z'
     expect(reported).toEqual([

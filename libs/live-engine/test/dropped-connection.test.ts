@@ -36,7 +36,9 @@ it('given a firewall silently drops a connection, then at most the one call that
   expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
   line.drop()
   const outcomes: string[] = []
-  for (let n = 0; n < 12; n += 1) outcomes.push((await live.destroyRoom({ roomId: 'r' })).outcome)
+  for (let n = 0; n < 12; n += 1) {
+    outcomes.push((await live.destroyRoom({ roomId: 'r' })).outcome)
+  }
   expect(outcomes.filter((outcome) => outcome === 'unknown').length).toBeLessThanOrEqual(1)
   expect(outcomes).not.toContain('held')
 })

@@ -25,7 +25,9 @@ describe('codes of the vendor', () => {
     ['ambiguous', [60004, 60005]],
     ['unlisted', [-1, 1, 10010, 60999, 70999, 100014, 100999, 109999, 123456]],
   ])('are classed as %s', (expected, codes) => {
-    for (const code of codes) expect([code, classifyErrorCode(code)]).toEqual([code, expected])
+    for (const code of codes) {
+      expect([code, classifyErrorCode(code)]).toEqual([code, expected])
+    }
   })
 
   it.each([
@@ -39,7 +41,9 @@ describe('codes of the vendor', () => {
     [[100001, 60008, 70500], 'vendor-unclear', 502],
     [[12345, 10010, -1, 100999], 'vendor-refused-unknown', 502],
   ])('%j are answered with %s', (codes, type, status) => {
-    for (const code of codes) expect(problemForVendorCode(code).type).toBe(type)
+    for (const code of codes) {
+      expect(problemForVendorCode(code).type).toBe(type)
+    }
     expect(problemTypes[type as ProblemType].status).toBe(status)
   })
 
@@ -47,7 +51,9 @@ describe('codes of the vendor', () => {
     const all = [...Array(11_000).keys()].map((n) => 60_000 + n).concat([...Array(1000).keys()].map((n) => 100_000 + n))
     const faults = all.filter((code) => problemForVendorCode(code).type === 'vendor-configuration')
     expect(faults.length).toBeGreaterThan(20)
-    for (const code of faults) expect([code, remedyForVendorCode(code)]).toEqual([code, expect.any(String)])
+    for (const code of faults) {
+      expect([code, remedyForVendorCode(code)]).toEqual([code, expect.any(String)])
+    }
     expect(remedyForVendorCode(100004)).toBeUndefined()
     expect(remedyForVendorCode(60026)).toContain('LIVE_BASE_URL')
     expect(remedyForVendorCode(60010)).toContain('LIVE_ADMIN_ACCOUNT')

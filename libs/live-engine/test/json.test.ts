@@ -5,7 +5,9 @@ import { casesOf } from '../../../test/support/random-cases.js'
 
 const value = (text: string | Uint8Array) => {
   const parsed = parseVendorJson(text)
-  if (!parsed.ok) throw new Error(parsed.problem)
+  if (!parsed.ok) {
+    throw new Error(parsed.problem)
+  }
   return parsed.value
 }
 

@@ -52,8 +52,9 @@ describe('EventTime', () => {
     ['"Thu, 04 Sep 2025 11:41:01 GMT"', '2025-09-04T11:41:01.000Z'],
     ['"04/Sep/2025:19:41:01 +0800"', '2025-09-04T11:41:01.000Z'],
   ])('%s is read, on any command', (json, occurredAt) => {
-    for (const sample of everyCommand)
+    for (const sample of everyCommand) {
       expect(momentOf(raw(withFields(sample, { EventTime: '@' }), json))).toEqual({ occurredAt, timeSource: 'eventTime', ignored: [] })
+    }
     const inside = raw(withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: '@' })), { EventTime: undefined }), json)
     expect(momentOf(inside)).toEqual({ occurredAt, timeSource: 'eventTime', ignored: [] })
   })
@@ -77,8 +78,9 @@ describe('EventTime', () => {
     '"2025-09-04T25:41:01Z"',
     '"04/09/2025 11:41:01"',
   ])('%s says no time: the time of receipt, or CreateTime of a create', (json) => {
-    for (const sample of everyCommand.slice(1))
+    for (const sample of everyCommand.slice(1)) {
       expect(momentOf(raw(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
+    }
     const created = { occurredAt: '2023-12-26T11:25:22.000Z', timeSource: 'createTime' }
     expect(momentOf(raw(withFields(samples.created, { EventTime: '@' }), json))).toEqual({ ...created, ignored: ['EventTime'] })
     expect(momentOf(raw(withFields(noCreateTime, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
@@ -146,8 +148,9 @@ describe('a time that cannot be', () => {
     ['beyond any number', `"${'9'.repeat(400)}"`, '9999-12-31T23:59:59.999Z'],
     ['beyond 2^53, with an exponent', '1e20', '9999-12-31T23:59:59.999Z'],
   ])('%s: the fact folds at its receipt, and what was claimed is kept', (_what, json, claimedAt) => {
-    for (const sample of everyCommand)
+    for (const sample of everyCommand) {
       expect(momentOf(raw(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, claimedAt, ignored: [] })
+    }
     const created = withFields(JSON.stringify(withInfoFields(samples.created, { CreateTime: '@' })), { EventTime: undefined })
     expect(momentOf(raw(created, json))).toEqual({ ...received, claimedAt, ignored: [] })
   })
@@ -186,8 +189,9 @@ describe('an imported callback of which nobody says when it was received', () =>
   })
 
   it.each([undefined, 'soon', 0, 1, now + maxVendorClockLeadMs + 1])('is refused with the EventTime %s', (EventTime) => {
-    for (const sample of everyCommand.slice(1))
+    for (const sample of everyCommand.slice(1)) {
       expect(imported(withFields(sample, { EventTime }))).toEqual({ kind: 'refused', why: expect.stringMatching(/^without a time/) })
+    }
   })
 })
 

@@ -22,7 +22,9 @@ const drive = async (perSecond: number, callers: readonly { readonly at: number;
       permit
         ? permit.take().then((taken) => {
             const now = performance.now() - began
-            if (taken === 'go') went.push({ at: now, background, waited: now - came })
+            if (taken === 'go') {
+              went.push({ at: now, background, waited: now - came })
+            }
             return taken
           })
         : Promise.resolve('refused'),
@@ -43,7 +45,9 @@ describe('the rate of calls', () => {
         expect(maxPerSecond(went.map(({ at }) => at))).toBeLessThanOrEqual(perSecond)
         expect(ends).toHaveLength(callers.length)
         expect(waiting).toBe(0)
-        for (const { waited } of went) expect(waited).toBeLessThanOrEqual(maxWaitMs + 1)
+        for (const { waited } of went) {
+          expect(waited).toBeLessThanOrEqual(maxWaitMs + 1)
+        }
       }),
       { numRuns: 60 },
     )
@@ -72,7 +76,9 @@ describe('the rate of calls', () => {
     const places = Array.from({ length: 30 }, () => limiter.reserve(false))
     const refused = places.flatMap((place) => (place.permit ? [] : [place.retryAfterMs]))
     expect(refused).toHaveLength(10)
-    for (const ms of refused) expect(ms).toBeGreaterThan(maxWaitMs)
+    for (const ms of refused) {
+      expect(ms).toBeGreaterThan(maxWaitMs)
+    }
     // A place that is given back is the next one's.
     places[0]!.permit!.release()
     places[0]!.permit!.release()
@@ -93,7 +99,9 @@ describe('the rate of calls', () => {
     await Promise.all(all)
     expect(order).toEqual(['first go', 'admin go', 'again go', 'drift go'])
 
-    for (let n = 0; n < 10; n += 1) void limiter.reserve(false).permit?.take()
+    for (let n = 0; n < 10; n += 1) {
+      void limiter.reserve(false).permit?.take()
+    }
     const late = take('late', true)
     for (let n = 0; n < 40; n += 1) {
       void limiter.reserve(false).permit?.take()

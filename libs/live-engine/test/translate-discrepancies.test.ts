@@ -73,8 +73,9 @@ describe('what the vendor writes now this way, now that way', () => {
 
   it('a destroy without RoomInfo, Statistic or Category, or with nothing in them', () => {
     const bare = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: '436', EventType: 'DestroyBySystem', EventTime: 1756986061775 }
-    for (const body of [bare, { ...bare, RoomInfo: null, Statistic: null }, { ...bare, RoomInfo: '', Statistic: '' }])
+    for (const body of [bare, { ...bare, RoomInfo: null, Statistic: null }, { ...bare, RoomInfo: '', Statistic: '' }]) {
       expect(translateToFact(body).fact.data).toEqual({ roomId: '436', cause: 'DestroyBySystem' })
+    }
     expect(translateToFact({ ...bare, RoomInfo: { Category: null }, Statistic: {} }).fact.data).toEqual({
       roomId: '436',
       cause: 'DestroyBySystem',

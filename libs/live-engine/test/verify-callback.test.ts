@@ -49,6 +49,8 @@ describe('how long a Sign is taken', () => {
 
   it('given a clock that is always ahead, then every new time is taken, for hours', () => {
     const isAlive = createReplayWindow()
-    for (let passed = 0; passed < 10_000; passed += 1) expect(isAlive(second(passed + 59), now + passed * 1000)).toBe(true)
+    for (let passed = 0; passed < 10_000; passed += 1) {
+      expect(isAlive(second(passed + 59), now + passed * 1000)).toBe(true)
+    }
   })
 })

@@ -24,7 +24,9 @@ describe('API keys', () => {
     const keys = openApiKeys(file)
     expect(keys.verify('s1')).toEqual({ kind: 'apiKey', id: 'reader', scopes: ['rooms:read'], mayActFor: false })
     expect(keys.verify('s2')).toEqual({ kind: 'apiKey', id: 'writer', scopes: ['rooms:read', 'rooms:command'], mayActFor: true })
-    for (const wrong of ['', 's3', 'S1', reader.sha256]) expect(keys.verify(wrong)).toBeUndefined()
+    for (const wrong of ['', 's3', 'S1', reader.sha256]) {
+      expect(keys.verify(wrong)).toBeUndefined()
+    }
   })
 
   it.each<[string, unknown, RegExp]>([

@@ -48,8 +48,12 @@ describe('failed attempts of a client', () => {
 
   it('given more clients than are kept in mind, then the one that failed longest ago is forgotten, and memory is bounded', () => {
     const { fail } = given()
-    for (const client of ['192.0.2.1', '192.0.2.2']) fail(client, 109)
-    for (let other = 1; other < 10_000; other += 1) fail(`10.0.${other >> 8}.${other & 255}`)
+    for (const client of ['192.0.2.1', '192.0.2.2']) {
+      fail(client, 109)
+    }
+    for (let other = 1; other < 10_000; other += 1) {
+      fail(`10.0.${other >> 8}.${other & 255}`)
+    }
     expect(fail('192.0.2.2').status).toBe(429)
     expect(fail('192.0.2.1')).toBe(refusal)
   })

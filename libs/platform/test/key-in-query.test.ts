@@ -104,8 +104,9 @@ describe('a key in the query, where that is allowed', () => {
     const metrics = await app().http.get('/metrics')
     expect(metrics.text).toContain('/feed/live')
     expect(app().log()).toContain('/feed/live')
-    for (const text of [metrics.text, app().log(), (await app().http.get('/openapi.json')).text])
+    for (const text of [metrics.text, app().log(), (await app().http.get('/openapi.json')).text]) {
       expect(text).not.toMatch(/hidden|access_token=/)
+    }
   })
 })
 

@@ -146,7 +146,9 @@ describe('tokens of an OIDC issuer', () => {
     const verifier = oidc()
     issuer.state.away = true
     const token = await issuer.token()
-    for (let i = 0; i < 50; i += 1) await verifier.verify(token).catch(() => undefined)
+    for (let i = 0; i < 50; i += 1) {
+      await verifier.verify(token).catch(() => undefined)
+    }
     expect(issuer.state.asked).toBe(1)
   })
 
@@ -188,15 +190,18 @@ describe('tokens of an OIDC issuer', () => {
       pass(31_000)
       expect(await verifier.verify(await issuer.token())).toMatchObject({ id: 'ann' })
       const asked = issuer.state.asked
-      for (let i = 0; i < 50; i += 1) expect(await verifier.verify(old)).toHaveProperty('refused')
+      for (let i = 0; i < 50; i += 1) {
+        expect(await verifier.verify(old)).toHaveProperty('refused')
+      }
       expect(issuer.state.asked).toBe(asked)
     })
 
     it('given a flood of tokens that name keys nobody knows, then the issuer is asked once in half a minute', async () => {
       const verifier = oidc()
       const flood = async () => {
-        for (let i = 0; i < 50; i += 1)
+        for (let i = 0; i < 50; i += 1) {
           expect(await verifier.verify(await issuer.token({}, 'ES256', `unknown-${i}`))).toHaveProperty('refused')
+        }
       }
       await flood()
       expect(issuer.state.asked).toBe(2)

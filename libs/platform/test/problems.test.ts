@@ -167,7 +167,9 @@ describe('types of problems', () => {
   })
 
   it('given no such type, then 404, also for names that every object has', async () => {
-    for (const slug of ['none', 'constructor', '__proto__']) expect((await running.http.get(`/problems/${slug}`)).status).toBe(404)
+    for (const slug of ['none', 'constructor', '__proto__']) {
+      expect((await running.http.get(`/problems/${slug}`)).status).toBe(404)
+    }
   })
 
   it('given all of them, then they are listed', async () => {

@@ -18,7 +18,9 @@ describe('requests in work', () => {
   it('given a client with as many as it may have, then one more is 429, others are taken, and so is it once an answer has ended', () => {
     const admit = createRequestLimiter({ perClient: 2 })
     const answers = [new EventEmitter(), new EventEmitter()]
-    for (const answer of answers) void admit(from('192.0.2.1', 'one'), { raw: answer })
+    for (const answer of answers) {
+      void admit(from('192.0.2.1', 'one'), { raw: answer })
+    }
     const again = () => refusalOf(() => admit(from('192.0.2.9', 'one'), { raw: new EventEmitter() }))
     expect(again()).toEqual([429, 'too-many-requests'])
     expect(refusalOf(() => admit(from('192.0.2.1', 'other'), { raw: new EventEmitter() }))).toBeUndefined()
@@ -30,7 +32,9 @@ describe('requests in work', () => {
 
   it('given addresses without a credential that have taken all there is, then more are 503, and credentials are taken', () => {
     const admit = createRequestLimiter({ perClient: 1, all: 2 })
-    for (const ip of ['192.0.2.1', '2001:db8::1']) void admit(from(ip), { raw: new EventEmitter() })
+    for (const ip of ['192.0.2.1', '2001:db8::1']) {
+      void admit(from(ip), { raw: new EventEmitter() })
+    }
     expect(refusalOf(() => admit(from('2001:db8::2'), { raw: new EventEmitter() }))).toEqual([429, 'too-many-requests'])
     expect(refusalOf(() => admit(from('192.0.2.3'), { raw: new EventEmitter() }))).toEqual([503, 'overloaded'])
     expect(refusalOf(() => admit(from('192.0.2.3', 'one'), { raw: new EventEmitter() }))).toBeUndefined()

@@ -20,7 +20,9 @@ const complaints = (variables: Environment): Record<string, string> => {
     loadSettings(variables)
     return {}
   } catch (error) {
-    if (!(error instanceof SettingsError)) throw error
+    if (!(error instanceof SettingsError)) {
+      throw error
+    }
     return Object.fromEntries(error.problems.map(({ variable, message }) => [variable, message]))
   }
 }
@@ -82,8 +84,9 @@ describe('a setting that was lost or misspelt', () => {
   it('given everything but the vendor, then the message names the variables that speak of one', () => {
     const { LIVE_BASE_URL: _, ...rest } = env
     const { LIVE_BASE_URL: message } = complaints({ ...rest, LIVE_BASEURL: 'https://vendor' })
-    for (const name of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY', 'LIVE_CALLBACK_TOKEN', 'LIVE_BASEURL'])
+    for (const name of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY', 'LIVE_CALLBACK_TOKEN', 'LIVE_BASEURL']) {
       expect(message).toContain(name)
+    }
   })
 })
 

@@ -22,7 +22,9 @@ const refusal = (variables: Record<string, string | undefined>): SettingsError |
     loadSettings(variables)
     return undefined
   } catch (error) {
-    if (error instanceof SettingsError) return error
+    if (error instanceof SettingsError) {
+      return error
+    }
     throw error
   }
 }
@@ -89,8 +91,9 @@ describe('settings', () => {
       'LIVE_SECRET_KEY',
       'LIVE_CALLBACK_TOKEN',
       'API_KEYS_FILE',
-    ])
+    ]) {
       expect(message).toContain(`\n  ${name} `)
+    }
   })
 
   it('given several bad variables, then all are named at once', () => {
@@ -146,8 +149,12 @@ describe('settings', () => {
     ['LOG_LEVEL', ['fatal', 'trace', 'silent'], ['INFO']],
     ['REQUIRE_REASON', ['true', 'false'], ['1']],
   ])('given %s, then good values pass and bad ones are named', (variable, good, bad) => {
-    for (const value of good) expect([value, complaints({ [variable]: value })]).toEqual([value, []])
-    for (const value of bad) expect([value, complaints({ [variable]: value })]).toEqual([value, [variable]])
+    for (const value of good) {
+      expect([value, complaints({ [variable]: value })]).toEqual([value, []])
+    }
+    for (const value of bad) {
+      expect([value, complaints({ [variable]: value })]).toEqual([value, [variable]])
+    }
   })
 
   it('given an empty variable, then it counts as unset', () => {

@@ -8,7 +8,9 @@ it('given many of one reason, then it is told at once, and a minute later how ma
     (...line) => void told.push(line),
     () => now,
   )
-  for (let i = 0; i < 100; i += 1) tell('expired', `192.0.2.${i}`)
+  for (let i = 0; i < 100; i += 1) {
+    tell('expired', `192.0.2.${i}`)
+  }
   tell('malformed', '192.0.2.1')
   now = 60_000
   tell('expired', '192.0.2.200')

@@ -54,8 +54,12 @@ export interface RoomStateAsOf {
  */
 export const getRoomStateAsOf = (state: RoomState, standpoint: AsOf): RoomStateAsOf => {
   const { at, knownAt } = standpoint
-  if (at === undefined && knownAt === undefined) return { state, uncertain: [] }
-  if (state.snapshot) throw new FullHistoryRequired()
+  if (at === undefined && knownAt === undefined) {
+    return { state, uncertain: [] }
+  }
+  if (state.snapshot) {
+    throw new FullHistoryRequired()
+  }
   const known = placeFacts(
     state.facts.filter(({ metadata }) => wasRecordedAsOf(metadata.recordedAt, standpoint)),
     summarizeFact,
@@ -68,7 +72,9 @@ export const getRoomStateAsOf = (state: RoomState, standpoint: AsOf): RoomStateA
   )
   const life = foldLife(seen)
   const past = { ...state, sorted, life, operations: foldOperations(sorted, calls), calls, ...findLastRecordedFact(sorted) }
-  if (!life || at === undefined) return { state: past, uncertain: [] }
+  if (!life || at === undefined) {
+    return { state: past, uncertain: [] }
+  }
   const lives = groupIntoLives(known)
   const uncertain = uncertainAt(lives, life, at)
   const isOwnerKnown = !uncertain.some(({ field }) => field === 'owner')
@@ -99,12 +105,16 @@ export const groupIntoLives = <T>(placed: readonly PlacedFact<T>[]): readonly Li
   const lives: LifeSpan<T>[] = []
   let goneAt: string | null = null
   for (const [life, all] of Map.groupBy(placed, (one) => one.life)) {
-    if (life === 0) continue
+    if (life === 0) {
+      continue
+    }
     const effective = all.filter(({ summary: moment, afterDestroy }) => !afterDestroy && moment.exists !== false)
     const { summary: moment, at } = effective[0]!
     const last = lives.at(-1)
     // Its destroy was lost: it ended after the last that was heard of it, and before the next one began.
-    if (last && !last.end) lives[lives.length - 1] = { ...last, end: endBetween(last.placed.at(-1)!.at, at) }
+    if (last && !last.end) {
+      lives[lives.length - 1] = { ...last, end: endBetween(last.placed.at(-1)!.at, at) }
+    }
     lives.push({ life, placed: effective, earliestStart: moment.type === 'RoomCreated' ? at : goneAt, end: endOf(effective) })
     goneAt = all.findLast((one) => one.summary.type === 'RoomDestroyed' || one.summary.exists === false)?.at ?? null
   }
@@ -115,7 +125,9 @@ const endBetween = (after: string, by: string): End => (after < by ? { untilWith
 
 const endOf = <T>(effective: readonly PlacedFact<T>[]): End => {
   const { summary: moment, at } = effective.at(-1)!
-  if (moment.type !== 'RoomDestroyed') return undefined
+  if (moment.type !== 'RoomDestroyed') {
+    return undefined
+  }
   if (!isReconciledDestroy(moment)) {
     return { until: at }
   }
@@ -157,7 +169,9 @@ const spansOf = <V, T>(
   let lastKnown = floor
   for (const by of placed) {
     const value = valueIn(by)
-    if (value === undefined) continue
+    if (value === undefined) {
+      continue
+    }
     const { summary: moment, at } = by
     const isChange = reportsChange(moment)
     // Only changes of owners name the value before. What reconciliation took for it is not the vendor's word.
@@ -178,8 +192,10 @@ const spansOf = <V, T>(
     }
     const within: TimeBounds = { after: lastKnown, by: at }
     const isGap = named !== undefined && !(last && isSameValue(named, last.value))
-    if (last) endSpan(last, isGap || !isChange ? { untilWithin: within } : { until: at })
-    if (isGap)
+    if (last) {
+      endSpan(last, isGap || !isChange ? { untilWithin: within } : { until: at })
+    }
+    if (isGap) {
       spans.push({
         value: named,
         from: null,
@@ -190,6 +206,7 @@ const spansOf = <V, T>(
         link: 'inferred',
         reportedBy: by,
       })
+    }
     const isInferred = moment.type === 'RoomDestroyed'
     spans.push({
       value,
@@ -204,7 +221,9 @@ const spansOf = <V, T>(
     lastKnown = at
   }
   const last = spans.at(-1)
-  if (end && last) endSpan(last, end)
+  if (end && last) {
+    endSpan(last, end)
+  }
   return spans
 }
 

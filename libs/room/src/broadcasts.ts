@@ -48,8 +48,11 @@ export const buildBroadcasts = (
   return spans.map((span, index) => {
     const own = byLife.get(span.life)!
     const next = spans[index + 1]?.placed[0]
-    for (const { fact } of [...own, ...(next ? [next] : [])])
-      if (mayMatter.has(fact) && fact.metadata.recordedAt > recordedAt) recordedAt = fact.metadata.recordedAt
+    for (const { fact } of [...own, ...(next ? [next] : [])]) {
+      if (mayMatter.has(fact) && fact.metadata.recordedAt > recordedAt) {
+        recordedAt = fact.metadata.recordedAt
+      }
+    }
     const begun = past?.life?.life === span.life ? past : undefined
     const life = foldLife(own, begun)!
     const { info, destroyCause } = life
@@ -83,7 +86,9 @@ const changesAmong = (placed: readonly PlacedFact<RecordedFact>[]): ReadonlySet<
   const changes = new Set<RecordedFact>()
   let firstRecorded = Infinity
   for (const { fact, beginsLife: begins } of placed.toReversed()) {
-    if (begins || affectsBroadcasts(fact) || firstRecorded < fact.revision) changes.add(fact)
+    if (begins || affectsBroadcasts(fact) || firstRecorded < fact.revision) {
+      changes.add(fact)
+    }
     firstRecorded = Math.min(firstRecorded, fact.revision)
   }
   return changes
@@ -136,8 +141,9 @@ const ownerTimes = (span: LifeSpan<RecordedFact>, past: RoomSnapshot | undefined
     : 0
   const times = [...(past?.owners ?? [])]
   const add = (account: string | null, since: string | null, until: string | null, isEndLost = false): void => {
-    if (since === null || until === null || since < until || isEndLost)
+    if (since === null || until === null || since < until || isEndLost) {
       times.push({ account, since, until, seconds: secondsBetween(since, until) })
+    }
   }
   let reached = first > 0 ? endKnownOf(spans[first - 1]!) : start
   for (const owner of spans.slice(first, withLast ? undefined : -1)) {
@@ -153,7 +159,9 @@ const ownerTimes = (span: LifeSpan<RecordedFact>, past: RoomSnapshot | undefined
     // Of a room of which nothing more was heard, the owner is known, and no time is certain.
     add(value, from, reached, untilWithin !== undefined && owner === spans.at(-1))
   }
-  if (spans.length === 0 && withLast) add(null, start, end)
+  if (spans.length === 0 && withLast) {
+    add(null, start, end)
+  }
   return times
 }
 

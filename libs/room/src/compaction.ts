@@ -31,12 +31,18 @@ const usual: CompactionLimits = { min: 16, max: 64 }
 export const compactRoom = (state: RoomState, { min, max } = usual): RoomState => {
   const { facts: sorted, snapshot: past, operations, calls } = state
   const first = past ? sorted.findIndex(({ metadata }) => metadata.occurredAt > past.until) : 0
-  if (first < 0 || sorted.length - first < max || needsReconciliation(state)) return state
+  if (first < 0 || sorted.length - first < max || needsReconciliation(state)) {
+    return state
+  }
   const end = findCut(sorted, first, sorted.length - min)
-  if (end === undefined) return state
+  if (end === undefined) {
+    return state
+  }
   const until = `${secondOf(sorted[end - 1]!)}.999Z`
   const before = { ...state, sorted: sorted.slice(0, end), calls: calls.filter(({ metadata }) => metadata.occurredAt <= until) }
-  if (before.sorted.some((fact) => mayStillBeExplained(fact, until))) return state
+  if (before.sorted.some((fact) => mayStillBeExplained(fact, until))) {
+    return state
+  }
   const old = placeFacts(before.sorted, summarizeFact, past?.from)
   if (mayJoinLostLife(old)) {
     return state
@@ -44,7 +50,9 @@ export const compactRoom = (state: RoomState, { min, max } = usual): RoomState =
   const needed = neededBy(old)
   const { foundOwners, ...flags } = computeFactFlags(before)
   const from = needed[0] ? standingBefore(needed[0]) : initialLifecycle
-  if (endsInTie(old) || !standsAlone(needed, from) || (foundOwners.length > 0 && operations.some(isOperationOpen))) return state
+  if (endsInTie(old) || !standsAlone(needed, from) || (foundOwners.length > 0 && operations.some(isOperationOpen))) {
+    return state
+  }
 
   const recent = newestOf(state, sorted.slice(end))
   const isAnomaly =
@@ -83,7 +91,11 @@ const secondOf = ({ metadata }: RecordedFact): string => metadata.occurredAt.sli
 
 /** The last place, after `first` and no later than `last`, between two facts that do not share a second. */
 const findCut = (sorted: readonly RecordedFact[], first: number, last: number): number | undefined => {
-  for (let place = last; place > first; place -= 1) if (secondOf(sorted[place - 1]!) < secondOf(sorted[place]!)) return place
+  for (let place = last; place > first; place -= 1) {
+    if (secondOf(sorted[place - 1]!) < secondOf(sorted[place]!)) {
+      return place
+    }
+  }
   return undefined
 }
 
@@ -96,7 +108,9 @@ const mayStillBeExplained = ({ metadata }: RecordedFact, until: string): boolean
  */
 const neededBy = (old: readonly PlacedFact<RecordedFact>[]): readonly PlacedFact<RecordedFact>[] => {
   const life = old.at(-1)?.life ?? 0
-  if (life === 0) return []
+  if (life === 0) {
+    return []
+  }
   const own = old.filter((placed) => placed.life === life)
   const heard = own.filter(({ summary: moment, afterDestroy }) => !afterDestroy && moment.exists !== false)
   const naming = heard.filter(({ summary: moment }) => moment.to !== undefined)

@@ -52,7 +52,9 @@ export const decideFact = (
   state: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
   incoming: IncomingFact,
 ): readonly DecidedEvent[] => {
-  if (hasFact(state, incoming)) return []
+  if (hasFact(state, incoming)) {
+    return []
+  }
   const { id, fact, occurredAt, timeSource, occurredAfter, claimedAt, ignored = [], source, actor, operationId, callback } = incoming
   const fitting =
     operationId === undefined ? requestsMetBy(state, incoming) : state.operations.filter((one) => one.operationId === operationId)
@@ -82,7 +84,9 @@ export const decideFact = (
  * @returns for each fact the events that it calls for; none: the ledger has it already, or the list had it before
  */
 export const decideFacts = (state: RoomState, incoming: readonly IncomingFact[]): readonly (readonly DecidedEvent[])[] => {
-  if (incoming.length === 1) return [decideFact(state, incoming[0]!)]
+  if (incoming.length === 1) {
+    return [decideFact(state, incoming[0]!)]
+  }
   const sorted = [...state.facts]
   let { operations } = state
   return incoming.map((one) => {
@@ -120,15 +124,21 @@ const hasFact = (
 ): boolean => {
   const isSame = (known: RecordedFact): boolean => known.id === id || (known.knownByBytes === true && known.id === formerId?.())
   if (past && (timeSource === 'received' || occurredAt <= past.until)) {
-    if (sorted.some(isSame)) return true
+    if (sorted.some(isSame)) {
+      return true
+    }
     throw new FullHistoryRequired()
   }
   // Its time finds it, unless the time was only that of its first receipt.
-  if (timeSource === 'received') return sorted.some(isSame)
+  if (timeSource === 'received') {
+    return sorted.some(isSame)
+  }
   const content = { ...fact, metadata: { occurredAt, actor } }
   for (let i = indexIn(sorted, { eventId: '', type: fact.type, occurredAt }); sorted[i]?.metadata.occurredAt === occurredAt; i += 1) {
     const known = sorted[i]!
-    if (isSame(known) || (known.knownByBytes && getFactContentKey(known) === getFactContentKey(content))) return true
+    if (isSame(known) || (known.knownByBytes && getFactContentKey(known) === getFactContentKey(content))) {
+      return true
+    }
   }
   // One whose time was not believed counts from its first receipt: by the time it comes again, the claim may be plausible.
   const isMisdated = (known: RecordedFact): boolean => known.metadata.claimedAt !== undefined && isSame(known)
@@ -141,15 +151,20 @@ const indexIn = (sorted: readonly RecordedFact[], place: FactSortKey): number =>
   let high = sorted.length
   while (low < high) {
     const middle = (low + high) >> 1
-    if (compareFacts(getFactSortKey(sorted[middle]!), place) < 0) low = middle + 1
-    else high = middle
+    if (compareFacts(getFactSortKey(sorted[middle]!), place) < 0) {
+      low = middle + 1
+    } else {
+      high = middle
+    }
   }
   return low
 }
 
 /** The open requests that a fact fulfils, oldest first. */
 const requestsMetBy = ({ operations }: Pick<RoomState, 'operations'>, { ours, occurredAt, fact }: IncomingFact): readonly Operation[] => {
-  if (!ours || operations.length === 0) return []
+  if (!ours || operations.length === 0) {
+    return []
+  }
   const latest = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
   return operations.filter((operation) => isOperationOpen(operation) && operation.requestedAt <= latest && fulfils(fact, operation))
 }
@@ -194,11 +209,14 @@ export type RequestDecision =
 /** Writes a request down, once per operation id, if the room still is as the caller saw it. */
 export const decideRequest = (state: RoomState, command: OperationCommand): RequestDecision => {
   const { operationId, roomId, parameters, reason, requestedBy, ifMatch } = command
-  if (state.operations.some((operation) => operation.operationId === operationId)) return { ok: true, events: [] }
+  if (state.operations.some((operation) => operation.operationId === operationId)) {
+    return { ok: true, events: [] }
+  }
   // A look that found no room is a fact, but not of a room that is known.
   const revision = state.life ? state.factRevision : -1
-  if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision)))
+  if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
     return { ok: false, refusal: 'precondition-failed', revision }
+  }
   const data = { operationId, roomId, parameters, ...(reason !== undefined && { reason }), requestedBy }
   const actor = { kind: 'apiClient', id: requestedBy.id } as const
   const event = { type: requestTypes[command.kind], data }
@@ -211,11 +229,19 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
 /** Writes down what became of the vendor call; an operation that has ended takes no second outcome of the same kind. @throws PastNeeded */
 export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): readonly DecidedEvent[] => {
   const operation = state.operations.find(({ operationId }) => operationId === outcome.data.operationId)
-  if (!operation && state.snapshot) throw new FullHistoryRequired()
-  if (!operation || operation.status === 'rejected') return []
+  if (!operation && state.snapshot) {
+    throw new FullHistoryRequired()
+  }
+  if (!operation || operation.status === 'rejected') {
+    return []
+  }
   // While it is unresolved, the vendor's words are those of an answer that was not clear.
-  if (outcome.type === 'RequestAccepted' && operation.vendor !== null && operation.status !== 'unresolved') return []
-  if (outcome.type === 'RequestUnresolved' && operation.status !== 'requested') return []
+  if (outcome.type === 'RequestAccepted' && operation.vendor !== null && operation.status !== 'unresolved') {
+    return []
+  }
+  if (outcome.type === 'RequestUnresolved' && operation.status !== 'requested') {
+    return []
+  }
   const { operationId, requestEventId } = operation
   const metadata = { timeSource: 'received', source: 'command', actor: ledgerActor, operationId } as const
   return [{ id, event: outcome, metadata: { ...metadata, $correlationId: operationId, $causationId: requestEventId } }]

@@ -33,7 +33,9 @@ export const getBindingParameters = (parameters: OperationParameters): Operation
 /** The requested fields that a fact shows to be as asked. */
 export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact: Fact): readonly string[] => {
   const { newOwner, owner, ...info } = parameters
-  if (fact.type === 'RoomDestroyed') return kind === 'destroy-room' ? ['destroyed'] : []
+  if (fact.type === 'RoomDestroyed') {
+    return kind === 'destroy-room' ? ['destroyed'] : []
+  }
   const { to, exists } = getReportedOwners(fact)
   return [
     ...getMatchingFields(info, getReportedInfo(fact)),
@@ -88,7 +90,9 @@ interface Awaited extends RequestedChange {
 /** Takes a fact into account that was recorded after the request and does not carry its id. */
 export const addEvidenceFromFact = <Operation extends Awaited>(operation: Operation, fact: RecordedFact): Operation => {
   // A look that finds a room gone is recorded itself, beside the ledger's conclusion.
-  if (fact.metadata.source === 'reconciliation' && fact.type !== 'RoomObserved') return operation
+  if (fact.metadata.source === 'reconciliation' && fact.type !== 'RoomObserved') {
+    return operation
+  }
   const { occurredAt, timeSource } = withPlausibleTime(fact.metadata)
   // A fact whose time is only that of its receipt may well be older than the request.
   const isLater = occurredAt > operation.requestedAt && timeSource !== 'received'
@@ -101,7 +105,9 @@ export const addEvidenceFromFact = <Operation extends Awaited>(operation: Operat
  * @param at when the OK was recorded; RFC 3339
  */
 export const addEvidenceFromAcceptance = <Operation extends Awaited>(operation: Operation, later: OperationKind, at: string): Operation => {
-  if (operation.kind === 'destroy-room') return withEvidence(operation, later === 'create-room' ? [asAsked('destroyed')] : [], at)
+  if (operation.kind === 'destroy-room') {
+    return withEvidence(operation, later === 'create-room' ? [asAsked('destroyed')] : [], at)
+  }
   return withEvidence(operation, operation.kind === 'create-room' && later !== 'create-room' ? [asAsked('created')] : [], at)
 }
 
@@ -116,7 +122,9 @@ const withEvidence = <Operation extends Awaited>(operation: Operation, findings:
     const known = timeOf(operation, finding)
     return known === undefined || at < known
   })
-  if (news.length === 0) return operation
+  if (news.length === 0) {
+    return operation
+  }
   const all = [...(operation.evidence ?? []), ...news.map((finding) => ({ ...finding, at }))]
   const distinct = new Map(all.map((one) => [identityOf(one), one]))
   return { ...operation, evidence: [...distinct.keys()].toSorted().map((identity) => distinct.get(identity)!) }
@@ -125,10 +133,16 @@ const withEvidence = <Operation extends Awaited>(operation: Operation, findings:
 const evidenceIn = (operation: Awaited, fact: RecordedFact): readonly Finding[] => {
   const isGone = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
   // The vendor gives out an id again only when its room is gone, also where no callback reported the destroy.
-  if (operation.kind === 'destroy-room') return isGone || fact.type === 'RoomCreated' ? [asAsked('destroyed')] : []
-  if (fact.type === 'RoomCreated' && !isCreateOf(operation, fact.data)) return [lifeEnded, endReported]
+  if (operation.kind === 'destroy-room') {
+    return isGone || fact.type === 'RoomCreated' ? [asAsked('destroyed')] : []
+  }
+  if (fact.type === 'RoomCreated' && !isCreateOf(operation, fact.data)) {
+    return [lifeEnded, endReported]
+  }
   const findings = [...(isGone ? [lifeEnded] : []), ...(fact.type === 'RoomDestroyed' ? [endReported] : []), ...valuesIn(operation, fact)]
-  if (operation.kind !== 'create-room') return findings
+  if (operation.kind !== 'create-room') {
+    return findings
+  }
   const wasThere = fact.type === 'RoomObserved' && isGone ? [] : ['created']
   // A value that was set since the create may have been as asked before: its present value contradicts nothing.
   const setSince = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
@@ -164,8 +178,12 @@ export const getContradictedFields = (operation: Awaited, look: ObservedRoom): r
  */
 const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: ObservedRoom): readonly string[] => {
   const { kind, seen } = operation
-  if (kind === 'destroy-room') return exists ? ['destroyed'] : []
-  if (!exists && kind === 'create-room') return ['created']
+  if (kind === 'destroy-room') {
+    return exists ? ['destroyed'] : []
+  }
+  if (!exists && kind === 'create-room') {
+    return ['created']
+  }
   const said: Record<string, unknown> = { ...info, owner, newOwner: owner }
   const isOtherwise = (field: string): boolean =>
     !exists || (said[field] !== undefined && !isSameValue(said[field], valueAsked(operation, field)))
@@ -180,10 +198,15 @@ const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: ObservedRo
  */
 export const isFieldSuperseded = (operation: Awaited, field: string, look: ObservedRoom, later: readonly RequestedChange[]): boolean => {
   const { kind } = operation
-  if (kind === 'destroy-room' || wasDenied(operation, field, later)) return false
-  if (timeOf(operation, endReported) !== undefined)
+  if (kind === 'destroy-room' || wasDenied(operation, field, later)) {
+    return false
+  }
+  if (timeOf(operation, endReported) !== undefined) {
     return kind !== 'create-room' || isInLife(operation, timeOf(operation, asAsked('created')))
-  if (!look.exists) return later.some((command) => command.kind === 'destroy-room')
+  }
+  if (!look.exists) {
+    return later.some((command) => command.kind === 'destroy-room')
+  }
   const shown = field === 'owner' || field === 'newOwner' ? look.owner : look.info?.[field as keyof RoomInfo]
   return later.some((command) => isSameValue(valueLeftBy(command, field), shown))
 }

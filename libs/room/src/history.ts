@@ -55,7 +55,11 @@ export const readHistory = (facts: Iterable<HistoryFact>, standpoint: AsOf = {},
       const isApplied = (field: string): boolean => !afterDestroy && !outdated.has(field)
       const before = lives.get(life) ?? new Map<string, HistoryValue>()
       const changes = changesBy(values, before, isApplied)
-      if (!afterDestroy) for (const [field, value] of values) before.set(field, value)
+      if (!afterDestroy) {
+        for (const [field, value] of values) {
+          before.set(field, value)
+        }
+      }
       lives.set(life, before)
       return { ...entry, occurredAt: at, life, changes, omitted, late: isLate, afterDestroy }
     })

@@ -44,6 +44,8 @@ export const getKnownOwnerPeriods = (broadcast: StoredBroadcast): readonly Known
  */
 export const findLongestOwner = (times: readonly KnownOwnerPeriod[]): string | null => {
   const sums = new Map<string | null, number>()
-  for (const { account, from, to } of times) sums.set(account, (sums.get(account) ?? 0) + (to ?? Infinity) - from)
+  for (const { account, from, to } of times) {
+    sums.set(account, (sums.get(account) ?? 0) + (to ?? Infinity) - from)
+  }
   return [...sums].toSorted(([, a], [, b]) => (a === b ? 0 : b - a))[0]?.[0] ?? null
 }

@@ -44,8 +44,9 @@ export interface Observation extends ObservedRoom {
 export const decideObservation = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
   const decided = factsToRecord(state, observation)
   // Since when what it found may have been so, only all reports of it can tell.
-  if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt)))
+  if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt))) {
     throw new FullHistoryRequired()
+  }
   return decided
 }
 
@@ -54,7 +55,9 @@ const factsToRecord = (state: RoomState, observation: Observation): readonly Dec
   const operation = state.operations.find((one) => one.operationId === operationId)
   const occurredAt = timeOfLook(state, observedAt)
   const meanwhile = state.facts.filter(({ metadata }) => metadata.recordedAt >= observedAt)
-  if (meanwhile.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) return []
+  if (meanwhile.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
+    return []
+  }
   return factsFoundBy(state, observation, meanwhile).flatMap((fact) => {
     const occurredAfter = lastKnown(state, fact, occurredAt, observation.previousCheck)
     const settles = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
@@ -93,7 +96,9 @@ const factsFoundBy = (state: RoomState, observation: Observation, meanwhile: rea
   const missed = isOvertaken || !life ? [] : missedChanges(life, observation, meanwhile)
   const isNews = missed.length > 0 || needsReconciliation(state) || (exists && (!life || fillsGaps(life, observation)))
   // A room that never existed leaves no trace, unless an operation depends on the answer.
-  if (operationId === undefined && (isOvertaken || !isNews)) return []
+  if (operationId === undefined && (isOvertaken || !isNews)) {
+    return []
+  }
   return [...missed, { type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } }]
 }
 
@@ -107,7 +112,9 @@ const missedChanges = (
   { roomId, exists, owner, info = {} }: Observation,
   meanwhile: readonly RecordedFact[],
 ): readonly Fact[] => {
-  if (!exists) return [{ type: 'RoomDestroyed', data: { roomId, cause: null } }]
+  if (!exists) {
+    return [{ type: 'RoomDestroyed', data: { roomId, cause: null } }]
+  }
   const isChanged = (field: keyof RoomInfo): boolean =>
     !isSameValue(info[field], life.info[field]) && !meanwhile.some((fact) => getReportedInfo(fact)[field] !== undefined)
   const changed = getSharedFields(info, life.info).filter((field) => info[field] !== undefined && isChanged(field))
@@ -151,8 +158,12 @@ const lastKnown = ({ facts: sorted, life }: RoomState, fact: Fact, time: string,
  * answer that does not name the fields proves nothing; of a create, it is enough that the room exists.
  */
 export const isAsRequested = (operation: Operation, look: ObservedRoom): boolean => {
-  if (getContradictedFields(operation, look).length > 0) return false
-  if (!look.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') return true
+  if (getContradictedFields(operation, look).length > 0) {
+    return false
+  }
+  if (!look.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') {
+    return true
+  }
   const said: Record<string, unknown> = { ...look.info, newOwner: look.owner }
   return getRequestedFields(operation).some((field) => said[field] !== undefined || operation.seen.includes(field))
 }
@@ -179,10 +190,14 @@ const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): bo
  */
 export const needsAnotherCheck = ({ life, facts: sorted }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
   const fact = sorted.find(({ id }) => id === factId)
-  if (!life || !fact || !contradicts({ ...life, exists: life.status === 'active' }, fact)) return false
+  if (!life || !fact || !contradicts({ ...life, exists: life.status === 'active' }, fact)) {
+    return false
+  }
   const { occurredAt } = fact.metadata
   return sorted.some(({ type, revision, metadata }) => {
-    if (type !== 'RoomObserved' || revision > fact.revision || metadata.occurredAt < occurredAt) return false
+    if (type !== 'RoomObserved' || revision > fact.revision || metadata.occurredAt < occurredAt) {
+      return false
+    }
     // It may be dated later than it was made, where a fact of a clock that is ahead came before it.
     const madeAt = metadata.occurredAt < metadata.recordedAt ? metadata.occurredAt : metadata.recordedAt
     return Date.parse(madeAt) - Date.parse(occurredAt) <= clockToleranceMs
@@ -204,7 +219,9 @@ const isChangedAfterEnd = ({ facts: sorted }: RoomState, { destroyedBy }: Life):
 const isDeniedByVendor = ({ calls, operations, facts: sorted }: RoomState): boolean => {
   const denial = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)
   const denied = operations.find(({ operationId }) => operationId === denial?.data.operationId)
-  if (!denial || !denied) return false
+  if (!denial || !denied) {
+    return false
+  }
   const explains = ({ type, revision, metadata }: RecordedFact): boolean =>
     revision > denial.revision && (type === 'RoomObserved' || (type === 'RoomCreated' && metadata.occurredAt >= denied.requestedAt))
   return !sorted.some(explains)

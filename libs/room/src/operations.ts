@@ -89,12 +89,18 @@ export const isAnomalousOperation = ({ cause, confirmation }: Operation): boolea
 
 /** Takes one event of the room's stream into account, in the order of recording. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
-  if (isRequest(event)) return [...operations, requested(event)]
+  if (isRequest(event)) {
+    return [...operations, requested(event)]
+  }
   const operationId = getOperationId(event)
   // Most facts come when all operations have ended.
-  if (operationId === undefined && !operations.some(isOperationOpen)) return operations
+  if (operationId === undefined && !operations.some(isOperationOpen)) {
+    return operations
+  }
   return operations.map((operation) => {
-    if (operation.operationId === operationId) return withoutEvidence(evolveOperation(operation, event, operations))
+    if (operation.operationId === operationId) {
+      return withoutEvidence(evolveOperation(operation, event, operations))
+    }
     return isOperationOpen(operation) ? noteOther(operation, event, operations) : operation
   })
 }
@@ -107,7 +113,9 @@ export const buildOperations = (recorded: readonly RoomEvent[]): readonly Operat
   return [...byId].flatMap(([id, events]) => {
     const alone = events.reduce(evolveOperations, [])
     // A look is judged by evidence from other events, and so is a look that is yet to come.
-    if (!alone.some(isOperationOpen) && !events.some(({ type }) => type === 'RoomObserved')) return alone
+    if (!alone.some(isOperationOpen) && !events.some(({ type }) => type === 'RoomObserved')) {
+      return alone
+    }
     all ??= recorded.reduce(evolveOperations, [])
     return all.filter(({ operationId }) => operationId === id)
   })
@@ -122,15 +130,21 @@ export const getOperationId = (event: RoomEvent): string | undefined =>
 
 /** Nothing needs to be proven of an operation that has ended. */
 const withoutEvidence = (operation: Operation): Operation => {
-  if (isOperationOpen(operation) || !operation.evidence) return operation
+  if (isOperationOpen(operation) || !operation.evidence) {
+    return operation
+  }
   const { evidence: _, ...ended } = operation
   return ended
 }
 
 /** Takes into account what is not its own: a fact, or the vendor's OK to another command. */
 const noteOther = (operation: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
-  if (isFact(event)) return addEvidenceFromFact(operation, event)
-  if (event.type !== 'RequestAccepted' || event.data.vendor.errorCode !== 0) return operation
+  if (isFact(event)) {
+    return addEvidenceFromFact(operation, event)
+  }
+  if (event.type !== 'RequestAccepted' || event.data.vendor.errorCode !== 0) {
+    return operation
+  }
   const place = operations.findIndex(({ operationId }) => operationId === event.data.operationId)
   return place > operations.indexOf(operation)
     ? addEvidenceFromAcceptance(operation, operations[place]!.kind, event.metadata.recordedAt)
@@ -157,7 +171,9 @@ const requested = ({ id, type, data, metadata, revision }: RoomEvent & Request):
 
 const evolveOperation = (before: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
   const operation = { ...before, revision: event.revision }
-  if (isFact(event)) return isOperationOpen(operation) ? confirm(operation, event, operations) : operation
+  if (isFact(event)) {
+    return isOperationOpen(operation) ? confirm(operation, event, operations) : operation
+  }
   const answered = { ...operation, answeredAt: event.metadata.recordedAt }
   switch (event.type) {
     case 'RequestAccepted': {
@@ -195,14 +211,17 @@ const confirm = (operation: Operation, event: RecordedFact, operations: readonly
   const { source, occurredAt, recordedAt, attribution = 'unique' } = event.metadata
   const isLook = event.type === 'RoomObserved'
   // Earlier versions called such a look a confirmation.
-  if (isLook && isContradicted(operation, event.data, operations))
+  if (isLook && isContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDone }
       : operation
+  }
   const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event)])]
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
   // The fields of an update may come apart, and what a look found changed is only part of what the look itself will show.
-  if (missing.length > 0 && !isLook && event.type !== wholeAnswers[operation.kind]) return { ...operation, seen }
+  if (missing.length > 0 && !isLook && event.type !== wholeAnswers[operation.kind]) {
+    return { ...operation, seen }
+  }
   const unverified = isLook ? missing : missing.filter((field) => createOptions.has(field))
   return {
     ...operation,
@@ -225,7 +244,9 @@ const confirm = (operation: Operation, event: RecordedFact, operations: readonly
  */
 export const isContradicted = (operation: Operation, look: ObservedRoom, operations: readonly Operation[]): boolean => {
   const denied = getContradictedFields(operation, look)
-  if (denied.length === 0) return false
+  if (denied.length === 0) {
+    return false
+  }
   const place = operations.findIndex(({ operationId }) => operationId === operation.operationId)
   const later = operations.slice(place + 1).filter(({ status }) => status !== 'rejected')
   return denied.some((field) => !isFieldSuperseded(operation, field, look, later))

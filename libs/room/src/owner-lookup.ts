@@ -32,7 +32,9 @@ export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsO
   const owned = items.filter((item) => wasOwnerAt(item, at) === 'yes')
   const perhaps = items.filter((item) => wasOwnerAt(item, at) === 'maybe')
   const owner = owned.at(-1)
-  if (owner) return { is: 'owned', owner: owner.to, ...boundsOf(owner), evidence: [owner.eventId] }
+  if (owner) {
+    return { is: 'owned', owner: owner.to, ...boundsOf(owner), evidence: [owner.eventId] }
+  }
   const all = placeFacts(known, summarizeFact)
   const lives = groupIntoLives(all)
   const evidence = [...new Set(perhaps.map(({ eventId }) => eventId))]
@@ -65,7 +67,9 @@ export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsO
   }
   const { end, life } = begun
   const ended = end && ('until' in end ? end.until : end.untilWithin.by)
-  if (!end || ended === undefined || ended > at) return { is: 'unnamed', evidence: [begun.placed[0]!.fact.id] }
+  if (!end || ended === undefined || ended > at) {
+    return { is: 'unnamed', evidence: [begun.placed[0]!.fact.id] }
+  }
   const last = items.findLast((item) => item.life === life)?.to
   const bounds = 'until' in end ? end : { until: null, ...end }
   const back = returnsAround(at, all, life)

@@ -118,8 +118,12 @@ const lateAmong = <T extends OwnerTrailEntry>(
   let earliest = Infinity
   for (const one of placed.toReversed()) {
     const { type, revision } = one.fact
-    if (type !== 'OwnerChanged' && !reporting.has(one)) continue
-    if (earliest < revision) late.add(one)
+    if (type !== 'OwnerChanged' && !reporting.has(one)) {
+      continue
+    }
+    if (earliest < revision) {
+      late.add(one)
+    }
     earliest = Math.min(earliest, revision)
   }
   return late
@@ -169,13 +173,17 @@ const hasEnded = ({ until, untilWithin }: TimeInterval, at: string): Answer => h
 
 /** Compares two moments; undefined if nothing is known of the first. */
 const hasPassed = (moment: string | null, within: TimeBounds | undefined, at: string): Answer | undefined => {
-  if (moment !== null) return moment <= at ? 'yes' : 'no'
+  if (moment !== null) {
+    return moment <= at ? 'yes' : 'no'
+  }
   return within && (within.by <= at ? 'yes' : isWithinBounds(at, within) ? 'maybe' : 'no')
 }
 
 /** An interval that had not ended by then is open. */
 const asItStood = (item: OwnerTrailItem, at: string): OwnerTrailItem => {
-  if (hasEnded(item, at) !== 'no') return item
+  if (hasEnded(item, at) !== 'no') {
+    return item
+  }
   const { untilWithin: _, ...rest } = item
   return { ...rest, until: null }
 }
@@ -183,7 +191,9 @@ const asItStood = (item: OwnerTrailItem, at: string): OwnerTrailItem => {
 /** True if an account owned the room at a moment: `maybe` if that lies within the bounds of the beginning or of the end. */
 export const wasOwnerAt = (interval: TimeInterval, at: string): Answer => {
   const [begun, ended] = [hasBegun(interval, at), hasEnded(interval, at)]
-  if (begun === 'no' || ended === 'yes') return 'no'
+  if (begun === 'no' || ended === 'yes') {
+    return 'no'
+  }
   return begun === 'yes' && ended === 'no' ? 'yes' : 'maybe'
 }
 

@@ -26,7 +26,9 @@ export interface RecordedReview extends Pick<ReviewData, 'eventId' | 'kinds'> {
 
 /** The review that an event holds, if it is one. */
 export const extractReviews = ({ type, data, metadata }: RoomEvent): readonly RecordedReview[] => {
-  if ((type as string) !== reviewEventType) return []
+  if ((type as string) !== reviewEventType) {
+    return []
+  }
   const { eventId, kinds, note, requestedBy } = data as unknown as ReviewData
   return [{ eventId, kinds, review: { at: metadata.recordedAt, by: requestedBy, note } }]
 }

@@ -28,10 +28,13 @@ const upcasters: Readonly<Record<number, (event: RoomEvent) => RoomEvent>> = {}
 export const toRoomEvent = ({ id, type, data, metadata, revision }: StoredEvent): RoomEvent => {
   const event = { id, type, data, metadata, revision } as unknown as RoomEvent
   const { schema } = event.metadata
-  if (schema > currentSchemaVersion)
+  if (schema > currentSchemaVersion) {
     throw new Error(`event ${id} has schema ${schema}; this version reads up to ${currentSchemaVersion}: update Room Ledger`)
+  }
   let current = event
-  for (let version = schema; version < currentSchemaVersion; version += 1) current = upcasters[version]!(current)
+  for (let version = schema; version < currentSchemaVersion; version += 1) {
+    current = upcasters[version]!(current)
+  }
   return current
 }
 

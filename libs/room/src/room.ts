@@ -38,7 +38,9 @@ export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): Room
   const calls = others.filter(isRequestOrOutcome)
   const reviews = others.flatMap(extractReviews)
   const erasures = others.filter(({ type }) => type === 'SubjectErased').length
-  if (state.snapshot && (reviews.length > 0 || reachesPast(state, events, facts))) throw new FullHistoryRequired()
+  if (state.snapshot && (reviews.length > 0 || reachesPast(state, events, facts))) {
+    throw new FullHistoryRequired()
+  }
   return {
     ...state,
     ...withFacts(state, facts),
@@ -53,11 +55,15 @@ export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): Room
 
 /** True if events concern the part that was left out of a room: a fact that is late, or an operation that has ended. */
 const reachesPast = ({ snapshot: past, operations }: RoomState, events: readonly RoomEvent[], facts: readonly RecordedFact[]): boolean => {
-  if (facts.some(({ metadata }) => metadata.occurredAt <= past!.until)) return true
+  if (facts.some(({ metadata }) => metadata.occurredAt <= past!.until)) {
+    return true
+  }
   const known = new Set(operations.map(({ operationId }) => operationId))
   return events.some((event) => {
     const operationId = getOperationId(event)
-    if (isRequest(event)) known.add(operationId!)
+    if (isRequest(event)) {
+      known.add(operationId!)
+    }
     return operationId !== undefined && !known.has(operationId)
   })
 }
@@ -103,11 +109,15 @@ export const toFoldedFact = ({ id, type, data, revision, metadata }: RecordedFac
 type Facts = Pick<RoomState, 'facts' | 'life'>
 
 const withFacts = ({ facts: sorted, life, snapshot: past }: RoomState, facts: readonly RecordedFact[]): Facts => {
-  if (facts.length === 0) return { facts: sorted, life }
+  if (facts.length === 0) {
+    return { facts: sorted, life }
+  }
   const all = [...sorted]
   for (const [index, fact] of facts.entries()) {
     const placed = tryPlaceNewestFact({ facts: all, life }, fact)
-    if (!placed) return foldFacts([...all, ...facts.slice(index)], past)
+    if (!placed) {
+      return foldFacts([...all, ...facts.slice(index)], past)
+    }
     all.push(fact)
     life = evolveLife(life, placed)
   }
@@ -127,7 +137,9 @@ export const foldFacts = (facts: readonly RecordedFact[], past?: RoomSnapshot): 
 const eachOnce = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
   const byId = new Map(facts.map((fact) => [fact.id, fact]))
   const sorted = [...byId.values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)))
-  if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted
+  if (!sorted.some(({ knownByBytes }) => knownByBytes)) {
+    return sorted
+  }
   const repeated = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((same) =>
     same.some(({ knownByBytes }) => knownByBytes) ? same.toSorted((a, b) => a.revision - b.revision).slice(1) : [],
   )
@@ -148,7 +160,9 @@ export const tryPlaceNewestFact = ({ facts: sorted, life }: Facts, fact: Recorde
   const moment = summarizeFact(fact)
   const { type, occurredAt } = moment
   const newest = sorted.at(-1)
-  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreate(moment))) return undefined
+  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreate(moment))) {
+    return undefined
+  }
   if (life?.destroyedAt && provesAnotherLife(moment, life.destroyedAt)) {
     // The new life takes over the facts since the previous destroy.
     return undefined
@@ -157,7 +171,9 @@ export const tryPlaceNewestFact = ({ facts: sorted, life }: Facts, fact: Recorde
     // A create of this very second may have to wait for it. The facts of that second are the last ones.
     const second = occurredAt.slice(0, 19)
     const last = sorted.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreate(summarizeFact(known)))
-    if (last && last.metadata.occurredAt >= second) return undefined
+    if (last && last.metadata.occurredAt >= second) {
+      return undefined
+    }
   }
   return placeNextFact({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, moment)
 }
@@ -168,10 +184,16 @@ export const foldLife = (placed: readonly PlacedFact<RecordedFact>[], past?: Roo
 
 const evolveLife = (current: Life | undefined, placed: PlacedFact<RecordedFact>): Life | undefined => {
   const { fact, beginsLife: begins, afterDestroy } = placed
-  if (begins) return withFact(newLife(placed), placed)
-  if (!current) return undefined
+  if (begins) {
+    return withFact(newLife(placed), placed)
+  }
+  if (!current) {
+    return undefined
+  }
   const isEnd = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
-  if (isEnd && current.status === 'destroyed') return endedAgain(current, fact)
+  if (isEnd && current.status === 'destroyed') {
+    return endedAgain(current, fact)
+  }
   // A look that found no room ends nothing: the destroy that is recorded with it does.
   return afterDestroy || (isEnd && fact.type === 'RoomObserved') ? current : withFact(current, placed)
 }
@@ -224,7 +246,9 @@ const withFact = (before: Life, { fact, summary: moment, at }: PlacedFact<Record
 /** A callback that reports a destroy which a look had found already only adds cause and statistics. */
 const endedAgain = (life: Life, fact: RecordedFact): Life => {
   const destroyedBy = [...life.destroyedBy, fact.id]
-  if (fact.type !== 'RoomDestroyed' || life.destroyCause !== null || fact.data.cause === null) return { ...life, destroyedBy }
+  if (fact.type !== 'RoomDestroyed' || life.destroyCause !== null || fact.data.cause === null) {
+    return { ...life, destroyedBy }
+  }
   return { ...life, destroyedBy, destroyCause: fact.data.cause, statistics: fact.data.statistics ?? life.statistics }
 }
 
@@ -235,7 +259,9 @@ export const getLifeStatistics = (
   life: Life,
   operations: readonly Operation[],
 ): { statistics: Statistics | null; statisticsSource: 'callback' | 'command' | null } => {
-  if (life.statistics) return { statistics: life.statistics, statisticsSource: 'callback' }
+  if (life.statistics) {
+    return { statistics: life.statistics, statisticsSource: 'callback' }
+  }
   const call = operations.find(
     ({ vendor, confirmation }) => vendor?.statistics && confirmation && life.destroyedBy.includes(confirmation.eventId),
   )
@@ -245,7 +271,9 @@ export const getLifeStatistics = (
 /** The public view of a room, alone or in a list; undefined while no fact reports it. `revision` is that of its newest fact. */
 export const toRoomView = (roomId: string, state: RoomState) => {
   const { life, operations, factRevision, heardAt, erasures } = state
-  if (!life) return undefined
+  if (!life) {
+    return undefined
+  }
   const { destroyedBy: _by, statistics: _statistics, ...view } = life
   return {
     roomId,

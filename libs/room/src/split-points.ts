@@ -23,17 +23,22 @@ export const findSplitPoints = ({ facts: sorted, snapshot: past }: Pick<RoomStat
   const placed = placeFacts(sorted, summarizeFact, past?.from)
   /** Of each fact, the first that was recorded of it and those behind it. */
   const firstBehind = placed.map(({ fact }) => fact.revision)
-  for (let index = placed.length - 2; index >= 0; index -= 1) firstBehind[index] = Math.min(firstBehind[index]!, firstBehind[index + 1]!)
+  for (let index = placed.length - 2; index >= 0; index -= 1) {
+    firstBehind[index] = Math.min(firstBehind[index]!, firstBehind[index + 1]!)
+  }
   const cuts: SplitPoint[] = []
   let newest = past?.last.factRevision ?? -1
   let last: PlacedFact<RecordedFact> | undefined
   for (const [index, next] of placed.entries()) {
     const { fact, summary: moment, at, life, beginsLife: begins, afterDestroy } = next
     const isFirst = begins && moment.type === 'RoomCreated' && at === moment.occurredAt
-    if (isFirst && last?.summary.type === 'RoomDestroyed' && newest < firstBehind[index]!)
+    if (isFirst && last?.summary.type === 'RoomDestroyed' && newest < firstBehind[index]!) {
       cuts.push({ revision: newest + 1, life: life - 1, createdAt: at })
+    }
     newest = Math.max(newest, fact.revision)
-    if (!afterDestroy && moment.exists !== false) last = next
+    if (!afterDestroy && moment.exists !== false) {
+      last = next
+    }
   }
   return cuts
 }

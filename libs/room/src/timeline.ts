@@ -59,7 +59,9 @@ export const withPlausibleTime = <T extends Pick<RoomEventMetadata, 'occurredAt'
 ): T => {
   const { occurredAt, timeSource, recordedAt } = times
   const isClaim = timeSource === 'eventTime' || timeSource === 'createTime'
-  if (!isClaim || isPlausibleTime(occurredAt, recordedAt)) return times
+  if (!isClaim || isPlausibleTime(occurredAt, recordedAt)) {
+    return times
+  }
   return { ...times, occurredAt: recordedAt, timeSource: 'received', claimedAt: occurredAt }
 }
 
@@ -74,7 +76,9 @@ export const getReportedOwners = ({ data }: Fact): OwnersNamed => {
 
 /** The room's attributes that a fact names. */
 export const getReportedInfo = ({ data }: Fact): RoomInfo => {
-  if ('info' in data) return data.info ?? {}
+  if ('info' in data) {
+    return data.info ?? {}
+  }
   const { owner: _owner, viewCount: _viewCount, ...info } = ('lastInfo' in data && data.lastInfo) || {}
   return info
 }
@@ -165,8 +169,12 @@ export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => FactSu
       continue
     }
     put(next, occurredAt, index === lostLifeStart)
-    if (type !== 'RoomDestroyed') continue
-    while (waiting[0] && !waitsAt(index, waiting[0])) put(waiting.shift()!, occurredAt)
+    if (type !== 'RoomDestroyed') {
+      continue
+    }
+    while (waiting[0] && !waitsAt(index, waiting[0])) {
+      put(waiting.shift()!, occurredAt)
+    }
     const hasEndedLife = !standing.isOpen && !placed.at(-1)!.afterDestroy
     if (hasEndedLife) {
       lostLifeStart = findLostLifeStart(sorted, index + 1, occurredAt)
@@ -198,9 +206,13 @@ const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, 
   const end = new Date(Date.parse(create.occurredAt) + 1000).toISOString()
   for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt < end; next += 1) {
     const { summary: moment } = sorted[next]!
-    if (moment.type === 'RoomDestroyed') return true
+    if (moment.type === 'RoomDestroyed') {
+      return true
+    }
     // The open life was superseded: its destroy is not in this second.
-    if (moment.type === 'RoomCreated' && !isSecondPrecisionCreate(moment)) return false
+    if (moment.type === 'RoomCreated' && !isSecondPrecisionCreate(moment)) {
+      return false
+    }
   }
   return false
 }
@@ -209,9 +221,13 @@ const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, 
 const chainTied = <T>(sorted: Entry<T>[], index: number, owner: string | undefined, { life, isOpen }: LifecycleState): void => {
   const { type, occurredAt } = sorted[index]!.summary
   const isTied = (entry: Entry<T> | undefined): boolean => entry?.summary.type === type && entry.summary.occurredAt === occurredAt
-  if (type !== 'OwnerChanged' || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return
+  if (type !== 'OwnerChanged' || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) {
+    return
+  }
   let end = index + 2
-  while (isTied(sorted[end])) end += 1
+  while (isTied(sorted[end])) {
+    end += 1
+  }
   sorted.splice(index, end - index, ...inChain(sorted.slice(index, end), owner, ownersNamedAfter(sorted, end, isOpen || life === 0)))
 }
 
@@ -230,11 +246,20 @@ const ownersNamedAfter = <T>(sorted: readonly Entry<T>[], start: number, isOpen:
       !waits(index, entry),
   )
   const naming = sorted[next]?.summary
-  if (!naming || naming.type === 'RoomCreated') return []
-  if (naming.type !== 'OwnerChanged') return naming.to === undefined ? [] : [naming.to]
+  if (!naming || naming.type === 'RoomCreated') {
+    return []
+  }
+  if (naming.type !== 'OwnerChanged') {
+    return naming.to === undefined ? [] : [naming.to]
+  }
   const owners: (string | undefined)[] = []
-  for (let index = next; sorted[index]?.summary.type === naming.type && sorted[index]?.summary.occurredAt === naming.occurredAt; index += 1)
+  for (
+    let index = next;
+    sorted[index]?.summary.type === naming.type && sorted[index]?.summary.occurredAt === naming.occurredAt;
+    index += 1
+  ) {
     owners.push(sorted[index]!.summary.from)
+  }
   return owners
 }
 
@@ -248,13 +273,19 @@ const maxCompared = 8
  * @param successors whom the changes after them name as the owner before; empty: none does
  */
 const inChain = <T>(tied: readonly Entry<T>[], owner: string | undefined, successors: readonly (string | undefined)[]): Entry<T>[] => {
-  if (tied.length > maxCompared) return inGreedyChain(tied, owner)
+  if (tied.length > maxCompared) {
+    return inGreedyChain(tied, owner)
+  }
   const known = new Map<string, { readonly order: readonly number[]; readonly gaps: number }>()
   const shortest = (left: readonly number[], before: string | undefined): { readonly order: readonly number[]; readonly gaps: number } => {
-    if (left.length === 0) return { order: [], gaps: successors.length > 0 && successors.every((from) => isGap(before, from)) ? 1 : 0 }
+    if (left.length === 0) {
+      return { order: [], gaps: successors.length > 0 && successors.every((from) => isGap(before, from)) ? 1 : 0 }
+    }
     const key = JSON.stringify([left, before])
     const found = known.get(key)
-    if (found) return found
+    if (found) {
+      return found
+    }
     const orders = left.map((next) => {
       const { from, to } = tied[next]!.summary
       const gap = isGap(before, from) ? 1 : 0

@@ -28,7 +28,9 @@ export const findReconciledOwnerChanges = (placed: readonly PlacedFact<RecordedF
     getOwnerSpans(life).flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
       const before = spans[index - 1]
       // The beginning of what a callback reports is known.
-      if (!before || link === 'inferred' || !sinceWithin) return []
+      if (!before || link === 'inferred' || !sinceWithin) {
+        return []
+      }
       const { recordedAt } = fact.metadata
       const knownAt = maxTimestamp(recordedAt, before.reportedBy.fact.metadata.recordedAt)
       const eventIds = [before.reportedBy.fact.id, fact.id] as const
@@ -63,7 +65,9 @@ export const findUnreportedChanges = ({
   operations,
   snapshot: past,
 }: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>): readonly UnreportedChange[] => {
-  if (!sorted.some(isFound)) return []
+  if (!sorted.some(isFound)) {
+    return []
+  }
   const placed = placeFacts(sorted, summarizeFact, past?.from)
   const owners = findReconciledOwnerChanges(placed).map((found) => ({
     eventId: found.eventIds[1],
@@ -73,9 +77,13 @@ export const findUnreportedChanges = ({
   const callbacks = placed.filter(({ fact: { metadata } }) => metadata.source === 'callback')
   const others = placed.filter((found) => {
     const { fact, life, beginsLife: begins } = found
-    if (!isFound(fact)) return false
+    if (!isFound(fact)) {
+      return false
+    }
     // A room that is first heard of by a look may be older than the ledger, unless we have created it.
-    if (fact.type === 'RoomObserved') return begins && (life > 1 || isCreatedByUs(operations, fact))
+    if (fact.type === 'RoomObserved') {
+      return begins && (life > 1 || isCreatedByUs(operations, fact))
+    }
     const isCarried =
       fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && reportedFields.some((field) => field in fact.data.info))
     return isCarried && !callbacks.some((callback) => reports(callback, found))

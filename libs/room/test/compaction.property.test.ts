@@ -38,7 +38,9 @@ const foldOn = (state: RoomState, events: readonly RoomEvent[], from: number, to
   try {
     return [state, evolveRoom(state, events.slice(from, to))]
   } catch (error) {
-    if (!(error instanceof FullHistoryRequired)) throw error
+    if (!(error instanceof FullHistoryRequired)) {
+      throw error
+    }
     return [foldRoom(events.slice(0, from)), foldRoom(events.slice(0, to))]
   }
 }
@@ -53,11 +55,21 @@ describe('a room of which only the newest facts are held', () => {
         for (let from = 0; from < events.length; from += atOnce) {
           const [before, after] = foldOn(room, events, from, from + atOnce)
           const [old, now] = [rowsOf(before), rowsOf(after)]
-          for (const [key, row] of old) if (!now.has(key) && rows.get(key) === row) rows.delete(key)
-          for (const [key, row] of now) if (old.get(key) !== row) rows.set(key, row)
+          for (const [key, row] of old) {
+            if (!now.has(key) && rows.get(key) === row) {
+              rows.delete(key)
+            }
+          }
+          for (const [key, row] of now) {
+            if (old.get(key) !== row) {
+              rows.set(key, row)
+            }
+          }
           const whole = foldRoom(events.slice(0, from + atOnce))
           room = compactRoom(after, held)
-          if (room.snapshot && room !== after) reduced += 1
+          if (room.snapshot && room !== after) {
+            reduced += 1
+          }
           for (const state of [after, room]) {
             expect(toRoomView('r', state)).toEqual(toRoomView('r', whole))
             // A difference would be taken for damage, and each broadcast is written as it is found.

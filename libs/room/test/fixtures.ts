@@ -104,7 +104,9 @@ export const append = (state: RoomState, events: readonly DecidedEvent[], ms: nu
 
 export const getOperation = (state: RoomState, operationId: string): Operation => {
   const found = state.operations.find((operation) => operation.operationId === operationId)
-  if (!found) throw new Error(`no operation ${operationId}`)
+  if (!found) {
+    throw new Error(`no operation ${operationId}`)
+  }
   return found
 }
 

@@ -38,7 +38,9 @@ describe('any ledger, seen from any time', () => {
         const { state, uncertain } = getRoomStateAsOf(foldRoom(read), { at, knownAt })
         const expected = referenceRoom(known(all, { knownAt }), at)
         expect(state.life === undefined).toBe(expected === undefined)
-        if (!expected) return
+        if (!expected) {
+          return
+        }
         const { room, lacks } = expected
         const unknown = new Set(lacks.map(({ field }) => field))
         const { life, owner, admins, metadata, createdAt, updatedAt, destroyedAt, destroyCause, status, info } = state.life!
@@ -131,7 +133,9 @@ describe('any ledger, seen from any time', () => {
         for (const item of readOwnerTrail(all.map(trailEntry), { at, knownAt }).items.filter(({ link }) => link !== 'inferred')) {
           const entry = entries.get(item.eventId)
           // With a time, the trail also names owners whom only a later look shows.
-          if (!entry) continue
+          if (!entry) {
+            continue
+          }
           // A change to what was there already is none in the history.
           const { after = item.to } = entry.changes.find(({ field }) => field === 'owner') ?? {}
           expect([entry.life, entry.afterDestroy, entry.occurredAt, after]).toEqual([

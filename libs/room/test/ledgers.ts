@@ -115,7 +115,9 @@ export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
 
 /** Most destroys that the vendor reports come with its totals: no two with the same. */
 export const withTotals = (one: RecordedFact): RecordedFact => {
-  if (one.type !== 'RoomDestroyed' || one.data.cause === null || one.revision % 4 === 0) return one
+  if (one.type !== 'RoomDestroyed' || one.data.cause === null || one.revision % 4 === 0) {
+    return one
+  }
   const n = one.revision + 1
   const statistics = {
     totalViewers: n,

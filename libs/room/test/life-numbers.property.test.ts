@@ -26,7 +26,9 @@ const decisions = fc
   .chain(([all, sizes]) => fc.tuple(fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }), fc.constant(sizes)))
   .map(([all, sizes]) => {
     const batches: RecordedFact[][] = []
-    for (let start = 0; start < all.length; start += batches.at(-1)!.length) batches.push(all.slice(start, start + sizes[batches.length]!))
+    for (let start = 0; start < all.length; start += batches.at(-1)!.length) {
+      batches.push(all.slice(start, start + sizes[batches.length]!))
+    }
     return batches
   })
 

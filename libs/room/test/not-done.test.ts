@@ -91,7 +91,8 @@ describe('an operation that the vendor said OK to and did not do', () => {
 
   it('given one that has ended so, when a look or its fact still comes, then it stays so', () => {
     const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedBy()]
-    for (const late of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })])
+    for (const late of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })]) {
       expect(foldOperation([...events, late])).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })
+    }
   })
 })

@@ -41,8 +41,12 @@ export const recordedRooms = fc
       const metadata = { source: 'command', timeSource: 'received', occurredAt, recordedAt: occurredAt, actor } as const
       const vendor = { errorCode: 0 }
       const data = { operationId, roomId: 'r', parameters: { newOwner: 'ben' }, requestedBy: { kind: 'apiKey', id: actor.id } } as const
-      if (kind === 'asked' && asked.has(operationId)) continue
-      if (kind === 'asked') asked.add(operationId)
+      if (kind === 'asked' && asked.has(operationId)) {
+        continue
+      }
+      if (kind === 'asked') {
+        asked.add(operationId)
+      }
       const event =
         kind === 'asked'
           ? recorded({ type: 'OwnerChangeRequested', data }, metadata)
@@ -97,7 +101,9 @@ const inTheirOrder = (events: readonly RoomEvent[]): readonly RoomEvent[] => {
 /** A look is dated by that clock, and finds what no callback before it has reported: one that does comes after it. */
 const asFound = (event: RoomEvent, index: number, events: readonly RoomEvent[]): RoomEvent => {
   const { source, recordedAt } = event.metadata
-  if (source !== 'reconciliation') return event
+  if (source !== 'reconciliation') {
+    return event
+  }
   const before = events.slice(0, index).map(({ metadata }) => Date.parse(withPlausibleTime(metadata).occurredAt))
   const last = Math.max(0, ...before.filter((time) => time <= Date.parse(recordedAt)))
   return { ...event, metadata: { ...event.metadata, occurredAt: recordedAt, occurredAfter: new Date(last + 1).toISOString() } }
@@ -105,7 +111,9 @@ const asFound = (event: RoomEvent, index: number, events: readonly RoomEvent[]):
 
 /** An outcome follows its request, and nothing follows a refusal. */
 const isPossible = ({ type, data }: RoomEvent, index: number, events: readonly RoomEvent[]): boolean => {
-  if (!type.startsWith('Request')) return true
+  if (!type.startsWith('Request')) {
+    return true
+  }
   const { operationId } = data as { readonly operationId?: string }
   const before = events.slice(0, index).filter((event) => 'operationId' in event.data && event.data.operationId === operationId)
   return before.some((event) => event.type === 'OwnerChangeRequested') && !before.some((event) => event.type === 'RequestRejected')

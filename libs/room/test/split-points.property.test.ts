@@ -30,7 +30,9 @@ it('given any room that is cut between its lives, then the parts have the histor
   fc.assert(
     fc.property(longRooms, fc.nat(60), fc.boolean(), (events, known, isReduced) => {
       let before = foldRoom(events.slice(0, known))
-      if (isReduced) before = compactRoom(before, { min: 1, max: 2 })
+      if (isReduced) {
+        before = compactRoom(before, { min: 1, max: 2 })
+      }
       const recorded = events.slice(known).filter(isFact)
       const after = foldRoom(events)
       const since = new Set(recorded.map(({ id }) => id))

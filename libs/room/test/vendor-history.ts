@@ -61,14 +61,23 @@ export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) =>
       truth.push({ ms: now, owner: null })
       fact = { type: 'RoomDestroyed', data: { roomId, cause: 'DestroyByUser', lastInfo: { owner: before, roomName: name } } }
     }
-    if (outage === 0 && length <= 3) outage = length
+    if (outage === 0 && length <= 3) {
+      outage = length
+    }
     const isLost = drawnFate === 'lost' || outage > 0
     outage = Math.max(0, outage - 1)
     const id = `callback-${String(index).padStart(2, '0')}`
-    if (isLost) continue
-    if (drawnFate === 'late') late.push({ fact, ms: now, id, due: index + 3 })
-    else tell(fact, now, id)
-    if (drawnFate === 'twice') tell(fact, now, id)
+    if (isLost) {
+      continue
+    }
+    if (drawnFate === 'late') {
+      late.push({ fact, ms: now, id, due: index + 3 })
+    } else {
+      tell(fact, now, id)
+    }
+    if (drawnFate === 'twice') {
+      tell(fact, now, id)
+    }
   }
   now += 1
   seen()

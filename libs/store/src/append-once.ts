@@ -26,7 +26,9 @@ const maxIds = 500_000
  * second is refused, and reads on. Events that come while an append is under way go together in the next.
  */
 export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOnceOptions = {}): AppendOnce => {
-  if (store.alwaysDeduplicates) return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
+  if (store.alwaysDeduplicates) {
+    return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
+  }
 
   // The set grows in place: an id that is in the stream stays there.
   const streams = new AggregateStore<Set<string> | undefined>({
@@ -39,10 +41,11 @@ export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOn
   })
   return createKeyedBatcher(async (stream: string, calls: readonly (readonly EventToAppend[])[]) => {
     const eachOnce = [...new Map(calls.flat().map((event) => [event.id, event])).values()]
-    for (const some of chunkForAppend(eachOnce, sizeOf))
+    for (const some of chunkForAppend(eachOnce, sizeOf)) {
       await streams.handle(stream, (ids) => ({ events: some.filter(({ id }) => !ids?.has(id)), result: undefined }), {
         verifyAuthor: false,
       })
+    }
     return calls.map(() => undefined)
   })
 }

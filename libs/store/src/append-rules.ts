@@ -19,17 +19,23 @@ export const assertAppendable = (stream: string, events: readonly EventToAppend[
     assertName('event type', type)
     assertObject('data', type, data)
     assertObject('metadata', type, metadata)
-    if (ids.has(id)) throw new TypeError(`event id ${id} stands twice in one append to ${stream}`)
+    if (ids.has(id)) {
+      throw new TypeError(`event id ${id} stands twice in one append to ${stream}`)
+    }
     ids.add(id)
   }
 }
 
 const assertName = (what: string, name: string): void => {
-  if (name === '' || !name.isWellFormed()) throw new TypeError(`${what} must be non-empty, well-formed Unicode: ${JSON.stringify(name)}`)
+  if (name === '' || !name.isWellFormed()) {
+    throw new TypeError(`${what} must be non-empty, well-formed Unicode: ${JSON.stringify(name)}`)
+  }
 }
 
 const assertObject = (what: string, type: string, value: unknown): void => {
-  if (typeof value !== 'object' || value === null) throw new TypeError(`${what} of event ${type} must be an object`)
+  if (typeof value !== 'object' || value === null) {
+    throw new TypeError(`${what} of event ${type} must be an object`)
+  }
 }
 
 /** The result of the check: write it, it was written before (up to `revision`), or the stream is not as expected. */
@@ -55,7 +61,9 @@ const conflict: AppendCheck = { kind: 'conflict' }
 export const checkAppend = (expected: ExpectedRevision, head: number, known: readonly (number | undefined)[]): AppendCheck => {
   const [first] = known
   const held = expected === 'any' || (expected === 'exists' ? head >= 0 : head === (expected === 'noStream' ? -1 : expected))
-  if (first === undefined) return held && known.every((revision) => revision === undefined) ? append : conflict
+  if (first === undefined) {
+    return held && known.every((revision) => revision === undefined) ? append : conflict
+  }
   const standTogether = known.every((revision, index) => revision === first + index)
   const whereExpected = held || first === (expected === 'noStream' ? 0 : Number(expected) + 1)
   return standTogether && whereExpected ? { kind: 'idempotent', revision: first + known.length - 1 } : conflict

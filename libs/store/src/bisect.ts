@@ -14,8 +14,11 @@ export const bisectStream = async (store: EventStore, stream: string, isBefore: 
   while (low < high) {
     const middle = (low + high) >> 1
     const [event] = await Array.fromAsync(store.readStream(stream, { from: middle, limit: 1 }))
-    if (event && isBefore(event)) low = middle + 1
-    else high = middle
+    if (event && isBefore(event)) {
+      low = middle + 1
+    } else {
+      high = middle
+    }
   }
   return low
 }

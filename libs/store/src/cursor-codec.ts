@@ -24,7 +24,9 @@ const createSeal = (secret: string): CursorCipher => {
   const close = (text: string): string => mark + createCipheriv(cipher, key, initialValue).update(text).toString('base64url')
   const open = (sealed: string): string | undefined => {
     const bytes = Buffer.from(sealed.slice(mark.length), 'base64url')
-    if (mark + bytes.toString('base64url') !== sealed) return undefined
+    if (mark + bytes.toString('base64url') !== sealed) {
+      return undefined
+    }
     try {
       return createDecipheriv(cipher, key, initialValue).update(bytes).toString()
     } catch {
@@ -34,8 +36,12 @@ const createSeal = (secret: string): CursorCipher => {
   const names = new Map<string, string>()
   const closeName = (name: string): string => {
     const known = names.get(name)
-    if (known !== undefined) return known
-    if (names.size === maxNames) names.clear()
+    if (known !== undefined) {
+      return known
+    }
+    if (names.size === maxNames) {
+      names.clear()
+    }
     const closed = close(name)
     names.set(name, closed)
     return closed
@@ -68,7 +74,9 @@ let newest: CursorCipher | undefined
  */
 export const loadCursorCipher = async (store: EventLog): Promise<CursorCipher> => {
   let secret = ''
-  for await (const { id } of store.readStream(ledgerStream, { limit: 1 })) secret = id
+  for await (const { id } of store.readStream(ledgerStream, { limit: 1 })) {
+    secret = id
+  }
   newest = seals.get(secret) ?? createSeal(secret)
   seals.set(secret, newest)
   return newest
@@ -90,7 +98,9 @@ export const encodeListCursor = (...parts: readonly (string | number)[]): string
 /** @returns undefined for a cursor that does not hold such values */
 export const decodeListCursor = <const Kinds extends readonly Kind[]>(cursor: string, kinds: Kinds): Parts<Kinds> | undefined => {
   const parts = tryParseJson(decryptCursor(cursor) ?? '')
-  if (!Array.isArray(parts) || parts.length !== kinds.length) return undefined
+  if (!Array.isArray(parts) || parts.length !== kinds.length) {
+    return undefined
+  }
   const fits = (part: unknown, place: number): boolean =>
     kinds[place] === 'text' ? typeof part === 'string' : Number.isSafeInteger(part) && (part as number) >= 0
   return parts.every(fits) ? (parts as unknown as Parts<Kinds>) : undefined
@@ -106,10 +116,14 @@ export const isEncryptedStreamCursor = (text: string): boolean => /^[\d_]+-s[\w-
  */
 export const rewriteCursor = (text: string, reword: (inside: string) => string): string | undefined => {
   const sealed = openAny(text)
-  if (sealed) return sealed.seal(reword(sealed.text))
+  if (sealed) {
+    return sealed.seal(reword(sealed.text))
+  }
   const inside = fromPlain(text)
   // Other words may be base64url by chance.
-  if (inside === undefined || !/^([\da-f]+@.+|\[.*\])$/s.test(inside)) return undefined
+  if (inside === undefined || !/^([\da-f]+@.+|\[.*\])$/s.test(inside)) {
+    return undefined
+  }
   const reworded = reword(inside)
   return reworded === inside ? text : encryptCursor(maskEventIdsInCursor(reworded))
 }
@@ -120,7 +134,9 @@ export const maskEventIdsInCursor = (inside: string): string => inside.replace(/
 const openAny = (opaque: string) => {
   for (const { decrypt: open, encrypt: seal } of seals.values()) {
     const text = open(opaque)
-    if (text !== undefined) return { text, seal }
+    if (text !== undefined) {
+      return { text, seal }
+    }
   }
   return undefined
 }

@@ -20,7 +20,9 @@ export const createLogGrowthSignal = (): LogGrowthSignal => {
     },
     notify: () => {
       count += 1
-      for (const wake of waiting) wake()
+      for (const wake of waiting) {
+        wake()
+      }
     },
     waitForGrowth: (seen, ended) =>
       new Promise((resolve) => {
@@ -31,7 +33,9 @@ export const createLogGrowthSignal = (): LogGrowthSignal => {
         }
         waiting.add(wake)
         ended.addEventListener('abort', wake)
-        if (count > seen || ended.aborted) wake()
+        if (count > seen || ended.aborted) {
+          wake()
+        }
       }),
   }
 }
@@ -52,10 +56,16 @@ export async function* followLog({ read, growth, signal: ended }: FollowLogDeps,
     // Before reading, so that no growth in between is missed.
     const { count } = growth
     const batch = await unlessEnded(read(position), ended)
-    if (!batch || ended.aborted) return
+    if (!batch || ended.aborted) {
+      return
+    }
     position = batch.position
-    if (batch.events.length > 0 || batch.deleted?.length || (batch.caughtUp && reported !== position)) yield batch
-    if (batch.caughtUp) reported = position
+    if (batch.events.length > 0 || batch.deleted?.length || (batch.caughtUp && reported !== position)) {
+      yield batch
+    }
+    if (batch.caughtUp) {
+      reported = position
+    }
     // Other work of the process gets a turn between two batches.
     await (batch.caughtUp ? growth.waitForGrowth(count, ended) : nextRound())
   }
@@ -66,7 +76,9 @@ const unlessEnded = async <T>(work: T | Promise<T>, ended: AbortSignal): Promise
   const { promise: end, resolve } = Promise.withResolvers<undefined>()
   const stop = () => resolve(undefined)
   ended.addEventListener('abort', stop)
-  if (ended.aborted) stop()
+  if (ended.aborted) {
+    stop()
+  }
   try {
     return await Promise.race([work, end])
   } finally {

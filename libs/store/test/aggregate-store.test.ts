@@ -235,7 +235,9 @@ describe('an append whose outcome is unknown', () => {
         append: async (...args) => {
           if (!failing || written) {
             const result = await store.append(...args)
-            if (!failing) return result
+            if (!failing) {
+              return result
+            }
           }
           failing = false
           throw new StoreUnavailable('the connection is gone')
@@ -277,7 +279,9 @@ describe('the aggregate cache', () => {
     { name: 'has room for no state', options: { maxWeight: 1, weigh: () => 2 } },
   ])('returns correct states when it $name', async ({ options }) => {
     const handler = handlerOn(createMemoryStore(), options)
-    for (let n = 0; n < 10; n += 1) await handler.handle(`sum-${n % 3}`, addOne())
+    for (let n = 0; n < 10; n += 1) {
+      await handler.handle(`sum-${n % 3}`, addOne())
+    }
     expect(await handler.load('sum-0')).toMatchObject({ state: { total: 4 }, revision: 3 })
     expect(await handler.load('sum-2')).toMatchObject({ state: { total: 3 }, revision: 2 })
   })
@@ -303,14 +307,18 @@ describe('the aggregate cache', () => {
           await Promise.all(
             steps.map(async ({ process, stream, action, id, isNew }) => {
               const handler = processes[process]!
-              if (action === 'load') return handler.load(`sum-${stream}`)
+              if (action === 'load') {
+                return handler.load(`sum-${stream}`)
+              }
               return handler.handle(`sum-${stream}`, addOne(action === 'repeat' ? `id ${id}` : randomUUID()), { verifyAuthor, isNew })
             }),
           )
           for (const stream of ['sum-0', 'sum-1']) {
             const ids = (await collect(store.readStream(stream))).map(({ id }) => id)
             expect(new Set(ids).size).toBe(ids.length)
-            for (const handler of processes) expect((await handler.load(stream)).state).toEqual({ total: ids.length, ids })
+            for (const handler of processes) {
+              expect((await handler.load(stream)).state).toEqual({ total: ids.length, ids })
+            }
           }
         }),
         { numRuns: casesOf(1_000) },
@@ -333,8 +341,12 @@ describe('a compacted state', () => {
   }
   /** Adds 1 unless the ID is already in the stream, which only the full state can rule out. */
   const addOnce = (id: string) => (state: Known) => {
-    if (state.ids.includes(id)) return { events: [], result: 'known' }
-    if (state.dropped > 0) throw new PastNeeded()
+    if (state.ids.includes(id)) {
+      return { events: [], result: 'known' }
+    }
+    if (state.dropped > 0) {
+      throw new PastNeeded()
+    }
     return { events: [numberedEvent(1, { id })], result: 'new' }
   }
   const open = (store: EventStore, more: object = {}) =>
@@ -347,7 +359,9 @@ describe('a compacted state', () => {
   const ids = Array.from({ length: 6 }, () => randomUUID())
   const filled = async (): Promise<EventStore> => {
     const store = createMemoryStore()
-    for (const id of ids) await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
+    for (const id of ids) {
+      await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
+    }
     return store
   }
 
@@ -387,7 +401,9 @@ describe('a compacted state', () => {
 
   it('returns the full state from loadFull when a new cache epoch replaces the cached state with a snapshot', async () => {
     const store = createMemoryStore()
-    for (const id of ids.slice(0, 2)) await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
+    for (const id of ids.slice(0, 2)) {
+      await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
+    }
     let file = 'first'
     const handler = new AggregateStore<Known>({
       store,

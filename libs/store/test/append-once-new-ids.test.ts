@@ -17,7 +17,9 @@ const forgetful = (store: EventStore): EventStore => ({
   ...store,
   alwaysDeduplicates: false,
   append: (stream, events, expected) => {
-    if (expected === 'any') throw new Error('appended without an expectation')
+    if (expected === 'any') {
+      throw new Error('appended without an expectation')
+    }
     return store.append(stream, events, expected)
   },
 })
@@ -40,7 +42,9 @@ describe.each([
     const store = of({
       ...memory,
       append: async (...args) => {
-        if (away) throw new StoreUnavailable('away')
+        if (away) {
+          throw new StoreUnavailable('away')
+        }
         return memory.append(...args)
       },
     })
@@ -64,7 +68,9 @@ describe.each([
           ...memory,
           append: async (...args) => {
             const result = await memory.append(...args)
-            if (loses) throw new StoreUnavailable('the answer was lost')
+            if (loses) {
+              throw new StoreUnavailable('the answer was lost')
+            }
             return result
           },
         })

@@ -63,7 +63,9 @@ describe('events that may come again stand once', () => {
   it('given a store that recognises what it has, then streams are not mixed up, and what comes again adds nothing', async () => {
     const memory = createMemoryStore()
     const once = createAppendOnce(memory)
-    for (const n of [1, 2, 1]) await once('kept-c', [event(n)])
+    for (const n of [1, 2, 1]) {
+      await once('kept-c', [event(n)])
+    }
     await once('kept-d', [event(1)])
     expect(await idsIn(memory, 'kept-c')).toEqual([event(1).id, event(2).id])
     expect(await idsIn(memory, 'kept-d')).toEqual([event(1).id])

@@ -6,7 +6,11 @@ it('given a stream of any length and any place in it, then that place is found',
   for (let length = 0; length <= 9; length += 1) {
     const store = createMemoryStore()
     const events = Array.from({ length }, (_, n) => ({ id: `e${n}`, type: 'T', data: {}, metadata: {} }))
-    if (length > 0) await store.append('s', events, 'noStream')
-    for (let place = 0; place <= length; place += 1) expect(await bisectStream(store, 's', ({ revision }) => revision < place)).toBe(place)
+    if (length > 0) {
+      await store.append('s', events, 'noStream')
+    }
+    for (let place = 0; place <= length; place += 1) {
+      expect(await bisectStream(store, 's', ({ revision }) => revision < place)).toBe(place)
+    }
   }
 })

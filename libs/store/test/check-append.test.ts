@@ -41,7 +41,9 @@ it('calls idempotent only what stands in the stream in one piece, directly behin
   fc.assert(
     fc.property(expectation, stream, events, (expected, written, wanted) => {
       const verdict = check(expected, written, wanted)
-      if (verdict.kind !== 'idempotent') return
+      if (verdict.kind !== 'idempotent') {
+        return
+      }
       const start = verdict.revision - wanted.length + 1
       expect(written.slice(start, verdict.revision + 1)).toEqual(wanted)
       const outgrown = expected === 'noStream' || (typeof expected === 'number' && expected !== written.length - 1)

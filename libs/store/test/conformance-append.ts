@@ -25,7 +25,9 @@ export const describeAppendConformance = (store: () => EventStore): void => {
   describe('append', () => {
     it.each(cases)('to a stream of $standing events, expecting $expected: ok is $ok', async ({ standing, expected, ok }) => {
       const stream = `${createUniqueCategory()}-1`
-      if (standing > 0) await appendOk(store(), stream, numberedEvents(standing))
+      if (standing > 0) {
+        await appendOk(store(), stream, numberedEvents(standing))
+      }
       const result = await store().append(stream, [numberedEvent(100), numberedEvent(101)], expected)
       const after = await collect(store().readStream(stream))
       expect(result).toMatchObject(

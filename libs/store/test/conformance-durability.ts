@@ -18,7 +18,9 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
       await store.assertWritable()
       const again = reopen ? await reopen() : store
       const before = await again.head()
-      for (let times = 0; times < 3; times += 1) await again.assertWritable()
+      for (let times = 0; times < 3; times += 1) {
+        await again.assertWritable()
+      }
       expect(await collect(again.readAll({ after: before }))).toEqual([])
       await again.close()
       await expect(again.assertWritable()).rejects.toThrow(StoreUnavailable)
@@ -29,7 +31,9 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
   describe('closing', () => {
     it('keeps everything: after opening again the same events stand at the same places, and retries are still known', async () => {
       const { store, reopen, close } = await makeStore()
-      if (!reopen) return close()
+      if (!reopen) {
+        return close()
+      }
       const category = createUniqueCategory()
       const events = numberedEvents(3)
       const first = await appendOk(store, `${category}-1`, events, 'noStream')

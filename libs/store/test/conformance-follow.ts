@@ -16,8 +16,12 @@ import {
 const follow = async (store: EventStore, options: FollowOptions, enough: number | 'caughtUp'): Promise<RecordedEvent[]> => {
   const events: RecordedEvent[] = []
   for await (const item of flattenBatches(store.follow(options))) {
-    if (!isCaughtUp(item)) events.push(item)
-    if (enough === 'caughtUp' ? isCaughtUp(item) : events.length === enough) break
+    if (!isCaughtUp(item)) {
+      events.push(item)
+    }
+    if (enough === 'caughtUp' ? isCaughtUp(item) : events.length === enough) {
+      break
+    }
   }
   return events
 }
@@ -30,7 +34,9 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       const perWriter = 100
       const total = 8 * perWriter
       const write = async (writer: number) => {
-        for (let n = 0; n < perWriter; n += 1) await appendOk(store(), `${category}-${writer % 5}`, [numberedEvent(n)])
+        for (let n = 0; n < perWriter; n += 1) {
+          await appendOk(store(), `${category}-${writer % 5}`, [numberedEvent(n)])
+        }
       }
       const early = Array.from({ length: 3 }, () => follow(store(), { prefixes }, total))
       const firstHalf = Promise.all([0, 1, 2, 3].map(write))
@@ -42,8 +48,9 @@ export const describeFollowConformance = (store: () => EventStore): void => {
 
       const inLog = await collect(store().readAll({ prefixes }))
       expect(inLog).toHaveLength(total)
-      for (const seen of await expectWithin('all events at all subscribers', Promise.all([...early, ...during])))
+      for (const seen of await expectWithin('all events at all subscribers', Promise.all([...early, ...during]))) {
         expect(seen).toEqual(inLog)
+      }
       expect(await expectWithin('the rest from the middle', fromMiddle)).toEqual(inLog.slice(151))
     })
 
@@ -63,16 +70,22 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       await appendOk(store(), `${category}-1`, [numberedEvent(2)])
       const rest: unknown[] = []
       for await (const item of { [Symbol.asyncIterator]: () => subscription }) {
-        if (isCaughtUp(item) && rest.length === 0) continue
+        if (isCaughtUp(item) && rest.length === 0) {
+          continue
+        }
         rest.push(isCaughtUp(item) ? 'caughtUp' : item.data['n'])
-        if (isCaughtUp(item)) break
+        if (isCaughtUp(item)) {
+          break
+        }
       }
       expect(rest).toEqual([2, 'caughtUp'])
     })
 
     it('catches up over many events without losing its place', async () => {
       const category = createUniqueCategory()
-      for (let n = 0; n < 3; n += 1) await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
+      for (let n = 0; n < 3; n += 1) {
+        await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
+      }
       const seen = await expectWithin('catching up', follow(store(), { prefixes: [`${category}-`] }, 'caughtUp'))
       expect(getEventNumbers(seen)).toEqual([0, 1, 2].flatMap(() => Array.from({ length: 1_000 }, (_, n) => n)))
     })
@@ -92,8 +105,9 @@ export const describeFollowConformance = (store: () => EventStore): void => {
     it('sees several prefixes and nothing else, also live', async () => {
       const category = createUniqueCategory()
       const seeing = follow(store(), { prefixes: [`${category}a-`, `${category}c-`] }, 4)
-      for (const [n, letter] of ['a', 'b', 'c', 'b', 'a', 'd', 'c'].entries())
+      for (const [n, letter] of ['a', 'b', 'c', 'b', 'a', 'd', 'c'].entries()) {
         await appendOk(store(), `${category}${letter}-1`, [numberedEvent(n)])
+      }
       expect(getEventNumbers(await expectWithin('four events', seeing))).toEqual([0, 2, 4, 6])
     })
 
@@ -106,7 +120,9 @@ export const describeFollowConformance = (store: () => EventStore): void => {
 
     it('ends at once when aborted, though more events lie ready', async () => {
       const category = createUniqueCategory()
-      for (let n = 0; n < 3; n += 1) await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
+      for (let n = 0; n < 3; n += 1) {
+        await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
+      }
       const stop = new AbortController()
       let batches = 0
       for await (const _ of store().follow({ prefixes: [`${category}-`], signal: stop.signal })) {
@@ -130,8 +146,12 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       const rest: RecordedEvent[] = []
       while (rest.length < 1_000) {
         const { value, done } = await expectWithin('the next event', slow.next())
-        if (done) break
-        if (!isCaughtUp(value)) rest.push(value)
+        if (done) {
+          break
+        }
+        if (!isCaughtUp(value)) {
+          rest.push(value)
+        }
       }
       await slow.return(undefined)
       expect(new Set(rest.map(({ revision }) => revision)).size).toBe(rest.length)

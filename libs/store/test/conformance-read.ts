@@ -11,7 +11,9 @@ export const describeReadConformance = (store: () => EventStore): void => {
     beforeAll(async () => {
       const events = numberedEvents(count)
       // In pieces, since some stores limit the size of one append.
-      for (let start = 0; start < count; start += 1000) await appendOk(store(), stream, events.slice(start, start + 1000))
+      for (let start = 0; start < count; start += 1000) {
+        await appendOk(store(), stream, events.slice(start, start + 1000))
+      }
     })
 
     it('gives nothing for a stream that is not there', async () => {
@@ -44,7 +46,9 @@ export const describeReadConformance = (store: () => EventStore): void => {
 
     it('knows its last revision without being read, or does not say', async () => {
       const { revisionOf } = store()
-      if (!revisionOf) return
+      if (!revisionOf) {
+        return
+      }
       const growing = `${createUniqueCategory()}-1`
       expect([revisionOf(stream), revisionOf(growing)]).toEqual([count - 1, -1])
       await appendOk(store(), growing, numberedEvents(3))
@@ -60,7 +64,9 @@ export const describeReadConformance = (store: () => EventStore): void => {
         const seen: unknown[] = []
         for await (const { data } of store().readStream(stream)) {
           seen.push(data['n'])
-          if (seen.length === 3) break
+          if (seen.length === 3) {
+            break
+          }
         }
         expect(seen).toEqual([0, 1, 2])
       }
@@ -72,7 +78,9 @@ export const describeReadConformance = (store: () => EventStore): void => {
     it('gives the events of all streams in the order they were written', async () => {
       const category = createUniqueCategory()
       const start = await store().head()
-      for (let n = 0; n < 30; n += 1) await appendOk(store(), `${category}-${n % 3}`, [numberedEvent(n)])
+      for (let n = 0; n < 30; n += 1) {
+        await appendOk(store(), `${category}-${n % 3}`, [numberedEvent(n)])
+      }
       const ours = (await collect(store().readAll({ after: start }))).filter(({ stream }) => stream.startsWith(category))
       expect(getEventNumbers(ours)).toEqual(upTo(30))
       expect(ours.every(({ position }, index) => index === 0 || position > ours[index - 1]!.position)).toBe(true)
@@ -81,8 +89,9 @@ export const describeReadConformance = (store: () => EventStore): void => {
 
     it('gives only streams that begin with a prefix, whatever characters it has', async () => {
       const category = createUniqueCategory()
-      for (const rest of ['a-1', 'a_1', 'a%1', 'aB-1', 'A-1', 'b*-1', 'b?-1', 'é-1', '\u{10FFFF}-1'])
+      for (const rest of ['a-1', 'a_1', 'a%1', 'aB-1', 'A-1', 'b*-1', 'b?-1', 'é-1', '\u{10FFFF}-1']) {
         await appendOk(store(), `${category}${rest}`, [numberedEvent()])
+      }
       const read = async (...prefixes: string[]) =>
         (await collect(store().readAll({ prefixes: prefixes.map((prefix) => category + prefix) }))).map(({ stream }) =>
           stream.slice(category.length),
@@ -120,7 +129,9 @@ export const describeReadConformance = (store: () => EventStore): void => {
       const category = createUniqueCategory()
       const last = (...prefixes: string[]) => store().last(prefixes.map((prefix) => category + prefix))
       expect(await last('')).toBeUndefined()
-      for (const rest of ['a-1', 'b_1', 'a-2', 'a%1']) await appendOk(store(), `${category}${rest}`, numberedEvents(2))
+      for (const rest of ['a-1', 'b_1', 'a-2', 'a%1']) {
+        await appendOk(store(), `${category}${rest}`, numberedEvents(2))
+      }
       await appendOk(store(), `${category}noise`, numberedEvents(700))
       expect(await last('a-')).toMatchObject({ stream: `${category}a-2`, revision: 1, data: { n: 1 } })
       expect(await last('b_', 'a-1')).toMatchObject({ stream: `${category}b_1`, revision: 1 })

@@ -7,7 +7,9 @@ const written = async (store: EventStore, later: number) => {
   await appendOk(store, stream, [numberedEvent(0)], 'noStream')
   const events = numberedEvents(3)
   const first = await appendOk(store, stream, events, 0)
-  for (let n = 0; n < later; n += 1) await appendOk(store, stream, [numberedEvent(n)])
+  for (let n = 0; n < later; n += 1) {
+    await appendOk(store, stream, [numberedEvent(n)])
+  }
   return { stream, events, first, count: 4 + later }
 }
 

@@ -38,16 +38,19 @@ describe('what is sealed for a ledger', () => {
 
   it('given a name that was altered anywhere, then it is not opened', () => {
     const sealed = one.encrypt('room-live_ann')
-    for (let at = 0; at < sealed.length; at += 1)
-      for (const altered of [sealed.slice(0, at), sealed.slice(0, at) + (sealed[at] === 'A' ? 'B' : 'A') + sealed.slice(at + 1)])
+    for (let at = 0; at < sealed.length; at += 1) {
+      for (const altered of [sealed.slice(0, at), sealed.slice(0, at) + (sealed[at] === 'A' ? 'B' : 'A') + sealed.slice(at + 1)]) {
         expect(one.decrypt(altered)).toBeUndefined()
+      }
+    }
   })
 
   it('given several ledgers in one process, then what was given out for each is read, and what earlier releases gave out', () => {
     fc.assert(
       fc.property(text, (inside) => {
-        for (const opaque of [one.encrypt(inside), other.encrypt(inside), encryptCursor(inside), plain(inside)])
+        for (const opaque of [one.encrypt(inside), other.encrypt(inside), encryptCursor(inside), plain(inside)]) {
           expect(decryptCursor(opaque)).toBe(inside)
+        }
       }),
     )
   })

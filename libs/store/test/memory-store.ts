@@ -20,7 +20,9 @@ export const createMemoryStore = (): EventStore => {
   const head = () => log.at(-1)?.position ?? -1n
   const inStream = (stream: string) => log.filter((event) => event.stream === stream)
   const assertOpen = () => {
-    if (closing.signal.aborted) throw new StoreUnavailable('the store is closed')
+    if (closing.signal.aborted) {
+      throw new StoreUnavailable('the store is closed')
+    }
   }
 
   async function* readStream(stream: string, { direction = 'forwards', from, limit = Infinity }: ReadStreamOptions = {}) {
@@ -66,7 +68,9 @@ export const createMemoryStore = (): EventStore => {
         last,
         events.map(({ id }) => known.get(id)),
       )
-      if (verdict.kind === 'conflict') return { ok: false, expected, actual: last }
+      if (verdict.kind === 'conflict') {
+        return { ok: false, expected, actual: last }
+      }
       const idempotent = verdict.kind === 'idempotent'
       if (!idempotent) {
         for (const [index, event] of structuredClone(events).entries()) {

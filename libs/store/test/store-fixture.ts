@@ -24,7 +24,9 @@ export const numberedEvents = (count: number): EventToAppend[] => Array.from({ l
 
 export const collect = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
   const collected: T[] = []
-  for await (const item of items) collected.push(item)
+  for await (const item of items) {
+    collected.push(item)
+  }
   return collected
 }
 
@@ -40,7 +42,9 @@ interface CaughtUp {
 export async function* flattenBatches(batches: AsyncIterable<LogBatch>): AsyncGenerator<RecordedEvent | CaughtUp> {
   for await (const { events, position, caughtUp } of batches) {
     yield* events
-    if (caughtUp) yield { caughtUp, position }
+    if (caughtUp) {
+      yield { caughtUp, position }
+    }
   }
 }
 
@@ -49,7 +53,9 @@ export const isCaughtUp = (item: RecordedEvent | CaughtUp): item is CaughtUp => 
 /** Appends and insists that it worked. */
 export const appendOk = async (store: EventStore, stream: string, events: readonly EventToAppend[], expected: ExpectedRevision = 'any') => {
   const result = await store.append(stream, events, expected)
-  if (!result.ok) throw new Error(`append to ${stream} expected ${expected}, found ${result.actual}`)
+  if (!result.ok) {
+    throw new Error(`append to ${stream} expected ${expected}, found ${result.actual}`)
+  }
   return result
 }
 

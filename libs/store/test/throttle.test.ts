@@ -8,7 +8,9 @@ it('spaces out continuous calls, and passes the first call after an idle period 
   const begun = performance.now()
   const made: number[] = []
   const ask = createThrottle(() => made.push(performance.now() - begun), new Backoff({ initialMs: 20, maxMs: 50 }))
-  for (let ms = 0; ms < 200; ms += 1, vi.advanceTimersByTime(1)) ask()
+  for (let ms = 0; ms < 200; ms += 1, vi.advanceTimersByTime(1)) {
+    ask()
+  }
   vi.advanceTimersByTime(1000)
   ask()
   expect(made).toEqual([0, 20, 60, 110, 160, 210, 1200])

@@ -14,7 +14,9 @@ const server = createServer((request, response) => {
   request.on('data', (part: Buffer) => parts.push(part))
   request.on('end', () => {
     const body = Buffer.concat(parts)
-    for (let at = body.indexOf(mark); at >= 0; at = body.indexOf(mark, at + mark.length)) events += 1
+    for (let at = body.indexOf(mark); at >= 0; at = body.indexOf(mark, at + mark.length)) {
+      events += 1
+    }
     lastAt = performance.now()
     first.resolve(lastAt)
     response.writeHead(204).end()
@@ -29,7 +31,9 @@ export interface ReceiverOrder {
 }
 
 answerParent(async ({ seconds }: ReceiverOrder) => {
-  if (seconds === undefined) return { url, rate: 0 }
+  if (seconds === undefined) {
+    return { url, rate: 0 }
+  }
   events = 0
   first = Promise.withResolvers()
   const firstAt = await first.promise

@@ -16,7 +16,9 @@ const headers = { 'content-type': 'application/cloudevents+json' }
 answerParent(async ({ url, body, callers, seconds }: SenderOrder) => {
   const until = performance.now() + seconds * 1000
   const caller = async (): Promise<void> => {
-    while (performance.now() < until) await (await request(url, { dispatcher, method: 'POST', headers, body })).body.dump()
+    while (performance.now() < until) {
+      await (await request(url, { dispatcher, method: 'POST', headers, body })).body.dump()
+    }
   }
   await Promise.all(Array.from({ length: callers }, caller))
   return {}

@@ -8,9 +8,12 @@ export const appendToServer = async (connectionString: string): Promise<Append> 
   const client = EventStoreDBClient.connectionString(connectionString)
   const samples: Sample[] = []
   for await (const { event } of client.readAll({ direction: BACKWARDS, fromPosition: END })) {
-    if (event?.streamId.startsWith('room-'))
+    if (event?.streamId.startsWith('room-')) {
       samples.push({ type: event.type, data: event.data as JSONType, metadata: event.metadata as JSONType })
-    if (samples.length === 1000) break
+    }
+    if (samples.length === 1000) {
+      break
+    }
   }
   const revisions = new Map<string, bigint>()
   let next = 0

@@ -20,9 +20,13 @@ export const appendToFile = (file: string): Append => {
     const together = waiting
     waiting = []
     db.exec('BEGIN')
-    for (const { write } of together) write()
+    for (const { write } of together) {
+      write()
+    }
     db.exec('COMMIT')
-    for (const { written } of together) written()
+    for (const { written } of together) {
+      written()
+    }
   }
   return (stream, callback) =>
     new Promise<void>((written) => {
@@ -31,7 +35,9 @@ export const appendToFile = (file: string): Append => {
         const metadata = JSON.stringify({ recordedAt: new Date().toISOString() })
         insert.run(stream, revision, randomUUID(), callback.CallbackCommand, JSON.stringify(callback), metadata)
       }
-      if (waiting.length === 0) setImmediate(commit)
+      if (waiting.length === 0) {
+        setImmediate(commit)
+      }
       waiting.push({ write, written })
     })
 }

@@ -31,7 +31,9 @@ export const converse = (url: string, { next, answered }: Conversation): Promise
     socket.on('error', reject).on('close', () => reject(new Error(`the connection was closed: ${answer.slice(0, 500)}`)))
     socket.on('data', (text) => {
       answer += String(text)
-      if (!isWhole(answer)) return
+      if (!isWhole(answer)) {
+        return
+      }
       answered(answer, performance.now() - sentAt)
       answer = ''
       void send()
@@ -40,7 +42,9 @@ export const converse = (url: string, { next, answered }: Conversation): Promise
 
 const isWhole = (answer: string): boolean => {
   const head = answer.indexOf('\r\n\r\n')
-  if (head < 0) return false
+  if (head < 0) {
+    return false
+  }
   const length = /\r\ncontent-length: (\d+)/i.exec(answer)
   return length ? answer.length >= head + 4 + Number(length[1]) : answer.endsWith('\r\n0\r\n\r\n')
 }

@@ -25,17 +25,23 @@ const load = async (order: Order): Promise<Load> => {
   const begun = performance.now()
   let sent = 0
   const next = () => {
-    if (sent >= count || performance.now() - begun >= seconds * 1000) return undefined
+    if (sent >= count || performance.now() - begun >= seconds * 1000) {
+      return undefined
+    }
     sent += 1
     const early = perSecond === undefined ? 0 : begun + (sent / perSecond) * 1000 - performance.now()
     return early > 1 ? delay(early).then(nextRequest) : nextRequest()
   }
   const answered = (answer: string, ms: number): void => {
     took.push(ms)
-    if (!answer.startsWith('HTTP/1.1 2')) refusals.push(answer.slice(0, 1000))
+    if (!answer.startsWith('HTTP/1.1 2')) {
+      refusals.push(answer.slice(0, 1000))
+    }
   }
   await Promise.all(Array.from({ length: connections }, () => converse(url, { next, answered })))
-  if (refusals.length > 0) throw new Error(`${refusals.length} of ${took.length} requests were refused, the first with: ${refusals[0]}`)
+  if (refusals.length > 0) {
+    throw new Error(`${refusals.length} of ${took.length} requests were refused, the first with: ${refusals[0]}`)
+  }
   return loadOf(took, begun)
 }
 

@@ -13,10 +13,13 @@ export type Asked =
 /** @returns gives the text of the next request each time it is called */
 export const requestsFor = (asked: Asked): (() => string) => {
   let next = 'from' in asked ? asked.from : 0
-  if ('series' in asked) return () => callbackRequest(callbackAt(asked.series, next++))
+  if ('series' in asked) {
+    return () => callbackRequest(callbackAt(asked.series, next++))
+  }
   const credential = `Authorization: Bearer ${asked.secret}`
-  if ('creates' in asked)
+  if ('creates' in asked) {
     return () => post('/v1/rooms', credential, { roomId: `${asked.creates}-${next++}`, seatTemplate: 'Karaoke', owner: 'anna' })
+  }
   const texts = asked.paths.map((path) => `GET ${path} HTTP/1.1\r\nHost: bench\r\n${credential}\r\n\r\n`)
   return () => texts[next++ % texts.length]!
 }
@@ -31,7 +34,9 @@ let signed = { at: '', sign: '' }
 
 const callbackRequest = (body: { readonly CallbackCommand: string }): string => {
   const at = String(Math.floor(Date.now() / 1000))
-  if (signed.at !== at) signed = { at, sign: signCallback(token, at) }
+  if (signed.at !== at) {
+    signed = { at, sign: signCallback(token, at) }
+  }
   const query = `SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android`
   return post(`/callbacks/live?${query}&RequestTime=${at}&Sign=${signed.sign}`, 'User-Agent: vendor', body)
 }

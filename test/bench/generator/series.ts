@@ -56,7 +56,9 @@ const broadcasts = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   const slot = index % rooms
   const begun = startedAt + (index * minute) / 20
   const about = { RoomId: `${run}-${slot}`, slot, given: 0 }
-  if (n % 2 === 0) return callback('create', { ...about, EventTime: begun })
+  if (n % 2 === 0) {
+    return callback('create', { ...about, EventTime: begun })
+  }
   const viewers = (index * 7919) % 5003
   const Statistic = {
     TotalViewers: viewers,

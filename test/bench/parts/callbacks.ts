@@ -18,7 +18,9 @@ export const callbacks = async (bench: Bench): Promise<readonly Figure[]> => {
     const toService = callbackSender(bench, service, series)
     const toFile = callbackSender(bench, await bench.floor(join(folder, 'floor.db')), series)
     // The first callback of each room.
-    for (const send of [toService, toFile]) await send({ connections: 32, count: rooms, seconds: 60 })
+    for (const send of [toService, toFile]) {
+      await send({ connections: 32, count: rooms, seconds: 60 })
+    }
 
     for (const connections of shape === 'lives' ? [32, 1] : [32]) {
       const loads = await alternate(bench.rounds, { service: () => toService({ connections }), file: () => toFile({ connections }) })

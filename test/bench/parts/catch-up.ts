@@ -38,7 +38,9 @@ const consume = ({ url, secret }: Service, count: number): Promise<number> =>
     let events = 0
     socket.on('data', (chunk) => {
       events += scan(chunk)
-      if (events < count) return
+      if (events < count) {
+        return
+      }
       resolve(events / ((performance.now() - begun) / 1000))
       socket.destroy()
     })

@@ -64,7 +64,11 @@ const maxTask = async (page: Page, table: string, rows: number): Promise<number>
   await page.getByRole('table', { name: table }).getByRole('row').nth(1).waitFor()
   await page.evaluate('globalThis.longest = 0')
   const last = page.locator(`table[aria-label="${table}"] tr[aria-rowindex="${rows + 1}"]`)
-  while ((await last.count()) === 0) await page.keyboard.press('End')
-  for (let step = 0; step < 50; step += 1) await page.mouse.wheel(0, -2_000)
+  while ((await last.count()) === 0) {
+    await page.keyboard.press('End')
+  }
+  for (let step = 0; step < 50; step += 1) {
+    await page.mouse.wheel(0, -2_000)
+  }
   return page.evaluate<number>('globalThis.longest')
 }

@@ -31,7 +31,9 @@ export const deliveries = async (bench: Bench): Promise<readonly Figure[]> => {
     const call = async (method: string, body?: object): Promise<void> => {
       const headers = { Authorization: `Bearer ${service.secret}`, ...(body && { 'Content-Type': 'application/json' }) }
       const answer = await fetch(`${service.url}/v1/webhooks/bench`, { method, headers, ...(body && { body: JSON.stringify(body) }) })
-      if (!answer.ok) throw new Error(await answer.text())
+      if (!answer.ok) {
+        throw new Error(await answer.text())
+      }
     }
     const counting = count({ seconds })
     await call('PUT', { url, from: 'start', ...more })

@@ -53,12 +53,16 @@ export const erasure = async (bench: Bench): Promise<readonly Figure[]> => {
 const erase = async ({ url, secret }: { readonly url: string; readonly secret: string }, account: string, begun: number) => {
   const headers = { authorization: `Bearer ${secret}`, 'content-type': 'application/json' }
   const answer = await fetch(`${url}/v1/erasures`, { method: 'POST', headers, body: JSON.stringify({ account, reason: 'Measured' }) })
-  if (answer.status !== 202) throw new Error(`the erasure was refused: ${await answer.text()}`)
+  if (answer.status !== 202) {
+    throw new Error(`the erasure was refused: ${await answer.text()}`)
+  }
   const answered = (performance.now() - begun) / 1000
   const { erasureId } = (await answer.json()) as { readonly erasureId: string }
   for (;;) {
     const { status } = (await (await fetch(`${url}/v1/erasures/${erasureId}`, { headers })).json()) as { readonly status: string }
-    if (status === 'done') return { answered, done: (performance.now() - begun) / 1000 }
+    if (status === 'done') {
+      return { answered, done: (performance.now() - begun) / 1000 }
+    }
     await delay(50)
   }
 }
@@ -66,6 +70,8 @@ const erase = async ({ url, secret }: { readonly url: string; readonly secret: s
 const filesWith = async (folder: string, account: string): Promise<number> => {
   const name = new RegExp(`(?<![A-Za-z0-9])${account}(?![A-Za-z0-9])`)
   let found = 0
-  for await (const file of glob(join(folder, '**/*.db*'))) found += Number(name.test((await readFile(file)).toString('latin1')))
+  for await (const file of glob(join(folder, '**/*.db*'))) {
+    found += Number(name.test((await readFile(file)).toString('latin1')))
+  }
   return found
 }

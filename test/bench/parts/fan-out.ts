@@ -6,7 +6,9 @@ import type { Figure } from '../figure.js'
 export const fanOut = async ({ rounds, isQuick }: Bench): Promise<readonly Figure[]> => {
   const seconds = isQuick ? 2 : 5
   const { figures, violations } = await feedFanOut({ subscribers: 1000, rate: 200, seconds, rounds, warmSeconds: 2 * seconds })
-  if (violations.length > 0) throw new Error(violations.join('\n'))
+  if (violations.length > 0) {
+    throw new Error(violations.join('\n'))
+  }
   const [alone, beside] = figures['callbacks p99 ms']
   const floor = { name: 'without subscribers', values: alone! }
   return [

@@ -36,7 +36,9 @@ const growth = async (bench: Bench): Promise<readonly Figure[]> => {
   const lengths = bench.isQuick ? [10, 100, 1_000] : [10, 100, 1_000, 10_000, 100_000]
   // Of short rooms there are many: otherwise the measurement itself would make them long.
   const seriesOf = (facts: number): Series => ({ run: `of-${facts}`, shape: 'reused', rooms: Math.ceil(10_000 / facts), startedAt })
-  for (const facts of lengths) await importCallbacks(folder, seriesOf(facts), facts * seriesOf(facts).rooms)
+  for (const facts of lengths) {
+    await importCallbacks(folder, seriesOf(facts), facts * seriesOf(facts).rooms)
+  }
   const service = await bench.service(folder)
   await service.caughtUp()
   await untilIdle(service.pid)

@@ -49,7 +49,9 @@ const probeLiveness = (url: string) => {
   const conversation = converse(url, {
     next: () => (isOver ? undefined : delay(everyMs, 'GET /health/live HTTP/1.1\r\nHost: bench\r\n\r\n')),
     answered: (_, ms) => {
-      for (let left = ms; left > 0; left -= everyMs) took.push(left)
+      for (let left = ms; left > 0; left -= everyMs) {
+        took.push(left)
+      }
     },
   })
   return {

@@ -38,6 +38,8 @@ export const callbackShapes = async (bench: Bench): Promise<readonly Figure[]> =
     figures.push(rate!, p99!)
   }
   await measure(`10 rooms with ${facts.toLocaleString('en')} facts`, deep, deep.rooms * facts)
-  for (const [what, series] of Object.entries(shapes)) await measure(what, series)
+  for (const [what, series] of Object.entries(shapes)) {
+    await measure(what, series)
+  }
   return figures
 }

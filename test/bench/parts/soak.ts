@@ -82,7 +82,9 @@ export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
     return { callbacks, commands, reads, lag, memoryMb: service.memoryMb() }
   }
   const measured: Awaited<ReturnType<typeof minute>>[] = []
-  for (let index = 0; index < minutes; index += 1) measured.push(await minute(index))
+  for (let index = 0; index < minutes; index += 1) {
+    measured.push(await minute(index))
+  }
 
   const loads = (what: string, loadOf: (one: (typeof measured)[number]) => Load): readonly Figure[] => [
     { what: `soak: ${what}`, unit: '/s', values: measured.map((one) => loadOf(one).rate) },
@@ -117,5 +119,6 @@ const maxLag = async ({ get }: Service, seconds: number): Promise<number> => {
 /** @throws Error when it is cut off */
 const takeExport = async ({ get }: Service): Promise<void> => {
   const { body } = await get('/v1/audit/export?format=ndjson')
-  for await (const _ of body!);
+  for await (const _ of body!) {
+  }
 }

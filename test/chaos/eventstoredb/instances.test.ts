@@ -8,7 +8,9 @@ describe(`two instances of the service on one store (CHAOS_SEED=${seed})`, () =>
   let double: Double | undefined
   let eventStoreUrl: string
   beforeAll(async () => {
-    if (realServer === undefined) double = await startDouble()
+    if (realServer === undefined) {
+      double = await startDouble()
+    }
     eventStoreUrl = realServer ?? double!.url
   })
   afterAll(() => double?.close())

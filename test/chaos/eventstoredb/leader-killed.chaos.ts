@@ -11,11 +11,12 @@ const port = numberOf('TEST_EVENTSTORE_CLUSTER_PORT', 2143)
 const times = numberOf('LEADER_KILLS', 10)
 
 if (command === undefined)
-  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
+// oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
+{
   it('did not run: TEST_EVENTSTORE_CLUSTER_COMMAND names no cluster whose leader could be killed', () => {
     console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see CONTRIBUTING.md')
   })
-else
+} else {
   it(`given two instances under load (CHAOS_SEED=${seed}), when the leader of their cluster is killed ${times} times, then nothing is lost or doubled, and both are ready within 10 s`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-cluster-'))
     const cluster = ownCluster({ command, killCommand, port, data })
@@ -31,3 +32,4 @@ else
       await rm(data, { recursive: true, force: true })
     }
   }, 1_800_000)
+}

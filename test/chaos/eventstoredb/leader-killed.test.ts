@@ -26,10 +26,14 @@ describe('a cluster that loses its leader under the service', () => {
     })
     const statuses: number[] = []
     for (let n = 0; n < 30; n += 1) {
-      if (n === 10) await cluster.stop(0)
+      if (n === 10) {
+        await cluster.stop(0)
+      }
       const answer = world.callback(told(n)).then(({ status }) => void statuses.push(status))
       // Between the two nobody leads.
-      if (n === 10) setTimeout(() => cluster.lead(2), 300)
+      if (n === 10) {
+        setTimeout(() => cluster.lead(2), 300)
+      }
       await answer
     }
     expect(statuses).toEqual(Array.from({ length: 30 }, () => 200))

@@ -9,11 +9,12 @@ import { seed } from '../../support/chaos/size.js'
 const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killCommand, TEST_EVENTSTORE_PORT } = process.env
 
 if (command === undefined)
-  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
+// oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
+{
   it('did not run: TEST_EVENTSTORE_COMMAND names no EventStoreDB that could be killed', () => {
     console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see CONTRIBUTING.md')
   })
-else
+} else {
   it(`given two instances under load (CHAOS_SEED=${seed}), when their server is killed and started five times, then every promise holds, and both are ready within 10 s`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-server-'))
     const server = ownServer({ command, killCommand, port: Number(TEST_EVENTSTORE_PORT ?? 2133), data })
@@ -29,3 +30,4 @@ else
       await rm(data, { recursive: true, force: true })
     }
   })
+}

@@ -14,12 +14,16 @@ let instances: readonly Spawned[]
 beforeAll(async () => {
   field = await createField()
   receiver = await startReceiver()
-  if (realServer === undefined) double = await startDouble()
+  if (realServer === undefined) {
+    double = await startDouble()
+  }
   const spawn = (name: string) => spawnInstance(field, name, realServer ?? double!.url, { DELIVERY_ALLOW: '127.0.0.1' })
   instances = [await spawn('one'), await spawn('two')]
 })
 afterAll(async () => {
-  for (const { program } of instances) program.kill('SIGKILL')
+  for (const { program } of instances) {
+    program.kill('SIGKILL')
+  }
   await Promise.all(instances.map(({ program }) => program.ended))
   await Promise.all([field.close(), receiver.close(), double?.close()])
 })

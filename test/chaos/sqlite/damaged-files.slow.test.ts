@@ -35,7 +35,9 @@ describe('the program on damaged files', () => {
   const fill = async (): Promise<string> => {
     const program = start()
     const vendor = openVendor(await urlOf(program), 4)
-    for (let n = 0; n < 20; n += 1) await vendor.send(callbackOf(4, n, 1_700_000_000_000).body)
+    for (let n = 0; n < 20; n += 1) {
+      await vendor.send(callbackOf(4, n, 1_700_000_000_000).body)
+    }
     await vendor.close()
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0 })
@@ -61,7 +63,9 @@ describe('the program on damaged files', () => {
 
   it('given a derived file with one flipped bit, when it starts, then it says so, and answers as before', async () => {
     const roomId = await fill()
-    for (const name of ['derived/directory.db', 'derived/audit.db']) await flipIn(name)
+    for (const name of ['derived/directory.db', 'derived/audit.db']) {
+      await flipIn(name)
+    }
     const program = start()
     const url = await urlOf(program)
     expect(program.stdout()).toMatch(/directory\.db was altered since it was closed\. Rebuilding it from the event log/)

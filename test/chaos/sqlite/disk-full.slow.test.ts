@@ -70,7 +70,9 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
       n += 1
       return answer
     }
-    for (let each = 0; each < 40; each += 1) expect(await sendNext()).toMatchObject({ status: 200 })
+    for (let each = 0; each < 40; each += 1) {
+      expect(await sendNext()).toMatchObject({ status: 200 })
+    }
 
     expect(await ready()).toBe(200)
     disk.fill(program.pid)
@@ -80,8 +82,9 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
     const command = await call('POST', '/v1/rooms', { roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })
     expect(command).toMatchObject({ status: 503, body: { type: '/problems/store-unavailable' } })
     expect((await call('GET', `/v1/rooms/${roomId}`)).body).toMatchObject({ roomId, status: 'active' })
-    for (const path of [`/v1/rooms`, `/v1/rooms/${roomId}/history`, `/v1/rooms/${roomId}/owners`, '/v1/operations'])
+    for (const path of [`/v1/rooms`, `/v1/rooms/${roomId}/history`, `/v1/rooms/${roomId}/owners`, '/v1/operations']) {
       expect(await call('GET', path)).toMatchObject({ status: 200 })
+    }
     expect(await call('GET', '/health/live')).toMatchObject({ status: 200 })
     await eventually(ready, (status) => status === 503)
 
@@ -105,8 +108,11 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
     expect(await program.ended).toMatchObject({ code: 0 })
     const store = await openSqliteEventStore(join(disk.folder, 'room-ledger.db'))
     const times: number[] = []
-    for await (const { stream, metadata } of store.readAll({ prefixes: ['room-bench-'] }))
-      if (stream !== 'room-wanted') times.push(Date.parse(String(metadata['occurredAt'])) - startedAt)
+    for await (const { stream, metadata } of store.readAll({ prefixes: ['room-bench-'] })) {
+      if (stream !== 'room-wanted') {
+        times.push(Date.parse(String(metadata['occurredAt'])) - startedAt)
+      }
+    }
     await store.close()
     expect(times.toSorted((a, b) => a - b)).toEqual(acknowledged)
     expect(refused.length).toBeGreaterThan(0)

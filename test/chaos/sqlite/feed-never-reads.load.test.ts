@@ -15,7 +15,9 @@ it(
     console.log('feed, never read:', JSON.stringify(figures))
     expect(violations).toEqual([])
     expect(eachMb).toBeLessThan(maxMb)
-    if (!size.untilDropped) return
+    if (!size.untilDropped) {
+      return
+    }
     // Half a minute after the network took the last of it.
     expect(droppedAfter.first).toBeGreaterThan(29_000)
     expect(droppedAfter.last).toBeLessThan(75_000)

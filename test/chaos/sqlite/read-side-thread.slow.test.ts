@@ -44,7 +44,9 @@ it('given callbacks, when the thread that follows the log crashes again and agai
   const vendor = openVendor(url, 4)
   let sent = 0
   const send = async (): Promise<void> => {
-    for (const end = sent + perRound; sent < end; sent += 1) await vendor.send(callbackOf(rooms, sent, startedAt).body)
+    for (const end = sent + perRound; sent < end; sent += 1) {
+      await vendor.send(callbackOf(rooms, sent, startedAt).body)
+    }
   }
   for (let round = 0; round < 3; round += 1) {
     await send()

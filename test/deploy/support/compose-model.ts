@@ -100,8 +100,9 @@ export const toModel = ({ services, volumes = {}, configs = {}, secrets = {} }: 
 }
 
 const toMount = (volume: NonNullable<RawService['volumes']>[number]): Mount => {
-  if (typeof volume !== 'string')
+  if (typeof volume !== 'string') {
     return { type: volume.type, source: volume.source, target: volume.target, readOnly: volume.read_only ?? false }
+  }
   const [source = '', target = '', mode] = volume.split(':')
   const isPath = /^[./~]/.test(source)
   return { type: isPath ? 'bind' : 'volume', source: isPath ? resolve(root, source) : source, target, readOnly: mode === 'ro' }

@@ -28,7 +28,9 @@ type Given = Readonly<Record<string, string>>
 
 /** What docker compose itself makes of the file. @throws Error with its message when it refuses the file. */
 export const resolveByCompose = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
-  if (!found) throw new Error('docker compose is not here')
+  if (!found) {
+    throw new Error('docker compose is not here')
+  }
   // By its name, so that an override file of the developer's own stays out of it.
   const args = ['-f', file, '--env-file', '/dev/null', ...profiles.flatMap((profile) => ['--profile', profile]), 'config']
   run(found, [...args, '--quiet'], given)

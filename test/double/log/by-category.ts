@@ -27,7 +27,9 @@ export const linkByCategory = (log: Log, runs: () => boolean): (() => void) => {
     // An older copy of the log may have come back.
     done = Math.min(done, log.records.length)
     // Links are commits too: what is written here is looked at once more, and passed over.
-    for (; runs() && done < log.records.length; done += 1) linkOne(log, log.records[done]!)
+    for (; runs() && done < log.records.length; done += 1) {
+      linkOne(log, log.records[done]!)
+    }
   }
   const end = log.onCommit(() => (timer ??= setTimeout(link, lag)))
   return () => {
@@ -40,7 +42,9 @@ const linkOne = (log: Log, record: LogRecord): void => {
   const deleted = isTombstone(record) || isSoftDeletion(record)
   const stream = isSoftDeletion(record) ? originalOf(record.stream) : record.stream
   const category = categoryOf(stream)
-  if (category === undefined) return
+  if (category === undefined) {
+    return
+  }
   const revision = isTombstone(record) ? tombstoneRevision : record.revision
   const target = record.type === '$>' ? Buffer.from(record.data).toString('utf8') : `${revision}@${record.stream}`
   const position = Number(record.position)

@@ -29,22 +29,38 @@ const ok: Check = { kind: 'ok' }
 export const checkAppend = (stream: StreamAsWritten, expected: Expected, ids: readonly string[]): Check => {
   const { head } = stream
   const wrong: Check = { kind: 'wrong', actual: head }
-  if (stream.tombstoned) return { kind: 'deleted' }
+  if (stream.tombstoned) {
+    return { kind: 'deleted' }
+  }
   if (expected === 'streamExists') {
-    if (stream.softDeleted) return { kind: 'deleted' }
-    if (head < 0 && !stream.hasMetadata) return wrong
+    if (stream.softDeleted) {
+      return { kind: 'deleted' }
+    }
+    if (head < 0 && !stream.hasMetadata) {
+      return wrong
+    }
   }
   if (expected === 'any' || expected === 'streamExists') {
     const known = ids.map((id) => stream.remembered(id))
     const first = known.indexOf(undefined)
-    if (first === 0 || ids.length === 0) return ok
+    if (first === 0 || ids.length === 0) {
+      return ok
+    }
     return first > 0 ? wrong : { kind: 'idempotent', revision: known.at(-1)! }
   }
   const behind = expected === 'noStream' ? -1 : expected
-  if (behind > head) return wrong
-  if (behind === head) return ok
+  if (behind > head) {
+    return wrong
+  }
+  if (behind === head) {
+    return ok
+  }
   const differs = ids.findIndex((id, index) => stream.idAt(behind + 1 + index) !== id)
-  if (differs === 0 && expected === 'noStream' && stream.softDeleted) return ok
-  if (differs >= 0 || ids.length === 0) return wrong
+  if (differs === 0 && expected === 'noStream' && stream.softDeleted) {
+    return ok
+  }
+  if (differs >= 0 || ids.length === 0) {
+    return wrong
+  }
   return { kind: 'idempotent', revision: behind + ids.length }
 }

@@ -83,7 +83,9 @@ export const createLog = (): Log => {
     )
   }
   const committed = () => {
-    for (const listener of listeners) listener()
+    for (const listener of listeners) {
+      listener()
+    }
   }
 
   return {
@@ -107,29 +109,40 @@ export const createLog = (): Log => {
         const hidden = verdict.revision < firstVisible(metadata(name), streamOf(name).records.length - 1)
         return hidden ? { ...at(verdict.revision), position: -1n } : at(verdict.revision)
       }
-      if (verdict.kind !== 'ok') return verdict
+      if (verdict.kind !== 'ok') {
+        return verdict
+      }
       const head = streamOf(name).records.length - 1
       const undelete = isSoftDeleted(name) ? name : isMetastream(name) && isSoftDeleted(originalOf(name)) ? originalOf(name) : undefined
-      for (const event of events) write(name, event)
-      if (undelete)
+      for (const event of events) {
+        write(name, event)
+      }
+      if (undelete) {
         writeMetadata(
           undelete,
           withTruncateBefore(metadataRecord(undelete), undelete === name ? head + 1 : streamOf(undelete).records.length),
         )
+      }
       committed()
       return at(head + events.length)
     },
     delete: (name, expected) => {
       const verdict = check(name, expected, [randomUUID()])
-      if (verdict.kind === 'wrong' || verdict.kind === 'deleted') return verdict
-      if (streamOf(name).records.length === 0 && !metadataRecord(name)) return { kind: 'wrong', actual: -1 }
+      if (verdict.kind === 'wrong' || verdict.kind === 'deleted') {
+        return verdict
+      }
+      if (streamOf(name).records.length === 0 && !metadataRecord(name)) {
+        return { kind: 'wrong', actual: -1 }
+      }
       const { position } = writeMetadata(name, Buffer.from(`{"$tb":${deletedMark}}`))
       committed()
       return { kind: 'written', position }
     },
     tombstone: (name, expected) => {
       const verdict = check(name, expected, [randomUUID()])
-      if (verdict.kind === 'wrong' || verdict.kind === 'deleted') return verdict
+      if (verdict.kind === 'wrong' || verdict.kind === 'deleted') {
+        return verdict
+      }
       const empty = new Uint8Array()
       const record = write(name, { id: randomUUID(), type: '$streamDeleted', isJson: false, data: empty, metadata: empty })
       const stream = streams.get(name)!
@@ -148,8 +161,11 @@ export const createLog = (): Log => {
     cutTo: (count) => {
       for (const { stream, type } of records.slice(count)) {
         const held = streams.get(stream)!
-        if (type === '$streamDeleted') held.tombstoned = false
-        else held.records.pop()
+        if (type === '$streamDeleted') {
+          held.tombstoned = false
+        } else {
+          held.records.pop()
+        }
       }
       next = records[count]?.position ?? next
       records.length = Math.min(count, records.length)

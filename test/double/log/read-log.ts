@@ -18,13 +18,19 @@ export type StreamView =
   | { readonly kind: 'there'; readonly first: number; readonly head: number; readonly records: readonly LogRecord[] }
 
 export const viewStream = (log: Log, name: string): StreamView => {
-  if (log.isTombstoned(name)) return { kind: 'deleted' }
+  if (log.isTombstoned(name)) {
+    return { kind: 'deleted' }
+  }
   const records = log.stream(name)
   const metadata = log.metadata(name)
-  if (records.length === 0 || metadata.truncateBefore === deletedMark) return { kind: 'missing' }
+  if (records.length === 0 || metadata.truncateBefore === deletedMark) {
+    return { kind: 'missing' }
+  }
   const head = records.length - 1
   const first = firstVisible(metadata, head)
-  if (metadata.maxAge === undefined) return { kind: 'there', first, head, records }
+  if (metadata.maxAge === undefined) {
+    return { kind: 'there', first, head, records }
+  }
   const oldest = Date.now() - metadata.maxAge * 1_000
   const young = records.findIndex(({ created, revision }) => revision >= first && created >= oldest)
   return { kind: 'there', first: young < 0 ? head + 1 : young, head, records }
@@ -32,9 +38,13 @@ export const viewStream = (log: Log, name: string): StreamView => {
 
 /** Follows a `$>` link (`N@stream`); everything else is given as it is. */
 export const resolve = (log: Log, record: LogRecord): Resolved => {
-  if (record.type !== '$>') return { event: record }
+  if (record.type !== '$>') {
+    return { event: record }
+  }
   const [, revision, stream] = /^(\d+)@([^]*)$/.exec(Buffer.from(record.data).toString('utf8')) ?? []
-  if (revision === undefined || stream === undefined) return { event: record }
+  if (revision === undefined || stream === undefined) {
+    return { event: record }
+  }
   const view = viewStream(log, stream)
   const target = view.kind === 'there' && Number(revision) >= view.first ? view.records[Number(revision)] : undefined
   return target ? { event: target, link: record } : { link: record }
@@ -46,8 +56,11 @@ export const indexAt = (records: readonly LogRecord[], position: bigint): number
   let high = records.length
   while (low < high) {
     const middle = (low + high) >>> 1
-    if (records[middle]!.position < position) low = middle + 1
-    else high = middle
+    if (records[middle]!.position < position) {
+      low = middle + 1
+    } else {
+      high = middle
+    }
   }
   return low
 }

@@ -19,7 +19,9 @@ export const originalOf = (metastream: string): string => metastream.slice(2)
 
 /** Numbers are read without losing digits, since the mark of a deleted stream is greater than a JSON number can say. */
 export const parseMetadata = (record: LogRecord | undefined): StreamMetadata => {
-  if (!record) return {}
+  if (!record) {
+    return {}
+  }
   const text = Buffer.from(record.data).toString('utf8')
   let parsed: Record<string, unknown>
   try {

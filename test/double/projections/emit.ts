@@ -13,7 +13,9 @@ export interface Emitter {
 
 /** Type, data and whether it is JSON; links are bare text on the server. */
 const bodyOf = (log: Log, { type, data, linkToLast }: ResultEmission): Pick<Proposed, 'type' | 'data' | 'isJson'> => {
-  if (linkToLast !== undefined) return { type, data: Buffer.from(`${log.stream(linkToLast).length - 1}@${linkToLast}`), isJson: false }
+  if (linkToLast !== undefined) {
+    return { type, data: Buffer.from(`${log.stream(linkToLast).length - 1}@${linkToLast}`), isJson: false }
+  }
   const isLink = type === '$>' || type === '$@'
   return { type, data: Buffer.from(isLink ? String(JSON.parse(data)) : data), isJson: !isLink }
 }
@@ -37,9 +39,15 @@ export const createEmitter = (
     if (own === undefined) {
       const last = log.stream(stream).at(-1)
       const continued = last !== undefined && markIn(last.metadata)?.startsWith(`${mark.projectionId}:${mark.epoch}:`)
-      if (last && markIn(last.metadata)?.startsWith(`${mark.projectionId}:`) !== true) throw foreign(stream, mark.projectionId)
-      if (!continued) writeMetadata(stream, head + 1)
-    } else if (own !== head) throw foreign(stream, mark.projectionId)
+      if (last && markIn(last.metadata)?.startsWith(`${mark.projectionId}:`) !== true) {
+        throw foreign(stream, mark.projectionId)
+      }
+      if (!continued) {
+        writeMetadata(stream, head + 1)
+      }
+    } else if (own !== head) {
+      throw foreign(stream, mark.projectionId)
+    }
   }
   const writeMetadata = (stream: string, truncateBefore: number): void => {
     const data = Buffer.from(JSON.stringify({ ...(truncateBefore > 0 && { $tb: truncateBefore }), $acl: {} }))

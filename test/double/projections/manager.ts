@@ -12,7 +12,9 @@ const lag = 4
 export const createManager = (log: Log, own: readonly Managed[]): Manager => {
   const all = new Map(own.map((managed) => [managed.name, managed]))
   writeInitialized(log)
-  for (const { name } of own) writeCreated(log, name)
+  for (const { name } of own) {
+    writeCreated(log, name)
+  }
   let timer: NodeJS.Timeout | undefined
 
   const fail = (managed: Managed, error: unknown): void => {
@@ -25,7 +27,9 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
     managed.broken = false
     managed.status = 'Running'
     managed.ranAs = managed.kept.version
-    if (isSystemProjection(managed.name)) return
+    if (isSystemProjection(managed.name)) {
+      return
+    }
     try {
       managed.running = run(log, managed.name, managed.id, managed.kept, managed.progress)
     } catch {
@@ -44,7 +48,9 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
         fail(managed, error)
       }
     }
-    if (more) soon(0)
+    if (more) {
+      soon(0)
+    }
   }
   const soon = (ms = lag): void => void (timer ??= setTimeout(work, ms))
   const endFollowing = log.onCommit(() => soon())
@@ -72,7 +78,9 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
   return {
     all,
     create: (name, query, emitEnabled) => {
-      if (all.has(name)) return 'Conflict'
+      if (all.has(name)) {
+        return 'Conflict'
+      }
       const kept: Kept = { query, emitEnabled, enabled: true, deleted: false, epoch: -1, version: versionAfter(log, name) }
       const id = writeCreated(log, name)
       writeKept(log, name, kept)
@@ -94,21 +102,26 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
     update: (name, query, emitEnabled) =>
       of(name, (managed) => {
         change(managed, { query, ...(emitEnabled !== undefined && { emitEnabled }) })
-        if (managed.kept.enabled) begin(managed)
-        else {
+        if (managed.kept.enabled) {
+          begin(managed)
+        } else {
           managed.reason = ''
           managed.broken = !compiles(managed)
         }
       }),
     enable: (name) =>
       of(name, (managed) => {
-        if (managed.kept.enabled && managed.running) return
+        if (managed.kept.enabled && managed.running) {
+          return
+        }
         change(managed, { enabled: true })
         begin(managed)
       }),
     disable: (name, how) =>
       of(name, (managed) => {
-        if (managed.kept.enabled) change(managed, { enabled: false })
+        if (managed.kept.enabled) {
+          change(managed, { enabled: false })
+        }
         stop(managed)
         managed.status = managed.status.startsWith('Faulted') ? 'Faulted' : how
       }),
@@ -117,12 +130,17 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
         stop(managed)
         managed.progress = noProgress()
         change(managed, { epoch: managed.kept.version + 1 })
-        if (managed.kept.enabled) begin(managed)
-        else managed.status = 'Stopped'
+        if (managed.kept.enabled) {
+          begin(managed)
+        } else {
+          managed.status = 'Stopped'
+        }
       }),
     delete: (name) =>
       of(name, (managed) => {
-        if (managed.status === 'Running') return 'OperationFailed'
+        if (managed.status === 'Running') {
+          return 'OperationFailed'
+        }
         change(managed, { enabled: false, deleted: true })
         all.delete(name)
       }),
@@ -136,7 +154,9 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
           const managed = all.get(name)!
           stop(managed)
           Object.assign(managed, { kept, progress })
-          if (kept.enabled) begin(managed)
+          if (kept.enabled) {
+            begin(managed)
+          }
         }
       }
     },
@@ -151,7 +171,9 @@ const versionAfter = (log: Log, name: string): number => log.stream(`$projection
 
 const reasonOf = (name: string, error: unknown): string => {
   const message = error instanceof Error ? error.message.replace(/ \(event \d+@.*\)$/s, '') : String(error)
-  if (!(error instanceof FaultAt) || message.startsWith("'emit'")) return message
+  if (!(error instanceof FaultAt) || message.startsWith("'emit'")) {
+    return message
+  }
   const handler = 'Handler: EventStore.Projections.Core.Services.Interpreted.JintProjectionStateHandler'
   return [
     `The ${name} projection failed to process an event.`,

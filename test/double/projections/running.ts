@@ -39,10 +39,15 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
 
   const keep = (_: readonly RecordedEvent[], { emitted, partitions }: BatchOutcome): void => {
     const own = `$projections-${name}-`
-    if (!emitEnabled && emitted.some(({ emissions }) => emissions.some(({ stream }) => !stream.startsWith(own))))
+    if (!emitEnabled && emitted.some(({ emissions }) => emissions.some(({ stream }) => !stream.startsWith(own)))) {
       throw new Error("'emit' is not allowed by the projection/configuration/mode")
-    for (const { emissions } of emitted) emitter.write(current!, emissions)
-    for (const [partition, state] of partitions) progress.partitions.set(partition, state)
+    }
+    for (const { emissions } of emitted) {
+      emitter.write(current!, emissions)
+    }
+    for (const [partition, state] of partitions) {
+      progress.partitions.set(partition, state)
+    }
   }
   const begin = () =>
     createInterpreter({
@@ -59,7 +64,9 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
       // One by one: what was kept and what was not is then never in doubt, whatever an event ends in.
       for (let handled = 0; progress.next < log.records.length && handled < batchSize; progress.next += 1) {
         current = feedFrom(log, query.source, log.records[progress.next]!)
-        if (!current) continue
+        if (!current) {
+          continue
+        }
         try {
           processor.process([current.event])
         } catch (error) {
@@ -67,7 +74,9 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
         }
         handled += 1
         // As on the server: what has no handler is passed by without a word.
-        if (!wants(query, current.event.stream, current.event.type)) continue
+        if (!wants(query, current.event.stream, current.event.type)) {
+          continue
+        }
         progress.handled += 1
         progress.place = current.place
       }

@@ -23,11 +23,15 @@ export const projectionsService = (node: Node, manager: Manager): IProjectionsSe
   const command =
     <Request, Response>(make: () => Response, action: (request: Request) => Refusal | undefined, whom: 'anyUser' | 'admin' = 'anyUser') =>
     (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>) => {
-      if (!manages(node)) return
+      if (!manages(node)) {
+        return
+      }
       void answer(node, call, 'projections', callback, () => {
         node.access.checkUser(call.metadata, whom)
         const refusal = action(call.request)
-        if (refusal) throw refused('Updated', refusal)
+        if (refusal) {
+          throw refused('Updated', refusal)
+        }
         return make()
       })
     }
@@ -40,10 +44,14 @@ export const projectionsService = (node: Node, manager: Manager): IProjectionsSe
     make: (managed: Managed) => Response,
   ) => {
     const managed = manager.all.get(name)
-    if (managed?.broken || !manages(node)) return
+    if (managed?.broken || !manages(node)) {
+      return
+    }
     void answer(node, call, 'projections', callback, () => {
       node.access.checkUser(call.metadata, 'anyUser')
-      if (!managed) throw refused(expected, 'NotFound')
+      if (!managed) {
+        throw refused(expected, 'NotFound')
+      }
       return make(managed)
     })
   }
@@ -54,7 +62,9 @@ export const projectionsService = (node: Node, manager: Manager): IProjectionsSe
       (request) => {
         const options = request.getOptions()!
         const mode = options.getContinuous()
-        if (!mode) throw failures.unknown('the double runs continuous projections only')
+        if (!mode) {
+          throw failures.unknown('the double runs continuous projections only')
+        }
         return manager.create(mode.getName(), options.getQuery(), mode.getEmitEnabled())
       },
     ),
@@ -120,7 +130,9 @@ const statistics = async (node: Node, manager: Manager, call: ServerWritableStre
     call,
     'projections',
     (failure, all = []) => {
-      if (failure) return void call.emit('error', failure)
+      if (failure) {
+        return void call.emit('error', failure)
+      }
       for (const managed of all) {
         const response = new projections.StatisticsResp()
         response.setDetails(toDetails(node.log, managed))
@@ -131,9 +143,13 @@ const statistics = async (node: Node, manager: Manager, call: ServerWritableStre
     () => {
       node.access.checkUser(call.metadata, 'anyUser')
       const all = name === '' ? [...manager.all.values()] : [...manager.all.values()].filter((managed) => managed.name === name)
-      if (name !== '' && all.length === 0) throw refused('Statistics', 'NotFound')
+      if (name !== '' && all.length === 0) {
+        throw refused('Statistics', 'NotFound')
+      }
       // One text that does not compile blinds the whole list.
-      if (all.some(({ broken }) => broken)) throw failures.unknown('Exception was thrown by handler.')
+      if (all.some(({ broken }) => broken)) {
+        throw failures.unknown('Exception was thrown by handler.')
+      }
       return all.toSorted((a, b) => Number(isSystemProjection(b.name)) - Number(isSystemProjection(a.name)))
     },
   ).catch((error: unknown) => void call.emit('error', endOf(error)))

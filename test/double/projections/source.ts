@@ -17,19 +17,25 @@ export interface Fed {
 export const feedFrom = (log: Log, source: QuerySource, record: LogRecord): Fed | undefined => {
   const { stream, revision, position } = record
   if (source.kind === 'all') {
-    if (stream.startsWith('$') || record.type === '$>') return undefined
+    if (stream.startsWith('$') || record.type === '$>') {
+      return undefined
+    }
     const at = Number(position)
     return fed(record, `C:${at}/P:${at}`, { $c: at, $p: at })
   }
   const wanted = source.kind === 'streams' ? source.names : source.names.map((name) => `$ce-${name}`)
-  if (!wanted.includes(stream)) return undefined
+  if (!wanted.includes(stream)) {
+    return undefined
+  }
   const { event } = resolve(log, record)
   return event && fed(event, `${stream}: ${revision}`, { $s: { [stream]: revision } })
 }
 
 const fed = (record: LogRecord, place: string, mark: JsonObject): Fed | undefined => {
   const data = parse(record.data)
-  if (!record.isJson || data === undefined) return undefined
+  if (!record.isJson || data === undefined) {
+    return undefined
+  }
   const { id, type, stream, revision, position } = record
   return { event: { id, type, stream, revision, position, data, metadata: parse(record.metadata) ?? {} }, place, mark }
 }

@@ -27,28 +27,42 @@ const admins = '$admins'
 export const createAccess = (log: Log, users: Users | undefined): Access => {
   const rolesOf = (call: Metadata): readonly string[] => {
     const header = call.get('authorization')[0]
-    if (header === undefined) return [everybody]
+    if (header === undefined) {
+      return [everybody]
+    }
     const [name = '', password] = Buffer.from(String(header).replace(/^Basic /, ''), 'base64')
       .toString('utf8')
       .split(/:(.*)/s)
     const user = users?.[name]
-    if (!user || user.password !== password) throw failures.unauthenticated()
+    if (!user || user.password !== password) {
+      throw failures.unauthenticated()
+    }
     return [everybody, name, ...user.groups]
   }
   return {
     checkUser: (call, whom) => {
-      if (!users) return
+      if (!users) {
+        return
+      }
       const roles = rolesOf(call)
-      if (whom === 'admin' ? !roles.includes(admins) : roles.length < 2) throw failures.accessDenied()
+      if (whom === 'admin' ? !roles.includes(admins) : roles.length < 2) {
+        throw failures.accessDenied()
+      }
     },
     check: (call, stream, right) => {
-      if (!users) return
+      if (!users) {
+        return
+      }
       const roles = rolesOf(call)
-      if (roles.includes(admins)) return
+      if (roles.includes(admins)) {
+        return
+      }
       const meta = isMetastream(stream)
       const acl = log.metadata(meta ? originalOf(stream) : stream).acl ?? {}
       const wanted = acl[meta && right !== '$d' ? right.replace('$', '$m') : right] ?? (stream.startsWith('$') ? admins : everybody)
-      if (![wanted].flat().some((role) => roles.includes(role))) throw failures.accessDenied()
+      if (![wanted].flat().some((role) => roles.includes(role))) {
+        throw failures.accessDenied()
+      }
     },
   }
 }

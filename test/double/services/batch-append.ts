@@ -21,7 +21,9 @@ export const batchAppend = (node: Node) => (call: Call) => {
   let underWay = 0
   let ended = false
   const endWhenDone = () => {
-    if (ended && underWay === 0) call.end()
+    if (ended && underWay === 0) {
+      call.end()
+    }
   }
   call.on('error', () => undefined)
   call.on('end', () => {
@@ -32,11 +34,15 @@ export const batchAppend = (node: Node) => (call: Call) => {
     const id = idOf(request.getCorrelationId())
     const options = request.getOptions()
     const known = pending.get(id) ?? (options && { options, events: [] })
-    if (!known) return
+    if (!known) {
+      return
+    }
     pending.set(id, known)
     known.events.push(...request.getProposedMessagesList().map(proposedOf))
     const tooLarge = sizeOf(known.events) > maxAppendSize
-    if (!tooLarge && !request.getIsFinal()) return
+    if (!tooLarge && !request.getIsFinal()) {
+      return
+    }
     pending.delete(id)
     underWay += 1
     void write(node, call, request, known, tooLarge).finally(() => {
@@ -51,25 +57,39 @@ const write = async (node: Node, call: Call, request: BatchAppendReq, { options,
   const say = (response: BatchAppendResp) => {
     response.setCorrelationId(request.getCorrelationId())
     response.setStreamIdentifier(toIdentifier(stream))
-    if (call.writable) call.write(response)
+    if (call.writable) {
+      call.write(response)
+    }
   }
   const fault = node.faults.take('append')
   try {
-    if (!leaderOf(node)) return say(batchAnswers.notReady())
+    if (!leaderOf(node)) {
+      return say(batchAnswers.notReady())
+    }
     checkLeader(node, call)
     await before(node, call, fault)
-    if (stream === '') return say(batchAnswers.badRequest('Value cannot be null or empty.'))
-    if (tooLarge) return say(batchAnswers.tooLarge())
-    if (deadlineOf(options) <= Date.now()) return say(batchAnswers.late())
+    if (stream === '') {
+      return say(batchAnswers.badRequest('Value cannot be null or empty.'))
+    }
+    if (tooLarge) {
+      return say(batchAnswers.tooLarge())
+    }
+    if (deadlineOf(options) <= Date.now()) {
+      return say(batchAnswers.late())
+    }
     const expected = expectedOf(options, options.hasStreamPosition() ? options.getStreamPosition() : undefined)
-    if (!allowed(node, call, stream)) return say(batchAnswers.denied())
+    if (!allowed(node, call, stream)) {
+      return say(batchAnswers.denied())
+    }
     const written = node.log.append(stream, events, expected)
     await after(node, call, fault)
     say(batchAnswers.of(stream, expected, written))
   } catch (error) {
     // As on the server: what is no answer to one append ends the whole call, and with it whatever else is pending.
     const failure = endOf(error)
-    if (failure) call.emit('error', failure)
+    if (failure) {
+      call.emit('error', failure)
+    }
   }
 }
 
@@ -78,7 +98,9 @@ const allowed = (node: Node, call: Call, stream: string): boolean => {
     node.access.check(call.metadata, stream, '$w')
     return true
   } catch (error) {
-    if (isFailure(error)) return false
+    if (isFailure(error)) {
+      return false
+    }
     throw error
   }
 }

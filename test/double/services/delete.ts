@@ -12,13 +12,19 @@ import { answer } from './node.js'
 type Options = DeleteReq.Options | TombstoneReq.Options
 
 const perform = (node: Node, call: Call, options: Options | undefined, hard: boolean): bigint => {
-  if (!options) throw failures.invalid('options are missing')
+  if (!options) {
+    throw failures.invalid('options are missing')
+  }
   const stream = nameOf(options.getStreamIdentifier())
   node.access.check(call.metadata, stream, '$d')
   const expected: Expected = expectedOf(options, options.hasRevision() ? options.getRevision() : undefined)
   const deleted: Deleted = hard ? node.log.tombstone(stream, expected) : node.log.delete(stream, expected)
-  if (deleted.kind === 'deleted') throw failures.streamDeleted(stream)
-  if (deleted.kind === 'wrong') throw failures.wrongExpectedVersion('Delete', stream, numberOf(expected), deleted.actual)
+  if (deleted.kind === 'deleted') {
+    throw failures.streamDeleted(stream)
+  }
+  if (deleted.kind === 'wrong') {
+    throw failures.wrongExpectedVersion('Delete', stream, numberOf(expected), deleted.actual)
+  }
   return deleted.position
 }
 

@@ -27,26 +27,36 @@ export const goLive = async (
   let sending = false
 
   const send = async (): Promise<void> => {
-    if (sending) return
+    if (sending) {
+      return
+    }
     sending = true
-    while (waiting.length > 0 && !outlet.gone) await outlet.send(waiting.shift()!)
+    while (waiting.length > 0 && !outlet.gone) {
+      await outlet.send(waiting.shift()!)
+    }
     sending = false
   }
   const take = () => {
     try {
-      for (; at < node.log.records.length; at += 1) waiting.push(...toResponses(node.log.records[at]!))
+      for (; at < node.log.records.length; at += 1) {
+        waiting.push(...toResponses(node.log.records[at]!))
+      }
     } catch (error) {
       over.reject(endOf(error))
     }
     void send()
-    if (waiting.length > node.liveBuffer) over.reject(tooSlow())
+    if (waiting.length > node.liveBuffer) {
+      over.reject(tooSlow())
+    }
   }
   const drop = (why: Failure) => over.reject(why)
   const leave = () => over.resolve()
   const end = node.log.onCommit(take)
   node.live.add(drop)
   outlet.signal.addEventListener('abort', leave)
-  if (outlet.gone) leave()
+  if (outlet.gone) {
+    leave()
+  }
   take()
   try {
     await over.promise

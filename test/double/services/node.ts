@@ -51,8 +51,12 @@ const notLeader = (node: Node): Failure => {
 /** @throws what a member answers that is asked for what only the leader does, and what all answer while there is none */
 export const checkLeader = (node: Node, call: Call): void => {
   const leader = leaderOf(node)
-  if (!leader) throw failures.unavailable()
-  if (call.metadata.get('requires-leader')[0] === 'true' && !leader.isSelf) throw notLeader(node)
+  if (!leader) {
+    throw failures.unavailable()
+  }
+  if (call.metadata.get('requires-leader')[0] === 'true' && !leader.isSelf) {
+    throw notLeader(node)
+  }
 }
 
 const dropped = (node: Node, call: Call): Cut => {
@@ -62,21 +66,43 @@ const dropped = (node: Node, call: Call): Cut => {
 
 /** @throws what the fault says that the call ends with, before anything is done */
 export const before = async (node: Node, call: Call, fault: Fault | undefined): Promise<void> => {
-  if (fault?.kind === 'late') return wait(fault)
-  if (fault?.kind === 'drop-before') throw dropped(node, call)
-  if (fault?.kind === 'not-leader') throw notLeader(node)
-  if (fault?.kind === 'unavailable') throw failures.unavailable()
-  if (fault?.kind === 'cancelled') throw failures.cancelled()
-  if (fault?.kind === 'deadline') throw failures.deadline()
-  if (fault?.kind === 'operation-failed') throw failures.unknown('Envelope callback expected Updated, received OperationFailed instead')
-  if (fault?.kind === 'denied') throw failures.accessDenied()
+  if (fault?.kind === 'late') {
+    return wait(fault)
+  }
+  if (fault?.kind === 'drop-before') {
+    throw dropped(node, call)
+  }
+  if (fault?.kind === 'not-leader') {
+    throw notLeader(node)
+  }
+  if (fault?.kind === 'unavailable') {
+    throw failures.unavailable()
+  }
+  if (fault?.kind === 'cancelled') {
+    throw failures.cancelled()
+  }
+  if (fault?.kind === 'deadline') {
+    throw failures.deadline()
+  }
+  if (fault?.kind === 'operation-failed') {
+    throw failures.unknown('Envelope callback expected Updated, received OperationFailed instead')
+  }
+  if (fault?.kind === 'denied') {
+    throw failures.accessDenied()
+  }
 }
 
 /** @throws what the fault says that the call ends with, after it was done */
 export const after = async (node: Node, call: Call, fault: Fault | undefined): Promise<void> => {
-  if (fault?.kind === 'late-answer') return wait(fault)
-  if (fault?.kind === 'drop-after') throw dropped(node, call)
-  if (fault?.kind === 'timeout-after') throw failures.timeout('Commit phase timeout.')
+  if (fault?.kind === 'late-answer') {
+    return wait(fault)
+  }
+  if (fault?.kind === 'drop-after') {
+    throw dropped(node, call)
+  }
+  if (fault?.kind === 'timeout-after') {
+    throw failures.timeout('Commit phase timeout.')
+  }
 }
 
 /** Cuts the call's connection in the middle of a read. */
@@ -84,7 +110,9 @@ export const breakOff = (node: Node, call: Call): void => void dropped(node, cal
 
 /** @returns how a call ends that met this error; nothing where it has no end that anyone would see */
 export const endOf = (error: unknown): Failure | undefined => {
-  if (error instanceof Cut) return undefined
+  if (error instanceof Cut) {
+    return undefined
+  }
   return isFailure(error) ? error : failures.unknown(error instanceof Error ? error.message : 'Exception was thrown by handler.')
 }
 
@@ -98,13 +126,17 @@ export const answer = async <T>(
 ): Promise<void> => {
   const fault = node.faults.take(operation)
   try {
-    if (operation === 'append' || operation === 'delete') checkLeader(node, call)
+    if (operation === 'append' || operation === 'delete') {
+      checkLeader(node, call)
+    }
     await before(node, call, fault)
     const response = await work()
     await after(node, call, fault)
     respond(null, response)
   } catch (error) {
     const failure = endOf(error)
-    if (failure) respond(failure)
+    if (failure) {
+      respond(failure)
+    }
   }
 }

@@ -26,7 +26,9 @@ export const createOutlet = (node: Node, call: ReadCall, fault: Fault | undefine
   let events = 0
 
   const misbehave = async (): Promise<void> => {
-    if (fault?.kind === 'slow') await wait(fault)
+    if (fault?.kind === 'slow') {
+      await wait(fault)
+    }
     if (fault?.kind === 'break' && events >= (fault.after ?? 1)) {
       gone.abort()
       breakOff(node, call)
@@ -39,8 +41,12 @@ export const createOutlet = (node: Node, call: ReadCall, fault: Fault | undefine
     },
     signal: gone.signal,
     send: async (response) => {
-      if (fault && response.hasEvent()) await misbehave()
-      if (gone.signal.aborted || call.write(response)) return
+      if (fault && response.hasEvent()) {
+        await misbehave()
+      }
+      if (gone.signal.aborted || call.write(response)) {
+        return
+      }
       await once(call, 'drain', { signal: gone.signal }).catch(() => undefined)
     },
   }

@@ -20,31 +20,47 @@ export const read = (node: Node) => async (call: ReadCall) => {
     checkLeader(node, call)
     await before(node, call, fault)
     node.access.check(call.metadata, request.stream ?? '$all', '$r')
-    if (request.live) await subscribe(node, outlet, request)
-    else if (request.stream === undefined) await readAll(node, outlet, request)
-    else await readStream(node, outlet, request, request.stream)
+    if (request.live) {
+      await subscribe(node, outlet, request)
+    } else if (request.stream === undefined) {
+      await readAll(node, outlet, request)
+    } else {
+      await readStream(node, outlet, request, request.stream)
+    }
     await after(node, call, fault)
-    if (!outlet.gone) call.end()
+    if (!outlet.gone) {
+      call.end()
+    }
   } catch (error) {
     const failure = endOf(error)
-    if (failure) call.emit('error', failure)
+    if (failure) {
+      call.emit('error', failure)
+    }
   }
 }
 
 const readStream = async (node: Node, outlet: Outlet, request: ReadRequest, stream: string): Promise<void> => {
   const { backwards, from, limit } = request
   const step = backwards ? -1 : 1
-  if (limit === 0 || (from === 'end' && !backwards)) throw failures.unknown('Unexpected ReadStreamResult: Error')
+  if (limit === 0 || (from === 'end' && !backwards)) {
+    throw failures.unknown('Unexpected ReadStreamResult: Error')
+  }
   let next = from === 'start' ? 0 : from === 'end' ? Number.MAX_SAFE_INTEGER : Number(from)
   let left = limit
   // A page at a time, as the server does: what is written meanwhile is seen.
   while (left > 0 && !outlet.gone) {
     const view = viewStream(node.log, stream)
-    if (view.kind === 'deleted') throw failures.streamDeleted(stream)
-    if (view.kind === 'missing') return outlet.send(toStreamNotFound(stream))
+    if (view.kind === 'deleted') {
+      throw failures.streamDeleted(stream)
+    }
+    if (view.kind === 'missing') {
+      return outlet.send(toStreamNotFound(stream))
+    }
     next = backwards ? Math.min(next, view.head) : Math.max(next, view.first)
     for (let taken = 0; taken < page && left > 0; taken += 1, left -= 1, next += step) {
-      if (next < view.first || next > view.head || outlet.gone) return
+      if (next < view.first || next > view.head || outlet.gone) {
+        return
+      }
       await sendRecord(node, outlet, request, view.records[next]!)
     }
     await breathe()
@@ -60,13 +76,17 @@ const readAll = async (node: Node, outlet: Outlet, request: ReadRequest): Promis
   let left = limit
   for (let looked = 1; left > 0 && !outlet.gone; looked += 1, next += step) {
     const record = records[next]
-    if (!record) return
+    if (!record) {
+      return
+    }
     node.looked += 1
     if (!filter || filter.matches(record)) {
       await sendRecord(node, outlet, request, record)
       left -= 1
     }
-    if (looked % page === 0) await breathe()
+    if (looked % page === 0) {
+      await breathe()
+    }
   }
 }
 

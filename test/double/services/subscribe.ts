@@ -19,8 +19,11 @@ export const subscribe = async (node: Node, outlet: Outlet, request: ReadRequest
   // Taken before: what is written after the confirmation is shown.
   const end = node.log.records.length
   await outlet.send(toConfirmation(randomUUID()))
-  if (request.stream === undefined) await subscribeToAll(node, outlet, request, end)
-  else await subscribeToStream(node, outlet, request, request.stream)
+  if (request.stream === undefined) {
+    await subscribeToAll(node, outlet, request, end)
+  } else {
+    await subscribeToStream(node, outlet, request, request.stream)
+  }
 }
 
 const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolveLinks }: ReadRequest, end: number): Promise<void> => {
@@ -35,7 +38,9 @@ const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolv
     for (let window = 0; window < (filter?.window ?? page) && taken < page && next < records.length; window += 1, next += 1) {
       const record = records[next]!
       looked += 1
-      if (filter && !filter.matches(record)) continue
+      if (filter && !filter.matches(record)) {
+        continue
+      }
       taken += 1
       reached = record.position
       await outlet.send(toResponse(record))
@@ -49,10 +54,14 @@ const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolv
   // As servers from 23.10 on do.
   await outlet.send(toCaughtUp())
   await goLive(node, outlet, next, (record) => {
-    if (!filter) return [toResponse(record)]
+    if (!filter) {
+      return [toResponse(record)]
+    }
     const responses = filter.matches(record) ? [toResponse(record)] : []
     looked += 1
-    if (looked < filter.checkpointEvery) return responses
+    if (looked < filter.checkpointEvery) {
+      return responses
+    }
     looked = 0
     return [...responses, toCheckpoint(record.position)]
   })
@@ -64,8 +73,12 @@ const subscribeToStream = async (node: Node, outlet: Outlet, request: ReadReques
   const { next, index } =
     request.from === 'end' ? { next: 0, index: node.log.records.length } : await catchUp(node, outlet, request, stream, send)
   await goLive(node, outlet, index, (record) => {
-    if (record.stream !== stream) return []
-    if (isTombstone(record)) throw failures.streamDeleted(stream)
+    if (record.stream !== stream) {
+      return []
+    }
+    if (isTombstone(record)) {
+      throw failures.streamDeleted(stream)
+    }
     return record.revision < next ? [] : [toResponse(record)]
   })
 }
@@ -81,14 +94,20 @@ const catchUp = async (
   let next = typeof from === 'bigint' ? Number(from) + 1 : 0
   while (!outlet.gone) {
     const view = viewStream(node.log, stream)
-    if (view.kind === 'deleted') throw failures.streamDeleted(stream)
+    if (view.kind === 'deleted') {
+      throw failures.streamDeleted(stream)
+    }
     if (view.kind === 'missing') {
       await delay(lookAgain, undefined, { signal: outlet.signal }).catch(() => undefined)
       continue
     }
     next = Math.max(next, view.first)
-    if (next > view.head) break
-    for (const record of view.records.slice(next, next + page)) await send(record)
+    if (next > view.head) {
+      break
+    }
+    for (const record of view.records.slice(next, next + page)) {
+      await send(record)
+    }
     next = Math.min(next + page, view.head + 1)
     await breathe()
   }

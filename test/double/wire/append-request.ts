@@ -9,13 +9,17 @@ export const maxAppendSize = 1_048_576
 
 export const nameOf = (identifier: StreamIdentifier | undefined): string => {
   const name = Buffer.from(identifier?.getStreamName_asU8() ?? []).toString('utf8')
-  if (name === '') throw failures.unknown('Exception was thrown by handler.')
+  if (name === '') {
+    throw failures.unknown('Exception was thrown by handler.')
+  }
   return name
 }
 
 export const idOf = (uuid: UUID | undefined): string => {
   const structured = uuid?.getStructured()
-  if (!structured) return (uuid?.getString() ?? '').toLowerCase()
+  if (!structured) {
+    return (uuid?.getString() ?? '').toLowerCase()
+  }
   const bits = (value: string) => BigInt.asUintN(64, BigInt(value)).toString(16).padStart(16, '0')
   const digits = bits(structured.getMostSignificantBits()) + bits(structured.getLeastSignificantBits())
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
@@ -28,14 +32,20 @@ interface Expecting {
 }
 
 export const expectedOf = (options: Expecting, revision: string | undefined): Expected => {
-  if (revision !== undefined) return Number(revision)
-  if (options.hasNoStream()) return 'noStream'
+  if (revision !== undefined) {
+    return Number(revision)
+  }
+  if (options.hasNoStream()) {
+    return 'noStream'
+  }
   return options.hasStreamExists() ? 'streamExists' : 'any'
 }
 
 /** The number by which the server's texts call an expectation. */
 export const numberOf = (expected: Expected): string => {
-  if (typeof expected === 'number') return String(expected)
+  if (typeof expected === 'number') {
+    return String(expected)
+  }
   return { noStream: '-1', any: '-2', streamExists: '-4' }[expected]
 }
 
@@ -45,7 +55,9 @@ export const proposedOf = (message: Message): Proposed => {
   const about = message.getMetadataMap()
   const type = about.get('type')
   const contentType = about.get('content-type')
-  if (type === undefined || contentType === undefined) throw failures.invalid("Required Metadata Property 'type' is missing")
+  if (type === undefined || contentType === undefined) {
+    throw failures.invalid("Required Metadata Property 'type' is missing")
+  }
   return {
     id: idOf(message.getId()),
     type,

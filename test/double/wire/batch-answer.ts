@@ -22,21 +22,35 @@ const failed = (code: number, name: string, details: Message): BatchAppendResp =
 
 const wrong = (expected: Expected, actual: number): BatchAppendResp => {
   const details = new shared.WrongExpectedVersion()
-  if (expected === 'any') details.setExpectedAny(new empty.Empty())
-  else if (expected === 'streamExists') details.setExpectedStreamExists(new empty.Empty())
-  else if (expected === 'noStream') details.setExpectedNoStream(new empty.Empty())
-  else details.setExpectedStreamPosition(String(expected))
-  if (actual < 0) details.setCurrentNoStream(new empty.Empty())
-  else details.setCurrentStreamRevision(String(actual))
+  if (expected === 'any') {
+    details.setExpectedAny(new empty.Empty())
+  } else if (expected === 'streamExists') {
+    details.setExpectedStreamExists(new empty.Empty())
+  } else if (expected === 'noStream') {
+    details.setExpectedNoStream(new empty.Empty())
+  } else {
+    details.setExpectedStreamPosition(String(expected))
+  }
+  if (actual < 0) {
+    details.setCurrentNoStream(new empty.Empty())
+  } else {
+    details.setCurrentStreamRevision(String(actual))
+  }
   return failed(6, 'WrongExpectedVersion', details)
 }
 
 const succeeded = (revision: number, position: bigint): BatchAppendResp => {
   const success = new streams.BatchAppendResp.Success()
-  if (revision < 0) success.setNoStream(new empty.Empty())
-  else success.setCurrentRevision(String(revision))
-  if (position < 0n) success.setNoPosition(new empty.Empty())
-  else success.setPosition(at(position, new shared.AllStreamPosition()))
+  if (revision < 0) {
+    success.setNoStream(new empty.Empty())
+  } else {
+    success.setCurrentRevision(String(revision))
+  }
+  if (position < 0n) {
+    success.setNoPosition(new empty.Empty())
+  } else {
+    success.setPosition(at(position, new shared.AllStreamPosition()))
+  }
   const response = new streams.BatchAppendResp()
   response.setSuccess(success)
   return response
@@ -45,8 +59,12 @@ const succeeded = (revision: number, position: bigint): BatchAppendResp => {
 /** Answers within the batch call; each belongs to one append. */
 export const batchAnswers = {
   of: (stream: string, expected: Expected, written: Written): BatchAppendResp => {
-    if (written.kind === 'wrong') return wrong(expected, written.actual)
-    if (written.kind === 'written') return succeeded(written.revision, written.position)
+    if (written.kind === 'wrong') {
+      return wrong(expected, written.actual)
+    }
+    if (written.kind === 'written') {
+      return succeeded(written.revision, written.position)
+    }
     const details = new shared.StreamDeleted()
     details.setStreamIdentifier(toIdentifier(stream))
     return failed(5, 'StreamDeleted', details)

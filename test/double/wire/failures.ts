@@ -6,7 +6,9 @@ export type Failure = ServiceError
 
 const failure = (code: status, details: string, trailers: Readonly<Record<string, string>> = {}): Failure => {
   const metadata = new Metadata()
-  for (const [key, value] of Object.entries(trailers)) metadata.set(key, value)
+  for (const [key, value] of Object.entries(trailers)) {
+    metadata.set(key, value)
+  }
   return Object.assign(new Error(details), { code, details, metadata })
 }
 

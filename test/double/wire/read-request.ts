@@ -29,15 +29,21 @@ export const page = 32
 /** @throws Failure for what the server does not take either */
 export const parseRead = (request: ReadReq): ReadRequest => {
   const options = request.getOptions()
-  if (!options) throw failures.invalid('options are missing')
+  if (!options) {
+    throw failures.invalid('options are missing')
+  }
   const stream = options.getStream()
   const all = options.getAll()
   const place = stream ?? all
-  if (!place) throw failures.invalid('neither a stream nor $all')
+  if (!place) {
+    throw failures.invalid('neither a stream nor $all')
+  }
   const filter = options.getFilter()
   const backwards = options.getReadDirection() === 1
   const live = options.hasSubscription()
-  if ((filter && stream) || (live && backwards)) throw failures.invalid('The combination is invalid.')
+  if ((filter && stream) || (live && backwards)) {
+    throw failures.invalid('The combination is invalid.')
+  }
   const at = stream?.hasRevision() ? BigInt(stream.getRevision()) : BigInt(all?.getPosition()?.getCommitPosition() ?? 0)
   return {
     ...(stream && { stream: nameOf(stream.getStreamIdentifier()) }),
@@ -53,7 +59,9 @@ export const parseRead = (request: ReadReq): ReadRequest => {
 const parseFilter = (filter: ReadReq.Options.FilterOptions): Filter => {
   const byStream = filter.getStreamIdentifier()
   const expression = byStream ?? filter.getEventType()
-  if (!expression) throw failures.invalid('a filter by nothing')
+  if (!expression) {
+    throw failures.invalid('a filter by nothing')
+  }
   const window = filter.hasMax() ? filter.getMax() : page
   const pattern = expression.getRegex() ? new RegExp(expression.getRegex()) : undefined
   const prefixes = expression.getPrefixList()

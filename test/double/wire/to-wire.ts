@@ -51,8 +51,12 @@ const toRecordedEvent = (record: LogRecord): InstanceType<typeof ReadEvent.Recor
 
 export const toReadEvent = (resolved: Resolved): ReadResp => {
   const event = new ReadEvent()
-  if (resolved.event) event.setEvent(toRecordedEvent(resolved.event))
-  if (resolved.link) event.setLink(toRecordedEvent(resolved.link))
+  if (resolved.event) {
+    event.setEvent(toRecordedEvent(resolved.event))
+  }
+  if (resolved.link) {
+    event.setLink(toRecordedEvent(resolved.link))
+  }
   event.setCommitPosition(String(original(resolved).position))
   const response = new streams.ReadResp()
   response.setEvent(event)

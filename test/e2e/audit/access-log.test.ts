@@ -68,7 +68,9 @@ describe('the record of who looked', () => {
 
   it('given calls, then they are listed newest first, page by page, each listing once it is answered', async () => {
     const ids = Array.from({ length: 5 }, () => randomUUID())
-    for (const id of ids) await get('/v1/projections')(id).expect(200)
+    for (const id of ids) {
+      await get('/v1/projections')(id).expect(200)
+    }
     const own = randomUUID()
     await get(`${path}?limit=1`)(own).expect(200)
     const first = (await world.api('get', `${path}?limit=2`).expect(200)).body
@@ -180,8 +182,9 @@ describe('the record of who looked', () => {
   })
 
   it('given calls that need other scopes, then nothing is recorded', async () => {
-    for (const url of ['/v1/rooms', '/v1/events', '/v1/consumers', '/metrics', '/health/ready'])
+    for (const url of ['/v1/rooms', '/v1/events', '/v1/consumers', '/metrics', '/health/ready']) {
       expect((await recordsOf(get(url))).events).toEqual([])
+    }
   })
 
   it('given a secret where none belongs, then it is not in the record, which is for good', async () => {
@@ -212,7 +215,9 @@ describe('the record of who looked', () => {
   })
 
   it('given reads of the audit, then projections and search index are up to date all the same', async () => {
-    for (let i = 0; i < 20; i += 1) await world.api('get', path).expect(200)
+    for (let i = 0; i < 20; i += 1) {
+      await world.api('get', path).expect(200)
+    }
     const { items } = await eventually(
       async () => (await world.api('get', '/v1/projections')).body,
       (body) => body.items.every(({ lag }: { lag: number }) => lag === 0),
@@ -244,7 +249,7 @@ describe('the record of who looked', () => {
 })
 
 // A real server is not ours to take away.
-if (realServer === undefined || engineUnderTest !== 'eventstoredb')
+if (realServer === undefined || engineUnderTest !== 'eventstoredb') {
   describe('a store that takes nothing', () => {
     it('given one, when an administrator has a room reconciled, then it is 503 and the vendor was not asked; nor is anything shown; later it goes again', async () => {
       const world = await createWorld()
@@ -262,7 +267,9 @@ if (realServer === undefined || engineUnderTest !== 'eventstoredb')
         expect(await looks()).toBe(before)
         const shown = await world.api('get', '/v1/keys')
         expect([shown.status, shown.body.type, shown.body.items]).toEqual([503, '/problems/store-unavailable', undefined])
-        if (!release) return
+        if (!release) {
+          return
+        }
         release()
         expect((await steps.reconcile('not-looked-into')).status).toBe(200)
         expect(await looks()).toBe(before + 1)
@@ -282,3 +289,4 @@ if (realServer === undefined || engineUnderTest !== 'eventstoredb')
       return () => other.close()
     }
   })
+}

@@ -34,7 +34,9 @@ describe('what in the record needs an explanation', () => {
     for (let cursor = ''; ;) {
       const page = await ask(`${query}${cursor}`)
       items.push(...page.items)
-      if (page.nextCursor === null) return items
+      if (page.nextCursor === null) {
+        return items
+      }
       cursor = `&cursor=${encodeURIComponent(page.nextCursor)}`
     }
   }
@@ -141,7 +143,9 @@ describe('what in the record needs an explanation', () => {
     const known = whole.map(({ knownAt }) => knownAt)
     expect(known).toEqual(known.toSorted().toReversed())
     expect(total).toEqual(countsOf(whole))
-    for (const limit of [1, 3]) expect(await all(`limit=${limit}`)).toEqual(whole)
+    for (const limit of [1, 3]) {
+      expect(await all(`limit=${limit}`)).toEqual(whole)
+    }
     const gaps = whole.filter(({ kind }) => kind === 'owner-gap')
     expect(await ask('kind=owner-gap')).toEqual({ items: gaps, nextCursor: null, total: countsOf(gaps) })
     expect((await ask('kind=new-operator')).items).toEqual(whole.filter(({ kind }) => kind === 'operator-new-to-room'))

@@ -18,7 +18,9 @@ describe('checkpoints and proofs over HTTP', () => {
       .expect(200)
       .expect('Content-Type', /text\/plain/)
     const read = parseNoteVerifier(text)
-    if (!read.ok) throw new Error(read.why)
+    if (!read.ok) {
+      throw new Error(read.why)
+    }
     verifier = read.verifier
   })
   afterAll(() => world.close())
@@ -62,12 +64,16 @@ describe('checkpoints and proofs over HTTP', () => {
   })
 
   it('given several checkpoints, then the list has them, the newest first, page by page, and the first of them is the latest', async () => {
-    for (let n = 0; n < 3; n += 1) await inclusionOf(`eventId=${await create(`audit-list-${n}`)}`)
+    for (let n = 0; n < 3; n += 1) {
+      await inclusionOf(`eventId=${await create(`audit-list-${n}`)}`)
+    }
     const seen: { size: number; root: string; createdAt: string; note: string }[] = []
     for (let cursor = ''; ;) {
       const { body } = await world.api('get', `/v1/audit/checkpoints?limit=2${cursor && `&cursor=${cursor}`}`).expect(200)
       seen.push(...body.items)
-      if (!body.nextCursor) break
+      if (!body.nextCursor) {
+        break
+      }
       cursor = body.nextCursor
     }
     expect(seen.length).toBeGreaterThanOrEqual(4)
@@ -92,8 +98,9 @@ describe('checkpoints and proofs over HTTP', () => {
       new RegExp(`from ${index + 1} to .*the event is in the tree from`),
     )
     expect((await problem(`proofs/inclusion?eventId=${eventId}&size=999999999`, 400)).errors.size.join()).toMatch(/must be from \d+ to \d+/)
-    for (const size of ['0', '-1', '1.5', 'all', '1e3', '99999999999999999999'])
+    for (const size of ['0', '-1', '1.5', 'all', '1e3', '99999999999999999999']) {
       expect((await problem(`proofs/inclusion?eventId=${eventId}&size=${size}`, 400)).errors).toHaveProperty('size')
+    }
     expect((await problem('proofs/consistency', 400)).errors).toHaveProperty('from')
     expect((await problem('proofs/consistency?from=0', 400)).errors).toHaveProperty('from')
     expect((await problem('proofs/consistency?from=3&to=2', 400)).errors.from.join()).toMatch(/from 1 to 2/)

@@ -27,7 +27,9 @@ describe('an event by its id', () => {
   })
 
   it('given many events and checkpoints between them, when any is asked for, then it is that one', async () => {
-    for (let n = 0; n < 12; n += 1) await world.api('get', `/v1/audit/access-log?limit=${n + 1}`).expect(200)
+    for (let n = 0; n < 12; n += 1) {
+      await world.api('get', `/v1/audit/access-log?limit=${n + 1}`).expect(200)
+    }
     const events = await world.store.events('auditAccess')
     for (const { id, type } of events) {
       const { body } = await world.api('get', `${path}/${id}`).expect(200)

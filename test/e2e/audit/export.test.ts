@@ -32,7 +32,9 @@ describe('the export of the record', () => {
   const rowsIn = (body: string): Row[] => linesIn(body).slice(1, -1)
   const verify = async (body: string, old?: string) => {
     const read = createTrustedKeyLookup(vkey)
-    if (!read.ok) throw new Error(read.why)
+    if (!read.ok) {
+      throw new Error(read.why)
+    }
     const pieces = async function* () {
       yield Buffer.from(body)
     }
@@ -145,9 +147,12 @@ describe('the export of the record', () => {
     expect(page).toContain('The chain of owners is continuous')
     expect(page).toContain('&lt;script&gt;alert(1)&lt;/script&gt; \\u{202e}')
     expect(page).not.toContain('<script')
-    for (const shown of ['anna', 'ben', '=HYPERLINK(&quot;http://evil&quot;)', ', event ']) expect(page).toContain(shown)
+    for (const shown of ['anna', 'ben', '=HYPERLINK(&quot;http://evil&quot;)', ', event ']) {
+      expect(page).toContain(shown)
+    }
     expect((await world.api('get', '/v1/audit/report?roomId=export-none')).status).toBe(404)
-    for (const query of ['', '?roomId=export-1&zone=Mars', '?roomId=export-1&at=noon'])
+    for (const query of ['', '?roomId=export-1&zone=Mars', '?roomId=export-1&at=noon']) {
       expect((await world.api('get', `/v1/audit/report${query}`)).status).toBe(400)
+    }
   })
 })

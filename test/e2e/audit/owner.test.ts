@@ -114,11 +114,12 @@ describe('who owned a room', () => {
     // Two zones and more have each of these names, and Node takes them for one: CST for US Central, IST for India, BST for Bangladesh.
     [400, [expect.stringContaining('Asia/Shanghai')], ['CST', 'IST', 'BST', 'EST', 'PST', 'ast', 'Mars', '+25:00', '']],
   ])('given a zone, then the answer is %i, with the problem %j, for %j', async (status, problem, zones) => {
-    for (const zone of zones)
+    for (const zone of zones) {
       for (const path of ['owner', 'report']) {
         const answer = await world.api('get', `/v1/audit/${path}`).query({ roomId: 'past', at: at(minutes(65)), zone })
         expect([zone, path, answer.status, answer.body.errors?.zone]).toEqual([zone, path, status, problem])
       }
+    }
     // A plus that is not encoded.
     await world.api('get', `/v1/audit/report?roomId=past&zone=+08:00`).expect(200)
   })

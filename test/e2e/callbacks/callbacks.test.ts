@@ -28,7 +28,9 @@ describe('callbacks', () => {
 
   it('given a callback, when it comes three times, then it is acknowledged each time and recorded once', async () => {
     const body = created('cb-1')
-    for (let i = 0; i < 3; i += 1) expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
+    for (let i = 0; i < 3; i += 1) {
+      expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
+    }
     const history = await world.api('get', '/v1/rooms/cb-1/history')
     expect(history.body.items).toHaveLength(1)
     expect(history.body.items[0]).toMatchObject({ occurredAt: '2026-03-26T17:29:16.000Z', actor: { kind: 'account', id: 'anna' } })
@@ -77,8 +79,12 @@ describe('callbacks', () => {
       { CallbackCommand: 'Live.CallbackAfterSomethingNew', RoomId: 'cb-4' },
       { CallbackCommand: 'Live.CallbackAfterChangeOwner', RoomId: 7, EventTime: 'soon' },
     ]
-    for (const body of unrecognised) expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
-    for (const body of unrecognised) await world.callback(body).expect(200)
+    for (const body of unrecognised) {
+      expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
+    }
+    for (const body of unrecognised) {
+      await world.callback(body).expect(200)
+    }
     // A real server is shared: others may have callbacks there.
     const kept = (await world.api('get', '/v1/quarantine')).body.items.slice(-unrecognised.length)
     expect(kept.map(({ command }: { command: string }) => command)).toEqual(unrecognised.map((body) => body.CallbackCommand))

@@ -60,11 +60,12 @@ it('given operations that wait, when the clock is set back by hours or stands st
   const second = await create(`after-${Date.now()}`)
   jump(12)
   const third = await create(`ahead-${Date.now()}`)
-  for (const { body } of [first, second, third])
+  for (const { body } of [first, second, third]) {
     await eventually(
       () => world.api('get', `/v1/operations/${body.operationId}`),
       (answer) => answer.body.status === 'confirmed',
     )
+  }
   const mine = [first, second, third].map(({ body }) => `room-${body.roomId}`)
   const times = (await world.store.events('room-')).filter(({ stream }) => mine.includes(stream)).map(timeOf)
   expect(times.length).toBeGreaterThan(6)

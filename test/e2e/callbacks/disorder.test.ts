@@ -82,7 +82,9 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
   it('given a destroyed room, when a younger fact comes and the vendor has the room, then the vendor is asked and a life begins', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'undead', { account: 'ben', roomName: 'Alive' })
-    for (const body of [created('undead'), destroyed('undead'), changed('undead')]) await world.callback(body).expect(200)
+    for (const body of [created('undead'), destroyed('undead'), changed('undead')]) {
+      await world.callback(body).expect(200)
+    }
     const room = await eventually(
       () => steps.room('undead'),
       ({ life }) => life === 2,
@@ -101,7 +103,9 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
   })
 
   it('given a destroyed room, when a younger fact comes and the vendor has no room either, then it stays destroyed', async () => {
-    for (const body of [created('dead'), destroyed('dead'), changed('dead')]) await world.callback(body).expect(200)
+    for (const body of [created('dead'), destroyed('dead'), changed('dead')]) {
+      await world.callback(body).expect(200)
+    }
     await steps.reconcile('dead').expect(200)
     expect(await steps.room('dead')).toMatchObject({ status: 'destroyed', life: 1, owner: 'anna', destroyCause: 'DestroyByUser' })
     const history: Entry[] = await eventually(
@@ -126,7 +130,9 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
   })
 
   it('given a destroy and a transfer whose callbacks were lost, when the rooms are reconciled, then both are found, cause unknown', async () => {
-    for (const roomId of ['gone', 'given']) await steps.act('create', roomId)
+    for (const roomId of ['gone', 'given']) {
+      await steps.act('create', roomId)
+    }
     await world.sandbox.idle()
     const before = Date.now()
     await steps.faults({ drop: 1 })

@@ -54,7 +54,9 @@ describe('times of the vendor that cannot be', () => {
       await steps.reconcile(roomId).expect(200)
       expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
       const { revision } = await steps.room(roomId)
-      for (let i = 0; i < 3; i += 1) await steps.reconcile(roomId).expect(200)
+      for (let i = 0; i < 3; i += 1) {
+        await steps.reconcile(roomId).expect(200)
+      }
       expect((await steps.room(roomId)).revision).toBe(revision)
     },
   )

@@ -37,7 +37,9 @@ describe('a callback that comes again', () => {
     const last = bodyOf(roomId, 'DestroyRoom', at + 6, { EventType: 'DestroyByUser' })
     const next = { ...bodyOf(roomId, 'CreateRoom', at + 7), RoomInfo: { RoomId: roomId, RoomName: 'Second', Owner_Account: 'dora' } }
     const send = async (...bodies: object[]) => {
-      for (const body of bodies) await world.callback(body).expect(200)
+      for (const body of bodies) {
+        await world.callback(body).expect(200)
+      }
     }
     const facts = async () =>
       (await world.store.events(`room-${roomId}`)).filter(({ metadata }) => metadata['source'] === 'callback').length
@@ -106,10 +108,14 @@ describe('a callback that comes again', () => {
         (await world.store.events(`${category}-${CallbackCommand}`)).filter(({ metadata }) =>
           (metadata['callback'] as { body: string }).body.includes(room('aside')),
         ).length
-      for (let n = 0; n < 20; n += 1) await world.callback(about(n)).expect(200)
+      for (let n = 0; n < 20; n += 1) {
+        await world.callback(about(n)).expect(200)
+      }
       await Promise.all(Array.from({ length: 5 }, () => world.callback(about(3)).expect(200)))
       await world.restart()
-      for (let n = 0; n < 20; n += 1) await world.callback(about(n)).expect(200)
+      for (let n = 0; n < 20; n += 1) {
+        await world.callback(about(n)).expect(200)
+      }
       expect(await all()).toBe(20)
     },
   )

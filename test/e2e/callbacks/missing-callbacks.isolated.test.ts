@@ -8,7 +8,9 @@ describe('callbacks that are missing', () => {
   beforeAll(async () => {
     world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '500', RECONCILE_RATE: '0' })
     steps = stepsIn(world)
-    for (const roomId of ['heard', 'unheard', 'gone', 'late']) await steps.prepare('change-owner', roomId)
+    for (const roomId of ['heard', 'unheard', 'gone', 'late']) {
+      await steps.prepare('change-owner', roomId)
+    }
   })
   afterAll(() => world.close())
 
@@ -43,10 +45,14 @@ describe('callbacks that are missing', () => {
   it('given that all are lost, when looks find the changes, then each place has their number, also after a restart, until callbacks come again', async () => {
     await steps.faults({ drop: 1 })
     const asked = [await steps.create('made'), await steps.giveTo('heard', 'ben'), await steps.update('heard', { roomName: 'Second' })]
-    for (const { body } of asked) await steps.ended(body.operationId)
+    for (const { body } of asked) {
+      await steps.ended(body.operationId)
+    }
     await steps.act('transferOwner', 'unheard', { newOwner: 'mia' })
     await steps.act('dissolve', 'gone')
-    for (const roomId of ['unheard', 'gone']) await steps.reconcile(roomId).expect(200)
+    for (const roomId of ['unheard', 'gone']) {
+      await steps.reconcile(roomId).expect(200)
+    }
     await until('5', true, 'callbacks-missing')
     expect((await world.anonymous.get('/metrics')).text).toContain('\nroom_ledger_unreported_owner_changes 1\n')
     const { items } = (await world.api('get', '/v1/callbacks/missing').expect(200)).body

@@ -46,13 +46,17 @@ describe('a callback that comes again, serialised differently', () => {
     const texts = life.map(
       ([name, body]) => [`Live.CallbackAfter${name}`, JSON.stringify({ CallbackCommand: `Live.CallbackAfter${name}`, ...body })] as const,
     )
-    for (const [command, text] of texts) await send(text, command)
+    for (const [command, text] of texts) {
+      await send(text, command)
+    }
     for (const [command, text] of texts) {
       expect(JSON.parse(write(text).replace(/^\uFEFF/, ''))).toEqual(JSON.parse(text))
       await send(write(text), command)
     }
     await world.restart()
-    for (const [command, text] of texts.toReversed()) await send(write(text), command)
+    for (const [command, text] of texts.toReversed()) {
+      await send(write(text), command)
+    }
     expect(await facts(RoomId)).toEqual(['RoomCreated', 'OwnerChanged', 'RoomMetadataSet', 'RoomDestroyed'])
     expect(await steps.owners(RoomId)).toMatchObject({ continuous: true, gaps: [] })
     expect(await steps.room(RoomId)).toMatchObject({ life: 1, status: 'destroyed', owner: 'ben' })
@@ -75,7 +79,9 @@ describe('a callback that comes again, serialised differently', () => {
     const RoomId = room('others')
     const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', RoomInfo: { RoomId, Category: [1, 2] }, EventTime: Date.now() }
     const bodies = [body, { ...body, RoomInfo: { RoomId, Category: [2, 1] } }, { ...body, Extra: 1 }, { ...body, Extra: '1' }]
-    for (const other of bodies) await send(JSON.stringify(other), body.CallbackCommand)
+    for (const other of bodies) {
+      await send(JSON.stringify(other), body.CallbackCommand)
+    }
     expect(await facts(RoomId)).toHaveLength(4)
   })
 
@@ -85,7 +91,9 @@ describe('a callback that comes again, serialised differently', () => {
   ])('given one for %s, then it stands there once, as it came first', async (category, CallbackCommand) => {
     const text = JSON.stringify({ CallbackCommand, RoomId: room('aside/é'), EventTime: 1, MemberList: [] })
     await send(text, CallbackCommand)
-    for (const [, write] of written) await send(write(text), CallbackCommand)
+    for (const [, write] of written) {
+      await send(write(text), CallbackCommand)
+    }
     const kept = (await world.store.events(`${category}-`)).filter(
       ({ metadata }) => (JSON.parse((metadata['callback'] as { body: string }).body) as { RoomId: string }).RoomId === room('aside/é'),
     )

@@ -51,7 +51,9 @@ describe('what stands in the log while the vendor is called', () => {
     await steps.prepare(kind, roomId)
     let found: string[] = []
     around = async (api) => {
-      if (api === vendorApi[kind]) found = await types(roomId)
+      if (api === vendorApi[kind]) {
+        found = await types(roomId)
+      }
       return undefined
     }
     const answer = await steps.command(kind, roomId).set('Prefer', 'wait=10')
@@ -99,7 +101,9 @@ describe('what stands in the log while the vendor is called', () => {
     await steps.faults({ failWith: 60007, commands: ['destroy_room'] })
     let tries = 0
     around = async (api) => {
-      if (api !== 'destroy_room') return undefined
+      if (api !== 'destroy_room') {
+        return undefined
+      }
       tries += 1
       // The first is turned away; then somebody else is faster.
       return tries === 1 ? async () => (await steps.faults(), await steps.act('dissolve', roomId)) : undefined
@@ -133,14 +137,20 @@ describe('what stands in the log while the vendor is called', () => {
     ['never done', 'rejected', { timeout: 1 }],
   ] as const)('given operations that were %s, when the service is started again, then each ends %s', async (name, status, faults) => {
     const rooms = commandKinds.map((kind) => ({ kind, roomId: `${world.startedAt}-${name.length}-${kind}` }))
-    for (const { kind, roomId } of rooms) await steps.prepare(kind, roomId)
+    for (const { kind, roomId } of rooms) {
+      await steps.prepare(kind, roomId)
+    }
     // So that they are open still when it stops.
     await world.restart({ CONFIRMATION_TIMEOUT_MS: '600000', LIVE_TIMEOUT_MS: '300' })
     await steps.faults({ ...faults, commands: Object.values(vendorApi) })
     const open = await Promise.all(rooms.map(async ({ kind, roomId }) => (await steps.command(kind, roomId)).body))
     await world.restart()
     await steps.faults()
-    for (const { operationId } of open) expect(await steps.ended(operationId)).toMatchObject({ status })
-    for (const { kind, roomId } of rooms) expect(callsOf(vendorApi[kind], roomId)).toBe(1)
+    for (const { operationId } of open) {
+      expect(await steps.ended(operationId)).toMatchObject({ status })
+    }
+    for (const { kind, roomId } of rooms) {
+      expect(callsOf(vendorApi[kind], roomId)).toBe(1)
+    }
   })
 })

@@ -52,9 +52,13 @@ describe('an Idempotency-Key', () => {
     'given keyed commands that were %s, when they come again after a restart, then nothing is done again',
     async (name, faults) => {
       const rooms = commandKinds.map((kind) => ({ kind, roomId: room(`${name.length}-${kind}`) }))
-      for (const { kind, roomId } of rooms) await steps.prepare(kind, roomId)
+      for (const { kind, roomId } of rooms) {
+        await steps.prepare(kind, roomId)
+      }
       // Only where no answer comes: on a busy machine any other call may take as long.
-      if ('timeout' in faults || 'acceptThenTimeout' in faults) await world.restart({ LIVE_TIMEOUT_MS: '500' })
+      if ('timeout' in faults || 'acceptThenTimeout' in faults) {
+        await world.restart({ LIVE_TIMEOUT_MS: '500' })
+      }
       await steps.faults({ ...faults, commands: Object.values(vendorApi) })
       const send = async () => {
         const answers = await Promise.all(rooms.map(({ kind, roomId }) => steps.command(kind, roomId).set('Idempotency-Key', roomId)))
@@ -62,7 +66,9 @@ describe('an Idempotency-Key', () => {
       }
       const first = await send()
       expect(new Set(first).size).toBe(4)
-      for (const operationId of first) await steps.ended(operationId)
+      for (const operationId of first) {
+        await steps.ended(operationId)
+      }
       await steps.faults()
       const before = writes()
       await world.restart()
@@ -77,7 +83,9 @@ describe('an Idempotency-Key', () => {
 
   it('given a key, when it comes with another body, reason, room or command after a restart, then 422 and nothing is done', async () => {
     const [one, other] = [room('body'), room('body-2')]
-    for (const roomId of [one, other]) await steps.prepare('update-room', roomId)
+    for (const roomId of [one, other]) {
+      await steps.prepare('update-room', roomId)
+    }
     const key = { 'Idempotency-Key': room('key') }
     await steps
       .update(one, { roomName: 'x', category: [1] })
@@ -126,8 +134,9 @@ describe('an Idempotency-Key', () => {
     }
     const first = await give('alice')
     expect(first.status).toBeLessThan(300)
-    for (const other of ['bob', 'Alice', undefined])
+    for (const other of ['bob', 'Alice', undefined]) {
       expect([other, (await give(other).expect(422)).body]).toMatchObject([other, { type: '/problems/idempotency-key-reused' }])
+    }
     // The same name, however it is written.
     expect((await give('%61lice')).body).toMatchObject({ operationId: first.body.operationId, requestedBy: { onBehalfOf: 'alice' } })
   })
@@ -154,7 +163,7 @@ describe('an Idempotency-Key', () => {
   })
 
   // A file belongs to one process: only a server is there for several.
-  if (engineUnderTest === 'eventstoredb')
+  if (engineUnderTest === 'eventstoredb') {
     it('given a key, when it comes to another instance later, then it is the same operation', async () => {
       const roomId = room('instance')
       await steps.prepare('change-owner', roomId)
@@ -175,4 +184,5 @@ describe('an Idempotency-Key', () => {
         await second.stop()
       }
     })
+  }
 })

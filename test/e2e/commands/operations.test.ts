@@ -50,7 +50,9 @@ describe('how operations end', () => {
     expect(history.map(({ type }: { type: string }) => type)).toEqual(recorded[kind])
     expect(history.at(-1)).toMatchObject({ type: 'RoomObserved' })
     const observed = history.filter(({ source }: { source: string }) => source === 'reconciliation')
-    for (const entry of observed) expect(entry).toMatchObject({ timeSource: 'observed', actor: { kind: 'system' } })
+    for (const entry of observed) {
+      expect(entry).toMatchObject({ timeSource: 'observed', actor: { kind: 'system' } })
+    }
     expect(observed.map(({ eventId }: { eventId: string }) => eventId)).toContain(operation.confirmation.eventId)
   })
 
@@ -94,7 +96,9 @@ describe('how operations end', () => {
         ['vendor-60008', { failWith: 60008 }],
       ].map(([cause, fault]) => ({ kind, cause, fault: fault as object, roomId: `vain-${kind}-${cause as string}` })),
     )
-    for (const { kind, roomId } of cases) await steps.prepare(kind, roomId)
+    for (const { kind, roomId } of cases) {
+      await steps.prepare(kind, roomId)
+    }
     const before = cases.map(({ roomId }) => steps.told(roomId).length)
     const operations: string[] = []
     for (const { kind, roomId, cause, fault } of cases) {
@@ -105,8 +109,9 @@ describe('how operations end', () => {
       operations.push(answer.body.operationId as string)
     }
     await steps.faults()
-    for (const operationId of operations)
+    for (const operationId of operations) {
       expect(await steps.ended(operationId)).toMatchObject({ status: 'rejected', cause: 'not-as-requested', confirmation: null })
+    }
     for (const { kind, roomId } of cases) {
       expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? unknown : untouched)
     }

@@ -22,7 +22,9 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
         Operator_Account: name,
         EventTime: Date.now() - 300_000 + ms,
       })
-      for (const [i, name] of ['anna', 'ben', 'carla'].entries()) await world.callback(told(name, i)).expect(200)
+      for (const [i, name] of ['anna', 'ben', 'carla'].entries()) {
+        await world.callback(told(name, i)).expect(200)
+      }
     })
     afterAll(async () => {
       await world.close()

@@ -31,7 +31,9 @@ describe('the page on loading a warehouse', () => {
     const events: { readonly id: string }[] = []
     for (let after = 'start'; ;) {
       const { body } = await world.api('get', `/v1/events?after=${after}&limit=500`).expect(200)
-      if (body.events.length === 0) return inOrder(events)
+      if (body.events.length === 0) {
+        return inOrder(events)
+      }
       events.push(...body.events)
       after = body.cursor
     }
@@ -52,7 +54,9 @@ describe('the page on loading a warehouse', () => {
   const erase = (account: string) => world.api('post', '/v1/erasures').send({ account, reason: 'Asked for' }).expect(202)
   /** Facts that put a loader to the test, and a change of the owner. */
   const tellOdd = async (RoomId: string) => {
-    for (const RoomName of odd) await tell('CallbackAfterUpdateRoomInfo', { RoomInfo: { RoomId, RoomName } })
+    for (const RoomName of odd) {
+      await tell('CallbackAfterUpdateRoomInfo', { RoomInfo: { RoomId, RoomName } })
+    }
     await tell('CallbackAfterChangeOwner', { RoomId, OriginalOwner_Account: 'anna', CurrentOwner_Account: 'ben' })
   }
 

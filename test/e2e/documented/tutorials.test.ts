@@ -63,7 +63,9 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
         () => run(stepsPage, '/history?include=operations'),
         (said) => said.includes('"to":"dora"'),
       )
-      for (const owner of ['anna', 'ben', 'dora']) expect(owners).toContain(`"to":"${owner}"`)
+      for (const owner of ['anna', 'ben', 'dora']) {
+        expect(owners).toContain(`"to":"${owner}"`)
+      }
     })
 
     it('given the sandbox, then maya was live for as long as the README says', async () => {

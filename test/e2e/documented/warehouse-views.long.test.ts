@@ -92,7 +92,9 @@ const feed = createServer((request, response) => {
 
 /** The earliest and the latest moment that a beginning or an end can have had, in Unix milliseconds. */
 const bounds = (exact: string | null, within: TimeBounds | undefined): readonly (number | null)[] => {
-  if (!within) return [exact, exact].map((time) => time && Date.parse(time)) as (number | null)[]
+  if (!within) {
+    return [exact, exact].map((time) => time && Date.parse(time)) as (number | null)[]
+  }
   const by = Date.parse(within.by)
   return [within.after === null ? null : Math.min(by, Date.parse(within.after) + 1), by]
 }

@@ -131,7 +131,9 @@ describe('an account that is erased from a store that several instances share', 
     await eventually(async () => (await ask('/v1/rooms')).items.length === before[0].items.length)
     expect(await Promise.all(paths.map(ask))).toEqual(before)
     const trust = createTrustedKeyLookup((await world.api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
-    if (!trust.ok) throw new Error('no key')
+    if (!trust.ok) {
+      throw new Error('no key')
+    }
     const exported = await fetch(`${other.url}/v1/audit/export`, { headers: { authorization: `Bearer ${world.secret}` } })
     expect(await verifyExport(readExportLines(Readable.from([Buffer.from(await exported.text())])), trust)).toMatchObject({
       ok: true,

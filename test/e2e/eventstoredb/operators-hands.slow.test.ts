@@ -47,10 +47,11 @@ describe("the operators' hands in the server", () => {
     ).toBeDefined()
     await eventually(async () => (await listed('deleted')) === undefined)
     expect((await world.api('get', '/v1/broadcasts?roomId=deleted').expect(200)).body.items).toEqual([])
-    for (const path of ['', '/history', '/owners'])
+    for (const path of ['', '/history', '/owners']) {
       expect((await world.api('get', `/v1/rooms/deleted${path}`).expect(404)).body.detail).toMatch(
         /deleted the record .* as the store reports/,
       )
+    }
     const size = await signedSize()
     await steps.giveTo('other', 'carla').set('Prefer', 'wait=10').expect(200)
     await eventually(async () => (await signedSize()) > size)
@@ -77,7 +78,9 @@ describe("the operators' hands in the server", () => {
       // As after a restart of the service, or on another instance: nothing of the room is held in memory.
       await world.restart()
 
-      for (const owner of ['ben', 'carla']) await world.callback(callbackOf(roomId, owner)).expect(200)
+      for (const owner of ['ben', 'carla']) {
+        await world.callback(callbackOf(roomId, owner)).expect(200)
+      }
 
       expect(await world.store.events(`room-${roomId}`)).toEqual(
         expect.arrayContaining([

@@ -53,7 +53,9 @@ describe('a service whose EventStoreDB cannot be used', () => {
     }
   })
   afterAll(async () => {
-    for (const program of programs) program.kill('SIGKILL')
+    for (const program of programs) {
+      program.kill('SIGKILL')
+    }
     await Promise.all(programs.map(({ ended }) => ended))
     await Promise.all(doubles.map((double) => double.close()))
     await rm(folder, { recursive: true, force: true })
@@ -68,8 +70,9 @@ describe('a service whose EventStoreDB cannot be used', () => {
   const withAcls = async (): Promise<Double> => {
     const server = await double({ tls: true, users })
     const admin = EventStoreDBClient.connectionString(server.urlAs('admin', 'changeit'))
-    for (const stream of ['$all', '$projections-$all', '$projections-room-history', '$projections-owner-trail', '$ce-room'])
+    for (const stream of ['$all', '$projections-$all', '$projections-room-history', '$projections-owner-trail', '$ce-room']) {
       await admin.setStreamMetadata(stream, { acl: { readRoles: ['reader'] } })
+    }
     await admin.setStreamMetadata('projectionDeployments', { acl: { writeRoles: ['$admins'] } })
     await admin.dispose()
     return server

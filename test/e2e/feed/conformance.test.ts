@@ -55,7 +55,9 @@ const everything = async (world: World): Promise<void> => {
   await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: Object.values(vendorApi) })
   const lost = [await steps.update(`${prefix}-lost`, { roomName: 'Third' }), await steps.destroy(`${prefix}-never`)]
   await steps.faults()
-  for (const { body } of lost) await steps.ended(body.operationId)
+  for (const { body } of lost) {
+    await steps.ended(body.operationId)
+  }
   // Given away, and then gone, without a word.
   await steps.faults({ drop: 1 })
   await steps.act('transferOwner', `${prefix}-lost`, { newOwner: erased })

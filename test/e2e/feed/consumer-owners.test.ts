@@ -14,7 +14,9 @@ describe('a consumer and the credential that made it', () => {
       keyEntry('operator', ['events:read', 'admin']),
       keyEntry('admin-alone', ['admin']),
     ])
-    for (const roomId of ['owned-1', 'owned-2', 'owned-3']) await change(roomId)
+    for (const roomId of ['owned-1', 'owned-2', 'owned-3']) {
+      await change(roomId)
+    }
   })
   afterAll(() => world.close())
   const useKeys = async (keys: readonly object[]) => {
@@ -46,8 +48,9 @@ describe('a consumer and the credential that made it', () => {
       expect(JSON.stringify(answer.body)).not.toContain('analytics')
     }
     // The name is taken, whatever the settings.
-    for (const from of ['start', 'now'])
+    for (const from of ['start', 'now']) {
       expect((await as('warehouse', 'put', '/daily').send({ from }).expect(409)).body.type).toBe('/problems/consumer-exists')
+    }
     expect(await names('warehouse')).toEqual([])
     expect(await names('analytics')).toEqual(['daily'])
     expect((await as('analytics', 'get', '/daily')).body).toEqual(before)

@@ -124,8 +124,9 @@ describe('named consumers', () => {
       { from: 'now', types: ['RoomCreated', 'OwnerChanged'] },
       { from: 'start' },
       { from: 'start', types: ['RoomCreated'] },
-    ])
+    ]) {
       expect((await put('settings', other).expect(409)).body).toMatchObject(problem('consumer-exists'))
+    }
 
     const raced = await Promise.all(['start', 'now', 'start', 'now'].map((from) => put('raced', { from })))
     const winner = (await find('raced')).body.from
@@ -143,8 +144,9 @@ describe('named consumers', () => {
       await read('renewed'),
       await ack('renewed', 'start'),
       await world.api('delete', '/v1/consumers/renewed'),
-    ])
+    ]) {
       expect([answer.status, answer.body.type]).toEqual([404, '/problems/not-found'])
+    }
     await put('renewed', { from: 'start' }).expect(201)
     expect((await find('renewed')).body).toMatchObject({ position: 'start', delivered: 'start' })
     const all = (await world.api('get', '/v1/events?limit=2')).body.events
@@ -153,7 +155,9 @@ describe('named consumers', () => {
   })
 
   it('given all of them, then they are listed by name, page by page, and the metrics tell their lag', async () => {
-    for (const name of ['z.last', 'A-first', '_', '7']) await put(name, { from: 'now' }).expect(201)
+    for (const name of ['z.last', 'A-first', '_', '7']) {
+      await put(name, { from: 'now' }).expect(201)
+    }
     await twoEvents('consumed-7')
     const { items } = (await world.api('get', '/v1/consumers?limit=500')).body
     const names = items.map(({ name }: { name: string }) => name)

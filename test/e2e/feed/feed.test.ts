@@ -40,7 +40,9 @@ describe('the paged feed', () => {
 
   it('given facts that come out of order, then they stand in the order of recording, page by page, also after a restart', async () => {
     const cursor = await now()
-    for (const n of [3, 1, 2, 0, 4]) await change('feed-pages', n)
+    for (const n of [3, 1, 2, 0, 4]) {
+      await change('feed-pages', n)
+    }
     const first = (await get(`after=${cursor}&limit=2`)).body
     await world.restart()
     const second = (await get(`after=${first.cursor}&limit=2`)).body
@@ -114,8 +116,9 @@ describe('the paged feed', () => {
     const foreign = '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     const foreignBefore = Buffer.from(`00000000000000000@${roomId}`).toString('base64url')
     const beyond = encryptCursor(`${recordedAt}.900000@${roomId}`)
-    for (const cursor of [foreign, foreignBefore])
+    for (const cursor of [foreign, foreignBefore]) {
       expect(await get(`after=${cursor}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-of-another-ledger' } })
+    }
     expect(await get(`after=${beyond}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-not-in-ledger' } })
   })
 })
@@ -143,7 +146,9 @@ describe('the live feed', () => {
 
   it('given a stream that broke off, when it comes again with the last id, then it goes on behind that, whatever `after` says', async () => {
     const cursor = await now()
-    for (const n of [1, 2, 3]) await change('feed-resumed', n)
+    for (const n of [1, 2, 3]) {
+      await change('feed-resumed', n)
+    }
     const before: SseMessage[] = []
     const line = await open(`after=${cursor}`, before)
     await eventually(() => before.length === 3)

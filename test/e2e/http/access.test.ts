@@ -71,7 +71,9 @@ describe('every route there is', () => {
       Object.fromEntries(needs.map(([needed]) => [without(needed), allScopes.filter((scope) => !needed.split(' or ').includes(scope))])),
     )
     await world.restart({ API_KEYS_FILE: file })
-    for (const route of closed()) expect([route, (await ask(route, without(scopeOf(route)))).status]).toEqual([route, 403])
+    for (const route of closed()) {
+      expect([route, (await ask(route, without(scopeOf(route)))).status]).toEqual([route, 403])
+    }
   })
 
   it('given those that are open, then they change nothing but who has signed in: they only read', () => {

@@ -121,7 +121,9 @@ describe('what settings ask of commands and callbacks', () => {
   it('given LIVE_CALLBACK_KEEP, then what it names is kept once and whole, its neighbours are not', async () => {
     const path = `/callbacks/live/${secret}`
     const battle = { CallbackCommand: kept, RoomId: 'battles', Operator_Account: 'anna' }
-    for (let i = 0; i < 2; i += 1) await world.callback(battle, { path }).expect(200, { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 })
+    for (let i = 0; i < 2; i += 1) {
+      await world.callback(battle, { path }).expect(200, { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 })
+    }
     await world.callback({ ...battle, CallbackCommand: 'Live.CallbackAfterStartBattle' }, { path }).expect(200)
     const events = await world.store.events('callbackKept-')
     expect(events).toMatchObject([

@@ -17,7 +17,9 @@ describe('conditions and preferences of a request', () => {
   }
   /** An owner that the room does not have yet; makes the room where there is none. */
   const nextOwner = async (roomId: string): Promise<string> => {
-    if ((await read(roomId)).status === 404) await steps.prepare('change-owner', roomId)
+    if ((await read(roomId)).status === 404) {
+      await steps.prepare('change-owner', roomId)
+    }
     return (await steps.room(roomId)).owner === 'ben' ? 'carla' : 'ben'
   }
   const etagOf = async (roomId: string): Promise<string> => (await read(roomId).expect(200)).headers['etag']!
@@ -62,7 +64,9 @@ describe('conditions and preferences of a request', () => {
     const two = (await read('open', one).expect(200)).headers['etag']!
     expect([idle, one]).not.toContain(two)
     // The revision alone counts for a command: our own requests do not stand in each other's way.
-    for (const tag of [idle, one, two]) expect((await steps.update('open', { roomName: 'Third' }).set('If-Match', tag)).status).toBe(202)
+    for (const tag of [idle, one, two]) {
+      expect((await steps.update('open', { roomName: 'Third' }).set('If-Match', tag)).status).toBe(202)
+    }
   })
 
   it('given a 304, then it has the headers of the answer and no body', async () => {

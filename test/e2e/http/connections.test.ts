@@ -92,7 +92,9 @@ describe('clients that abuse connections', () => {
     const socket = await openSocket(world.url)
     const answer = heard(socket)
     socket.write(post(`Authorization: ${bearer()}\r\nTransfer-Encoding: chunked\r\n\r\n`))
-    for (let sent = 0; sent < 300 && !socket.destroyed; sent += 1) socket.write(`400\r\n${'x'.repeat(1024)}\r\n`)
+    for (let sent = 0; sent < 300 && !socket.destroyed; sent += 1) {
+      socket.write(`400\r\n${'x'.repeat(1024)}\r\n`)
+    }
     expect(await answer).toMatch(/^HTTP\/1\.1 413 [^]*payload-too-large/)
   })
   const bearer = (): string => `Bearer ${world.secret}`

@@ -63,7 +63,9 @@ describe('forged tokens', () => {
     const token = await make()
     const { status, body, headers } = await show(token)
     expect([status, headers['www-authenticate']]).toEqual([401, `Bearer error="invalid_token", error_description="${body.detail}"`])
-    for (const part of token.split('.').filter((text) => text !== '')) expect(JSON.stringify([headers, body])).not.toContain(part)
+    for (const part of token.split('.').filter((text) => text !== '')) {
+      expect(JSON.stringify([headers, body])).not.toContain(part)
+    }
   })
 })
 
@@ -74,7 +76,9 @@ describe('guessed credentials', () => {
   const guess = (n: number, path = '/v1/rooms') => world.anonymous.get(path).set('Authorization', `Bearer guess-${n}`)
   const guesses = async (times: number, path?: string) => {
     const statuses = []
-    for (let n = 0; n < times; n += 1) statuses.push((await guess(n, path)).status)
+    for (let n = 0; n < times; n += 1) {
+      statuses.push((await guess(n, path)).status)
+    }
     return statuses
   }
 
@@ -102,24 +106,32 @@ describe('guessed credentials', () => {
 
   it('given scopes that lack, however often, then that is no failed attempt', async () => {
     await world.restart()
-    for (let n = 0; n < 120; n += 1) await world.reader('get', '/v1/quarantine').expect(403)
+    for (let n = 0; n < 120; n += 1) {
+      await world.reader('get', '/v1/quarantine').expect(403)
+    }
     await guess(1).expect(401)
   })
 
   it('given a proxy that is trusted, then each client behind it is counted for itself', async () => {
     await world.restart({ TRUSTED_PROXIES: '127.0.0.0/8' })
     const from = (client: string) => guess(1).set('X-Forwarded-For', client)
-    for (let n = 0; n < 100; n += 1) await from('192.0.2.1').expect(401)
+    for (let n = 0; n < 100; n += 1) {
+      await from('192.0.2.1').expect(401)
+    }
     await from('192.0.2.1').expect(429)
     // What a client itself puts before it is not believed.
     await from('198.51.100.9, 192.0.2.1').expect(429)
     await from('192.0.2.2').expect(401)
-    for (const odd of ['unknown', '', '::1, x y', 'a'.repeat(300)]) await from(odd).expect(401)
+    for (const odd of ['unknown', '', '::1, x y', 'a'.repeat(300)]) {
+      await from(odd).expect(401)
+    }
   })
 
   it('given no proxy that is trusted, then nobody becomes another by saying so', async () => {
     await world.restart()
-    for (let n = 0; n < 100; n += 1) await guess(n).set('X-Forwarded-For', `192.0.2.${n}`).expect(401)
+    for (let n = 0; n < 100; n += 1) {
+      await guess(n).set('X-Forwarded-For', `192.0.2.${n}`).expect(401)
+    }
     await guess(101).set('X-Forwarded-For', '198.51.100.1').expect(429)
   })
 
@@ -156,6 +168,8 @@ describe('guessed credentials', () => {
     const get = (path: string, key: string) => world.anonymous.get(path).set('Authorization', `Bearer ${key}`)
     await get('/metrics', 'prometheus').expect(200)
     await get('/metrics', 'admin').expect(403)
-    for (const path of ['/v1/rooms', '/v1/events', '/v1/audit/checkpoints', '/v1/projections']) await get(path, 'prometheus').expect(403)
+    for (const path of ['/v1/rooms', '/v1/events', '/v1/audit/checkpoints', '/v1/projections']) {
+      await get(path, 'prometheus').expect(403)
+    }
   })
 })

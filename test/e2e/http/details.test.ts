@@ -79,8 +79,9 @@ describe('what HTTP clients rely on', () => {
       .callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', Operator_Account: account, RoomInfo, EventTime: at })
       .expect(200)
     const named = encodeURIComponent(account)
-    for (const path of [`/v1/accounts/${named}/ownerships`, `/v1/rooms?owner=${named}`])
+    for (const path of [`/v1/accounts/${named}/ownerships`, `/v1/rooms?owner=${named}`]) {
       expect((await world.api('get', path).expect(200)).body.items).toMatchObject([{ roomId }])
+    }
     expect((await world.api('get', `/v1/audit/export?format=csv&account=${named}`).expect(200)).text).toContain(roomId)
   })
 
@@ -108,7 +109,11 @@ describe('what HTTP clients rely on', () => {
     await steps.update('details', { roomName }).set('Prefer', 'wait=10').expect(200)
     const answer = await fetch(`${world.url}/v1/events/stream?after=${cursor}&types=RoomUpdated`, { headers: authorization() })
     let text = ''
-    for await (const piece of answer.body!.pipeThrough(new TextDecoderStream())) if ((text += piece).includes('RoomUpdated')) break
+    for await (const piece of answer.body!.pipeThrough(new TextDecoderStream())) {
+      if ((text += piece).includes('RoomUpdated')) {
+        break
+      }
+    }
     expect(text).not.toMatch(/[\u0085\u2028\u2029]/)
     const messages: SseMessage[] = []
     const line = await openSse(`${world.url}/v1/events/stream?after=${cursor}&types=RoomUpdated`, {
@@ -127,7 +132,9 @@ describe('what HTTP clients rely on', () => {
         .map((name) => name.trim())
         .toSorted()
     expect(await vary('/problems/not-found')).toEqual(['Accept', 'Origin'])
-    for (const path of ['/v1/rooms', '/v1/events', '/nowhere', '/health/live']) expect([path, await vary(path)]).toEqual([path, ['Origin']])
+    for (const path of ['/v1/rooms', '/v1/events', '/nowhere', '/health/live']) {
+      expect([path, await vary(path)]).toEqual([path, ['Origin']])
+    }
   })
 
   it('given a refusal before any route is reached, then a page at another origin may read it and its id', async () => {

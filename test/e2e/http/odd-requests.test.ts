@@ -65,7 +65,9 @@ describe('odd requests', () => {
     })
 
     it('given one without end, then it is refused and not searched for', async () => {
-      for (const length of [513, 8_000]) expect([400, 404, 414]).toContain((await get(`/v1/rooms/${'x'.repeat(length)}`)).status)
+      for (const length of [513, 8_000]) {
+        expect([400, 404, 414]).toContain((await get(`/v1/rooms/${'x'.repeat(length)}`)).status)
+      }
     })
 
     it('given paths that climb out of the pages, then there are no files behind them', async () => {
@@ -166,8 +168,9 @@ describe('odd requests', () => {
     )
 
     it.each(natural)('given %s in a query, then it is 400, or nobody reads it', async (key) => {
-      for (const query of [`${key}=1`, `${key}[polluted]=1`, `${key}.polluted=1`])
+      for (const query of [`${key}=1`, `${key}[polluted]=1`, `${key}.polluted=1`]) {
         expect([query, (await world.api('get', `/v1/rooms?${query}`)).status]).toEqual([query, 400])
+      }
     })
   })
 })

@@ -33,7 +33,9 @@ describe('a client that does not wait for answers', () => {
     const text = `${requests(count).join('')}GET /health/live HTTP/1.1\r\nHost: x\r\nX-Request-Id: last\r\nConnection: close\r\n\r\n`
     for (let from = 0; from < text.length; from += piece) {
       socket.write(text.slice(from, from + piece))
-      if (piece < text.length) await new Promise((resolve) => setImmediate(resolve))
+      if (piece < text.length) {
+        await new Promise((resolve) => setImmediate(resolve))
+      }
     }
     const all = await answer
     expect(idsIn(all)).toEqual([...Array.from({ length: count }, (_, n) => `n${n}`), 'last'])
@@ -68,7 +70,9 @@ describe('a client that does not wait for answers', () => {
         }
         expect((process.memoryUsage().rss - before) / 2 ** 20).toBeLessThan(300)
       } finally {
-        for (const socket of sockets) socket.destroy()
+        for (const socket of sockets) {
+          socket.destroy()
+        }
       }
       await eventually(
         () => getRaw(world.url, '/health/ready'),

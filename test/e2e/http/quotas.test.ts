@@ -12,10 +12,14 @@ describe('a key that takes all it can get', () => {
     await world.restart({ API_KEYS_FILE: await writeKeysFile(world.folder, { greedy: all, other: all }) })
     // More than connections hold, so that an export that is not read stays under way.
     const body = (n: number) => ({ CallbackCommand: 'Live.Unheard', n, padding: 'x'.repeat(200_000) })
-    for (let n = 0; n < 100; n += 1) await world.callback(body(n)).expect(200)
+    for (let n = 0; n < 100; n += 1) {
+      await world.callback(body(n)).expect(200)
+    }
   })
   afterAll(async () => {
-    for (const socket of sockets) socket.destroy()
+    for (const socket of sockets) {
+      socket.destroy()
+    }
     await world.close()
   })
   const get = (key: string, path: string) => world.anonymous.get(path).set('Authorization', `Bearer ${key}`)
@@ -29,13 +33,17 @@ describe('a key that takes all it can get', () => {
   }
 
   it('given exports that it never reads, then its next is 429 and names the limit, and others have theirs', async () => {
-    for (let n = 0; n < 3; n += 1) await neverReads('greedy', '/v1/audit/export')
+    for (let n = 0; n < 3; n += 1) {
+      await neverReads('greedy', '/v1/audit/export')
+    }
     const refused = await get('greedy', '/v1/audit/export').expect(429)
     expect(refused.body).toMatchObject({ type: '/problems/too-many-requests', detail: expect.stringContaining('3 exports') })
     expect(Number(refused.headers['retry-after'])).toBeGreaterThan(0)
     await get('other', '/v1/audit/export?format=csv').expect(200)
     // What it lets go of it has again.
-    for (const socket of sockets.splice(0)) socket.destroy()
+    for (const socket of sockets.splice(0)) {
+      socket.destroy()
+    }
     await eventually(
       async () => (await get('greedy', '/v1/audit/export?format=csv')).status,
       (status) => status === 200,
@@ -45,7 +53,9 @@ describe('a key that takes all it can get', () => {
   it('given consumers without end, then 429 names the limit, and others have theirs', async () => {
     const put = (key: string, name: string) =>
       world.anonymous.put(`/v1/consumers/${name}`).set('Authorization', `Bearer ${key}`).send({ from: 'now' })
-    for (let n = 0; n < 100; n += 1) await put('greedy', `greedy-${n}`).expect(201)
+    for (let n = 0; n < 100; n += 1) {
+      await put('greedy', `greedy-${n}`).expect(201)
+    }
     const refused = await put('greedy', 'greedy-100').expect(429)
     expect(refused.body).toMatchObject({ type: '/problems/too-many-consumers', detail: expect.stringContaining('100 consumers') })
     await put('greedy', 'greedy-99').expect(200)

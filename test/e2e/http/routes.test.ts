@@ -64,13 +64,14 @@ describe('every route', () => {
 
   it('given a method that it does not have, then 405 names those that it has', async () => {
     expect(addresses().length).toBeGreaterThan(30)
-    for (const [url, has] of addresses())
+    for (const [url, has] of addresses()) {
       for (const method of methods.filter((one) => !has.includes(one))) {
         const { status, head, body } = await raw(method, addressOf(url))
         expect([method, url, status]).toEqual([method, url, 405])
         expect(headersOf(head).get('allow')?.split(', ')).toEqual(has.toSorted())
         expect([method, body === '' || JSON.parse(body).type]).toEqual([method, method === 'HEAD' || '/problems/method-not-allowed'])
       }
+    }
     expect((await raw('POST', '/nowhere')).status).toBe(404)
   })
 
@@ -93,13 +94,14 @@ describe('every route', () => {
   })
 
   it('given no credential, then 401 under the id that stands in header and body, and no cache keeps it', async () => {
-    for (const method of methods.filter((one) => one !== 'HEAD'))
+    for (const method of methods.filter((one) => one !== 'HEAD')) {
       for (const path of api(method)) {
         const { status, head, body } = await raw(method, path)
         const headers = headersOf(head)
         expect([method, path, status, headers.get('cache-control')]).toEqual([method, path, 401, 'no-store'])
         expect(JSON.parse(body)).toMatchObject({ requestId: headers.get('x-request-id'), instance: path })
       }
+    }
   })
 
   it('given a credential, then no cache keeps the answer', async () => {
@@ -111,7 +113,7 @@ describe('every route', () => {
   })
 
   it('given a query parameter that it does not know, then 400 names it', async () => {
-    for (const method of methods.filter((one) => one !== 'HEAD'))
+    for (const method of methods.filter((one) => one !== 'HEAD')) {
       for (const path of api(method)) {
         const { status, body } = await raw(method, `${path}?colour=red`, authorization())
         expect([method, path, status, Object.keys(JSON.parse(body).errors)]).toEqual([
@@ -121,5 +123,6 @@ describe('every route', () => {
           expect.arrayContaining(['colour']),
         ])
       }
+    }
   })
 })

@@ -76,7 +76,8 @@ describe('what browsers are told', () => {
       expect([source, file.status, file.headers.get('content-type')]).toEqual([source, 200, expect.stringMatching(/javascript/)])
     }
     expect(text).not.toMatch(/\son\w+=/i)
-    for (const [, address = ''] of text.matchAll(/<link[^>]*href=["']([^"']+)["']/g))
+    for (const [, address = ''] of text.matchAll(/<link[^>]*href=["']([^"']+)["']/g)) {
       expect((await fetch(new URL(address, `${world.url}/docs`))).status).toBe(200)
+    }
   })
 })

@@ -89,7 +89,9 @@ describe('a session of a browser', () => {
       { 'Sec-Fetch-Site': 'same-site', Origin: world.url },
       { 'Sec-Fetch-Site': 'cross-site' },
     ]
-    for (const headers of refused) expect([headers, (await create('forged', headers)).status]).toEqual([headers, 403])
+    for (const headers of refused) {
+      expect([headers, (await create('forged', headers)).status]).toEqual([headers, 403])
+    }
     await world.api('get', '/v1/rooms/forged').expect(404)
     await create('by-origin', { Origin: world.url }).expect(200)
     const { body } = await create('by-site', { 'Sec-Fetch-Site': 'same-origin', 'On-Behalf-Of': 'nadia' }).expect(200)
@@ -143,7 +145,9 @@ describe('a session of a browser', () => {
   it('given 12 hours, then the session has ended, however often its cookie is sent', async () => {
     const cookie = await signIn()
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 12 * 3_600_000 })
-    for (let n = 0; n < 120; n += 1) await get(cookie).expect(401)
+    for (let n = 0; n < 120; n += 1) {
+      await get(cookie).expect(401)
+    }
     expect(await userOf(cookie)).toBeNull()
   })
 
@@ -172,7 +176,9 @@ describe('a session of a browser', () => {
       'room-ledger-session=',
       'room-ledger-session=x',
     ]
-    for (const one of altered) expect([one, (await get(one)).status]).toEqual([one, 401])
+    for (const one of altered) {
+      expect([one, (await get(one)).status]).toEqual([one, 401])
+    }
   })
 
   it('given a session, when it signs out, then the browser forgets the cookie', async () => {
@@ -190,7 +196,9 @@ describe('a session of a browser', () => {
     expect([answer.status, answer.headers.get('content-type')]).toEqual([200, expect.stringContaining('text/event-stream')])
     const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader()
     let read = ''
-    while (!/^data: .*\n/m.test(read)) read += (await reader.read()).value ?? ''
+    while (!/^data: .*\n/m.test(read)) {
+      read += (await reader.read()).value ?? ''
+    }
     expect(read).toContain('followed')
     await reader.cancel()
   })

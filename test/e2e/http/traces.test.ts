@@ -44,7 +44,9 @@ describe('given a collector of traces', () => {
     expect(attributes).toMatchObject({ 'http.request.method': 'POST', 'server.address': hostname, 'server.port': Number(port) })
     expect(callback.traceId).not.toBe(traceId)
     expect(callback.links).toMatchObject([{ traceId, spanId }])
-    for (const secret of [world.secret, secretKey, token, 'usersig', 'Sign=']) expect(collector.text()).not.toContain(secret)
+    for (const secret of [world.secret, secretKey, token, 'usersig', 'Sign=']) {
+      expect(collector.text()).not.toContain(secret)
+    }
   })
 
   it('when the caller has a trace, then the command belongs to it, and the callback leads there', async () => {

@@ -10,10 +10,14 @@ describe('many rooms that are missing at the vendor', () => {
   beforeAll(async () => {
     world = await createWorld({ RECONCILE_RATE: '0' })
     steps = stepsIn(world)
-    for (const roomId of many) await steps.act('create', roomId)
+    for (const roomId of many) {
+      await steps.act('create', roomId)
+    }
     await eventually(async () => (await active()).length === many.length)
     await steps.faults({ drop: 1 })
-    for (const roomId of many.slice(4)) await steps.act('dissolve', roomId)
+    for (const roomId of many.slice(4)) {
+      await steps.act('dissolve', roomId)
+    }
     await world.restart({ RECONCILE_RATE: '100' })
     await eventually(async () => (await drift()).state === 'held')
   })
@@ -26,7 +30,9 @@ describe('many rooms that are missing at the vendor', () => {
 
   it('given that the walk finds them, then none is recorded as gone, and each place to look at says so, also after a restart', async () => {
     for (const restart of [false, true]) {
-      if (restart) await world.restart({ RECONCILE_RATE: '100' })
+      if (restart) {
+        await world.restart({ RECONCILE_RATE: '100' })
+      }
       expect(await drift()).toMatchObject({ state: 'held', decision: null, hold: { missing: 20, looked: 24 }, remaining: 20 })
       expect((await drift()).hold.roomIds.toSorted()).toEqual(many.slice(4))
       const ready = await world.anonymous.get('/health/ready').expect(200)

@@ -12,7 +12,9 @@ const ann = 'xyzzy'
 /** The verdict on an export. @param old a checkpoint from before */
 const verdictOn = async ({ url, secret, api }: World, query = '', old?: string) => {
   const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
-  if (!trust.ok) throw new Error('the key cannot be read')
+  if (!trust.ok) {
+    throw new Error('the key cannot be read')
+  }
   const answer = await fetch(`${url}/v1/audit/export${query}`, { headers: { authorization: `Bearer ${secret}` } })
   return verifyExport(readExportLines(answer.body!), { ...trust, old })
 }
@@ -260,7 +262,9 @@ describe('the answers about everybody else', () => {
       const changes = [given(1), given(2), { ...given(3), EventTime: at(2) }, given(5)].filter((_, k) => n % 3 !== 0 || k !== 1)
       return [made, ...(n % 2 === 0 ? changes : changes.toReversed()), gone]
     })
-    for (const callback of callbacks) await world.callback(callback).expect(200)
+    for (const callback of callbacks) {
+      await world.callback(callback).expect(200)
+    }
 
     const get = async (path: string) => (await world.api('get', path).expect(200)).body
     const answers = async (name: string) => {
@@ -276,7 +280,9 @@ describe('the answers about everybody else', () => {
     const before = await answers(ann)
     await world.api('post', '/v1/erasures').send({ account: ann, reason: 'Asked for' }).expect(202)
     const after = await answers('erased:1')
-    for (const [index, [path, answer]] of after.entries()) expect({ path, answer }).toEqual({ path, answer: before[index]![1] })
+    for (const [index, [path, answer]] of after.entries()) {
+      expect({ path, answer }).toEqual({ path, answer: before[index]![1] })
+    }
   })
 })
 
@@ -289,7 +295,9 @@ describe('a room that ended long ago', () => {
       const made = { RoomInfo: { RoomId: roomId, Owner_Account: ann }, Operator_Account: ann }
       await world.callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: endedAt - 1000, ...made }).expect(200)
       const gone = { RoomId: roomId, EventType: 'DestroyByUser', Operator_Account: ann }
-      if (end) await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', EventTime: endedAt, ...gone }).expect(200)
+      if (end) {
+        await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', EventTime: endedAt, ...gone }).expect(200)
+      }
     }
     await live('old', Date.now() - 40 * day)
     await live('young', Date.now() - 20 * day)

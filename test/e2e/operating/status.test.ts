@@ -45,7 +45,9 @@ describe('how the service is', () => {
       for (let query = ''; ;) {
         const { items, nextCursor } = (await world.api('get', `${path}?limit=1${query}`).expect(200)).body
         found.push(...items.map(Object.keys))
-        if (nextCursor === null) break
+        if (nextCursor === null) {
+          break
+        }
         query = `&cursor=${nextCursor}`
       }
       expect(found).toEqual(whole)

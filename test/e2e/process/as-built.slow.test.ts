@@ -44,6 +44,10 @@ it('given the program as it is built, a SQLite store, no OIDC and no traces, whe
     '@opentelemetry/sdk-trace',
     '@opentelemetry/exporter-trace-otlp-http',
   ]
-  for (const name of forOthers) expect(main).not.toContain(name)
-  for (const name of ['@eventstore/db-client', '@nestjs/core', 'prom-client', 'undici']) expect(readSide).not.toContain(name)
+  for (const name of forOthers) {
+    expect(main).not.toContain(name)
+  }
+  for (const name of ['@eventstore/db-client', '@nestjs/core', 'prom-client', 'undici']) {
+    expect(readSide).not.toContain(name)
+  }
 })

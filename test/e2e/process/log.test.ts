@@ -105,8 +105,9 @@ describe('the log of a process', () => {
     expect((await call(`${url}/health/ready`, 'GET')).status).toBe(200)
 
     await eventually(() => lines().filter((line) => line.includes('"/callbacks/live/…"')).length >= 3)
-    for (const secret of [apiKey, secretKey, token, pathSecret, ...wrong])
+    for (const secret of [apiKey, secretKey, token, pathSecret, ...wrong]) {
       expect([secret, program.output().includes(secret)]).toEqual([secret, false])
+    }
     // Why it was refused is there all the same.
     expect(program.output()).toMatch(/"client":"127\.0\.0\.1","count":1,"msg":"Credential rejected: The API key is not known\./)
     expect(program.output()).toMatch(

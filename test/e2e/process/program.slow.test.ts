@@ -138,7 +138,9 @@ describe('the program', () => {
         .split('\n')
         .flatMap((line) => /^ {2}([A-Z_]+) /.exec(line)?.[1] ?? [])
       expect(named.toSorted()).toEqual(names.toSorted())
-      for (const secret of secrets) expect(program.output()).not.toContain(secret)
+      for (const secret of secrets) {
+        expect(program.output()).not.toContain(secret)
+      }
       expect(program.stderr()).not.toMatch(/^\s+at /m)
     })
   })

@@ -13,7 +13,9 @@ import { runProgram } from '../../support/program.js'
 
 const verifierOf = (vkey: string): NoteVerifier => {
   const read = parseNoteVerifier(vkey)
-  if (!read.ok) throw new Error(read.why)
+  if (!read.ok) {
+    throw new Error(read.why)
+  }
   return read.verifier
 }
 

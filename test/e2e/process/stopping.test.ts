@@ -26,7 +26,9 @@ describe('the end of the program', () => {
     const url = await urlOf(program)
     const vendor = openVendor(url, 4)
     const startedAt = Date.now() - 60_000
-    for (let n = 0; n < 20; n += 1) await vendor.send(callbackOf(5, n, startedAt).body)
+    for (let n = 0; n < 20; n += 1) {
+      await vendor.send(callbackOf(5, n, startedAt).body)
+    }
 
     const headers = `Host: x\r\nAuthorization: Bearer ${secret}\r\nContent-Type: application/json\r\n`
     const clients = await Promise.all([
@@ -52,7 +54,9 @@ describe('the end of the program', () => {
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0, signal: null })
     expect(performance.now() - asked).toBeLessThan(10_000)
-    for (const socket of neverRead) socket.destroy()
+    for (const socket of neverRead) {
+      socket.destroy()
+    }
     await vendor.close()
     const [, size] = (await sink.read('latest.txt'))!.split('\n')
     expect(Number(size)).toBeGreaterThanOrEqual(20)

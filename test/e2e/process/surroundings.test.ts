@@ -137,7 +137,9 @@ describe.runIf(process.platform !== 'win32')('files', () => {
     await chmod(data, 0o755)
     const letter = join(data, 'letter.txt')
     await writeFile(letter, '')
-    for (const file of [letter, join(data, 'room-ledger.db'), join(data, 'audit-key.pem')]) await chmod(file, 0o644)
+    for (const file of [letter, join(data, 'room-ledger.db'), join(data, 'audit-key.pem')]) {
+      await chmod(file, 0o644)
+    }
     const again = startWithUmask(0, env)
     await again.shows(/\/stream\n/)
     expect((await modesIn(data))['letter.txt']).toBe('644')
@@ -150,7 +152,9 @@ describe.runIf(process.platform !== 'win32')('files', () => {
     const shared = join(folder(), 'shared')
     await mkdir(join(shared, 'of-others'), { recursive: true })
     await writeFile(join(shared, 'certificate.pem'), '')
-    for (const name of ['', 'of-others', 'certificate.pem']) await chmod(join(shared, name), 0o755)
+    for (const name of ['', 'of-others', 'certificate.pem']) {
+      await chmod(join(shared, name), 0o755)
+    }
     const program = start({ PORT: '0', DATA_DIR: shared })
     await program.shows(/\/stream\n/)
     expect(await modesIn(shared)).toMatchObject({

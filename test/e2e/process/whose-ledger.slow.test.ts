@@ -15,7 +15,9 @@ const { start, folder } = startedPrograms()
 const refusalOf = async (program: Program) => {
   expect(await program.ended).toMatchObject({ code: 78 })
   expect(program.stdout()).toBe('')
-  for (const secret of [secretKey, token]) expect(program.output()).not.toContain(secret)
+  for (const secret of [secretKey, token]) {
+    expect(program.output()).not.toContain(secret)
+  }
   return { says: program.stderr(), names: [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!) }
 }
 

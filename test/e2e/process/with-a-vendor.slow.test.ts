@@ -47,7 +47,9 @@ describe('the program with a vendor', () => {
 
   it('given answers held back and a vendor that hangs, when SIGTERM comes, then each is answered, and it ends with 0 in time', async () => {
     const { program, url } = await startWith()
-    for (const roomId of ['held', 'hanging']) await create(url, roomId)
+    for (const roomId of ['held', 'hanging']) {
+      await create(url, roomId)
+    }
     await faults({ drop: 1 })
     const held = call(`${url}/v1/rooms/held/owner`, 'PUT', { newOwner: 'ben' }, { Prefer: 'wait=30' })
     await eventually(
@@ -72,7 +74,9 @@ describe('the program with a vendor', () => {
 
   it('given operations and callbacks under way, when it is killed, then after the start each operation ends and each fact stands once', async () => {
     const first = await startWith({ LIVE_TIMEOUT_MS: '60000' })
-    for (const roomId of ['done', 'undone', 'busy']) await create(first.url, roomId)
+    for (const roomId of ['done', 'undone', 'busy']) {
+      await create(first.url, roomId)
+    }
     await sandbox.idle()
     const acknowledged: number[] = []
     const rename = async (url: string, EventTime: number): Promise<boolean> => {
@@ -99,8 +103,11 @@ describe('the program with a vendor', () => {
     const killed = new AbortController()
     const streams = [0, 1, 2, 3].map(async (lane) => {
       // Each is sent again at the end.
-      for (let i = lane; !killed.signal.aborted; i += 4, await delay(10))
-        if (await rename(first.url, begin + i)) acknowledged.push(begin + i)
+      for (let i = lane; !killed.signal.aborted; i += 4, await delay(10)) {
+        if (await rename(first.url, begin + i)) {
+          acknowledged.push(begin + i)
+        }
+      }
     })
 
     await faults({ acceptThenTimeout: 1, drop: 1 })
@@ -145,12 +152,16 @@ describe('the program with a vendor', () => {
         .map(({ command }) => command),
     ).toEqual(['Live.CallbackAfterCreateRoom', 'Live.CallbackAfterCreateRoom', 'Live.CallbackAfterChangeOwner'])
 
-    for (const time of acknowledged) expect(await rename(second.url, time)).toBe(true)
+    for (const time of acknowledged) {
+      expect(await rename(second.url, time)).toBe(true)
+    }
     const times: number[] = []
     for (let cursor = ''; ;) {
       const { body } = await call(`${second.url}/v1/rooms/busy/history?types=RoomUpdated&limit=500${cursor}`, 'GET')
       times.push(...body.items.map(({ occurredAt }: { occurredAt: string }) => Date.parse(occurredAt)))
-      if (body.nextCursor === null) break
+      if (body.nextCursor === null) {
+        break
+      }
       cursor = `&cursor=${body.nextCursor}`
     }
     expect(new Set(times).size).toBe(times.length)
@@ -174,7 +185,7 @@ describe('the program with a vendor', () => {
   })
 
   // A file belongs to one process. EventStoreDB is there for several: test/chaos/instances.test.ts.
-  if (engineUnderTest === 'sqlite')
+  if (engineUnderTest === 'sqlite') {
     it('given it runs, when a second one starts on the same file, then that one says so and ends, and the first goes on', async () => {
       const { url } = await startWith()
       await create(url, 'mine')
@@ -182,4 +193,5 @@ describe('the program with a vendor', () => {
       await stays(url, second, 1)
       expect(second.stderr()).toMatch(/room-ledger\.db is in use by another process/)
     })
+  }
 })

@@ -21,10 +21,14 @@ describe('broadcasts', () => {
   /** A broadcast as the vendor reports it. */
   const broadcast = async ({ roomId, from, to, owners, totals, cause = 'DestroyByUser' }: Given): Promise<void> => {
     await tell('CreateRoom', from, { RoomInfo: { RoomId: roomId, RoomName: `Show of ${roomId}`, Owner_Account: owners[0]![0] } })
-    for (const [index, [account, since]] of owners.entries())
-      if (index > 0)
+    for (const [index, [account, since]] of owners.entries()) {
+      if (index > 0) {
         await tell('ChangeOwner', since!, { RoomId: roomId, OriginalOwner_Account: owners[index - 1]![0], CurrentOwner_Account: account })
-    if (to) await tell('DestroyRoom', to, { RoomId: roomId, EventType: cause, ...(totals && { Statistic: totals }) })
+      }
+    }
+    if (to) {
+      await tell('DestroyRoom', to, { RoomId: roomId, EventType: cause, ...(totals && { Statistic: totals }) })
+    }
   }
   const get = async (path: string, query: object = {}) => (await world.api('get', `/v1/broadcasts${path}`).query(query).expect(200)).body
 

@@ -15,10 +15,11 @@ describe('what a list of rooms says to look at', () => {
     // The vendor knows neither of the rooms: what it would say of them is not the matter here.
     await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
     const begun = Date.now() - 10_000
-    for (const RoomId of ['marked', 'plain'])
+    for (const RoomId of ['marked', 'plain']) {
       await world
         .callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: begun, RoomInfo: { RoomId, Owner_Account: 'anna' } })
         .expect(200)
+    }
     const told = await world
       .callback({
         CallbackCommand: 'Live.CallbackAfterChangeOwner',
@@ -55,13 +56,17 @@ describe('what a list of rooms says to look at', () => {
     let recordedSince = '1970-01-01T00:00:00Z'
     const poll = async () => {
       const { body } = await world.reader('get', '/v1/rooms').query({ recordedSince, limit: 500 }).expect(200)
-      for (const { roomId } of body.items) seen.add(roomId)
+      for (const { roomId } of body.items) {
+        seen.add(roomId)
+      }
       recordedSince = body.recordedUntil
       return body.items.length
     }
     const over = new AbortController()
     void told.finally(() => over.abort())
-    while (!over.signal.aborted) await poll()
+    while (!over.signal.aborted) {
+      await poll()
+    }
     await told
     await poll()
     expect(rooms.filter((roomId) => !seen.has(roomId))).toEqual([])

@@ -54,7 +54,9 @@ describe('a room with a long past', () => {
         )
         const order = [...inTime, ...odd.filter(({ kind }) => kind !== 'lost')].toSorted((a, b) => a.n + a.delay - b.n - b.delay)
         for (const [index, { n }] of order.entries()) {
-          if (index === restartAt) await world.restart()
+          if (index === restartAt) {
+            await world.restart()
+          }
           await send(n)
         }
 
@@ -69,7 +71,9 @@ describe('a room with a long past', () => {
         expect(await everyPage(`${roomId}/history`)).toMatchObject(
           history.map((entry) => ({ ...entry, changes: expect.arrayContaining(entry.changes.map((one) => expect.objectContaining(one))) })),
         )
-        if (summaryOf(roomId)) summarised += 1
+        if (summaryOf(roomId)) {
+          summarised += 1
+        }
       }),
       { numRuns: casesOf(20), endOnFailure: true },
     )
@@ -80,7 +84,9 @@ describe('a room with a long past', () => {
   /** A room in its eighth life that has a summary, in a service that holds nothing of it. */
   const summarisedRoom = async () => {
     const room = newRoom()
-    for (let n = 0; n < 75; n += 1) await room.send(n)
+    for (let n = 0; n < 75; n += 1) {
+      await room.send(n)
+    }
     await eventually(() => summaryOf(room.roomId))
     await world.restart()
     return room

@@ -51,8 +51,9 @@ describe('looking back', () => {
     await recorded(roomId, 20)
     const pagesOf = async (path: string, query: object) => {
       const pages: { items: object[]; nextCursor: string | null }[] = []
-      for (let cursor; cursor !== null; cursor = pages.at(-1)!.nextCursor)
+      for (let cursor; cursor !== null; cursor = pages.at(-1)!.nextCursor) {
         pages.push((await get(`/v1/rooms/${roomId}/${path}`, { limit: 30, ...query, ...(cursor && { cursor }) })).body)
+      }
       return pages.flatMap(({ items }) => items)
     }
     // To look back, all of the room is read.
@@ -140,11 +141,12 @@ describe('looking back', () => {
     })
 
     it('given a time that has yet to come, when asked, then nobody knows it', async () => {
-      for (const field of ['at', 'knownAt'])
+      for (const field of ['at', 'knownAt']) {
         for (const part of ['', '/history', '/owners']) {
           const { status, body } = await get(`/v1/rooms/${encodeURIComponent(roomId)}${part}`, { [field]: '2999-01-01T00:00:00Z' })
           expect([status, Object.keys(body.errors)]).toEqual([400, [field]])
         }
+      }
     })
 
     it('given a view of another time, when its headers are read, then none lets it pass for the room of now', async () => {
@@ -173,12 +175,15 @@ describe('looking back', () => {
         { knownAt: new Date(Date.parse(known[0]!) - 1).toISOString() },
         { at: at(6), knownAt: '2026-03-03T12:00:00Z' },
       ]
-      for (const query of times)
+      for (const query of times) {
         for (const path of ['', '/history', '/owners']) {
           const { status, body } = await get(`/v1/rooms/${roomId}${path}`, query)
           expect([status, body.type]).toEqual([404, '/problems/room-not-known-at'])
         }
-      for (const query of times) expect(await owned('agnes', query)).toEqual([])
+      }
+      for (const query of times) {
+        expect(await owned('agnes', query)).toEqual([])
+      }
     })
   })
 
@@ -235,7 +240,9 @@ describe('looking back', () => {
 
   it('given many rooms of an account, when they are read page by page while others come, then each stands once', async () => {
     const ids = Array.from({ length: 7 }, (_, n) => `two-times page ${n}`)
-    for (const [n, id] of ids.entries()) await created(id, n, 'pavel')
+    for (const [n, id] of ids.entries()) {
+      await created(id, n, 'pavel')
+    }
     await eventually(
       () => owned('pavel', {}),
       (items) => items.length === ids.length,
@@ -258,7 +265,9 @@ describe('looking back', () => {
   it('given the pages of a history, when a fact comes between them, then they go on where they were', async () => {
     const roomId = 'two-times pages'
     await created(roomId, 0)
-    for (let n = 1; n < 6; n += 1) await renamed(roomId, n, `Name ${n}`)
+    for (let n = 1; n < 6; n += 1) {
+      await renamed(roomId, n, `Name ${n}`)
+    }
     await recorded(roomId, 6)
     const first = (await get(`/v1/rooms/${roomId}/history`, { at: at(4), limit: 2 })).body
     await renamed(roomId, 0.5, 'Late')
@@ -278,12 +287,13 @@ describe('looking back', () => {
 
   const badTimes = ['', 'now', '2026-03-03', '2026-03-03T12:00:00', '2026-02-30T00:00:00Z', '1772539200', '9999-12-31T23:59:59-01:00']
   it.each(badTimes)('given %j as a time, when asked, then the field is named', async (bad) => {
-    for (const field of ['at', 'knownAt'])
+    for (const field of ['at', 'knownAt']) {
       for (const path of ['rooms/x', 'rooms/x/history', 'rooms/x/owners', 'accounts/x/ownerships']) {
         const { status, body } = await get(`/v1/${path}`, { [field]: bad })
         expect(status).toBe(400)
         expect(Object.keys(body.errors)).toEqual([field])
       }
+    }
     const twice = await get('/v1/rooms/x?at=2026-03-03T12:00:00Z&at=2026-03-03T12:00:00Z')
     expect(Object.keys(twice.body.errors)).toEqual(['at'])
   })

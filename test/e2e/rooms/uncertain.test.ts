@@ -123,7 +123,9 @@ describe('what nobody knows', () => {
       ['owner', ['anna', 'ben']],
       ['roomName', ['First', 'Second']],
     ])
-    for (const { after, by } of then.uncertain) expect(after < before && by > between).toBe(true)
+    for (const { after, by } of then.uncertain) {
+      expect(after < before && by > between).toBe(true)
+    }
     expect((await owners('unknown-look')).items).toMatchObject([
       { to: 'anna', until: null, untilWithin: {} },
       { from: null, to: 'ben', link: 'gap', since: null, sinceWithin: {}, until: null },

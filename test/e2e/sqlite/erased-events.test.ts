@@ -30,7 +30,9 @@ const eraseAnn = (folder: string): void => {
   const erasure = randomUUID()
   const rows = db.prepare("SELECT * FROM events WHERE stream LIKE 'room-%' ORDER BY position").all() as unknown as EventRow[]
   for (const row of rows) {
-    if (forget(row.data + row.stream) === row.data + row.stream) continue
+    if (forget(row.data + row.stream) === row.data + row.stream) {
+      continue
+    }
     const data = JSON.parse(row.data) as JsonObject
     const { salt, callback: _, ...metadata } = JSON.parse(row.metadata) as JsonObject
     const { commitment } = JSON.parse(toMerkleLeaf({ ...row, data, metadata: { ...metadata, salt: salt! } }).leaf) as { commitment: string }
@@ -79,8 +81,9 @@ describe('given events that are erased while clients hold their cursors', () => 
   afterAll(() => world.close())
 
   it('then no cursor or position ever held a name', () => {
-    for (const opaque of [position, ...before.map(({ cursor }) => cursor)])
+    for (const opaque of [position, ...before.map(({ cursor }) => cursor)]) {
       expect(Buffer.from(opaque, 'base64url').toString('latin1')).not.toMatch(/ann|music/)
+    }
   })
 
   it('then each goes on behind its event, as those of earlier releases do, or before it', async () => {

@@ -65,7 +65,9 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
       url,
       send: async (count: number) => {
         const vendor = openVendor(url, 1)
-        for (let n = 0; n < count; n += 1) await vendor.send(callbackOf(10_000, sent++, startedAt).body)
+        for (let n = 0; n < count; n += 1) {
+          await vendor.send(callbackOf(10_000, sent++, startedAt).body)
+        }
         await vendor.close()
       },
       signing: async () => (await callWith(secret)(`${url}/health/ready`, 'GET')).body.info.audit,
@@ -92,7 +94,9 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
       (note) => note !== undefined,
     )
     await stop()
-    for (const end of files) copyFileSync(file + end, `${file}${end}.backup`)
+    for (const end of files) {
+      copyFileSync(file + end, `${file}${end}.backup`)
+    }
     const second = await start()
     await second.send(5)
     const { text } = await second.latest()
@@ -102,8 +106,12 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
     expect(await sink.read(`checkpoint-${Number(last?.split('\n')[1])}.txt`)).toBe(last)
     expect(Number(last?.split('\n')[1])).toBeGreaterThanOrEqual(11)
 
-    for (const end of leftovers) rmSync(file + end, { force: true })
-    for (const end of files) copyFileSync(`${file}${end}.backup`, file + end)
+    for (const end of leftovers) {
+      rmSync(file + end, { force: true })
+    }
+    for (const end of files) {
+      copyFileSync(`${file}${end}.backup`, file + end)
+    }
     const restored = await start(asProgram)
     const told = await eventually(restored.signing, ({ signing }) => signing !== 'ok')
     expect(told).toMatchObject({ status: 'up', signing: 'inconsistent' })

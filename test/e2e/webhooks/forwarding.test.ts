@@ -66,7 +66,9 @@ describe('callbacks that are passed on', () => {
 
   it('given one that comes again, then the backend gets it once', async () => {
     const first = renamed('again', 1)
-    for (const body of [first, first, renamed('again', 2)]) await world.callback(body).expect(200)
+    for (const body of [first, first, renamed('again', 2)]) {
+      await world.callback(body).expect(200)
+    }
     await arrived(backend, 'name 2')
     expect(namesOf(backend, 'again')).toEqual(['name 1', 'name 2'])
   })
@@ -74,14 +76,20 @@ describe('callbacks that are passed on', () => {
   it('given a backend that is down while the service restarts, then it gets all that was recorded, each room in its order', async () => {
     isDown = true
     const rooms = ['down-1', 'down-2']
-    for (let n = 0; n < 5; n += 1) for (const room of rooms) await world.callback(renamed(room, n)).expect(200)
+    for (let n = 0; n < 5; n += 1) {
+      for (const room of rooms) {
+        await world.callback(renamed(room, n)).expect(200)
+      }
+    }
     await world.callback({ CallbackCommand: 'Live.CallbackAfterStartBattle', RoomId: 'down-kept' }).expect(200)
     await world.callback({ CallbackCommand: 'Live.CallbackAfterNobodyKnows', RoomId: 'down-unknown' }).expect(200)
     await arrived(backend, 'down-')
     await world.restart()
     backend.deliveries.length = 0
     isDown = false
-    for (const text of ['down-kept', 'down-unknown', 'down-1', 'down-2']) await arrived(backend, text)
+    for (const text of ['down-kept', 'down-unknown', 'down-1', 'down-2']) {
+      await arrived(backend, text)
+    }
     for (const room of rooms) {
       const names = await eventually(
         () => [...new Set(namesOf(backend, room))],
@@ -130,7 +138,9 @@ describe('a backend that refuses a callback for good', () => {
     const backend = await startReceiver(({ body }) => (body.includes('well') ? 204 : 500))
     const world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: backend.url })
     const listed = async () => (await world.api('get', '/v1/forwards').expect(200)).body.items[0]
-    for (let room = 0; room < 40; room += 1) await world.callback(renamed(`refused-${room}`, 1)).expect(200)
+    for (let room = 0; room < 40; room += 1) {
+      await world.callback(renamed(`refused-${room}`, 1)).expect(200)
+    }
     const { name, waiting } = await eventually(listed, (one) => one.waiting.length === 40)
     const skip = (callback: string) => world.api('post', `/v1/forwards/${name}/skip`).send({ callback }).expect(200)
     expect((await skip(waiting[0].next)).body.items[0].waiting).toHaveLength(39)
@@ -159,11 +169,15 @@ describe('several backends', () => {
     await world.restart({ LIVE_CALLBACK_FORWARD_URL: `${slow.url},${well.url},${late.url}` })
     hangs = false
     await world.callback(renamed('several', 2)).expect(200)
-    for (const backend of [slow, well, late]) await arrived(backend, 'name 2')
+    for (const backend of [slow, well, late]) {
+      await arrived(backend, 'name 2')
+    }
     expect([...new Set(namesOf(slow, 'several'))]).toEqual(['name 1', 'name 2'])
     expect(namesOf(well, 'several')).toEqual(['name 1', 'name 2'])
     expect(namesOf(late, 'several')).toEqual(['name 2'])
     await world.close()
-    for (const backend of [slow, well, late]) await backend.close()
+    for (const backend of [slow, well, late]) {
+      await backend.close()
+    }
   })
 })

@@ -18,8 +18,9 @@ describe('the calls of webhooks', () => {
     expect(again.body).not.toHaveProperty('secret')
     const changes = [{ url: `${url}/2` }, { roomId: 'other' }, { types: ['OwnerChanged'] }, { from: 'start' }, { batch: 11 }]
     const secret = `whsec_${Buffer.alloc(32, 1).toString('base64')}`
-    for (const other of [...changes, { secret }])
+    for (const other of [...changes, { secret }]) {
       expect((await put('set', { ...settings, ...other }).expect(409)).body.type).toBe('/problems/webhook-exists')
+    }
     expect((await as('warehouse', 'put', '/set').send(settings).expect(409)).body.type).toBe('/problems/webhook-exists')
     expect((await put('own-secret', { ...settings, secret }).expect(201)).body.secret).toBe(secret)
     expect((await put('own-secret', { ...settings, secret }).expect(200)).body).not.toHaveProperty('secret')
@@ -49,7 +50,9 @@ describe('the calls of webhooks', () => {
 
   it('given several webhooks, then they are listed in pages', async () => {
     const settings = { url: 'https://example.com/', roomId: 'paged', from: 'now' }
-    for (const name of ['one', 'two']) await as('pages', 'put', `/page-${name}`).send(settings).expect(201)
+    for (const name of ['one', 'two']) {
+      await as('pages', 'put', `/page-${name}`).send(settings).expect(201)
+    }
     const first = (await as('pages', 'get', '?limit=1').expect(200)).body
     const second = (await as('pages', 'get', `?limit=1&cursor=${first.nextCursor}`).expect(200)).body
     expect([...first.items, ...second.items].map(({ name }) => name)).toEqual(['page-one', 'page-two'])
@@ -86,7 +89,9 @@ describe('the calls of webhooks', () => {
       expect(await arrived(one, count)).toEqual(expected)
       await eventually(async () => (await look(`types-${index}`)).lag === 0)
       expect(none.deliveries).toEqual([])
-      for (const name of ['from', 'types']) await as('analytics', 'delete', `/${name}-${index}`).expect(204)
+      for (const name of ['from', 'types']) {
+        await as('analytics', 'delete', `/${name}-${index}`).expect(204)
+      }
     }
   })
 
@@ -141,7 +146,9 @@ describe('the calls of webhooks', () => {
     const rooms = ['constructor', '__proto__', 'toString']
     const one = await receiver((_, count) => (count === 2 ? 500 : 204))
     await put('odd', { url: one.url, from: 'now', types: ['RoomUpdated'] }).expect(201)
-    for (const roomId of rooms) await rename(roomId, 2)
+    for (const roomId of rooms) {
+      await rename(roomId, 2)
+    }
     const came = () => new Set(one.deliveries.map(({ body }) => `${JSON.parse(body).subject} ${JSON.parse(body).revision}`))
     await eventually(came, ({ size }) => size === 2 * rooms.length)
     await as('analytics', 'delete', '/odd').expect(204)
@@ -162,11 +169,15 @@ describe('the calls of webhooks', () => {
   it('given a new secret, then the old ones stay valid beside it', async () => {
     const one = await receiver()
     const secrets = [(await put('secret', { url: one.url, roomId: 'secret', from: 'now' }).expect(201)).body.secret]
-    for (let n = 0; n < 2; n += 1) secrets.push((await post('secret/secret').expect(200)).body.secret)
+    for (let n = 0; n < 2; n += 1) {
+      secrets.push((await post('secret/secret').expect(200)).body.secret)
+    }
     await rename('secret')
     await arrived(one, 1)
     const [{ body, headers }] = one.deliveries as [Delivery]
-    for (const secret of secrets) expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toHaveProperty('id')
+    for (const secret of secrets) {
+      expect(new Webhook(secret).verify(body, headers as Record<string, string>)).toHaveProperty('id')
+    }
     expect(new Set(secrets).size).toBe(3)
     expect(JSON.stringify([await look('secret'), (await as('analytics', 'get')).body])).not.toContain('whsec_')
     expect((await post('secret/secret', { secret: 'mine' }).expect(400)).body.errors).toHaveProperty('secret')

@@ -34,8 +34,12 @@ export const aftermathOf = async (
   const until = async <T>(what: string, ask: () => Promise<T>, pleases: (answer: T) => boolean): Promise<void> => {
     for (; ; await delay(100)) {
       const answer = await ask().catch((error: unknown) => String(error) as T)
-      if (typeof answer !== 'string' && pleases(answer)) return
-      if (Date.now() < deadline) continue
+      if (typeof answer !== 'string' && pleases(answer)) {
+        return
+      }
+      if (Date.now() < deadline) {
+        continue
+      }
       return void violations.push(`${what} is not so in time: ${JSON.stringify(answer)?.slice(0, 500)}`)
     }
   }
@@ -45,8 +49,11 @@ export const aftermathOf = async (
   const ended: Record<string, number> = { confirmed: 0, rejected: 0 }
   const operations = new Set(asked.flatMap(({ operationId }) => operationId ?? []))
   // Of some their clients never heard: the line was cut, and there was no key to ask again with.
-  for (const { type, data } of await readLogOf(eventStoreUrl, `room-${field.run}`))
-    if (type.endsWith('Requested')) operations.add(String(data['operationId']))
+  for (const { type, data } of await readLogOf(eventStoreUrl, `room-${field.run}`)) {
+    if (type.endsWith('Requested')) {
+      operations.add(String(data['operationId']))
+    }
+  }
   for (const operationId of operations) {
     let status = ''
     const ask = async () => (status = String((await clients.get(`/v1/operations/${operationId}`)).body.status))
@@ -55,32 +62,37 @@ export const aftermathOf = async (
       async () => ({ status: await ask() }),
       (one) => one.status in ended,
     )
-    if (status in ended) ended[status]! += 1
+    if (status in ended) {
+      ended[status]! += 1
+    }
   }
 
   const truth = await truthOf(field)
   // What reached nobody the ledger cannot know, nor can it know that: an operator asks the vendor about such rooms.
   const lost = new Set([...unheard(field), ...(reconcileAll ? truth.keys() : [])])
-  for (const roomId of lost)
+  for (const roomId of lost) {
     await until(
       `${roomId} is reconciled`,
       () => clients.reconcile(roomId),
       (status) => status < 300 || status === 404,
     )
-  for (const [roomId, room] of truth)
+  }
+  for (const [roomId, room] of truth) {
     await until(
       `${roomId} is what the vendor has`,
       async () => differences((await clients.get(`/v1/rooms/${roomId}`)).body, room, lost.has(roomId)),
       (found) => found.length === 0,
     )
+  }
 
   const log = await readLogOf(eventStoreUrl, `room-${field.run}`)
-  for (const [roomId, ids] of factsOf(log))
+  for (const [roomId, ids] of factsOf(log)) {
     await until(
       `the history of ${roomId} has each fact once`,
       () => historyOf(clients, roomId),
       (entries) => isDeepStrictEqual(entries, ids),
     )
+  }
   violations.push(
     ...checkPromises({ log, asked, acts: clients.acts, callbacks: field.callbacks.exchanges, vendorCalls: field.vendorCalls.exchanges }),
   )
@@ -141,7 +153,9 @@ const unheard = ({ callbacks }: Field): Set<string> => {
 const factsOf = (log: readonly RecordedEvent[]): Map<string, string[]> => {
   const rooms = new Map<string, string[]>()
   for (const { id, type, data } of log) {
-    if (type.startsWith('Request') || type.endsWith('Requested')) continue
+    if (type.startsWith('Request') || type.endsWith('Requested')) {
+      continue
+    }
     const roomId = String(data['roomId'])
     rooms.set(roomId, [...(rooms.get(roomId) ?? []), id])
   }
@@ -152,9 +166,13 @@ const historyOf = async ({ get }: Clients, roomId: string): Promise<string[]> =>
   const ids: string[] = []
   for (let cursor = ''; ;) {
     const { status, body } = await get(`/v1/rooms/${roomId}/history?limit=500${cursor}`)
-    if (status !== 200) throw new Error(`answered ${status} ${JSON.stringify(body)}`)
+    if (status !== 200) {
+      throw new Error(`answered ${status} ${JSON.stringify(body)}`)
+    }
     ids.push(...body.items.map(({ eventId }: { eventId: string }) => eventId))
-    if (body.nextCursor === null) return ids
+    if (body.nextCursor === null) {
+      return ids
+    }
     cursor = `&cursor=${body.nextCursor}`
   }
 }

@@ -28,8 +28,9 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
       const at = Math.floor(dice() * (bytes.length - 1))
       const before = bytes[at]!
       // A line break would make two lines of one; any other byte will do.
-      do bytes[at] = Math.floor(dice() * 256)
-      while (bytes[at] === before || bytes[at] === 10)
+      do {
+        bytes[at] = Math.floor(dice() * 256)
+      } while (bytes[at] === before || bytes[at] === 10)
       return { ...replaced(file, line, bytes), what: `byte ${at} of line ${line}: ${before} to ${bytes[at]}` }
     },
     field: (file, dice) => {
@@ -131,7 +132,9 @@ const anyEvent = (file: ExportFile, dice: Dice): number => 2 + Math.floor(dice()
 const twoEvents = (file: ExportFile, dice: Dice): readonly [number, number] => {
   for (;;) {
     const [a, b] = [anyEvent(file, dice), anyEvent(file, dice)]
-    if (a !== b) return a < b ? [a, b] : [b, a]
+    if (a !== b) {
+      return a < b ? [a, b] : [b, a]
+    }
   }
 }
 

@@ -43,9 +43,11 @@ export const alteredExport = async ({ seed, events, times }: { seed: number; eve
   const check = async ({ what, pieces, says }: Alteration): Promise<void> => {
     writePieces(at('altered.ndjson'), pieces)
     const { code, stdout, output } = await verify(at('altered.ndjson'))
-    if (code !== 1 || !stdout.startsWith('NOT VERIFIED'))
+    if (code !== 1 || !stdout.startsWith('NOT VERIFIED')) {
       violations.push(`${what}: not caught (exit code ${code}): ${output.slice(0, 500)}`)
-    else if (!says.test(stdout)) violations.push(`${what}: caught, but the place is not named (${says}): ${stdout.slice(0, 500)}`)
+    } else if (!says.test(stdout)) {
+      violations.push(`${what}: caught, but the place is not named (${says}): ${stdout.slice(0, 500)}`)
+    }
   }
 
   try {
@@ -58,13 +60,21 @@ export const alteredExport = async ({ seed, events, times }: { seed: number; eve
     })
     const { exporting, took, served } = await exportIt(folder, run)
     const whole = await verify(at('whole.ndjson'))
-    if (whole.code !== 0) violations.push(`the untouched export is not verified: ${whole.output.slice(0, 1000)}`)
+    if (whole.code !== 0) {
+      violations.push(`the untouched export is not verified: ${whole.output.slice(0, 1000)}`)
+    }
     const older = await verify(at('whole.ndjson'), '--checkpoint', at('old.txt'))
-    if (older.code !== 0 || !older.stdout.includes('continues')) violations.push(`with an older checkpoint: ${older.output.slice(0, 1000)}`)
+    if (older.code !== 0 || !older.stdout.includes('continues')) {
+      violations.push(`with an older checkpoint: ${older.output.slice(0, 1000)}`)
+    }
     const file = openExportFile(at('whole.ndjson'))
-    if (file.count < events + 2) violations.push(`the export has ${file.count} lines only`)
+    if (file.count < events + 2) {
+      violations.push(`the export has ${file.count} lines only`)
+    }
     const ways = Object.values(alterations(originForTests))
-    for (let n = 0; n < times; n += 1) await check(ways[n % ways.length]!(file, dice))
+    for (let n = 0; n < times; n += 1) {
+      await check(ways[n % ways.length]!(file, dice))
+    }
     const figures = {
       events: file.count - 2,
       'MB of the export': Math.round(file.bytes / 1024 / 1024),
@@ -113,7 +123,9 @@ const exportIt = async (
         await writeFile(join(folder, 'old.txt'), await answer.text())
         break
       }
-      if (Date.now() > deadline) throw new Error(`no checkpoint: ${await answer.text()}`)
+      if (Date.now() > deadline) {
+        throw new Error(`no checkpoint: ${await answer.text()}`)
+      }
       await new Promise((resolve) => setTimeout(resolve, 500))
     }
     const took = (performance.now() - began) / 1000
@@ -131,7 +143,9 @@ const exportIt = async (
       '--out',
       join(folder, 'whole.ndjson'),
     ]).finally(() => clearInterval(looking))
-    if (exporting.code !== 0) throw new Error(`export failed: ${exporting.output}\n${service.output()}`)
+    if (exporting.code !== 0) {
+      throw new Error(`export failed: ${exporting.output}\n${service.output()}`)
+    }
     return { exporting, took, served: { before, highest } }
   } finally {
     service.kill('SIGTERM')

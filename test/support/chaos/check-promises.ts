@@ -41,10 +41,15 @@ const groupBy = <T>(items: readonly T[], key: (item: T) => string | undefined): 
   const groups = new Map<string, T[]>()
   for (const item of items) {
     const name = key(item)
-    if (name === undefined) continue
+    if (name === undefined) {
+      continue
+    }
     const group = groups.get(name)
-    if (group) group.push(item)
-    else groups.set(name, [item])
+    if (group) {
+      group.push(item)
+    } else {
+      groups.set(name, [item])
+    }
   }
   return groups
 }
@@ -64,11 +69,19 @@ const callbackFaults = ({ log, callbacks }: Evidence, promised: Promised[]): str
   for (const [body, exchanges] of groupBy(callbacks, ({ body }) => body)) {
     const stored = facts.get(body) ?? []
     const acknowledged = exchanges.filter(({ status }) => status === 200)
-    if (stored.length > 1) faults.push(`a callback stands ${stored.length} times in the log: ${body}`)
-    if (acknowledged.length > 0 && stored.length === 0) faults.push(`an acknowledged callback is not in the log: ${body}`)
+    if (stored.length > 1) {
+      faults.push(`a callback stands ${stored.length} times in the log: ${body}`)
+    }
+    if (acknowledged.length > 0 && stored.length === 0) {
+      faults.push(`an acknowledged callback is not in the log: ${body}`)
+    }
     const strange = exchanges.find(({ status }) => status !== undefined && status !== 200 && status !== 503)
-    if (strange) faults.push(`a callback was answered with ${strange.status}: ${body}`)
-    if (stored.length !== 1 || acknowledged.length === 0) continue
+    if (strange) {
+      faults.push(`a callback was answered with ${strange.status}: ${body}`)
+    }
+    if (stored.length !== 1 || acknowledged.length === 0) {
+      continue
+    }
     const { stream, position } = stored[0]!
     const [sentAt, answeredAt] = [Math.min(...exchanges.map((one) => one.sentAt)), Math.min(...acknowledged.map((one) => one.answeredAt!))]
     promised.push({ what: `callback ${body}`, stream, position, sentAt, answeredAt })
@@ -100,28 +113,46 @@ const operationFaults = ({ log, asked, acts }: Evidence, promised: Promised[]): 
     operationId !== undefined && (ofOperation.get(operationId) ?? []).some(({ data }) => data['cause'] === 'accepted-but-not-done')
   for (const one of asked) {
     const told = `${one.kind} of ${one.roomId} (answers ${one.statuses.join(', ')})`
-    if (one.operationId === undefined && !isLost(one)) faults.push(`${told} has no operation`)
+    if (one.operationId === undefined && !isLost(one)) {
+      faults.push(`${told} has no operation`)
+    }
     const strange = one.statuses.find((status) => status >= 500 && status !== 503 && !(status === 502 && isNotDone(one.operationId)))
-    if (strange) faults.push(`${told}: ${strange} is no answer to expect`)
+    if (strange) {
+      faults.push(`${told}: ${strange} is no answer to expect`)
+    }
   }
-  for (const [operationId, same] of known) if (same.length > 1) faults.push(`operation ${operationId} belongs to ${same.length} keys`)
+  for (const [operationId, same] of known) {
+    if (same.length > 1) {
+      faults.push(`operation ${operationId} belongs to ${same.length} keys`)
+    }
+  }
   const lost = groupBy(asked.filter(isLost), ({ kind, roomId }) => `${kind} ${roomId}`)
   for (const [operationId, events] of ofOperation) {
-    if (known.has(operationId)) continue
+    if (known.has(operationId)) {
+      continue
+    }
     const [request] = events
-    if (!lost.get(`${kindOf(request!.type)} ${String(request!.data['roomId'])}`)?.pop())
+    if (!lost.get(`${kindOf(request!.type)} ${String(request!.data['roomId'])}`)?.pop()) {
       faults.push(`nobody was told of operation ${operationId}, which is in the log`)
+    }
   }
   for (const [operationId, [one]] of known) {
     const events = ofOperation.get(operationId) ?? []
     const types = events.map(({ type }) => type)
     const requests = events.filter(({ type }) => type.endsWith('Requested'))
     const name = `operation ${operationId} (${one!.kind} of ${one!.roomId})`
-    if (requests.length !== 1) faults.push(`${name} has ${requests.length} requests in the log`)
-    if (new Set(types).size !== types.length) faults.push(`${name} has an outcome twice: ${types.join(', ')}`)
-    if (types.includes('RequestAccepted') && types.includes('RequestRejected') && !(isNotDone(operationId) && wasUndone(one!, acts)))
+    if (requests.length !== 1) {
+      faults.push(`${name} has ${requests.length} requests in the log`)
+    }
+    if (new Set(types).size !== types.length) {
+      faults.push(`${name} has an outcome twice: ${types.join(', ')}`)
+    }
+    if (types.includes('RequestAccepted') && types.includes('RequestRejected') && !(isNotDone(operationId) && wasUndone(one!, acts))) {
       faults.push(`${name} was accepted and rejected`)
-    if (requests.length !== 1 || one!.answeredAt === undefined) continue
+    }
+    if (requests.length !== 1 || one!.answeredAt === undefined) {
+      continue
+    }
     const { stream, position } = requests[0]!
     promised.push({ what: name, stream, position, sentAt: one!.sentAt, answeredAt: one!.answeredAt })
   }
@@ -141,8 +172,12 @@ const disorder = (promised: readonly Promised[]): string[] => {
     let latest: Promised | undefined
     for (const one of all.toSorted((a, b) => (a.position < b.position ? 1 : -1))) {
       // From the end of the stream on: nothing that stands behind may have been promised before this one was sent.
-      if (latest && latest.answeredAt < one.sentAt) faults.push(`in ${stream}, ${one.what} stands before ${latest.what}`)
-      if (!latest || one.answeredAt < latest.answeredAt) latest = one
+      if (latest && latest.answeredAt < one.sentAt) {
+        faults.push(`in ${stream}, ${one.what} stands before ${latest.what}`)
+      }
+      if (!latest || one.answeredAt < latest.answeredAt) {
+        latest = one
+      }
     }
   }
   return faults
@@ -165,7 +200,9 @@ const roomOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(b
 /** A 503 must mean that the vendor was not called, because a client without a key will repeat the command. */
 const lies = ({ asked, vendorCalls }: Evidence): string[] =>
   asked.flatMap(({ kind, roomId, body, statuses, firstAnsweredAt = 0 }) => {
-    if (statuses[0] !== 503) return []
+    if (statuses[0] !== 503) {
+      return []
+    }
     const marks = [roomId, ...Object.values(body)].map((mark) => JSON.stringify(mark))
     const called = vendorCalls.some(
       (call) => apiOf(call.path) === vendorApi[kind] && call.sentAt < firstAnsweredAt && marks.every((mark) => call.body.includes(mark)),

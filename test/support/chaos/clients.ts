@@ -71,10 +71,16 @@ export const clientsOf = (field: Field) => {
         const { status, operationId } = await send(to(), asked, wait).catch(() => ({ status: 0, operationId: undefined }))
         asked.statuses.push(status)
         asked.firstAnsweredAt ??= performance.now()
-        if (status === 0 && asked.key === null) break
-        if (status === 0 || status === 503) continue
+        if (status === 0 && asked.key === null) {
+          break
+        }
+        if (status === 0 || status === 503) {
+          continue
+        }
         asked.answeredAt = performance.now()
-        if (operationId !== undefined) asked.operationId = operationId
+        if (operationId !== undefined) {
+          asked.operationId = operationId
+        }
         break
       }
       return asked
@@ -96,7 +102,9 @@ export const clientsOf = (field: Field) => {
           async (answer) => (await answer.text(), answer.status),
           () => 0,
         )
-        if (status === 200) return true
+        if (status === 200) {
+          return true
+        }
       }
       return false
     },

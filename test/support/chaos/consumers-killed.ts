@@ -73,7 +73,9 @@ const consumerOf = (field: Field) => {
         signal: AbortSignal.timeout(20_000),
       })
       const known = { status: answer.status, body: (await answer.json()) as unknown }
-      if (known.status < 500) return known
+      if (known.status < 500) {
+        return known
+      }
     } catch {
       // Killed meanwhile: it may have been done, or not.
     }
@@ -84,26 +86,36 @@ const consumerOf = (field: Field) => {
   const answered = async (...what: Parameters<typeof ask>): Promise<{ status: number; body: unknown }> => {
     for (;;) {
       const answer = await ask(...what)
-      if (answer) return answer
+      if (answer) {
+        return answer
+      }
     }
   }
   const page = async (query: string): Promise<Page | undefined> => {
     const answer = await ask('GET', `/events?${query}`)
-    if (!answer) return undefined
+    if (!answer) {
+      return undefined
+    }
     if (answer.status !== 200) {
       strange.push(`a page was answered ${JSON.stringify(answer)}`)
       return undefined
     }
     const given = answer.body as Page
-    if (given.events.length > 0) pages.push(given.events.map(({ id }) => id))
+    if (given.events.length > 0) {
+      pages.push(given.events.map(({ id }) => id))
+    }
     figures.pages += 1
     return given
   }
   const acknowledge = async (cursor: string): Promise<void> => {
     const answer = await ask('POST', '/ack', { cursor })
-    if (answer?.status === 200) figures.acknowledged += 1
-    else if ((answer?.body as { type?: string } | undefined)?.type === '/problems/ack-backwards') figures['acknowledged too late'] += 1
-    else if (answer) strange.push(`an acknowledgement was answered ${JSON.stringify(answer)}`)
+    if (answer?.status === 200) {
+      figures.acknowledged += 1
+    } else if ((answer?.body as { type?: string } | undefined)?.type === '/problems/ack-backwards') {
+      figures['acknowledged too late'] += 1
+    } else if (answer) {
+      strange.push(`an acknowledgement was answered ${JSON.stringify(answer)}`)
+    }
   }
   return {
     strange,
@@ -115,7 +127,9 @@ const consumerOf = (field: Field) => {
       while (!isOver()) {
         const given = await page(`limit=${1 + Math.floor(roll() * 40)}&wait=1`)
         await delay(30 * roll())
-        if (!given || roll() < 0.2) continue
+        if (!given || roll() < 0.2) {
+          continue
+        }
         const some = given.events[Math.floor(roll() * given.events.length)]
         await acknowledge(some && roll() < 0.3 ? some.cursor : given.cursor)
       }
@@ -123,9 +137,13 @@ const consumerOf = (field: Field) => {
     drain: async (): Promise<void> => {
       for (;;) {
         const given = await page('limit=500')
-        if (!given) continue
+        if (!given) {
+          continue
+        }
         await acknowledge(given.cursor)
-        if (given.events.length === 0) return
+        if (given.events.length === 0) {
+          return
+        }
       }
     },
     /** @returns what was never given out, and pages that are no stretch of the ledger */

@@ -96,7 +96,9 @@ export const crash = async ({ seed, kills, livesMs }: Crash): Promise<Aftermath>
   } finally {
     over = true
     deliveries.stop()
-    for (const { program } of started) program.kill('SIGKILL')
+    for (const { program } of started) {
+      program.kill('SIGKILL')
+    }
     await Promise.all(started.map(({ program }) => program.ended))
     await field.close()
   }
@@ -113,7 +115,9 @@ const sentAgain = async (field: Field, clients: Clients, asked: readonly Asked[]
     for (let one = keyed.pop(); one; one = keyed.pop()) {
       const { key, kind, roomId, body, operationId: first } = one
       const { operationId: again, statuses } = await clients.command({ key, kind, roomId, body, sentAt: performance.now(), statuses: [] })
-      if (again !== first) wrong.push(`key ${key} was operation ${first}, and is ${again} (${statuses.join()})`)
+      if (again !== first) {
+        wrong.push(`key ${key} was operation ${first}, and is ${again} (${statuses.join()})`)
+      }
     }
   }
   await Promise.all(Array.from({ length: 8 }, lane))

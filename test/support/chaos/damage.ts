@@ -19,10 +19,15 @@ export const wound = (folder: string, dice: Dice): Wound => {
   const path = join(folder, file)
   const at = Math.floor(dice() * statSync(path).size)
   const kind = kinds[Math.floor(dice() * kinds.length)]!
-  if (kind === 'cut') truncateSync(path, at)
-  else if (kind === 'loss') rmSync(path)
-  else if (kind === 'blot') overwrite(path, at - (at % 512), () => Buffer.alloc(512))
-  else overwrite(path, at, (old) => Buffer.from([old[0]! ^ (1 << Math.floor(dice() * 8))]))
+  if (kind === 'cut') {
+    truncateSync(path, at)
+  } else if (kind === 'loss') {
+    rmSync(path)
+  } else if (kind === 'blot') {
+    overwrite(path, at - (at % 512), () => Buffer.alloc(512))
+  } else {
+    overwrite(path, at, (old) => Buffer.from([old[0]! ^ (1 << Math.floor(dice() * 8))]))
+  }
   return { file, kind, at }
 }
 
@@ -40,5 +45,9 @@ const overwrite = (path: string, at: number, by: (old: Buffer) => Buffer): void 
 
 /** A store's files as a kill would leave them at this moment. */
 export const copyStore = (from: string, to: string): void => {
-  for (const suffix of ['', '-wal', '-shm', '-head']) if (existsSync(from + suffix)) copyFileSync(from + suffix, to + suffix)
+  for (const suffix of ['', '-wal', '-shm', '-head']) {
+    if (existsSync(from + suffix)) {
+      copyFileSync(from + suffix, to + suffix)
+    }
+  }
 }

@@ -40,13 +40,19 @@ export const inequalities = (ledger: Row, vendor: Row, deliveries: readonly Call
   ]
   const compare = (...names: string[]): void => names.forEach((name) => compared.push([name, ledger[name], vendor[name]]))
   const compareInfo = (names: readonly string[]): void => names.forEach((name) => compared.push([name, here[name], there[name]]))
-  if (arrived('CreateRoom')) compare('createdAt')
-  if (deliveries.every(({ command, status }) => command !== 'Live.CallbackAfterCreateRoom' || status === 'delivered')) compare('life')
+  if (arrived('CreateRoom')) {
+    compare('createdAt')
+  }
+  if (deliveries.every(({ command, status }) => command !== 'Live.CallbackAfterCreateRoom' || status === 'delivered')) {
+    compare('life')
+  }
   if (!gone) {
     compare('owner')
     compareInfo(shown)
   } else {
-    if (arrived('ChangeOwner', 'CreateRoom')) compare('owner')
+    if (arrived('ChangeOwner', 'CreateRoom')) {
+      compare('owner')
+    }
     if (arrived('DestroyRoom')) {
       compare('destroyedAt', 'destroyCause')
       compared.push(['statistics', ledger['statistics'], inOurSpelling(vendor['statistics'] as Row)])
@@ -81,6 +87,8 @@ export const watchDeliveries = (sandbox: Sandbox) => {
 export const settledInequalities = async (compare: () => Promise<string[]>, patienceMs: number): Promise<string[]> => {
   for (const deadline = Date.now() + patienceMs; ; await delay(50)) {
     const found = await compare()
-    if (found.length === 0 || Date.now() > deadline) return found
+    if (found.length === 0 || Date.now() > deadline) {
+      return found
+    }
   }
 }

@@ -14,7 +14,9 @@ export interface ExportFile {
 export const openExportFile = (file: string): ExportFile => {
   const bytes = readFileSync(file)
   const starts = [0]
-  for (let at = bytes.indexOf(10); at >= 0 && at + 1 < bytes.length; at = bytes.indexOf(10, at + 1)) starts.push(at + 1)
+  for (let at = bytes.indexOf(10); at >= 0 && at + 1 < bytes.length; at = bytes.indexOf(10, at + 1)) {
+    starts.push(at + 1)
+  }
   const startOf = (number: number): number => starts[number - 1] ?? bytes.length
   const between = (from: number, to: number): Buffer => bytes.subarray(startOf(from), startOf(to))
   return {
@@ -32,7 +34,11 @@ export const openExportFile = (file: string): ExportFile => {
 export const writePieces = (file: string, pieces: readonly Buffer[]): void => {
   const handle = openSync(file, 'w')
   try {
-    for (const piece of pieces) for (let at = 0; at < piece.length;) at += writeSync(handle, piece, at)
+    for (const piece of pieces) {
+      for (let at = 0; at < piece.length;) {
+        at += writeSync(handle, piece, at)
+      }
+    }
   } finally {
     closeSync(handle)
   }

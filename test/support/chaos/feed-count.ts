@@ -25,7 +25,9 @@ export const countEvents = ({ onHead, onText }: CountOptions): ((bytes: Buffer) 
     onText?.(decoder.decode(body, { stream: true }))
     const seam = Buffer.concat([tail, body.subarray(0, mark.length - 1)])
     let found = tail.length > 0 && seam.includes(mark) ? 1 : 0
-    for (let at = body.indexOf(mark); at >= 0; at = body.indexOf(mark, at + mark.length)) found += 1
+    for (let at = body.indexOf(mark); at >= 0; at = body.indexOf(mark, at + mark.length)) {
+      found += 1
+    }
     tail = Buffer.from(body.length >= mark.length ? body.subarray(1 - mark.length) : seam.subarray(1 - mark.length))
     return found
   }
@@ -43,7 +45,9 @@ export const countEvents = ({ onHead, onText }: CountOptions): ((bytes: Buffer) 
       }
       const end = bytes.indexOf(10, at)
       sizeLine += bytes.toString('latin1', at, end < 0 ? bytes.length : end)
-      if (end < 0) return found
+      if (end < 0) {
+        return found
+      }
       left = Number.parseInt(sizeLine, 16) + 2
       sizeLine = ''
       at = end + 1
@@ -52,14 +56,20 @@ export const countEvents = ({ onHead, onText }: CountOptions): ((bytes: Buffer) 
   }
 
   return (bytes) => {
-    if (isBody) return inChunks(bytes)
+    if (isBody) {
+      return inChunks(bytes)
+    }
     head += bytes.toString('latin1')
     const end = head.indexOf('\r\n\r\n')
-    if (end < 0) return 0
+    if (end < 0) {
+      return 0
+    }
     isBody = true
     onHead(Number(head.split(' ')[1]))
     const rest = Buffer.from(head.slice(end + 4), 'latin1')
-    if (!/^transfer-encoding: *chunked/im.test(head.slice(0, end))) left = Infinity
+    if (!/^transfer-encoding: *chunked/im.test(head.slice(0, end))) {
+      left = Infinity
+    }
     head = ''
     return inChunks(rest)
   }

@@ -47,7 +47,9 @@ const subscribe = ({ url, secret, sampleEvery }: Connect['connect'], index: numb
     })
     socket.on('data', (chunk) => {
       const events = scan(chunk)
-      if (events === 0) return
+      if (events === 0) {
+        return
+      }
       subscriber.received += events
       subscriber.came.push(subscriber.received, now())
     })
@@ -59,7 +61,9 @@ const subscribe = ({ url, secret, sampleEvery }: Connect['connect'], index: numb
 const measure = async ({ sentAt, startedAt, patienceMs }: Measure['measure']): Promise<Measured> => {
   const expected = sentAt.size
   const late = () => subscribers.filter(({ received }) => received < expected).length
-  for (const deadline = Date.now() + patienceMs; late() > 0 && Date.now() < deadline;) await new Promise((go) => setTimeout(go, 50))
+  for (const deadline = Date.now() + patienceMs; late() > 0 && Date.now() < deadline;) {
+    await new Promise((go) => setTimeout(go, 50))
+  }
   const [sample, ...others] = subscribers.flatMap(({ times }) => (times ? [times] : []))
   const order = sample!.map((time) => Date.parse(time) - startedAt)
   const wrong = [
@@ -72,24 +76,36 @@ const measure = async ({ sentAt, startedAt, patienceMs }: Measure['measure']): P
   ].slice(0, 10)
   const took = new Float64Array(subscribers.reduce((sum, { received }) => sum + received, 0))
   let filled = 0
-  for (const { came } of subscribers)
-    for (let at = 0, event = 0; at < came.length; at += 2)
-      for (; event < came[at]!; event += 1) took[filled++] = came[at + 1]! - (sentAt.get(order[event]!) ?? Number.NaN)
+  for (const { came } of subscribers) {
+    for (let at = 0, event = 0; at < came.length; at += 2) {
+      for (; event < came[at]!; event += 1) {
+        took[filled++] = came[at + 1]! - (sentAt.get(order[event]!) ?? Number.NaN)
+      }
+    }
+  }
   took.sort()
   const share = (of: number) => took[Math.floor((took.length - 1) * of)] ?? Infinity
   for (const subscriber of subscribers) {
     subscriber.received = 0
     subscriber.came.length = 0
-    if (subscriber.times) subscriber.times.length = 0
+    if (subscriber.times) {
+      subscriber.times.length = 0
+    }
   }
   return { order, wrong, p50: share(0.5), p99: share(0.99), max: share(1) }
 }
 
 const obey = async (order: Order): Promise<Measured | 'done'> => {
-  if ('measure' in order) return measure(order.measure)
-  for (const { socket } of subscribers) socket.destroy()
+  if ('measure' in order) {
+    return measure(order.measure)
+  }
+  for (const { socket } of subscribers) {
+    socket.destroy()
+  }
   subscribers = []
-  if (!('connect' in order)) return 'done'
+  if (!('connect' in order)) {
+    return 'done'
+  }
   for (let from = 0; from < order.connect.subscribers; from += 50) {
     const some = Array.from({ length: Math.min(50, order.connect.subscribers - from) }, (_, index) =>
       subscribe(order.connect, from + index),

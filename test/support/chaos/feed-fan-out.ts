@@ -135,7 +135,9 @@ const startCrowd = () => {
         once(child, 'message').then(([message]) => message as Measured | 'done' | { failed: string }),
         once(child, 'exit').then(() => ({ failed: 'it has ended' })),
       ])
-      if (typeof answer === 'object' && 'failed' in answer) throw new Error(`the subscribers failed: ${answer.failed}`)
+      if (typeof answer === 'object' && 'failed' in answer) {
+        throw new Error(`the subscribers failed: ${answer.failed}`)
+      }
       return answer
     },
     end: () => void child.kill(),

@@ -83,21 +83,34 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
     await until(() => slow.taken.length >= 100)
     const open = socketsOf(pid)
     const begun = performance.now()
-    for (let n = 0; n < still; n += 1) sockets.push(askAndNeverRead(url, secret))
+    for (let n = 0; n < still; n += 1) {
+      sockets.push(askAndNeverRead(url, secret))
+    }
     await until(() => socketsOf(pid) >= open + still)
     const droppedAfter = { first: Infinity, last: Infinity }
     const looking = setInterval(() => {
       const left = socketsOf(pid) - open
-      if (left < still) droppedAfter.first = Math.min(droppedAfter.first, performance.now() - begun)
-      if (left <= 0) droppedAfter.last = Math.min(droppedAfter.last, performance.now() - begun)
+      if (left < still) {
+        droppedAfter.first = Math.min(droppedAfter.first, performance.now() - begun)
+      }
+      if (left <= 0) {
+        droppedAfter.last = Math.min(droppedAfter.last, performance.now() - begun)
+      }
     }, 250)
     const held = slow.taken.length
     const p99With = await callbacksFor(untilDropped ? 90_000 : phaseMs, () => untilDropped && droppedAfter.last < Infinity)
-    if (!untilDropped) await atRest(program, url, secret, 60_000)
+    if (!untilDropped) {
+      await atRest(program, url, secret, 60_000)
+    }
     clearInterval(looking)
-    for (const socket of sockets) socket.destroy()
-    if (untilDropped) slow.readOn()
-    else slow.hangUp()
+    for (const socket of sockets) {
+      socket.destroy()
+    }
+    if (untilDropped) {
+      slow.readOn()
+    } else {
+      slow.hangUp()
+    }
     await until(() => slow.taken.length >= sent && others.every(({ taken }) => taken.length >= sent - events))
     await delay(300)
     await Promise.all(readers.map((one) => one.stop()))
@@ -131,7 +144,9 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
     }
   } finally {
     clearInterval(watch)
-    for (const socket of sockets) socket.destroy()
+    for (const socket of sockets) {
+      socket.destroy()
+    }
     await Promise.all(readers.map((one) => one.stop()))
     program?.kill('SIGKILL')
     await program?.ended
@@ -142,7 +157,9 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
 const timesOf = (taken: Subscriber['taken']): number[] => taken.map(({ tookMs }) => tookMs)
 
 const until = async (isSo: () => boolean): Promise<void> => {
-  for (const deadline = Date.now() + 60_000; !isSo() && Date.now() < deadline;) await delay(20)
+  for (const deadline = Date.now() + 60_000; !isSo() && Date.now() < deadline;) {
+    await delay(20)
+  }
 }
 
 /** What it is sent stays in the network's buffers, and then at the sender. */

@@ -86,10 +86,13 @@ export const subscribe = (
       cutAfterBytes: cut?.bytes,
       onMessage: ({ id, event, data }) => {
         const cloudEvent = JSON.parse(data) as CloudEvent
-        if (id !== cloudEvent.cursor || event !== cloudEvent.type)
+        if (id !== cloudEvent.cursor || event !== cloudEvent.type) {
           strange.push(`${event} ${id} carries ${cloudEvent.type} ${cloudEvent.cursor}`)
+        }
         taken.push(takenFrom(cloudEvent))
-        if (taken.length >= stopsAt) line?.stopReading()
+        if (taken.length >= stopsAt) {
+          line?.stopReading()
+        }
       },
     })
   let cut: Cut | undefined
@@ -98,23 +101,32 @@ export const subscribe = (
     cut ??= cutNext()
     line = await open(cut)
     figures.came += 1
-    if (over.signal.aborted) line.cut()
+    if (over.signal.aborted) {
+      line.cut()
+    }
     const timer = cut && setTimeout(line.cut, cut.ms)
     await line.ended
     clearTimeout(timer)
-    if (cut) figures.cut += 1
+    if (cut) {
+      figures.cut += 1
+    }
     cut = undefined
-    if (line.brokeWithin()) figures.within += 1
+    if (line.brokeWithin()) {
+      figures.within += 1
+    }
     lastEventId = line.lastEventId()
   }
   const done = (async () => {
-    while (!over.signal.aborted)
+    while (!over.signal.aborted) {
       try {
         await readOnce()
       } catch (error) {
-        if (error instanceof SseRefused && error.status !== 503) return void strange.push(error.message)
+        if (error instanceof SseRefused && error.status !== 503) {
+          return void strange.push(error.message)
+        }
         await delay(pauseMs)
       }
+    }
   })()
   const readOn = (): void => {
     stopsAt = Infinity
@@ -152,7 +164,9 @@ export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: 
     figures.came += 1
     const answer = await fetch(`${service()}/v1/events?${search}`, { headers: { Authorization: `Bearer ${secret}` }, signal })
     const text = await answer.text()
-    if (answer.status === 503) throw new Error('it is not ready')
+    if (answer.status === 503) {
+      throw new Error('it is not ready')
+    }
     if (!answer.ok) {
       strange.push(`page after ${after}: ${answer.status} ${text}`)
       return false
@@ -163,13 +177,18 @@ export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: 
     return true
   }
   const done = (async () => {
-    while (!over.signal.aborted)
+    while (!over.signal.aborted) {
       try {
-        if (!(await readOnce())) return
+        if (!(await readOnce())) {
+          return
+        }
       } catch (error) {
-        if ((error as Error).name === 'TimeoutError') figures.cut += 1
+        if ((error as Error).name === 'TimeoutError') {
+          figures.cut += 1
+        }
         await delay(pauseMs)
       }
+    }
   })()
   return {
     taken,
@@ -190,9 +209,13 @@ export const allPages = async ({ service, secret, query }: ReaderOptions): Promi
       headers: { Authorization: `Bearer ${secret}` },
     })
     const text = await answer.text()
-    if (!answer.ok) throw new Error(`page after ${after}: ${answer.status} ${text}`)
+    if (!answer.ok) {
+      throw new Error(`page after ${after}: ${answer.status} ${text}`)
+    }
     const { events, cursor } = JSON.parse(text) as { events: readonly CloudEvent[]; cursor: string }
-    if (events.length === 0) return taken
+    if (events.length === 0) {
+      return taken
+    }
     taken.push(...events.map(takenFrom))
     after = cursor
   }

@@ -56,7 +56,9 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
       instance = await spawnInstance(field, 'one', store.url)
     }
     const cut = () => Object.values(readers).every(({ figures, strange }) => figures.cut >= reconnects || strange.length > 0)
-    for (const deadline = Date.now() + 60_000 + reconnects * 2000; !cut() && Date.now() < deadline;) await delay(50)
+    for (const deadline = Date.now() + 60_000 + reconnects * 2000; !cut() && Date.now() < deadline;) {
+      await delay(50)
+    }
     over = true
     await Promise.all(writing)
 
@@ -69,7 +71,9 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
     })
     const expected = expectedOf(ledger)
     const complete = () => Object.entries(readers).every(([name, { taken }]) => taken.length >= expected[name]!.length)
-    for (const deadline = Date.now() + 60_000; !complete() && Date.now() < deadline;) await delay(50)
+    for (const deadline = Date.now() + 60_000; !complete() && Date.now() < deadline;) {
+      await delay(50)
+    }
     // Something that comes twice may come late.
     await delay(300)
     await Promise.all(Object.values(readers).map((each) => each.stop()))
@@ -117,7 +121,9 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
 const cuts = (roll: () => number, times: number): (() => Cut | undefined) => {
   let left = times
   return () => {
-    if (left <= 0) return undefined
+    if (left <= 0) {
+      return undefined
+    }
     left -= 1
     return roll() < 0.5 ? { bytes: 1 + Math.floor(roll() * 8000), ms: 1500 } : { bytes: Infinity, ms: roll() * 600 }
   }
@@ -159,6 +165,8 @@ const atRest = async <T>(url: string, before: number, read: () => Promise<T>): P
     const pages = await read()
     await delay(1500)
     const still = (await readLogOf(url, 'room-')).length === before + ledger.length
-    if (still || Date.now() > deadline) return { pages, ledger }
+    if (still || Date.now() > deadline) {
+      return { pages, ledger }
+    }
   }
 }

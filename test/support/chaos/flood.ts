@@ -40,7 +40,9 @@ const createSender = (url: string, startedAt: number) => {
   const send = async (n: number): Promise<void> => {
     const { body } = callbackOf(rooms, n, startedAt)
     const now = String(Math.floor(Date.now() / 1000))
-    if (sign.requestTime !== now) sign = { requestTime: now, text: signCallback(token, now) }
+    if (sign.requestTime !== now) {
+      sign = { requestTime: now, text: signCallback(token, now) }
+    }
     const path = `/callbacks/live?SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&RequestTime=${now}&Sign=${sign.text}`
     const at = performance.now()
     underWay += 1
@@ -50,8 +52,11 @@ const createSender = (url: string, startedAt: number) => {
       if (answer.statusCode === 200) {
         tally.acknowledged.add(n)
         tally.took.push(performance.now() - at)
-      } else if ([429, 503].includes(answer.statusCode) && answer.headers['retry-after'] !== undefined) tally.refused.add(n)
-      else tally.strange.push(`${answer.statusCode}`)
+      } else if ([429, 503].includes(answer.statusCode) && answer.headers['retry-after'] !== undefined) {
+        tally.refused.add(n)
+      } else {
+        tally.strange.push(`${answer.statusCode}`)
+      }
     } catch (error) {
       tally.strange.push(String(error))
     } finally {
@@ -67,7 +72,9 @@ const createSender = (url: string, startedAt: number) => {
       const from = sent
       const begun = performance.now()
       const caller = async () => {
-        while (performance.now() - begun < seconds * 1000) await send(sent++)
+        while (performance.now() - begun < seconds * 1000) {
+          await send(sent++)
+        }
       }
       await Promise.all(Array.from({ length: callers }, caller))
       return ((sent - from) / (performance.now() - begun)) * 1000
@@ -77,7 +84,9 @@ const createSender = (url: string, startedAt: number) => {
       const pending = new Set<Promise<void>>()
       for (let due = 0; ;) {
         const elapsed = (performance.now() - begun) / 1000
-        if (elapsed >= seconds) break
+        if (elapsed >= seconds) {
+          break
+        }
         for (const now = elapsed * rate; due < now; due += 1) {
           // Who has no line left is no longer a sender at this rate: it shows in the figures.
           if (underWay >= connections) {
@@ -109,10 +118,13 @@ const watch = (url: string, secret: string, pid: number) => {
       const answer = await fetch(`${url}${path}`, { headers: { Authorization: `Bearer ${secret}` } }).catch((error: unknown) =>
         String(error),
       )
-      if (typeof answer === 'string') failed.push(`${path}: ${answer}`)
-      else {
+      if (typeof answer === 'string') {
+        failed.push(`${path}: ${answer}`)
+      } else {
         await answer.text()
-        if (!answer.ok) failed.push(`${path}: ${answer.status}`)
+        if (!answer.ok) {
+          failed.push(`${path}: ${answer.status}`)
+        }
         reads.push(performance.now() - at)
       }
       memory.push({ at: (performance.now() - begun) / 60_000, mb: residentMb(pid) })

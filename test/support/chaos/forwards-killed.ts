@@ -25,22 +25,35 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
   const taken: Delivery[] = []
   let mood: (typeof moods)[number] = 'well'
   const backend = await startReceiver(async (delivery) => {
-    if (mood === 'failing') return 500
-    if (mood === 'resetting') return 'reset'
-    if (mood === 'slow') await delay(300)
+    if (mood === 'failing') {
+      return 500
+    }
+    if (mood === 'resetting') {
+      return 'reset'
+    }
+    if (mood === 'slow') {
+      await delay(300)
+    }
     taken.push(delivery)
     return 204
   })
   const change = async (to: typeof mood): Promise<void> => {
-    if (to === mood) return
-    if (to === 'refusing') await backend.refuse()
-    else if (mood === 'refusing') await backend.listenAgain()
+    if (to === mood) {
+      return
+    }
+    if (to === 'refusing') {
+      await backend.refuse()
+    } else if (mood === 'refusing') {
+      await backend.listenAgain()
+    }
     mood = to
   }
   const instances = await startKilledInTurn(field, store.url, { LIVE_CALLBACK_FORWARD_URL: backend.url })
   const repaired = new AbortController()
   const changing = (async () => {
-    for (; !repaired.signal.aborted; await delay(400)) await change(moods[Math.floor(roll() * moods.length)]!)
+    for (; !repaired.signal.aborted; await delay(400)) {
+      await change(moods[Math.floor(roll() * moods.length)]!)
+    }
     await change('well')
   })()
   const recorded = async () =>
@@ -65,7 +78,9 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
       const telling = [0, 1, 2, 3].map((lane) => tell(lane, Math.round(((kill + 1) * callbacks) / (kills + 1))))
       if (kill < kills) {
         // In the midst of it: another instance takes over after six seconds of silence, and begins then.
-        for (const deadline = Date.now() + 60_000; taken.length <= before && Date.now() < deadline;) await delay(5)
+        for (const deadline = Date.now() + 60_000; taken.length <= before && Date.now() < deadline;) {
+          await delay(5)
+        }
         await delay(100 * roll())
         await instances.killNext()
       }
@@ -79,7 +94,9 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
       return all.filter(({ body }) => !arrived.has(body)).length
     }
     // A backend that was down is tried again after a minute at the most.
-    for (const deadline = Date.now() + 90_000; left() > 0 && Date.now() < deadline;) await delay(100)
+    for (const deadline = Date.now() + 90_000; left() > 0 && Date.now() < deadline;) {
+      await delay(100)
+    }
     return {
       violations: [
         ...instances.complaints(),

@@ -12,11 +12,15 @@ export const startKilledInTurn = async (field: Field, storeUrl: string, settings
   let kills = 0
   const start = async (name: string) => void running.set(name, await spawnInstance(field, name, storeUrl, settings))
   const end = async (): Promise<void> => {
-    for (const { program } of running.values()) program.kill('SIGKILL')
+    for (const { program } of running.values()) {
+      program.kill('SIGKILL')
+    }
     await Promise.all([...running.values()].map(({ program }) => program.ended))
   }
   try {
-    for (const name of names) await start(name)
+    for (const name of names) {
+      await start(name)
+    }
   } catch (error) {
     await end()
     throw error

@@ -54,8 +54,9 @@ export const leaderKilled = ({ cluster, seed, times }: LeaderKilled): Promise<Af
         await startAgain()
         await steady(1000)
         const disturbedMs = readiness.map(({ notReady }) => Math.round(Math.max(0, notReady.lastEnd() - backAt)))
-        if (Math.max(...disturbedMs) > 0)
+        if (Math.max(...disturbedMs) > 0) {
           console.log(`  when the node came back, not ready until ${disturbedMs.join(' and ')} ms after its start`)
+        }
       }
     } finally {
       over = true

@@ -27,7 +27,9 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
   const asked: Asked[] = []
   let begun = 0
   const take = async (): Promise<boolean> => {
-    if (begun >= actions) return false
+    if (begun >= actions) {
+      return false
+    }
     begun += 1
     return (await before(begun)) !== false
   }
@@ -43,19 +45,31 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
     }
     let roomId = ''
     for (let room = 0; ; room += 1) {
-      if (room === 0 || reuse === 0 || roll() >= reuse) roomId = `${run}-c${lane}-${room}`
+      if (room === 0 || reuse === 0 || roll() >= reuse) {
+        roomId = `${run}-c${lane}-${room}`
+      }
       for (let step = 0; step < roomLength; step += 1) {
-        if (!(await take())) return
+        if (!(await take())) {
+          return
+        }
         const unique = `${lane}-${room}-${step}`
         const dice = roll()
         if (step === 0) {
           const made = await command('create-room', roomId, { roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: unique })
-          if ((made.statuses.at(-1) ?? 0) >= 400) break
-        } else if (step === roomLength - 1) await command('destroy-room', roomId, {})
-        else if (dice < 0.45) await command('update-room', roomId, { roomName: unique, activityStatus: step })
-        else if (dice < 0.75) await command('change-owner', roomId, { newOwner: `owner-${unique}` })
-        else if (dice < 0.9) await clients.act(roomId, { action: 'rename', roomName: `client ${unique}` })
-        else await clients.act(roomId, { action: 'transferOwner', newOwner: `client-${unique}` })
+          if ((made.statuses.at(-1) ?? 0) >= 400) {
+            break
+          }
+        } else if (step === roomLength - 1) {
+          await command('destroy-room', roomId, {})
+        } else if (dice < 0.45) {
+          await command('update-room', roomId, { roomName: unique, activityStatus: step })
+        } else if (dice < 0.75) {
+          await command('change-owner', roomId, { newOwner: `owner-${unique}` })
+        } else if (dice < 0.9) {
+          await clients.act(roomId, { action: 'rename', roomName: `client ${unique}` })
+        } else {
+          await clients.act(roomId, { action: 'transferOwner', newOwner: `client-${unique}` })
+        }
       }
     }
   }
@@ -69,7 +83,9 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
       const again = told.length > 0 && roll() < 0.15 ? told[Math.floor(roll() * told.length)] : undefined
       const RoomId = `${run}-t${group}-${Math.floor(step / (2 * roomLength))}`
       const body = again ?? callbackOf(RoomId, `${lane}-${step}`, roll())
-      if (!again) told.push(body)
+      if (!again) {
+        told.push(body)
+      }
       await clients.callback(body)
     }
   }
@@ -82,8 +98,12 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
 /** @param dice which of them; 0 to 1 */
 const callbackOf = (RoomId: string, unique: string, dice: number) => {
   const about = { Operator_Account: 'erik', EventTime: Date.now() }
-  if (dice < 0.5) return { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', ...about, RoomInfo: { RoomId, RoomName: unique } }
-  if (dice < 0.75) return { CallbackCommand: 'Live.CallbackAfterSetMetadata', ...about, RoomId, Metadata: [{ Key: 'step', Value: unique }] }
+  if (dice < 0.5) {
+    return { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', ...about, RoomInfo: { RoomId, RoomName: unique } }
+  }
+  if (dice < 0.75) {
+    return { CallbackCommand: 'Live.CallbackAfterSetMetadata', ...about, RoomId, Metadata: [{ Key: 'step', Value: unique }] }
+  }
   return {
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     ...about,

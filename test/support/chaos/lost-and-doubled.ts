@@ -6,7 +6,9 @@ export const countLostAndDoubled = ({ log, asked, callbacks }: Pick<Evidence, 'l
   for (const { type, data, metadata } of log) {
     const { body } = (metadata['callback'] ?? {}) as { readonly body?: string }
     const of = type.endsWith('Requested') ? String(data['operationId']) : body
-    if (of !== undefined) written.set(of, (written.get(of) ?? 0) + 1)
+    if (of !== undefined) {
+      written.set(of, (written.get(of) ?? 0) + 1)
+    }
   }
   const promised = new Set([
     ...callbacks.flatMap(({ status, body }) => (status === 200 ? body : [])),

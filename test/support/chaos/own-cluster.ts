@@ -60,7 +60,9 @@ export const ownCluster = ({ command, killCommand, port, data }: OwnClusterOptio
       const leaders = new Set(views.map((members) => members.find(({ state, isAlive }) => isAlive && state === 'Leader')?.httpEndPointPort))
       const [leader] = leaders
       const following = views.every((members) => members.filter(({ state, isAlive }) => isAlive && state === 'Follower').length === 2)
-      if (leaders.size === 1 && leader !== undefined && following) return ports.indexOf(leader)
+      if (leaders.size === 1 && leader !== undefined && following) {
+        return ports.indexOf(leader)
+      }
     }
     throw new Error(`The three nodes from port ${port} on do not become a leader and two followers`)
   }
@@ -72,7 +74,9 @@ export const ownCluster = ({ command, killCommand, port, data }: OwnClusterOptio
       const views = await Promise.all(left.map(membersAt))
       const leads = (port: number, members: readonly Member[]) =>
         members.some((one) => one.httpEndPointPort === port && one.state === 'Leader')
-      if (left.some((port, index) => leads(port, views[index]!))) return performance.now()
+      if (left.some((port, index) => leads(port, views[index]!))) {
+        return performance.now()
+      }
     }
     return Infinity
   }

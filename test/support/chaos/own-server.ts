@@ -49,16 +49,25 @@ export const ownServer = ({ command, killCommand, port, data, more }: OwnServerO
       child.stdout!.on('data', hear)
       child.stderr!.on('data', hear)
       for (;;) {
-        if (!runs() || performance.now() - begun > patience) throw new Error(`The command runs no server on ${port}:\n${output}`)
-        if (await answers(port)) return performance.now() - begun
+        if (!runs() || performance.now() - begun > patience) {
+          throw new Error(`The command runs no server on ${port}:\n${output}`)
+        }
+        if (await answers(port)) {
+          return performance.now() - begun
+        }
         await delay(50)
       }
     },
     kill: async () => {
-      if (child?.pid === undefined || !runs()) return
+      if (child?.pid === undefined || !runs()) {
+        return
+      }
       const gone = once(child, 'exit')
-      if (killCommand === undefined) process.kill(-child.pid, 'SIGKILL')
-      else spawn('sh', ['-c', killCommand], { env, stdio: 'ignore' })
+      if (killCommand === undefined) {
+        process.kill(-child.pid, 'SIGKILL')
+      } else {
+        spawn('sh', ['-c', killCommand], { env, stdio: 'ignore' })
+      }
       await gone
     },
   }

@@ -23,8 +23,11 @@ const createSpells = () => {
   return {
     lastEnd: () => end,
     see: (well: boolean): void => {
-      if (!well) end = Infinity
-      else if (end === Infinity) end = performance.now()
+      if (!well) {
+        end = Infinity
+      } else if (end === Infinity) {
+        end = performance.now()
+      }
     },
   }
 }
@@ -43,11 +46,15 @@ export const followReadiness = (url: string): Readiness => {
     const why = /"state":"unknown"|"stateReason":"[^"]*"/.exec(text)?.[0]
     projectionsNotRunning.see(status === 200 && why === undefined)
     const told = status === 200 ? why && `projections: ${why}` : `not ready: ${/"errors":.*/.exec(text)?.[0] ?? text}`
-    if (told !== undefined && told !== last) console.log(`  ${url} ${told.slice(0, 300)}`)
+    if (told !== undefined && told !== last) {
+      console.log(`  ${url} ${told.slice(0, 300)}`)
+    }
     last = told
   }
   const following = (async () => {
-    for (; !over.signal.aborted; await delay(50)) await look()
+    for (; !over.signal.aborted; await delay(50)) {
+      await look()
+    }
   })()
   return {
     notReady,
@@ -55,7 +62,11 @@ export const followReadiness = (url: string): Readiness => {
     steady: async (ms) => {
       const since = performance.now()
       const well = (): boolean => performance.now() - Math.max(since, notReady.lastEnd(), projectionsNotRunning.lastEnd()) > ms
-      for (; !well(); await delay(50)) if (performance.now() - since > patience) throw new Error(`${url} does not become ready`)
+      for (; !well(); await delay(50)) {
+        if (performance.now() - since > patience) {
+          throw new Error(`${url} does not become ready`)
+        }
+      }
     },
     stop: async () => {
       over.abort()

@@ -53,7 +53,9 @@ export const createRelay = async (
     })
     const answered = await answer.body.text()
     await hold?.()
-    if (gone.signal.aborted) return
+    if (gone.signal.aborted) {
+      return
+    }
     exchange.status = answer.statusCode
     exchange.answeredAt = performance.now()
     response.writeHead(answer.statusCode, { 'content-type': String(answer.headers['content-type'] ?? 'text/plain') }).end(answered)

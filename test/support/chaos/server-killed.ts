@@ -56,8 +56,12 @@ const readyAfter = async (url: string): Promise<number> => {
       async (answer) => [answer.status, await answer.text()] as const,
       (error: unknown) => [0, String(error)] as const,
     )
-    if (status === 200) return performance.now() - begun
-    if (text !== last) console.log(`  after ${Math.round(performance.now() - begun)} ms: ${text.slice(0, 600)}`)
+    if (status === 200) {
+      return performance.now() - begun
+    }
+    if (text !== last) {
+      console.log(`  after ${Math.round(performance.now() - begun)} ms: ${text.slice(0, 600)}`)
+    }
     last = text
     await delay(50)
   }

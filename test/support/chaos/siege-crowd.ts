@@ -64,7 +64,9 @@ const besiege = ({ url, secret, connections }: Orders): void => {
     // One that does not go by itself: the service has to cut it off.
     socket.once('close', () => setTimeout(come, 200, attack))
   }
-  for (let n = 0; n < connections; n += 1) setTimeout(come, n, attacks[n % attacks.length]!)
+  for (let n = 0; n < connections; n += 1) {
+    setTimeout(come, n, attacks[n % attacks.length]!)
+  }
 }
 
 process.on('message', besiege)

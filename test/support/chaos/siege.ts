@@ -112,7 +112,9 @@ export const siege = async ({ connections, seconds, events }: Siege) => {
 
 const isOk = async (answer: Response): Promise<void> => {
   await answer.text()
-  if (!answer.ok) throw new Error(`/health/live: ${answer.status}`)
+  if (!answer.ok) {
+    throw new Error(`/health/live: ${answer.status}`)
+  }
 }
 
 const figuresOf = (took: readonly number[]): string => {

@@ -64,7 +64,9 @@ export const storeFaults = async ({ seed, actions, faults }: StoreFaults): Promi
     // Met long before the end, so that the number is reached; about five calls of the store an action.
     double.faults.random({ seed, share: Math.min(0.5, (2.5 * faults) / (5 * actions)), faults: kinds, atMost: faults - ofServer })
     const moments = new Map<number, number>()
-    while (moments.size < ofServer) moments.set(1 + Math.floor(roll() * 0.9 * actions), roll())
+    while (moments.size < ofServer) {
+      moments.set(1 + Math.floor(roll() * 0.9 * actions), roll())
+    }
     let struck = 0
     let strikes = Promise.resolve()
     const asked = await runLoad(field, clients, {
@@ -72,7 +74,9 @@ export const storeFaults = async ({ seed, actions, faults }: StoreFaults): Promi
       actions,
       before: (index) => {
         const moment = moments.get(index)
-        if (moment === undefined) return
+        if (moment === undefined) {
+          return
+        }
         struck += 1
         const strike = wholeServer[Math.floor(moment * wholeServer.length)]!
         strikes = strikes.then(() => strike(double, roll()))

@@ -51,9 +51,13 @@ export const tornFile = async ({ seed, places, wholeServiceEvery }: TornFile) =>
       const ledger = ledgers[place % ledgers.length]!
       const byService = place % wholeServiceEvery === 0
       const { told, wrong, what } = await tryOne(folder, place, ledger, dice, byService)
-      if (byService) figures['by the whole service'] += 1
+      if (byService) {
+        figures['by the whole service'] += 1
+      }
       figures[told === undefined ? 'whole' : 'refused'] += 1
-      if (told !== undefined) tellings.add(told)
+      if (told !== undefined) {
+        tellings.add(told)
+      }
       violations.push(...wrong.map((each) => `${ledger.name}, ${what}: ${each}`))
     }
     return { figures, violations, tellings: [...tellings] }
@@ -86,8 +90,9 @@ const makeLedgers = async (folder: string): Promise<readonly Ledger[]> => {
     const facts = events.filter(isOfRoom)
     const bodies = new Set(facts.map(({ metadata }) => (metadata['callback'] as { body: string }).body))
     const lost = acknowledged.filter((body) => !bodies.has(body))
-    if (lost.length > 0 || facts.length !== acknowledged.length)
+    if (lost.length > 0 || facts.length !== acknowledged.length) {
       throw new Error(`${lost.length} acknowledged callbacks are missing unharmed`)
+    }
     return { name, folder: kept, events }
   }
   await receive(60)
@@ -129,7 +134,9 @@ const tryOne = async (folder: string, place: number, ledger: Ledger, dice: Dice,
   const what = `${done.kind} at ${done.at} of ${done.file}`
   try {
     const refusal = await (byService ? serviceRefuses(here) : storeRefuses(here))
-    if (refusal === undefined) return { told: undefined, what, wrong: await wrongIn(join(here, file), ledger.events) }
+    if (refusal === undefined) {
+      return { told: undefined, what, wrong: await wrongIn(join(here, file), ledger.events) }
+    }
     const wrong = refusal.message.includes(join(here, file)) ? [] : [`the refusal does not name the file: ${refusal.message}`]
     return { told: refusal.message.replaceAll(here, '').replace(/\d+/g, 'N'), what, wrong }
   } catch (error) {
@@ -144,17 +151,23 @@ const storeRefuses = async (folder: string): Promise<Error | undefined> => {
     await (await openSqliteEventStore(join(folder, file))).close()
     return undefined
   } catch (error) {
-    if (error instanceof UnusableStoreFile) return error
+    if (error instanceof UnusableStoreFile) {
+      return error
+    }
     throw error
   }
 }
 
 const serviceRefuses = async (folder: string): Promise<Error | undefined> => {
   const service = await startService(env(folder)).catch((error: Error) => error)
-  if (service instanceof Error) return service
+  if (service instanceof Error) {
+    return service
+  }
   try {
     const { status } = await fetch(`${service.url}/health/ready`)
-    if (status !== 200 && status !== 503) throw new Error(`ready answered ${status}`)
+    if (status !== 200 && status !== 503) {
+      throw new Error(`ready answered ${status}`)
+    }
     return undefined
   } finally {
     await service.stop()
@@ -168,14 +181,22 @@ const wrongIn = async (path: string, expected: readonly RecordedEvent[]): Promis
     const wrong: string[] = []
     // A service that has looked at it may have signed what it found.
     const found = (await Array.fromAsync(store.readAll())).slice(0, expected.length)
-    if (!isDeepStrictEqual(found, expected)) wrong.push('the log is not what was acknowledged')
+    if (!isDeepStrictEqual(found, expected)) {
+      wrong.push('the log is not what was acknowledged')
+    }
     const rooms = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
-    if (!isDeepStrictEqual(rooms, expected.filter(isOfRoom))) wrong.push('the rooms are not')
+    if (!isDeepStrictEqual(rooms, expected.filter(isOfRoom))) {
+      wrong.push('the rooms are not')
+    }
     for (const [stream, events] of Map.groupBy(expected.filter(isOfRoom), ({ stream }) => stream)) {
-      if (!isDeepStrictEqual(await Array.fromAsync(store.readStream(stream)), events)) wrong.push(`${stream} is not`)
+      if (!isDeepStrictEqual(await Array.fromAsync(store.readStream(stream)), events)) {
+        wrong.push(`${stream} is not`)
+      }
       const next = [{ id: crypto.randomUUID(), type: 'Noted', data: {}, metadata: {} }]
       const written = await store.append(stream, next, events.at(-1)!.revision)
-      if (!written.ok) wrong.push(`${stream} cannot be written on`)
+      if (!written.ok) {
+        wrong.push(`${stream} cannot be written on`)
+      }
     }
     return wrong
   } finally {

@@ -24,7 +24,9 @@ export const withTwoInstances = async <T>(
   try {
     return await use(field, clientsOf(field), [await start('one'), await start('two')])
   } finally {
-    for (const { program } of started) program.kill('SIGKILL')
+    for (const { program } of started) {
+      program.kill('SIGKILL')
+    }
     await Promise.all(started.map(({ program }) => program.ended))
     await field.close()
   }
@@ -61,7 +63,9 @@ export const sameKeyToBoth = ({ eventStoreUrl, keys, ...where }: Instances & { k
     const twice = async (...command: Parameters<typeof both>): Promise<void> => {
       const [first, second] = await both(...command)
       asked.push(first!)
-      if (first!.operationId !== second!.operationId) differing.push(`key ${command[0]} became two operations`)
+      if (first!.operationId !== second!.operationId) {
+        differing.push(`key ${command[0]} became two operations`)
+      }
     }
     await Promise.all(
       Array.from({ length: keys }, async (_, index) => {

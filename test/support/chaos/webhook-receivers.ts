@@ -30,14 +30,21 @@ export const startWebhookReceiver = async (ailment: Ailment, roll: () => number)
 
   const take = ({ subject, revision }: Sent): void => {
     const last = rooms.get(subject) ?? -1
-    if (revision > last + 1 && violations.length < 5) violations.push(`${ailment}: ${subject} went from ${last} to ${revision}`)
-    if (revision <= last) figures.again += 1
-    else rooms.set(subject, revision)
+    if (revision > last + 1 && violations.length < 5) {
+      violations.push(`${ailment}: ${subject} went from ${last} to ${revision}`)
+    }
+    if (revision <= last) {
+      figures.again += 1
+    } else {
+      rooms.set(subject, revision)
+    }
     figures.taken += 1
   }
   const server = createServer(async (request, response) => {
     const parts = await Array.fromAsync(request).catch(() => undefined)
-    if (!parts) return
+    if (!parts) {
+      return
+    }
     const body = Buffer.concat(parts as Buffer[]).toString()
     figures.requests += 1
     if (figures.requests % checked === 1) {
@@ -47,15 +54,28 @@ export const startWebhookReceiver = async (ailment: Ailment, roll: () => number)
         violations.push(`${ailment}: ${(error as Error).message}`)
       }
     }
-    if (isIll && ailment === 'gone') return void response.writeHead(410).end()
-    if (isIll && ailment === 'hanging') return void hanging.add(response)
-    if (isIll && ailment === '500s' && roll() < 0.3) return void response.writeHead(500).end()
-    if (isIll && ailment === 'slow') await delay(300)
+    if (isIll && ailment === 'gone') {
+      return void response.writeHead(410).end()
+    }
+    if (isIll && ailment === 'hanging') {
+      return void hanging.add(response)
+    }
+    if (isIll && ailment === '500s' && roll() < 0.3) {
+      return void response.writeHead(500).end()
+    }
+    if (isIll && ailment === 'slow') {
+      await delay(300)
+    }
     const isReset = isIll && ailment === 'resetting' && roll() < 0.3
     // Some are taken although the answer is lost.
-    if (!isReset || roll() < 0.5) [JSON.parse(body) as Sent | Sent[]].flat().forEach(take)
-    if (isReset) request.socket.destroy()
-    else response.writeHead(204).end()
+    if (!isReset || roll() < 0.5) {
+      ;[JSON.parse(body) as Sent | Sent[]].flat().forEach(take)
+    }
+    if (isReset) {
+      request.socket.destroy()
+    } else {
+      response.writeHead(204).end()
+    }
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return {
@@ -67,7 +87,9 @@ export const startWebhookReceiver = async (ailment: Ailment, roll: () => number)
     expect: (secret: string): void => void (verifier = new Webhook(secret)),
     repair: (): void => {
       isIll = false
-      for (const response of hanging) response.destroy()
+      for (const response of hanging) {
+        response.destroy()
+      }
     },
     close: async (): Promise<void> => {
       server.closeAllConnections()

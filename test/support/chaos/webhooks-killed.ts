@@ -49,19 +49,25 @@ export const webhooksKilled = async ({ seed, events, receivers: count, kills, pa
         const n = (sent += 1)
         const RoomInfo = { RoomId: `${field.run}-${lane}-${n % roomsEach}`, RoomName: `name ${n}` }
         const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo }
-        if (!(await callback(body))) said.push('a callback was never acknowledged')
+        if (!(await callback(body))) {
+          said.push('a callback was never acknowledged')
+        }
       }
     }
     const telling = Promise.all(Array.from({ length: lanes }, tell))
     for (let kill = 0; kill < kills; kill += 1) {
       const enough = ((kill + 0.5) * events) / kills
-      for (const isTime = () => sent >= enough; !isTime();) await delay(20)
+      for (const isTime = () => sent >= enough; !isTime();) {
+        await delay(20)
+      }
       await instances.killNext()
     }
     await telling
 
     const secondsUntilRepair = secondsSoFar()
-    for (const receiver of receivers) receiver.repair()
+    for (const receiver of receivers) {
+      receiver.repair()
+    }
     await askAll('POST', '/resume')
     const ledger = (await readLogOf(store.url, 'room-')).slice(before)
     const ends = new Map(ledger.map(({ stream, revision }) => [stream.slice('room-'.length), revision]))
@@ -70,7 +76,9 @@ export const webhooksKilled = async ({ seed, events, receivers: count, kills, pa
         const missing = [...ends].filter(([room, revision]) => rooms.get(room) !== revision).length
         return missing > 0 ? [`receiver ${index} (${ailment}) lacks events of ${missing} of ${ends.size} rooms`] : []
       })
-    for (const deadline = Date.now() + patienceMs; left().length > 0 && Date.now() < deadline;) await delay(100)
+    for (const deadline = Date.now() + patienceMs; left().length > 0 && Date.now() < deadline;) {
+      await delay(100)
+    }
     const secondsUntilAllArrived = secondsSoFar()
     // A real server is used again.
     await askAll('DELETE')
@@ -107,15 +115,21 @@ const webhooksOf = (field: Field, count: number) => {
         ...(body && { body: JSON.stringify(body) }),
         signal: AbortSignal.timeout(20_000),
       }).catch(() => undefined)
-      if (answer?.ok) return answer.status === 204 ? undefined : answer.json()
-      if (tries === 50) throw new Error(`${method} ${path}: ${answer ? await answer.text() : 'no answer'}`)
+      if (answer?.ok) {
+        return answer.status === 204 ? undefined : answer.json()
+      }
+      if (tries === 50) {
+        throw new Error(`${method} ${path}: ${answer ? await answer.text() : 'no answer'}`)
+      }
       await delay(100)
     }
   }
   return {
     ask,
     askAll: async (method: string, path = ''): Promise<void> => {
-      for (let index = 0; index < count; index += 1) await ask(method, `${field.run}-${index}${path}`)
+      for (let index = 0; index < count; index += 1) {
+        await ask(method, `${field.run}-${index}${path}`)
+      }
     },
   }
 }

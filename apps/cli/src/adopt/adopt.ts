@@ -9,7 +9,9 @@ import { readRoomIds } from './read-room-ids.js'
 
 /** The command. Exit code 0 when every room has had a clear answer, be it that the vendor has none of that id; but not of all of them. */
 export const adoptRooms = async (file: string | undefined, options: ServiceOptions & { readonly public?: boolean }): Promise<number> => {
-  if ((file === undefined) === !options.public) throw new UserError('Name a file of room ids, or say --public: one of the two.')
+  if ((file === undefined) === !options.public) {
+    throw new UserError('Name a file of room ids, or say --public: one of the two.')
+  }
   const given = file === undefined ? undefined : await readRoomIds(file)
   const service = await connectToService(options)
   const adopter = service ? createRemoteAdopter(service) : await createLocalAdopter(readEnv())
@@ -19,12 +21,18 @@ export const adoptRooms = async (file: string | undefined, options: ServiceOptio
     const { adopted, known, absent, failed, untried } = await inStep('Adopting', roomIds.length, (advance) =>
       adoptAllRooms(adopter, roomIds, advance),
     )
-    for (const roomId of absent) printError(`absent: ${toSingleLine(roomId)}`)
-    for (const { roomId, reason } of failed) printError(`failed: ${toSingleLine(roomId)}: ${toSingleLine(reason)}`)
+    for (const roomId of absent) {
+      printError(`absent: ${toSingleLine(roomId)}`)
+    }
+    for (const { roomId, reason } of failed) {
+      printError(`failed: ${toSingleLine(roomId)}: ${toSingleLine(reason)}`)
+    }
     print(
       `${roomIds.length} rooms: ${adopted} adopted, ${known} known before, ${absent.length} absent at the vendor, ${failed.length} failed.\n`,
     )
-    if (untried > 0) print(`Stopped: ${untried} not tried. What is adopted stays so; fix the cause and run the same command again.\n`)
+    if (untried > 0) {
+      print(`Stopped: ${untried} not tried. What is adopted stays so; fix the cause and run the same command again.\n`)
+    }
     if (absent.length > 0 && absent.length === roomIds.length) {
       printError(
         `The vendor has none of these rooms. Check that ${file ?? 'the list'} holds room ids, and that they are of this application.`,
@@ -54,13 +62,19 @@ export const adoptAllRooms = async (adopter: Adopter, roomIds: readonly string[]
   let isHopeless = false
 
   const adopt = async (roomId: string): Promise<void> => {
-    if (isHopeless) return void (counts.untried += 1)
+    if (isHopeless) {
+      return void (counts.untried += 1)
+    }
     const result = await retryRequest(() => adopter.adopt(roomId), retryAfter, tries)
     unclear = result.outcome === 'unclear' ? unclear + 1 : 0
     isHopeless ||= result.outcome === 'hopeless' || unclear >= maxUnclear
-    if ('reason' in result) failed.push({ roomId, reason: result.reason })
-    else if (result.outcome === 'absent') absent.push(roomId)
-    else counts[result.outcome] += 1
+    if ('reason' in result) {
+      failed.push({ roomId, reason: result.reason })
+    } else if (result.outcome === 'absent') {
+      absent.push(roomId)
+    } else {
+      counts[result.outcome] += 1
+    }
     advance()
   }
   await forEachConcurrent(roomIds, adopt, atOnce)
@@ -78,9 +92,13 @@ export const listPublicRooms = async (adopter: Adopter, advance: AdvanceProgress
   do {
     asked.add(next)
     const page = await retryRequest(() => adopter.list(next), retryAfter, tries)
-    if ('reason' in page) throw new UserError(`The list of public rooms cannot be read: ${page.reason}`)
+    if ('reason' in page) {
+      throw new UserError(`The list of public rooms cannot be read: ${page.reason}`)
+    }
     advance(page.roomIds.filter((id) => !ids.has(id)).length)
-    for (const id of page.roomIds) ids.add(id)
+    for (const id of page.roomIds) {
+      ids.add(id)
+    }
     next = page.next
     // A list that leads back to its beginning would never end.
   } while (next !== '' && !asked.has(next))

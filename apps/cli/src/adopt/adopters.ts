@@ -27,11 +27,12 @@ export interface Adopter {
 
 /** Adopts rooms into the ledger that the settings name. @throws Refused, SettingsError */
 export const createLocalAdopter = async (env: Environment): Promise<Adopter> => {
-  if (!env['LIVE_BASE_URL'])
+  if (!env['LIVE_BASE_URL']) {
     throw new UserError(
       'LIVE_BASE_URL is not set: name the vendor. The sandbox of `npm start` is known to the service alone: let that do it, with\n' +
         `  --service http://127.0.0.1:${env['PORT'] || 3000} --key-file ${join(env['DATA_DIR'] || 'data', 'sandbox-api-key')}`,
     )
+  }
   const settings = loadSettings(env)
   const { store, ledger, now } = await openLocalLedger(settings, 'can adopt them: name it with --service URL and --key-file FILE.')
   const live = createLiveEngine(settings.live)
@@ -39,7 +40,9 @@ export const createLocalAdopter = async (env: Environment): Promise<Adopter> => 
   return {
     adopt: async (roomId) => {
       const result = await reconcileRoom(parts, roomId)
-      if (result.outcome !== 'looked') return failedHere(result.failure)
+      if (result.outcome !== 'looked') {
+        return failedHere(result.failure)
+      }
       return { outcome: !result.exists ? 'absent' : result.adopted ? 'adopted' : 'known' }
     },
     list: async (next) => {
@@ -57,7 +60,9 @@ const failedHere = (failure: VendorFailure): Failed => {
   const { errorCode, errorInfo = '' } = failure.vendor ?? {}
   const cause = 'cause' in failure ? ` (${failure.cause})` : ''
   const retryAfterMs = 'retryAfterMs' in failure ? failure.retryAfterMs : undefined
-  if (!errorCode) return { outcome: 'unclear', reason: `the vendor gave no clear answer${cause}`, retryAfterMs }
+  if (!errorCode) {
+    return { outcome: 'unclear', reason: `the vendor gave no clear answer${cause}`, retryAfterMs }
+  }
   const { type } = problemForVendorCode(errorCode)
   const outcome = type === 'vendor-configuration' ? 'hopeless' : failure.outcome === 'refused' ? 'failed' : 'unclear'
   return { outcome, reason: `the vendor says ${errorCode} ${errorInfo}` }
@@ -70,14 +75,18 @@ export const createRemoteAdopter = ({ call }: ServiceClient): Adopter => ({
   adopt: async (roomId) => {
     const request = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) }
     const answer = await call(`/v1/rooms/${encodeURIComponent(roomId)}/reconcile`, request)
-    if (!(answer instanceof Response)) return answer.status === 404 ? { outcome: 'absent' } : failedThere(answer)
+    if (!(answer instanceof Response)) {
+      return answer.status === 404 ? { outcome: 'absent' } : failedThere(answer)
+    }
     const { reconciliation } = (await answer.json()) as { reconciliation: { outcome: string; exists: boolean } }
     return { outcome: !reconciliation.exists ? 'absent' : reconciliation.outcome === 'adopted' ? 'adopted' : 'known' }
   },
   list: async (next) => {
     const query = next === '' ? '' : `?cursor=${encodeURIComponent(next)}`
     const answer = await call(`/v1/vendor/rooms${query}`, { signal: AbortSignal.timeout(timeoutMs) })
-    if (!(answer instanceof Response)) return failedThere(answer)
+    if (!(answer instanceof Response)) {
+      return failedThere(answer)
+    }
     const { items, nextCursor } = (await answer.json()) as { items: { roomId: string }[]; nextCursor: string | null }
     return { roomIds: items.map(({ roomId }) => roomId), next: nextCursor ?? '' }
   },

@@ -16,11 +16,18 @@ export const readRoomIds = async (file: string): Promise<readonly string[]> => {
   const bad: string[] = []
   for (const { line, id } of withoutTitle(cellsIn(await textIn(file)))) {
     const flaw = checkRoomId(id)
-    if (flaw === undefined) ids.add(id)
-    else bad.push(`  line ${line}: ${shown(id)} ${flaw}`)
+    if (flaw === undefined) {
+      ids.add(id)
+    } else {
+      bad.push(`  line ${line}: ${shown(id)} ${flaw}`)
+    }
   }
-  if (bad.length === 0 && ids.size === 0) throw new UserError(`${file} holds no room id.`)
-  if (bad.length === 0) return [...ids]
+  if (bad.length === 0 && ids.size === 0) {
+    throw new UserError(`${file} holds no room id.`)
+  }
+  if (bad.length === 0) {
+    return [...ids]
+  }
   const more = bad.length > maxShown ? [`  and ${bad.length - maxShown} more`] : []
   throw new UserError([`${file}: not every line holds a room id, so nothing was begun.`, ...bad.slice(0, maxShown), ...more].join('\n'))
 }
@@ -35,7 +42,9 @@ interface Cell {
 const cellsIn = (text: string): readonly Cell[] => {
   const lines = text.split(/\r\n|[\r\n\u0085]/)
   const table = [',', ';', '\t', '|'].map((delimiter) => rowsIn(lines.join('\n'), delimiter)).find((rows) => rows)
-  if (table) printError('The file is read as a table: room ids are in its first column.')
+  if (table) {
+    printError('The file is read as a table: room ids are in its first column.')
+  }
   return table ?? lines.map((line, index) => ({ line: index + 1, id: line.trim() })).filter(({ id }) => id !== '' && !id.startsWith('#'))
 }
 
@@ -45,7 +54,9 @@ const rowsIn = (text: string, delimiter: string): readonly Cell[] | undefined =>
     const options = { delimiter, info: true, skip_empty_lines: true, trim: true, comment: '#', comment_no_infix: true }
     const rows = parse(text, options) as unknown as { info: { lines: number }; record: string[] }[]
     const width = rows[0]?.record.length ?? 0
-    if (width < 2 ? !/^\s*"/m.test(text) : rows.length < 2) return undefined
+    if (width < 2 ? !/^\s*"/m.test(text) : rows.length < 2) {
+      return undefined
+    }
     return rows.map(({ info, record }) => ({ line: info.lines, id: decodeCsvCell(record[0]!).trim() })).filter(({ id }) => id !== '')
   } catch {
     return undefined
@@ -55,7 +66,9 @@ const rowsIn = (text: string, delimiter: string): readonly Cell[] | undefined =>
 /** The title of a column is no room; it is named, since nothing else shows that a room is not called so. */
 const withoutTitle = (cells: readonly Cell[]): readonly Cell[] => {
   const [first, ...others] = cells
-  if (!first || others.length === 0 || !/^(live)?[ _-]?(room|房间)?[ _-]?(id|号)$|^rooms?$/i.test(first.id)) return cells
+  if (!first || others.length === 0 || !/^(live)?[ _-]?(room|房间)?[ _-]?(id|号)$|^rooms?$/i.test(first.id)) {
+    return cells
+  }
   printError(`Line ${first.line}, ${shown(first.id)}, is taken for the title of the column.`)
   return others
 }
@@ -72,7 +85,9 @@ const textIn = async (file: string): Promise<string> => {
 }
 
 const checkRoomId = (id: string): string | undefined => {
-  if (/\p{Cc}/u.test(id)) return 'holds control characters'
+  if (/\p{Cc}/u.test(id)) {
+    return 'holds control characters'
+  }
   const bytes = byteLength(id)
   return bytes > vendorLimits.roomIdBytes ? `has ${bytes} bytes; the vendor allows ${vendorLimits.roomIdBytes}` : undefined
 }

@@ -33,7 +33,9 @@ interface ConnectOptions {
 /** The command: has the vendor send its callbacks to the service at `url`. Exit code 0 when they can arrive there, else 1. */
 export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlocking = false, wait }: ConnectOptions): Promise<number> => {
   const publicUrl = parseUrlOption(['--url', url])
-  if (!/^\d{1,6}$/.test(wait)) throw new UserError('--wait must be a number of seconds, such as 180')
+  if (!/^\d{1,6}$/.test(wait)) {
+    throw new UserError('--wait must be a number of seconds, such as 180')
+  }
   const live = readVendorSettings()
   if (nonBlocking && live.callbackForwardUrls.length > 0) {
     throw new UserError(
@@ -43,7 +45,9 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
   const vendor = createLiveEngine(live)
   try {
     const found = await vendor.getCallbackConfig()
-    if (found.outcome !== 'ok') throw new UserError(messageOf(found, live))
+    if (found.outcome !== 'ok') {
+      throw new UserError(messageOf(found, live))
+    }
     const { config } = found
     const wanted = {
       url: buildCallbackUrl(publicUrl, live.callbackPathSecret),
@@ -55,7 +59,9 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
     }
     const isForeign = findCallbackConfigProblems(config, { ...live, publicUrl }).includes('other-address')
     print(describe(config, wanted, live.callbackTokens))
-    if (isForeign) print(`\n${takenFrom(config.url!, live.callbackForwardUrls)}\n`)
+    if (isForeign) {
+      print(`\n${takenFrom(config.url!, live.callbackForwardUrls)}\n`)
+    }
     const takeoverWarnings = isForeign ? checkHookTakeover(config.commands, live.callbackForwardUrls) : []
     for (const finding of [...takeoverWarnings, ...checkBeforeHooks(wanted.commands, live.callbackForwardUrls)]) {
       print(`\n${formatFinding(finding)}`)
@@ -63,19 +69,29 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
     const test = await sendTestCallback(publicUrl, live)
     print(`\n${formatFinding(test)}`)
     const isSame = hasUrlAndCommands(config, wanted) && hasSameToken(config, wanted)
-    if (isSame) print('Nothing to change at the vendor.\n')
-    else if (!dryRun) {
-      if (isForeign && test.verdict === 'fix')
+    if (isSame) {
+      print('Nothing to change at the vendor.\n')
+    } else if (!dryRun) {
+      if (isForeign && test.verdict === 'fix') {
         throw new UserError(
           'Nothing was changed. The test failed, so this ledger would get no callbacks, and the other address would lose them.',
         )
-      if (!yes && !(await isConfirmed())) throw new UserError('Nothing was changed.')
+      }
+      if (!yes && !(await isConfirmed())) {
+        throw new UserError('Nothing was changed.')
+      }
       const failed = await updateCallbackConfig(vendor, config, wanted)
-      if (failed) throw new UserError(`${messageOf(failed.failure, live)}\n${failed.isUndone ? 'Nothing was changed.' : halfDone}`)
+      if (failed) {
+        throw new UserError(`${messageOf(failed.failure, live)}\n${failed.isUndone ? 'Nothing was changed.' : halfDone}`)
+      }
       print('Changed at the vendor. A new address takes effect after about two minutes.\n')
     }
-    if (test.verdict === 'fix') return 1
-    if (!dryRun) print(formatFinding(await waitForVendorCallback(publicUrl, Number(wait) * 1000, isSame)))
+    if (test.verdict === 'fix') {
+      return 1
+    }
+    if (!dryRun) {
+      print(formatFinding(await waitForVendorCallback(publicUrl, Number(wait) * 1000, isSame)))
+    }
     return 0
   } finally {
     await vendor.close()
@@ -86,7 +102,9 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
 const readVendorSettings = (): Settings['live'] => {
   const { settings, problems } = readSettings(readEnv())
   const concerned = problems.filter(({ variable }) => variable.startsWith('LIVE_'))
-  if (concerned.length > 0) throw new SettingsError(concerned)
+  if (concerned.length > 0) {
+    throw new SettingsError(concerned)
+  }
   return settings.live
 }
 
@@ -102,7 +120,9 @@ const messageOf = (failure: VendorFailure, live: Settings['live']): string => {
 /** Compares the present configuration with the new one. Tokens are named, never shown. */
 const describe = (config: CallbackConfig, wanted: CallbackConfig, tokens: readonly string[]): string => {
   const tokenName = ({ token }: CallbackConfig): string => {
-    if (token === undefined) return 'none'
+    if (token === undefined) {
+      return 'none'
+    }
     return tokens.includes(token)
       ? `LIVE_CALLBACK_TOKEN${tokens.length > 1 ? ` (${tokens.indexOf(token) + 1} of ${tokens.length})` : ''}`
       : 'another'
@@ -131,6 +151,8 @@ If a backend there needs them, set LIVE_CALLBACK_FORWARD_URL to its address, and
 /** An end of the input is no consent. */
 const isConfirmed = async (): Promise<boolean> => {
   print('Change this at the vendor? [y/N] ')
-  for await (const line of createInterface({ input: process.stdin })) return /^y(es)?$/i.test(line.trim())
+  for await (const line of createInterface({ input: process.stdin })) {
+    return /^y(es)?$/i.test(line.trim())
+  }
   return false
 }

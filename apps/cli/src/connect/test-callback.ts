@@ -37,22 +37,28 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
       signal: AbortSignal.timeout(timeoutMs),
     })
     const { ReceivedFrom: client, type = '', detail = '' } = (await answer.json().catch(() => ({}))) as Said
-    if (answer.ok && client !== undefined)
+    if (answer.ok && client !== undefined) {
       return okFinding('test', `a callback to ${publicUrl} arrives; the service sees it come from ${client}`)
-    if (/from this address/.test(detail))
+    }
+    if (/from this address/.test(detail)) {
       return noteFinding(
         'test',
         `${publicUrl} answers, but refuses callbacks from this machine: LIVE_CALLBACK_ALLOWED_IPS must name the vendor's addresses. GET /v1/callbacks shows whether it does`,
       )
-    if (type.startsWith('/problems/')) return broken(`the service refuses it (HTTP ${answer.status}): ${detail.replace(/\.$/, '')}`)
+    }
+    if (type.startsWith('/problems/')) {
+      return broken(`the service refuses it (HTTP ${answer.status}): ${detail.replace(/\.$/, '')}`)
+    }
     const moved = answer.headers.get('location')
-    if (moved !== null)
+    if (moved !== null) {
       return broken(`HTTP ${answer.status} redirects to ${moved}, which the vendor treats as a failure: connect with that address`)
+    }
     return broken(`HTTP ${answer.status} does not come from the service: check the proxy, its target and its paths`)
   } catch (error) {
     const reason = getErrorCode(error)
-    if (/CERT|SSL|TLS|SIGNATURE|EPROTO/.test(reason))
+    if (/CERT|SSL|TLS|SIGNATURE|EPROTO/.test(reason)) {
       return broken(`TLS fails (${reason}): the certificate must be valid for the host, from a public authority, and served with its chain`)
+    }
     return broken(`there is no connection (${reason}): check the name, the port, firewalls, and that proxy and service run`)
   }
 }

@@ -13,11 +13,17 @@ export const updateCallbackConfig = async (
   const signed = hasSameToken(before, wanted) ? undefined : await vendor.setCallbackToken(wanted.token)
   const failure =
     failureOf(signed) ?? failureOf(hasUrlAndCommands(before, wanted) ? undefined : await vendor.setCallback(wanted, !before.url))
-  if (!failure) return undefined
+  if (!failure) {
+    return undefined
+  }
   // The answer may be lost and the change made.
   const found = await vendor.getCallbackConfig()
-  if (found.outcome !== 'ok') return { failure, isUndone: false }
-  if (hasSameToken(found.config, wanted) && hasUrlAndCommands(found.config, wanted)) return undefined
+  if (found.outcome !== 'ok') {
+    return { failure, isUndone: false }
+  }
+  if (hasSameToken(found.config, wanted) && hasUrlAndCommands(found.config, wanted)) {
+    return undefined
+  }
   const undone = hasSameToken(found.config, before) ? undefined : await vendor.setCallbackToken(before.token)
   return { failure, isUndone: !failureOf(undone) }
 }

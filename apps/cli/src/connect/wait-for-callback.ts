@@ -11,14 +11,18 @@ const askEveryMs = 1_000
 export const waitForVendorCallback = async (publicUrl: string, timeoutMs: number, orEarlier: boolean): Promise<DoctorFinding> => {
   const began = performance.now()
   let first = await readState(publicUrl)
-  if (orEarlier && first?.lastReceivedAt) return okFinding('vendor', `its newest callback has arrived at ${first.lastReceivedAt}`)
+  if (orEarlier && first?.lastReceivedAt) {
+    return okFinding('vendor', `its newest callback has arrived at ${first.lastReceivedAt}`)
+  }
   printError('Waiting for the first callback: change something in a room. Ctrl-C stops only the waiting.')
   for (let state = first; ; state = await readState(publicUrl)) {
     first ??= state
-    if (first && state?.lastReceivedAt && isNew(state.lastReceivedAt, first))
+    if (first && state?.lastReceivedAt && isNew(state.lastReceivedAt, first)) {
       return okFinding('vendor', `its first callback has arrived, at ${state.lastReceivedAt}`)
-    if (performance.now() - began >= timeoutMs)
+    }
+    if (performance.now() - began >= timeoutMs) {
       return noteFinding('vendor', 'none of its callbacks has been seen yet: GET /v1/callbacks shows the first, and what is refused')
+    }
     await sleep(askEveryMs)
   }
 }

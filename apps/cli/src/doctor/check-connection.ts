@@ -12,9 +12,14 @@ export async function* checkConnection({ live, publicUrl, host, port }: Settings
   const vendor = createLiveEngine(live)
   const found = await vendor.getCallbackConfig().finally(vendor.close)
   const config = found.outcome === 'ok' ? found.config : undefined
-  if (config) yield* findingsOf(config, live, publicUrl, test !== undefined)
-  else yield skipFinding('connection', 'cannot be checked: the vendor does not say where it sends callbacks')
-  if (test === undefined) return
+  if (config) {
+    yield* findingsOf(config, live, publicUrl, test !== undefined)
+  } else {
+    yield skipFinding('connection', 'cannot be checked: the vendor does not say where it sends callbacks')
+  }
+  if (test === undefined) {
+    return
+  }
   const [configured, ...path] = config?.url?.split(callbackPath) ?? []
   const known = publicUrl ?? (path.length > 0 ? configured : undefined) ?? getLocalUrl(host, port)
   yield await sendTestCallback(test === true ? known : test, live)

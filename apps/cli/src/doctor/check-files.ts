@@ -6,7 +6,9 @@ import { fixFinding, noteFinding, okFinding, skipFinding, type DoctorFinding } f
 
 export const checkDataDir = ({ dataDir }: Pick<Settings, 'dataDir'>): DoctorFinding => {
   const flaw = checkDataDirectory(dataDir)
-  if (flaw !== undefined) return fixFinding('data folder', `DATA_DIR: ${flaw}`)
+  if (flaw !== undefined) {
+    return fixFinding('data folder', `DATA_DIR: ${flaw}`)
+  }
   return okFinding('data folder', existsSync(dataDir) ? `${dataDir} can be written` : `${dataDir} is made at the first start`)
 }
 
@@ -20,8 +22,12 @@ export const checkFilePermissions = (settings: Pick<Settings, 'dataDir' | 'event
 
 /** @param made the file is one that the start makes */
 export const checkApiKeys = ({ apiKeysFile, sandbox }: Pick<Settings, 'apiKeysFile' | 'sandbox'>, made: boolean): DoctorFinding => {
-  if (apiKeysFile === undefined) return skipFinding('API keys', 'API_KEYS_FILE is not set: only tokens of OIDC_ISSUER open the service')
-  if (made && !existsSync(apiKeysFile)) return okFinding('API keys', 'a trial key is created at the start')
+  if (apiKeysFile === undefined) {
+    return skipFinding('API keys', 'API_KEYS_FILE is not set: only tokens of OIDC_ISSUER open the service')
+  }
+  if (made && !existsSync(apiKeysFile)) {
+    return okFinding('API keys', 'a trial key is created at the start')
+  }
   try {
     openApiKeys(apiKeysFile, { isSandbox: sandbox })
     return okFinding('API keys', `${apiKeysFile} can be used`)
@@ -37,10 +43,16 @@ export const checkAuditKey = ({ audit, eventStore, sandbox }: Pick<Settings, 'au
   const file = audit.signingKeyFile
   const broken = (says: string): DoctorFinding => fixFinding('audit key', `AUDIT_SIGNING_KEY_FILE: ${says}`)
   const mode = process.platform === 'win32' ? 0 : (statSync(file, { throwIfNoEntry: false })?.mode ?? 0) & 0o777
-  if (mode & 0o077) return broken(`others can use ${file} (mode ${mode.toString(8)}): chmod 600 ${file}`)
+  if (mode & 0o077) {
+    return broken(`others can use ${file} (mode ${mode.toString(8)}): chmod 600 ${file}`)
+  }
   const read = readKeyFile(file)
-  if (read.ok) return okFinding('audit key', `${file} is an Ed25519 key that its owner alone can read`)
-  if (read.problem === 'unreadable') return broken(`${file} ${read.why}: bring the ledger's key, or make one: ${makeKey('ANOTHER_FILE')}`)
+  if (read.ok) {
+    return okFinding('audit key', `${file} is an Ed25519 key that its owner alone can read`)
+  }
+  if (read.problem === 'unreadable') {
+    return broken(`${file} ${read.why}: bring the ledger's key, or make one: ${makeKey('ANOTHER_FILE')}`)
+  }
   return eventStore.kind === 'sqlite' || sandbox
     ? okFinding('audit key', `there is no ${file} yet; it is made at the first start`)
     : broken(`there is no ${file}, and all instances need the same: ${makeKey(file)}`)

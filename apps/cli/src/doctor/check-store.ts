@@ -16,11 +16,15 @@ export const checkEventStore = async (settings: Place): Promise<readonly DoctorF
   const path = eventStore.kind === 'sqlite' ? eventStore.path : undefined
   if (path !== undefined) {
     const locked = checkDirectoryWritable(dirname(path)) ?? checkFileAccess(path)
-    if (locked !== undefined) return [fixFinding('store', `EVENT_STORE_URL: ${locked}`)]
+    if (locked !== undefined) {
+      return [fixFinding('store', `EVENT_STORE_URL: ${locked}`)]
+    }
     // Opening a file that is not there would make it; one that was there has left another beside it.
     if (!existsSync(path) && !existsSync(`${path}-head`)) {
       const other = await findOtherLedger(settings)
-      if (other) return [fixFinding('store', `${other.variable} ${other.message}`)]
+      if (other) {
+        return [fixFinding('store', `${other.variable} ${other.message}`)]
+      }
       return [okFinding('store', `there is no ${path} yet; the service makes it when it first starts`)]
     }
   }
@@ -44,7 +48,9 @@ export const checkEventStore = async (settings: Place): Promise<readonly DoctorF
     }
   } catch (error) {
     const reason = error instanceof UnusableStoreFile ? error.reason : undefined
-    if (reason === 'inUse') return [await checkUser(path!, settings)]
+    if (reason === 'inUse') {
+      return [await checkUser(path!, settings)]
+    }
     const remedy = reason && remedies[reason]
     return [
       fixFinding('store', `EVENT_STORE_URL: ${(error as Error).message}${remedy === undefined ? '' : `: ${remedy}`}`),
@@ -83,8 +89,12 @@ const checkProjections = async (projections: Projections): Promise<readonly Doct
 }
 
 const findingOf = ({ name, status, stateReason }: ProjectionStatus): DoctorFinding => {
-  if (status === 'Running') return okFinding('projections', `${name} runs`)
-  if (/not deployed/.test(stateReason ?? '')) return okFinding('projections', `${name} is deployed when the service first starts`)
+  if (status === 'Running') {
+    return okFinding('projections', `${name} runs`)
+  }
+  if (/not deployed/.test(stateReason ?? '')) {
+    return okFinding('projections', `${name} is deployed when the service first starts`)
+  }
   const remedy = `room-ledger projections rebuild ${name}, once its cause is fixed`
   return fixFinding('projections', `${name} is ${status.toLowerCase()} (${stateReason ?? 'no reason is given'}): ${remedy}`)
 }

@@ -17,13 +17,17 @@ export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): P
 export const explainVendorFailure = (failure: VendorFailure, settings: Settings['live']): string | undefined => {
   const { errorCode, errorInfo = '' } = failure.vendor ?? {}
   // A code of 0 without success is not an answer of the vendor's either.
-  if (!errorCode) return unreachable('cause' in failure ? failure.cause : failure.outcome, settings)
+  if (!errorCode) {
+    return unreachable('cause' in failure ? failure.cause : failure.outcome, settings)
+  }
   const isFault = problemForVendorCode(errorCode).type === 'vendor-configuration'
   const errorClass = classifyErrorCode(errorCode)
   const lookUp = "see the vendor's documentation, or ask its support"
   const remedy =
     remedyForVendorCode(errorCode) ?? (isFault ? lookUp : errorClass === 'unlisted' ? `an undocumented code: ${lookUp}` : undefined)
-  if (remedy === undefined && failure.outcome === 'refused') return undefined
+  if (remedy === undefined && failure.outcome === 'refused') {
+    return undefined
+  }
   const throttled = 'it takes the signature but throttles: LIVE_RATE_LIMIT of all instances together must stay below its figure'
   return `${errorCode} ${errorInfo}: ${remedy ?? (errorClass === 'throttled' ? throttled : 'the vendor has a problem; try again later')}`
 }
@@ -49,7 +53,9 @@ export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<Doct
   const options = { method: 'HEAD', redirect: 'manual', signal: AbortSignal.timeout(clockTimeoutMs) } as const
   const answer = await fetch(live.baseUrl, options).catch(() => undefined)
   const date = Date.parse(answer?.headers.get('date') ?? '')
-  if (Number.isNaN(date)) return skipFinding('clock', 'cannot be compared: there was no answer with a date')
+  if (Number.isNaN(date)) {
+    return skipFinding('clock', 'cannot be compared: there was no answer with a date')
+  }
   return compareClocks(date, asked, Date.now())
 }
 
@@ -59,7 +65,9 @@ export const compareClocks = (date: number, asked: number, answered: number): Do
   const ahead = Math.max(0, asked - (date + 1_000))
   const behind = Math.max(0, date - answered)
   const off = Math.max(ahead, behind)
-  if (off <= tolerableMs) return okFinding('clock', "agrees with the vendor's to within seconds")
+  if (off <= tolerableMs) {
+    return okFinding('clock', "agrees with the vendor's to within seconds")
+  }
   const seconds = Math.round(off / 1_000)
   const says = `is ${seconds} s ${ahead > 0 ? 'ahead of' : 'behind'} the vendor's: keep it in time with NTP`
   return fixFinding('clock', `${says}; signatures and callbacks are refused, and requests not recognised, where clocks differ`)

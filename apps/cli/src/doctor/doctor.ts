@@ -20,16 +20,24 @@ export const runDoctor = async ({ callback }: { readonly callback?: string | tru
   const test = typeof callback === 'string' ? parseUrlOption(['--callback', callback]) : callback
   let wrong = 0
   const say = (finding: DoctorFinding): void => {
-    if (finding.verdict === 'fix') wrong += 1
+    if (finding.verdict === 'fix') {
+      wrong += 1
+    }
     print(formatFinding(finding))
   }
   try {
-    for await (const finding of examine(test)) say(finding)
+    for await (const finding of examine(test)) {
+      say(finding)
+    }
   } catch (error) {
     if (error instanceof SettingsError) {
-      for (const { variable, message } of error.problems) say(fixFinding('settings', `${variable} ${message}`))
+      for (const { variable, message } of error.problems) {
+        say(fixFinding('settings', `${variable} ${message}`))
+      }
       say(skipFinding('the rest', 'is checked when the settings can be used'))
-    } else say(fixFinding('doctor', `cannot continue: ${(error as Error).message}`))
+    } else {
+      say(fixFinding('doctor', `cannot continue: ${(error as Error).message}`))
+    }
   }
   print(wrong === 0 ? '\nNothing to fix.\n' : `\n${wrong} to fix. Settings: docs/reference/settings.md\n`)
   return wrong === 0 ? 0 : 1
@@ -46,28 +54,33 @@ async function* examine(test: string | true | undefined): AsyncGenerator<DoctorF
   yield* checkFilePermissions(settings)
   yield checkApiKeys(settings, inSandbox && !env['API_KEYS_FILE'])
   yield checkAuditKey(settings)
-  if (settings.audit.checkpointSink === undefined)
+  if (settings.audit.checkpointSink === undefined) {
     yield skipFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set: checkpoints are kept where the log is, and nowhere else')
+  }
   yield* await checkEventStore(settings)
   if (inSandbox) {
     yield skipFinding('vendor', 'is the sandbox of the service')
-    if (test !== undefined)
+    if (test !== undefined) {
       yield skipFinding('test', 'is for a real vendor: the sandbox gets a new callback token at each start, which only the service knows')
+    }
     return
   }
   yield checkCallbacks(settings)
   yield await checkVendor(settings)
   yield await checkClock(settings)
   yield* checkConnection(settings, test)
-  if (!settings.sandbox) yield* checkProductionReadiness(settings)
+  if (!settings.sandbox) {
+    yield* checkProductionReadiness(settings)
+  }
 }
 
 const checkCallbacks = ({ live: { callbackTokens, callbackPathSecret } }: Settings): DoctorFinding => {
-  if (callbackTokens.length > 0)
+  if (callbackTokens.length > 0) {
     return okFinding(
       'callbacks',
       `are signed; ${callbackTokens.length === 1 ? 'one token is' : `${callbackTokens.length} tokens are`} taken`,
     )
+  }
   const guard =
     callbackPathSecret === undefined ? 'anyone who finds the address can send false facts' : 'only the path secret protects them'
   return okFinding('callbacks', `are taken unsigned, as LIVE_CALLBACK_UNSIGNED allows; ${guard}. Better set LIVE_CALLBACK_TOKEN`)

@@ -25,8 +25,12 @@ interface ExportOptions {
 /** The command. It returns when the file is complete. */
 export const exportEvents = async (options: ExportOptions): Promise<void> => {
   const { out, format, bom } = options
-  if (existsSync(out)) throw new UserError(`--out: ${out} exists already`)
-  if (bom && format !== 'csv') throw new UserError('--bom goes with --format csv')
+  if (existsSync(out)) {
+    throw new UserError(`--out: ${out} exists already`)
+  }
+  if (bom && format !== 'csv') {
+    throw new UserError('--bom goes with --format csv')
+  }
   const inStep = createProgressReporter(process.stderr, 'lines')
   // The file has another name until it is complete.
   const part = `${out}.part`
@@ -36,8 +40,12 @@ export const exportEvents = async (options: ExportOptions): Promise<void> => {
 }
 
 const keyIn = ({ keyFile, keyEnv }: ExportOptions): OptionValue<'--key-file' | '--key-env'> => {
-  if (keyFile !== undefined && keyEnv === undefined) return ['--key-file', keyFile]
-  if (keyEnv !== undefined && keyFile === undefined) return ['--key-env', keyEnv]
+  if (keyFile !== undefined && keyEnv === undefined) {
+    return ['--key-file', keyFile]
+  }
+  if (keyEnv !== undefined && keyFile === undefined) {
+    return ['--key-env', keyEnv]
+  }
   throw new UserError('Give the API key by --key-file or by --key-env: one of the two.')
 }
 
@@ -52,7 +60,9 @@ const filterOf = ({ room, account, from, to, types }: ExportOptions): ExportFilt
 
 const timeOf = (option: string, text: string): string => {
   const time = Date.parse(text)
-  if (Number.isNaN(time)) throw new UserError(`${option} must be a time such as 2026-03-01T00:00:00Z`)
+  if (Number.isNaN(time)) {
+    throw new UserError(`${option} must be a time such as 2026-03-01T00:00:00Z`)
+  }
   return new Date(time).toISOString()
 }
 
@@ -61,7 +71,9 @@ const factors: Readonly<Record<string, number>> = { '': 1, k: 1e3, M: 1e6, G: 1e
 const bytesOf = (size: string): number => {
   const [, digits, unit = ''] = /^(\d{1,12})([kMGT]?)B?$/.exec(size) ?? []
   const bytes = Number(digits) * factors[unit]!
-  if (!(bytes > 0)) throw new UserError('--max-size must be a size such as 500M or 2G (k, M, G, T: thousands)')
+  if (!(bytes > 0)) {
+    throw new UserError('--max-size must be a size such as 500M or 2G (k, M, G, T: thousands)')
+  }
   return bytes
 }
 
@@ -88,7 +100,9 @@ const fetchExport = async (options: ExportOptions, part: string, advance: Advanc
   /** Asks for what is missing and writes it down. @returns how many lines came */
   const append = async (file?: FileHandle, left?: PartialExport): Promise<number> => {
     const query = new URLSearchParams({ format, ...(bom && { bom: 'true' }), ...(left && { size: `${left.size}`, after: left.after! }) })
-    for (const [name, value] of Object.entries(filter)) query.set(name, String(value))
+    for (const [name, value] of Object.entries(filter)) {
+      query.set(name, String(value))
+    }
     let bytes = left?.bytes ?? 0
     let lines = 0
     // No file is made before the service has agreed.
@@ -96,8 +110,9 @@ const fetchExport = async (options: ExportOptions, part: string, advance: Advanc
     try {
       for await (const piece of ask(service, query)) {
         bytes += piece.length
-        if (bytes > maxBytes)
+        if (bytes > maxBytes) {
           throw new Error(`The export is larger than --max-size allows (${maxBytes} bytes). Allow more, or remove ${part}.`)
+        }
         target ??= await createPartFile(part)
         await target.writeFile(piece)
         const came = piece.toString('latin1').split('\n').length - 1
@@ -118,14 +133,23 @@ const fetchExport = async (options: ExportOptions, part: string, advance: Advanc
     // CSV begins again: its lines do not say where they stand.
     await using file = format === 'ndjson' ? await openPartFile(part) : undefined
     const left = file && (await readPartFile(file, part, filter))
-    if (left && left.after === undefined) return left.events
-    if (!left) await rm(part, { force: true })
-    else if (left.bytes > reached) [tries, reached] = [1, left.bytes]
+    if (left && left.after === undefined) {
+      return left.events
+    }
+    if (!left) {
+      await rm(part, { force: true })
+    } else if (left.bytes > reached) {
+      ;[tries, reached] = [1, left.bytes]
+    }
     try {
       const lines = await append(file, left)
-      if (format === 'csv') return lines
+      if (format === 'csv') {
+        return lines
+      }
     } catch (error) {
-      if (!(error instanceof BrokenOff) || tries === maxTries) throw error
+      if (!(error instanceof BrokenOff) || tries === maxTries) {
+        throw error
+      }
       await pause(pauseMs)
     }
   }
@@ -135,9 +159,13 @@ const fetchExport = async (options: ExportOptions, part: string, advance: Advanc
 /** @throws Refused when asking again does not help, BrokenOff when it may */
 async function* ask({ call }: ServiceClient, query: URLSearchParams): AsyncGenerator<Buffer> {
   const answer = await call(`/v1/audit/export?${query}`)
-  if (!(answer instanceof Response)) throw answer.retryAfterMs === undefined ? new UserError(answer.why) : new BrokenOff(answer.why)
+  if (!(answer instanceof Response)) {
+    throw answer.retryAfterMs === undefined ? new UserError(answer.why) : new BrokenOff(answer.why)
+  }
   try {
-    for await (const piece of answer.body!) yield Buffer.from(piece as Uint8Array)
+    for await (const piece of answer.body!) {
+      yield Buffer.from(piece as Uint8Array)
+    }
   } catch (error) {
     throw new BrokenOff(`the answer broke off (${getErrorCode(error)})`, { cause: error })
   }

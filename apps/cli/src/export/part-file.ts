@@ -18,10 +18,14 @@ const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
  */
 export const openPartFile = async (path: string): Promise<FileHandle | undefined> => {
   const file = await open(path, O_RDWR | O_APPEND | O_NOFOLLOW | O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined
+    if (error.code === 'ENOENT') {
+      return undefined
+    }
     throw error.code === 'ELOOP' ? refused(path, 'is a symbolic link') : error
   })
-  if (!file) return undefined
+  if (!file) {
+    return undefined
+  }
   const found = await file.stat()
   const isOwn = found.uid === (process.getuid?.() ?? found.uid)
   if (found.isFile() && found.nlink === 1 && isOwn) {
@@ -55,17 +59,25 @@ export const readPartFile = async (file: FileHandle, path: string, filter: objec
   let last: Buffer | undefined
   let [lines, bytes] = [0, 0]
   for await (const line of splitLines(file.createReadStream({ start: 0, autoClose: false }))) {
-    if (!line.ended) break
+    if (!line.ended) {
+      break
+    }
     lines += 1
     bytes += line.bytes.length + 1
-    if (lines === 1) head = parse(line.bytes)
-    else last = Buffer.from(line.bytes)
+    if (lines === 1) {
+      head = parse(line.bytes)
+    } else {
+      last = Buffer.from(line.bytes)
+    }
   }
-  if (!last) return undefined
+  if (!last) {
+    return undefined
+  }
   const { checkpoint, content } = parse<ExportFooter & ExportRow>(last) ?? {}
   const after = checkpoint === undefined ? content?.id : undefined
-  if (typeof head?.size !== 'number' || !isDeepStrictEqual(head.filter, filter) || (after === undefined && checkpoint === undefined))
+  if (typeof head?.size !== 'number' || !isDeepStrictEqual(head.filter, filter) || (after === undefined && checkpoint === undefined)) {
     throw new UserError(`${path} is not the beginning of this export: remove it, or ask for the same`)
+  }
   await file.truncate(bytes)
   return { size: head.size, events: checkpoint === undefined ? lines - 1 : lines - 2, bytes, after }
 }

@@ -28,7 +28,9 @@ const noTally: ImportCounts = { recorded: 0, duplicate: 0, quarantined: 0, kept:
 
 const run = async (file: string, { identity, bytes }: Awaited<ReturnType<typeof fingerprintFile>>, importer: Importer): Promise<number> => {
   const before = await readImportProgress(file, identity, importer)
-  if (before) printError(`Going on behind line ${before.lines}.`)
+  if (before) {
+    printError(`Going on behind line ${before.lines}.`)
+  }
   const begun = before ?? { file: identity, target: importer.target, lines: 0, bytes: 0, rejectedBytes: 0, tally: noTally }
   const records = await readRecords(file, begun)
   const rejected = openRejectedLinesFile(file, begun.rejectedBytes)
@@ -46,7 +48,9 @@ const run = async (file: string, { identity, bytes }: Awaited<ReturnType<typeof 
       const firstEvent = progress.firstEvent ?? (await importer.readFirstEventId())
       progress = { ...progress, firstEvent, lines: last.number, bytes: last.end, rejectedBytes: rejected.bytes(), tally }
       writeImportProgress(file, progress)
-      if (isStopped) break
+      if (isStopped) {
+        break
+      }
     }
   }).finally(() => process.off('SIGINT', stop).off('SIGTERM', stop))
   const { tally, lines } = progress
@@ -74,7 +78,9 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], be
   for (const { number, text, why } of lines) {
     const one = why === undefined ? results.next().value! : ({ result: 'rejected', why } as const)
     tally[one.result] += 1
-    if (one.result === 'rejected') rejected.push({ line: number, why: one.why, text })
+    if (one.result === 'rejected') {
+      rejected.push({ line: number, why: one.why, text })
+    }
   }
   return { tally, rejected }
 }

@@ -59,7 +59,9 @@ export const createRemoteImporter = ({ address, call }: ServiceClient): Importer
       (answer) => (answer instanceof Response ? undefined : answer.retryAfterMs),
       tries,
     )
-    if (!(answer instanceof Response)) throw new UserError(answer.why)
+    if (!(answer instanceof Response)) {
+      throw new UserError(answer.why)
+    }
     return ((await answer.json()) as { results: readonly ImportResult[] }).results
   }
 

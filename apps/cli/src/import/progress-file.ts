@@ -25,15 +25,24 @@ export const readImportProgress = async (
   { target, readFirstEventId: firstEvent }: Importer,
 ): Promise<ImportProgress | undefined> => {
   const path = `${file}.progress`
-  if (!existsSync(path)) return undefined
+  if (!existsSync(path)) {
+    return undefined
+  }
   const refused = (why: string) =>
     new UserError(`${why}. Delete ${path} to begin at the first line: what is in the ledger already adds nothing.`)
   const progress = tryParseJson(readFileSync(path, 'utf8')) as ImportProgress | undefined
-  if (!Number.isSafeInteger(progress?.bytes) || typeof progress?.tally !== 'object') throw refused(`${path} cannot be read`)
-  if (progress.file !== identity) throw refused(`${file} has changed since its import was begun`)
-  if (progress.target !== target) throw refused(`The import of ${file} was begun into ${progress.target}`)
-  if (progress.firstEvent !== undefined && progress.firstEvent !== (await firstEvent()))
+  if (!Number.isSafeInteger(progress?.bytes) || typeof progress?.tally !== 'object') {
+    throw refused(`${path} cannot be read`)
+  }
+  if (progress.file !== identity) {
+    throw refused(`${file} has changed since its import was begun`)
+  }
+  if (progress.target !== target) {
+    throw refused(`The import of ${file} was begun into ${progress.target}`)
+  }
+  if (progress.firstEvent !== undefined && progress.firstEvent !== (await firstEvent())) {
     throw refused(`The ledger at ${target} is not the one that the import of ${file} was begun into`)
+  }
   return progress
 }
 
@@ -55,13 +64,18 @@ export const openRejectedLinesFile = (file: string, bytes: number) => {
   const path = `${file}.rejected`
   /** 0 when the file was removed. */
   const size = (): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
-  if (bytes === 0) rmSync(path, { force: true })
-  else if (size() > bytes) truncateSync(path, bytes)
+  if (bytes === 0) {
+    rmSync(path, { force: true })
+  } else if (size() > bytes) {
+    truncateSync(path, bytes)
+  }
   return {
     path,
     bytes: size,
     add: (rejected: readonly RejectedLine[]): void => {
-      if (rejected.length > 0) appendFileSync(path, rejected.map((one) => `${JSON.stringify(one)}\n`).join(''), { mode: 0o600 })
+      if (rejected.length > 0) {
+        appendFileSync(path, rejected.map((one) => `${JSON.stringify(one)}\n`).join(''), { mode: 0o600 })
+      }
     },
   }
 }

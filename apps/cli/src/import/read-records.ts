@@ -32,7 +32,9 @@ const createRecordBuffer = (noun: 'line' | 'object') => {
     text: (): string => Buffer.concat(held).toString(),
     add: (piece: Buffer): void => {
       // Copied: the stream reuses its memory.
-      if (length < maxLine) held.push(Buffer.from(piece.subarray(0, maxLine - length)))
+      if (length < maxLine) {
+        held.push(Buffer.from(piece.subarray(0, maxLine - length)))
+      }
       length += piece.length
     },
     /** Returns the record, and begins the next one. */
@@ -70,7 +72,9 @@ export async function* readLines(file: string, from: { readonly bytes: number; r
     record.add(chunk.subarray(start))
     end += chunk.length - start
   }
-  if (record.length() > 0) yield take()
+  if (record.length() > 0) {
+    yield take()
+  }
 }
 
 /**
@@ -83,28 +87,44 @@ export const readRecords = async (
   file: string,
   from: { readonly bytes: number; readonly lines: number },
 ): Promise<AsyncIterable<InputRecord>> => {
-  if (await hasLines(file)) return readLines(file, from)
-  if (from.lines === 0) for await (const _ of readObjects(readTextChunks(file), file));
+  if (await hasLines(file)) {
+    return readLines(file, from)
+  }
+  if (from.lines === 0) {
+    for await (const _ of readObjects(readTextChunks(file), file)) {
+    }
+  }
   return behind(readObjects(readTextChunks(file), file), from.lines)
 }
 
 async function* behind(objects: AsyncIterable<InputRecord>, last: number): AsyncGenerator<InputRecord> {
-  for await (const object of objects) if (object.number > last) yield object
+  for await (const object of objects) {
+    if (object.number > last) {
+      yield object
+    }
+  }
 }
 
 const hasLines = async (file: string): Promise<boolean> => {
   for await (const { text, why } of readLines(file, { bytes: 0, lines: 0 })) {
-    if (text.trim() === '') continue
+    if (text.trim() === '') {
+      continue
+    }
     const value = why === undefined ? tryParseJson(text) : undefined
-    if (typeof value === 'object' && value !== null && !Array.isArray(value))
+    if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
       return !lists.some((name) => Array.isArray((value as Readonly<Record<string, unknown>>)[name]))
+    }
     break
   }
   try {
     // If the first object is none, a line is broken, and the others may be good.
-    for await (const { text } of readObjects(beginningOf(readTextChunks(file)), file)) return tryParseJson(text) === undefined
+    for await (const { text } of readObjects(beginningOf(readTextChunks(file)), file)) {
+      return tryParseJson(text) === undefined
+    }
   } catch (error) {
-    if (!(error instanceof UserError)) throw error
+    if (!(error instanceof UserError)) {
+      throw error
+    }
   }
   return true
 }
@@ -115,7 +135,9 @@ async function* beginningOf(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffe
   for await (const piece of pieces) {
     yield piece
     length += piece.length
-    if (length > maxLine) return
+    if (length > maxLine) {
+      return
+    }
   }
 }
 
@@ -148,42 +170,64 @@ async function* readObjects(pieces: AsyncIterable<Buffer>, file: string): AsyncG
     for (let at = 0; at < piece.length; at += 1) {
       const byte = piece[at]!
       if (isText) {
-        if (isEscaped) isEscaped = false
-        else if (byte === backslash) isEscaped = true
-        else if (byte === quote) isText = false
+        if (isEscaped) {
+          isEscaped = false
+        } else if (byte === backslash) {
+          isEscaped = true
+        } else if (byte === quote) {
+          isText = false
+        }
       } else if (byte === openBrace || byte === openBracket) {
         if (isBehindList || (depth === 0 && byte === openBracket)) {
           around += 1
           continue
         }
-        if (depth === 0) start = at
+        if (depth === 0) {
+          start = at
+        }
         depth += 1
-        if (depth !== 2 || byte !== openBracket || record.length() > maxBeforeList) continue
+        if (depth !== 2 || byte !== openBracket || record.length() > maxBeforeList) {
+          continue
+        }
         record.add(piece.subarray(start, at))
         start = at
-        if (!beginsList.test(record.text())) continue
+        if (!beginsList.test(record.text())) {
+          continue
+        }
         record.clear()
         depth = 0
         around += 2
         list = around
       } else if (byte === closeBrace || byte === closeBracket) {
         if (depth === 0) {
-          if (around === list) isBehindList = true
+          if (around === list) {
+            isBehindList = true
+          }
           around -= 1
-          if (around < list - 1) [list, isBehindList] = [0, false]
-          if (around < 0) refuse(`closes a bracket that was not opened, at byte ${end + at}`)
+          if (around < list - 1) {
+            ;[list, isBehindList] = [0, false]
+          }
+          if (around < 0) {
+            refuse(`closes a bracket that was not opened, at byte ${end + at}`)
+          }
         } else if ((depth -= 1) === 0) {
           record.add(piece.subarray(start, at + 1))
           number += 1
           yield { number, end: end + at + 1, ...record.take() }
         }
       } else {
-        if (depth === 0 && !isBehindList && !between.has(byte)) refuse(`has something else than objects at byte ${end + at}`)
+        if (depth === 0 && !isBehindList && !between.has(byte)) {
+          refuse(`has something else than objects at byte ${end + at}`)
+        }
         isText = byte === quote
       }
     }
-    if (depth > 0) record.add(piece.subarray(start))
+    if (depth > 0) {
+      record.add(piece.subarray(start))
+    }
     end += piece.length
   }
-  if (depth > 0 || around > 0) refuse('is cut off: its last bracket is not closed')
+  if (depth > 0 || around > 0) {
+    refuse('is cut off: its last bracket is not closed')
+  }
 }

@@ -32,7 +32,9 @@ export async function* readTextChunks(file: string, from = 0): AsyncGenerator<Bu
   const unpacked = isGzip ? pipeline(stored, createGunzip(), () => undefined) : stored
   let skip = from
   for await (const piece of transcodeToUtf8(unpacked)) {
-    if (piece.length > skip) yield Buffer.from(piece.subarray(skip))
+    if (piece.length > skip) {
+      yield Buffer.from(piece.subarray(skip))
+    }
     skip = Math.max(0, skip - piece.length)
   }
 }
@@ -44,13 +46,17 @@ export const fingerprintFile = async (file: string): Promise<{ readonly identity
   try {
     const beginning = await beginningOf(file)
     const [, command] = packed.find(([magic]) => beginning.startsWith(magic)) ?? []
-    if (command !== undefined) throw new UserError(`${file} is compressed. Unpack it first: ${command} ${file} > ${file}.ndjson`)
+    if (command !== undefined) {
+      throw new UserError(`${file} is compressed. Unpack it first: ${command} ${file} > ${file}.ndjson`)
+    }
     for await (const piece of readTextChunks(file)) {
       bytes += piece.length
       digest.update(piece)
     }
   } catch (error) {
-    if (error instanceof UserError) throw error
+    if (error instanceof UserError) {
+      throw error
+    }
     const code = getErrorCode(error)
     const why = code === 'EISDIR' ? 'is a directory; name a file with callbacks' : `cannot be read (${code})`
     throw new UserError(`${file} ${why}`, { cause: error })

@@ -40,7 +40,9 @@ export const compareLogs = async (
   try {
     for await (const event of source) {
       const { value: other } = await theirs.next()
-      if (!other || canonicalText(event) !== canonicalText(other)) return end(event, other)
+      if (!other || canonicalText(event) !== canonicalText(other)) {
+        return end(event, other)
+      }
       common += 1
       position = event.position
       advance()
@@ -52,8 +54,12 @@ export const compareLogs = async (
 }
 
 const describe = (source: RecordedEvent | undefined, target: RecordedEvent | undefined): string => {
-  if (!source) return `the target has ${name(target!)}, where the source has ended.`
-  if (!target) return `the target has ended, where the source has ${name(source)}.`
+  if (!source) {
+    return `the target has ${name(target!)}, where the source has ended.`
+  }
+  if (!target) {
+    return `the target has ended, where the source has ${name(source)}.`
+  }
   const fields = (['stream', 'revision', 'id', 'type', 'data', 'metadata'] as const).filter(
     (field) => canonicalText({ ...source, [field]: target[field] }) !== canonicalText(source),
   )

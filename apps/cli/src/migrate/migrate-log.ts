@@ -24,9 +24,12 @@ export const migrateLog = async (source: EventStore, target: EventStore, inStep:
   const { common, position, difference, isBeginning } = await inStep('Comparing the target', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),
   )
-  if (!isBeginning)
+  if (!isBeginning) {
     throw new UserError(`The target holds events of the ledger that are not the source's, and was left as it is. ${difference}`)
-  if (difference) await inStep('Copying', count - common, (advance) => copyLog(sourceLog(position), target, advance))
+  }
+  if (difference) {
+    await inStep('Copying', count - common, (advance) => copyLog(sourceLog(position), target, advance))
+  }
 
   const [inSource, inTarget] = await inStep('Verifying', count * 2, (advance) =>
     Promise.all([digestLog(sourceLog(), advance), digestLog(targetLog(), advance)]),
@@ -50,7 +53,9 @@ const takeStock = async (source: AsyncIterable<RecordedEvent>, engine: string, a
   let count = 0
   for await (const event of source) {
     const obstacle = engine === 'eventstoredb' ? obstacleOnEventStoreDb(event) : undefined
-    if (obstacle) throw new UserError(`Nothing was written: ${obstacle}.`)
+    if (obstacle) {
+      throw new UserError(`Nothing was written: ${obstacle}.`)
+    }
     kinds.add(kindOf(event.stream))
     count += 1
     advance()
@@ -60,10 +65,13 @@ const takeStock = async (source: AsyncIterable<RecordedEvent>, engine: string, a
 
 const obstacleOnEventStoreDb = ({ stream, revision, id, type }: RecordedEvent): string | undefined => {
   const which = `revision ${revision} of stream ${stream}`
-  if (stream.startsWith('$') || type.startsWith('$')) return `EventStoreDB keeps names that begin with $ to itself (${which}, type ${type})`
+  if (stream.startsWith('$') || type.startsWith('$')) {
+    return `EventStoreDB keeps names that begin with $ to itself (${which}, type ${type})`
+  }
   // It keeps 16 bytes, and gives them back in this very form.
-  if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(id))
+  if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(id)) {
     return `EventStoreDB takes only lower-case UUIDs as event ids (${which}: ${id})`
+  }
   return undefined
 }
 
@@ -77,7 +85,11 @@ const derived: ReadonlySet<string> = new Set(emittedPrefixes)
 const kindOf = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1 || undefined)
 
 async function* only(events: AsyncIterable<RecordedEvent>, isWanted: (kind: string) => boolean): AsyncGenerator<RecordedEvent> {
-  for await (const event of events) if (isWanted(kindOf(event.stream))) yield event
+  for await (const event of events) {
+    if (isWanted(kindOf(event.stream))) {
+      yield event
+    }
+  }
 }
 
 /**
@@ -95,12 +107,18 @@ export const copyLog = async (events: AsyncIterable<RecordedEvent>, target: Even
     const { stream, revision } = batch[0]!
     const toAppend = batch.map(({ id, type, data, metadata }) => ({ id, type, data, metadata }))
     const result = await target.append(stream, toAppend, revision === 0 ? 'noStream' : revision - 1).catch((error: unknown) => {
-      if (!(error instanceof RangeError)) throw error
+      if (!(error instanceof RangeError)) {
+        throw error
+      }
       throw new UserError(`Stream ${stream}, from revision ${revision}: ${error.message}`, { cause: error })
     })
-    if (!result.ok) throw new UserError(conflict(batch[0]!, result.actual))
+    if (!result.ok) {
+      throw new UserError(conflict(batch[0]!, result.actual))
+    }
     // EventStoreDB numbers a stream on that was deleted, though it takes it for none.
-    if (result.revision !== revision + batch.length - 1) throw new UserError(`Stream ${stream} was deleted at the target before.`)
+    if (result.revision !== revision + batch.length - 1) {
+      throw new UserError(`Stream ${stream} was deleted at the target before.`)
+    }
     passed(batch.length)
   }
 }

@@ -19,8 +19,11 @@ export const migrateStore = async (options: { readonly from: string; readonly to
   print(`${copied} events copied, ${found} were there before.\n`)
   print(`from  ${describeEventStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)
   print(`to    ${describeEventStore(to).padEnd(width)}  ${target.count} events  sha256 ${target.sha256}\n`)
-  if (difference === undefined) print('Verified: the same events in the same order.\n')
-  else print(`NOT VERIFIED: the two logs differ. ${difference} Stop whatever writes to either of them, and run the same command again.\n`)
+  if (difference === undefined) {
+    print('Verified: the same events in the same order.\n')
+  } else {
+    print(`NOT VERIFIED: the two logs differ. ${difference} Stop whatever writes to either of them, and run the same command again.\n`)
+  }
   return difference === undefined ? 0 : 1
 }
 
@@ -29,7 +32,9 @@ type StoreOption = '--from' | '--to'
 /** The store that an option names. @throws Refused */
 export const parseStoreOption = (option: StoreOption, address: string): EventStoreSettings => {
   const store = parseEventStoreUrl(address)
-  if (!store) throw new UserError(`${option} ${invalidEventStoreUrlMessage}`)
+  if (!store) {
+    throw new UserError(`${option} ${invalidEventStoreUrlMessage}`)
+  }
   return store
 }
 
@@ -44,9 +49,13 @@ export const withStores = async <Result>(
   to: EventStoreSettings,
   work: (source: EventStore, target: EventStore) => Promise<Result>,
 ): Promise<Result> => {
-  if (isSame(from, to)) throw new UserError(`--from and --to name the same store: ${describeEventStore(to)}`)
+  if (isSame(from, to)) {
+    throw new UserError(`--from and --to name the same store: ${describeEventStore(to)}`)
+  }
   const flaw = checkStoreExists(from)
-  if (flaw !== undefined) throw new UserError(`--from ${flaw}`)
+  if (flaw !== undefined) {
+    throw new UserError(`--from ${flaw}`)
+  }
   const source = await open('--from', from)
   try {
     const target = await open('--to', to)
@@ -61,7 +70,9 @@ const patienceUnderWayMs = 60_000
 const open = async (option: StoreOption, settings: EventStoreSettings): Promise<EventStore> => {
   try {
     // A fault at the beginning is reported soon. Once the copy runs, perhaps alone at night, it waits for a restart of the server.
-    if (settings.kind === 'eventstoredb') await (await openStore(settings, { logger })).store.close()
+    if (settings.kind === 'eventstoredb') {
+      await (await openStore(settings, { logger })).store.close()
+    }
     return (await openStore(settings, { logger, patience: patienceUnderWayMs })).store
   } catch (error) {
     throw new UserError(`${option} ${describeEventStore(settings)}: ${(error as Error).message}`, { cause: error })
@@ -69,8 +80,12 @@ const open = async (option: StoreOption, settings: EventStoreSettings): Promise<
 }
 
 const isSame = (from: EventStoreSettings, to: EventStoreSettings): boolean => {
-  if (from.kind === 'eventstoredb') return to.kind === 'eventstoredb' && from.connectionString === to.connectionString
-  if (to.kind === 'eventstoredb') return false
+  if (from.kind === 'eventstoredb') {
+    return to.kind === 'eventstoredb' && from.connectionString === to.connectionString
+  }
+  if (to.kind === 'eventstoredb') {
+    return false
+  }
   const [one, other] = [from.path, to.path].map((path) => statSync(path, { throwIfNoEntry: false, bigint: true }))
   // Two names for one file are the same store too.
   return one && other ? one.dev === other.dev && one.ino === other.ino : resolve(from.path) === resolve(to.path)

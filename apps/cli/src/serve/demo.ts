@@ -14,9 +14,13 @@ const rooms = [
  * @returns a room to look at
  */
 export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined): Promise<string> => {
-  if (apiKey === undefined) return showRoom
+  if (apiKey === undefined) {
+    return showRoom
+  }
   const found = (await (await sendJsonRequest(`${serviceUrl}/v1/rooms?limit=1`, apiKey)).json()) as { items?: unknown[] }
-  if (found.items?.length !== 0) return showRoom
+  if (found.items?.length !== 0) {
+    return showRoom
+  }
 
   const post = async (url: string, secret: string | undefined, method: string, body: object): Promise<void> => {
     await (await sendJsonRequest(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=3' } })).text()
@@ -79,7 +83,9 @@ export const createDemoCallbacks = (now: number): readonly string[] =>
     const lines = [line('CreateRoom', owner, { RoomInfo })]
     for (const [next, minutes] of Object.entries(owners)) {
       const handover = { RoomId: roomId, OriginalOwner_Account: owner, CurrentOwner_Account: next }
-      if (next !== owner) lines.push(line('ChangeOwner', owner, handover))
+      if (next !== owner) {
+        lines.push(line('ChangeOwner', owner, handover))
+      }
       owner = next
       time += minutes * minuteMs
     }

@@ -11,30 +11,42 @@ import { isatty } from 'node:tty'
  */
 export const exitWhenNpmExits = (): void => {
   const starters = startersUpToNpm()
-  if (starters.length === 0) return
+  if (starters.length === 0) {
+    return
+  }
   // To be asked now: a terminal that is closed is none any more.
   const inTerminal = isatty(0)
   let hungUpAt = -Infinity
   process.on('SIGHUP', () => (hungUpAt = performance.now()))
   // Nothing reports the end of a parent, so this looks once a second. It costs a system call or three.
   const watch = setInterval(() => {
-    if (starters.every(isRunning)) return
+    if (starters.every(isRunning)) {
+      return
+    }
     clearInterval(watch)
     const wasDetached = !inTerminal && performance.now() - hungUpAt < 5000
-    if (!wasDetached) process.kill(process.pid, 'SIGTERM')
+    if (!wasDetached) {
+      process.kill(process.pid, 'SIGTERM')
+    }
   }, 1000).unref()
 }
 
 /** The processes between npm and this one, npm included; none if npm did not start it. */
 const startersUpToNpm = (): readonly number[] => {
-  if (process.env['npm_lifecycle_event'] === undefined) return []
+  if (process.env['npm_lifecycle_event'] === undefined) {
+    return []
+  }
   // Only Linux has /proc. Elsewhere the shell of npm replaces itself by the program.
-  if (process.platform !== 'linux') return [process.ppid]
+  if (process.platform !== 'linux') {
+    return [process.ppid]
+  }
   const starters: number[] = []
   for (let pid = process.ppid; pid > 1;) {
     const { name, parent } = lookUp(pid)
     starters.push(pid)
-    if (/^npm\b/.test(name)) return starters
+    if (/^npm\b/.test(name)) {
+      return starters
+    }
     pid = parent
   }
   return []

@@ -25,8 +25,9 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
   const port = Number(env['PORT'] || 3000)
   await assertFreePort('PORT', host, port)
   const sandboxPort = Number(env['SANDBOX_PORT'] || (port === 3000 ? 3001 : 0))
-  if (!Number.isInteger(sandboxPort) || sandboxPort < 0 || sandboxPort > 65535)
+  if (!Number.isInteger(sandboxPort) || sandboxPort < 0 || sandboxPort > 65535) {
     throw new SettingsError([{ variable: 'SANDBOX_PORT', message: 'must be a port, from 0 to 65535' }])
+  }
   await assertFreePort('SANDBOX_PORT', '127.0.0.1', sandboxPort)
   const callbackUrlAt = (bound: number): string => `${getLocalUrl(host, bound)}/callbacks/live`
   const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)

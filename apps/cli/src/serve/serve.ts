@@ -58,7 +58,9 @@ const start = async (onServiceStart: () => void): Promise<void> => {
   const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, checkedSettings)
   onServiceStart()
   const [{ url }] = await Promise.all([run(sandbox?.env ?? env), sandbox?.ready])
-  if (!sandbox) return
+  if (!sandbox) {
+    return
+  }
   await sandbox.callBack(url)
   const roomId = await seedDemo(url, sandbox.url, sandbox.apiKey)
   print(`${banner(url, sandbox.url, sandbox.apiKey, roomId)}\n`)

@@ -54,7 +54,9 @@ const Broadcasts = ({ account }: { readonly account: string }) => {
   const [first, last] = [dates[0]!, dates.at(-1)!]
   const choose = (name: 'from' | 'to', date: string) => {
     const days = { from: first, to: last, [name]: date }
-    if (date) change({ ...search, ...(days.from > days.to ? { from: date, to: date } : days) })
+    if (date) {
+      change({ ...search, ...(days.from > days.to ? { from: date, to: date } : days) })
+    }
   }
   const title = search['from'] || search['period'] ? `${first} – ${last}` : texts.lastDays
   return (
@@ -171,7 +173,9 @@ const AccountEvents = ({ account }: { readonly account: string }) => {
 /** @returns the first events of an export that is still being sent; the rest is not fetched */
 const firstEvents = async (address: string, signal: AbortSignal): Promise<readonly Exported[]> => {
   const response = await fetch(address, { signal })
-  if (!response.ok) throw await response.json()
+  if (!response.ok) {
+    throw await response.json()
+  }
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
   const events: Exported[] = []
   let rest = ''

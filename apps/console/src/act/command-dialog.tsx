@@ -46,7 +46,9 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   }
   const send = (read: Read) => {
     const commands = commandsIn(new FormData(form.current!))
-    if (commands.length > 0) mutate({ commands, revision, onBehalfOf: read('onBehalfOf') })
+    if (commands.length > 0) {
+      mutate({ commands, revision, onBehalfOf: read('onBehalfOf') })
+    }
   }
   return (
     <Dialog title={title} onClose={onClose}>
@@ -84,7 +86,11 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
 }
 
 const withReason = (command: Command, reason: string): Command => {
-  if (!reason) return command
-  if (command.method === 'DELETE') return { ...command, path: `${command.path}?reason=${encodeURIComponent(reason)}` }
+  if (!reason) {
+    return command
+  }
+  if (command.method === 'DELETE') {
+    return { ...command, path: `${command.path}?reason=${encodeURIComponent(reason)}` }
+  }
   return { ...command, body: { ...command.body, reason } }
 }

@@ -50,7 +50,9 @@ const send = async ({ method, path, body }: Command, { revision, onBehalfOf }: A
   }
   const response = await fetch(addressOf(path), { method, headers, ...(body && { body: JSON.stringify(body) }) })
   const answer: unknown = await response.json()
-  if (!response.ok) throw answer as Problem
+  if (!response.ok) {
+    throw answer as Problem
+  }
   return answer as Operation
 }
 
@@ -58,7 +60,9 @@ const send = async ({ method, path, body }: Command, { revision, onBehalfOf }: A
 const refusedOperation = async (error: unknown): Promise<Operation> => {
   const { operationId } = problemOf(error)
   const { data } = operationId ? await client.GET('/v1/operations/{operationId}', { params: { path: { operationId } } }) : {}
-  if (!data) throw error
+  if (!data) {
+    throw error
+  }
   return data
 }
 
@@ -74,7 +78,9 @@ export const useCommand = (onSent: (operations: readonly Operation[]) => void) =
   return useMutation<readonly Operation[], Problem | TypeError, Attempt>({
     mutationFn: (attempt) => {
       const text = JSON.stringify([attempt.commands, attempt.onBehalfOf])
-      if (last.current.text !== text) last.current = { text, key: newKey() }
+      if (last.current.text !== text) {
+        last.current = { text, key: newKey() }
+      }
       const sent = attempt.commands.map((command, index) => send(command, attempt, `${last.current.key}-${index}`))
       return Promise.all(sent.length > 1 ? sent.map((one) => one.catch(refusedOperation)) : sent)
     },

@@ -104,8 +104,12 @@ const fields = [
 const asText = (value: unknown): string => (value === null || value === undefined ? '' : String(value))
 
 const parse = (kind: (typeof fields)[number][1], text: string): unknown => {
-  if (kind === 'number') return Number(text)
-  if (kind === 'boolean') return text === 'true'
+  if (kind === 'number') {
+    return Number(text)
+  }
+  if (kind === 'boolean') {
+    return text === 'true'
+  }
   return kind === 'numbers' ? (text.match(/[^\s,]+/g) ?? []).map(Number) : text
 }
 
@@ -125,8 +129,9 @@ const InfoFields = ({ info, without }: { readonly info: Info; readonly without?:
     .filter(([name]) => name !== without)
     .map(([name, kind]) => {
       const [label, value] = [texts.fields[name], asText(info[name])]
-      if (kind !== 'boolean' && typeof kind === 'string')
+      if (kind !== 'boolean' && typeof kind === 'string') {
         return <Field key={name} label={label} name={name} type={kind === 'number' ? 'number' : 'text'} defaultValue={value} />
+      }
       const options = kind === 'boolean' ? { true: texts.yes, false: texts.no } : Object.fromEntries(kind.map((one) => [one, one]))
       return (
         <label key={name}>

@@ -55,9 +55,13 @@ export const Step = ({ operationId, roomId, withRoom }: Pick<Operation, 'operati
   const queryClient = useQueryClient()
   const hasEnded = data !== undefined && !isOpen(data.status)
   useEffect(() => {
-    if (hasEnded) void queryClient.invalidateQueries({ predicate: isAbout(roomId) })
+    if (hasEnded) {
+      void queryClient.invalidateQueries({ predicate: isAbout(roomId) })
+    }
   }, [hasEnded, queryClient, roomId])
-  if (!data) return null
+  if (!data) {
+    return null
+  }
   return (
     <p>
       {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[data.kind]}{' '}
@@ -70,8 +74,12 @@ export const Step = ({ operationId, roomId, withRoom }: Pick<Operation, 'operati
 
 const commandOf = ({ kind, roomId, parameters }: Operation): Command => {
   const path = pathOf(roomId)
-  if (kind === 'create-room') return { method: 'POST', path: '/v1/rooms', body: { roomId, ...parameters } }
-  if (kind === 'update-room') return { method: 'PATCH', path, body: parameters }
+  if (kind === 'create-room') {
+    return { method: 'POST', path: '/v1/rooms', body: { roomId, ...parameters } }
+  }
+  if (kind === 'update-room') {
+    return { method: 'PATCH', path, body: parameters }
+  }
   return kind === 'change-owner' ? changeOwner(roomId, String(parameters['newOwner'])) : { method: 'DELETE', path }
 }
 
@@ -81,7 +89,9 @@ export const TryAgain = ({ operation }: { readonly operation: Operation }) => {
   const mayCommand = useCan()('rooms:command')
   const [isOpen, setOpen] = useState(false)
   const { kind, roomId, status, reason } = operation
-  if (!mayCommand || status !== 'rejected') return null
+  if (!mayCommand || status !== 'rejected') {
+    return null
+  }
   const isDangerous = kind === 'destroy-room'
   const dialog = { title: operations.kinds[kind], isDangerous, reason, onClose: () => setOpen(false), command: () => commandOf(operation) }
   return (

@@ -37,7 +37,9 @@ export const problemOf = (error: unknown): Problem =>
     : ({ type: '', title: '', status: 0, detail: '', instance: '', requestId: '' } as Problem)
 
 const onError = (error: unknown): void => {
-  if (problemOf(error).status === 401) void queryClient.invalidateQueries({ queryKey: ['get', '/session'] })
+  if (problemOf(error).status === 401) {
+    void queryClient.invalidateQueries({ queryKey: ['get', '/session'] })
+  }
 }
 
 /** Holds what was read of the API. An ended session shows the sign-in form again. */

@@ -13,7 +13,9 @@ const windows = 'SharedWorker' in globalThis ? new BroadcastChannel('room-ledger
 let isAlone = true
 const whenNotAlone = new Set<() => void>()
 windows?.addEventListener('message', ({ data }: MessageEvent<'hello' | 'here'>) => {
-  if (data === 'hello') windows.postMessage('here')
+  if (data === 'hello') {
+    windows.postMessage('here')
+  }
   isAlone = false
   whenNotAlone.forEach((share) => share())
 })
@@ -30,11 +32,15 @@ const listenTogether = ({ filter, onEvent, onOpen }: Listener): (() => void) => 
 
 /** Listens alone until there is another window. @returns what ends it */
 const listen = ({ filter, onEvent, onOpen }: Listener): (() => void) => {
-  if (!isAlone) return listenTogether({ filter, onEvent, onOpen })
+  if (!isAlone) {
+    return listenTogether({ filter, onEvent, onOpen })
+  }
   let last = ''
   // For a moment there are two connections.
   const once = (event: Schemas['CloudEvent']) => {
-    if (event.id !== last) onEvent(event)
+    if (event.id !== last) {
+      onEvent(event)
+    }
     last = event.id
   }
   let endAlone: (() => void) | undefined = createStream()(`${wholeAddressOf('/v1/events/stream?')}${filter}&`, {
@@ -67,8 +73,12 @@ export const useLiveEvents = ({ onEvent, onOpen, filter = '' }: Pick<Listener, '
   const can = useCan()('events:read')
   const kept = useRef<Schemas['CloudEvent'][]>([])
   const take = useEffectEvent((event: Schemas['CloudEvent']) => {
-    if (!document.hidden) return onEvent(event)
-    if (kept.current.push(event) > maxKept) kept.current.shift()
+    if (!document.hidden) {
+      return onEvent(event)
+    }
+    if (kept.current.push(event) > maxKept) {
+      kept.current.shift()
+    }
   })
   const begin = useEffectEvent(() => onOpen?.())
   useEffect(() => {
@@ -77,7 +87,9 @@ export const useLiveEvents = ({ onEvent, onOpen, filter = '' }: Pick<Listener, '
     return () => document.removeEventListener('visibilitychange', catchUp)
   }, [])
   useEffect(() => {
-    if (can) return listen({ filter, onEvent: (event) => take(event), onOpen: () => begin() })
+    if (can) {
+      return listen({ filter, onEvent: (event) => take(event), onOpen: () => begin() })
+    }
   }, [can, filter])
 }
 
@@ -104,7 +116,9 @@ export const gathering = <Report>(after: number, work: (reports: readonly Report
     work(gathered)
   }
   return (report) => {
-    if (reports.push(report) === 1) setTimeout(finish, Math.max(after, last + 5 * after - Date.now()))
+    if (reports.push(report) === 1) {
+      setTimeout(finish, Math.max(after, last + 5 * after - Date.now()))
+    }
   }
 }
 

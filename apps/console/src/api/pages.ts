@@ -51,13 +51,17 @@ export interface PagedQuery<Item = unknown> {
 /** @returns what reads the next page, if there is one and it is not being read; for the end of a table */
 export const useReadOn = ({ hasNextPage, isFetchingNextPage, fetchNextPage }: Omit<PagedQuery, 'data'>): (() => void) =>
   useCallback(() => {
-    if (hasNextPage && !isFetchingNextPage) void fetchNextPage()
+    if (hasNextPage && !isFetchingNextPage) {
+      void fetchNextPage()
+    }
   }, [hasNextPage, isFetchingNextPage, fetchNextPage])
 
 /** Reads a list to its end, which the screen shows as it grows. @returns all items; undefined if it failed, which the screen shows too */
 export const readAll = async <Item>(query: PagedQuery<Item>): Promise<readonly Item[] | undefined> => {
   let read = query
-  while (read.hasNextPage && !read.error) read = await read.fetchNextPage()
+  while (read.hasNextPage && !read.error) {
+    read = await read.fetchNextPage()
+  }
   return read.data && !read.error ? itemsOf(read.data) : undefined
 }
 

@@ -18,7 +18,9 @@ export const useCan = (): ((scope: Scope) => boolean) => {
 
 /** The link that `npm start` prints has the key behind the `#`, which no server sees. It leaves the address before anything else is done. */
 let keyInAddress = /^#key=(.+)$/.exec(location.hash)?.[1]
-if (keyInAddress) history.replaceState(history.state, '', location.pathname + location.search)
+if (keyInAddress) {
+  history.replaceState(history.state, '', location.pathname + location.search)
+}
 
 /** Signs in with a key; by that link, once, without being asked. */
 export const useSignIn = () => {
@@ -32,7 +34,9 @@ export const useSignIn = () => {
   })
   const { mutate } = signIn
   useEffect(() => {
-    if (keyInAddress) mutate({ body: { apiKey: decodeURIComponent(keyInAddress) } })
+    if (keyInAddress) {
+      mutate({ body: { apiKey: decodeURIComponent(keyInAddress) } })
+    }
     // Who signs out stays signed out.
     keyInAddress = undefined
   }, [mutate])

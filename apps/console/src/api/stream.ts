@@ -32,23 +32,36 @@ export const createStream = () => {
     source = opened
     opened.addEventListener('open', () => listeners.forEach(({ onOpen }) => onOpen()))
     opened.addEventListener('error', () => {
-      if (opened.readyState === EventSource.CLOSED) timer = setTimeout(() => open(address, last), pause)
+      if (opened.readyState === EventSource.CLOSED) {
+        timer = setTimeout(() => open(address, last), pause)
+      }
     })
     const tell = ({ data, lastEventId }: MessageEvent<string>): void => {
       last = lastEventId
       const event = JSON.parse(data) as Event
-      for (const { filter, onEvent } of listeners) if (passes(filter, event)) onEvent(event)
+      for (const { filter, onEvent } of listeners) {
+        if (passes(filter, event)) {
+          onEvent(event)
+        }
+      }
     }
-    for (const type of roomEventTypes) opened.addEventListener(`room-ledger.${type}`, tell)
+    for (const type of roomEventTypes) {
+      opened.addEventListener(`room-ledger.${type}`, tell)
+    }
   }
   /** @param address of the stream, to which a parameter can be added. @returns what ends the listening */
   return (address: string, listener: Listener): (() => void) => {
-    if (listeners.size === 0) open(address, 'now')
-    else if (source?.readyState === EventSource.OPEN) listener.onOpen()
+    if (listeners.size === 0) {
+      open(address, 'now')
+    } else if (source?.readyState === EventSource.OPEN) {
+      listener.onOpen()
+    }
     listeners.add(listener)
     return () => {
       listeners.delete(listener)
-      if (listeners.size > 0) return
+      if (listeners.size > 0) {
+        return
+      }
       clearTimeout(timer)
       source?.close()
     }

@@ -72,7 +72,9 @@ export const Anomalies = () => {
         <Loaded query={query}>
           {(data) => {
             const items = itemsOf<Anomaly>(data as never)
-            if (items.length === 0) return none
+            if (items.length === 0) {
+              return none
+            }
             const counts = Object.entries(data.pages[0]?.total ?? {}).map(([name, count]) => `${titles[name]}: ${count}`)
             return (
               <>
@@ -105,8 +107,9 @@ const Note = ({ chosen, choose, all }: NoteProps) => {
     const onSuccess = () => {
       form.reset()
       choose([])
-      for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open'])
+      for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open']) {
         void queryClient.invalidateQueries({ queryKey: ['get', path] })
+      }
     }
     mutate({ body: { note: read('note'), eventIds, kinds } }, { onSuccess })
   }

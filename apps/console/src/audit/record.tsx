@@ -47,11 +47,17 @@ export const Record = () => {
 const Sentence = ({ verdict, kept }: { readonly verdict: LogVerdict; readonly kept: string | undefined }) => {
   const texts = useTexts().audit
   const time = useTimeFormat()
-  if (verdict.is === 'none') return <p>{texts.noCheckpoint}</p>
+  if (verdict.is === 'none') {
+    return <p>{texts.noCheckpoint}</p>
+  }
   const { size, createdAt } = verdict.last
   const signed = texts.signed(size, time(createdAt))
-  if (verdict.is === 'consistent') return <p className="answer">{texts.consistent(signed, time(kept ?? createdAt))}</p>
-  if (verdict.is === 'first') return <p className="answer">{texts.first(signed)}</p>
+  if (verdict.is === 'consistent') {
+    return <p className="answer">{texts.consistent(signed, time(kept ?? createdAt))}</p>
+  }
+  if (verdict.is === 'first') {
+    return <p className="answer">{texts.first(signed)}</p>
+  }
   return (
     <Notice role="alert" title={texts[verdict.is]}>
       {texts.alteredDetail}
@@ -93,9 +99,13 @@ const checkLog = async (): Promise<LogVerdict> => {
     client.GET('/v1/audit/checkpoints', { params: { query: { limit: 1 } } }),
     client.GET('/v1/audit/public-keys'),
   ])
-  if (checkpoints.error ?? keys.error) throw checkpoints.error ?? keys.error
+  if (checkpoints.error ?? keys.error) {
+    throw checkpoints.error ?? keys.error
+  }
   const last = checkpoints.data?.items[0]
-  if (!last) return { is: 'none' }
+  if (!last) {
+    return { is: 'none' }
+  }
 
   const items = keys.data?.items ?? []
   const vkey = kept?.vkey ?? items.find(({ current }) => current)?.vkey ?? ''
@@ -103,17 +113,25 @@ const checkLog = async (): Promise<LogVerdict> => {
   const statements = items.flatMap(({ statement }) => statement ?? [])
   const verifiers = trusted.ok ? collectTrustedKeys(trusted.verifier, statements).map(({ verifier }) => verifier) : []
   const opened = verifyCheckpoint(last.note, verifiers)
-  if (!opened.ok) return { is: 'unsigned', last }
+  if (!opened.ok) {
+    return { is: 'unsigned', last }
+  }
   const older = kept && verifyCheckpoint(kept.note, verifiers)
-  if (older && !(older.ok && (await isContinued(older.checkpoint, opened.checkpoint)))) return { is: 'altered', last }
+  if (older && !(older.ok && (await isContinued(older.checkpoint, opened.checkpoint)))) {
+    return { is: 'altered', last }
+  }
   localStorage.setItem(name, JSON.stringify({ vkey, note: last.note, createdAt: last.createdAt } satisfies Kept))
   return { is: kept ? 'consistent' : 'first', last }
 }
 
 const isContinued = async (from: Checkpoint, to: Checkpoint): Promise<boolean> => {
-  if (from.origin !== to.origin || from.size > to.size) return false
+  if (from.origin !== to.origin || from.size > to.size) {
+    return false
+  }
   const { data, error } = await client.GET('/v1/audit/proofs/consistency', { params: { query: { from: from.size, to: to.size } } })
-  if (!data) throw error
+  if (!data) {
+    throw error
+  }
   const proof = data.proof.map((hash) => decodeStrictBase64(hash) ?? new Uint8Array())
   return verifyConsistencyProof({ from: from.size, to: to.size, fromRoot: from.root, toRoot: to.root, proof })
 }

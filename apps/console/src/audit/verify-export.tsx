@@ -11,7 +11,9 @@ import { verifyFile, type FileVerdict } from '../verifying/verify-file.js'
 /** The keys of this ledger, as verifier strings, with the statements that lead from one to the next. */
 const ownKeys = async () => {
   const { data, error } = await client.GET('/v1/audit/public-keys')
-  if (!data) throw error
+  if (!data) {
+    throw error
+  }
   return { keys: data.items.map(({ vkey }) => vkey), rotations: JSON.stringify(data) }
 }
 

@@ -48,9 +48,13 @@ export const WhoOwned = () => {
 const read = async ({ roomId, at }: Question, zone: string, language: string, mayReadRooms: boolean) => {
   const params = { query: { roomId, at, zone }, header: { 'Accept-Language': language } }
   const { data, error } = await client.GET('/v1/audit/owner', { params })
-  if (!data) throw error
+  if (!data) {
+    throw error
+  }
   // Of a room that is not known there is nothing to read.
-  if (!mayReadRooms || data.evidence.length === 0) return { ...data, owners: [], roomName: undefined }
+  if (!mayReadRooms || data.evidence.length === 0) {
+    return { ...data, owners: [], roomName: undefined }
+  }
   const [trail, found] = await Promise.all([
     client.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, query: { limit: 500 } } }),
     client.GET('/v1/search', { params: { query: { q: roomId } } }),

@@ -34,12 +34,16 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     sort,
     className: 'number',
     cell: (broadcast) => {
-      if (broadcast.status === 'live') return <span className="quiet">–</span>
+      if (broadcast.status === 'live') {
+        return <span className="quiet">–</span>
+      }
       const value = broadcast.statistics?.[name]
       const leader = findLongestOwner(getKnownOwnerPeriods(broadcast))
       const ended = broadcast.endedAt ?? broadcast.endedWithin?.by
       const elsewhere = owner !== undefined && leader !== owner ? texts.countsFor(leader) : ended && ended >= to && texts.countsLater
-      if (!elsewhere || typeof value !== 'number') return <Figure value={value} />
+      if (!elsewhere || typeof value !== 'number') {
+        return <Figure value={value} />
+      }
       return (
         <span className="quiet">
           (<Figure value={value} />){name === 'totalViewers' && <span className="line">{elsewhere}</span>}

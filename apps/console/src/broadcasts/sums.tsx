@@ -36,7 +36,9 @@ export const Sums = ({ by, title, selection }: SumsProps) => {
   const readOn = useReadOn(query)
   const save = async () => {
     const all = await readAll(query)
-    if (all) saveSums(`${by}s`, all)
+    if (all) {
+      saveSums(`${by}s`, all)
+    }
   }
   return (
     <Loaded query={query}>
@@ -153,7 +155,9 @@ interface FigureProps {
 export const Figure = ({ value, isLeast = false, isTime = false }: FigureProps) => {
   const texts = useTexts().broadcasts
   const { language } = usePreferences()
-  if (value === null || value === undefined || (isLeast && value === 0)) return <span className="unsure">{texts.notKnown}</span>
+  if (value === null || value === undefined || (isLeast && value === 0)) {
+    return <span className="unsure">{texts.notKnown}</span>
+  }
   const text = isTime ? clockOf(value) : value.toLocaleString(language)
   return isLeast ? <span className="unsure">{texts.atLeast(text)}</span> : text
 }

@@ -156,7 +156,9 @@ const Replay = ({ eventId }: { readonly eventId: string }) => {
   const { mutate, data, error, isPending } = api.useMutation('post', '/v1/quarantine/{eventId}/replay', {
     onSuccess: () => queryClient.invalidateQueries({ queryKey: ['get', '/v1/quarantine'] }),
   })
-  if (data) return texts.replayed[data.result]
+  if (data) {
+    return texts.replayed[data.result]
+  }
   return (
     <>
       <Button label={texts.replay} disabled={isPending} onClick={() => mutate({ params: { path: { eventId } } })} />

@@ -46,15 +46,20 @@ const Live = ({ filter }: PartProps) => {
   const isPaused = useRef(false)
   const listen = (event: Event) => {
     const add = (events: readonly Event[] = []) => [event, ...events].slice(0, most)
-    if (isPaused.current) setPaused(add)
-    else setEvents(add)
+    if (isPaused.current) {
+      setPaused(add)
+    } else {
+      setEvents(add)
+    }
   }
   useLiveEvents({ onEvent: listen, filter })
   // What came before the filter was set has not passed it.
   const shown = events.filter((event) => passes(filter, event))
   const toggle = () => {
     isPaused.current = !isPaused.current
-    if (!isPaused.current) setEvents((events) => [...(paused ?? []), ...events].slice(0, most))
+    if (!isPaused.current) {
+      setEvents((events) => [...(paused ?? []), ...events].slice(0, most))
+    }
     setPaused(isPaused.current ? [] : undefined)
   }
   const columns: readonly Column<Event>[] = [

@@ -20,7 +20,9 @@ export const Frame = () => (
 const OpenAnomalies = () => {
   const texts = useTexts().audit
   const { data } = api.useQuery('get', '/v1/audit/anomalies/open', {}, { refetchInterval: 30_000 })
-  if (!data?.open) return null
+  if (!data?.open) {
+    return null
+  }
   return (
     <span className="warn" title={texts.open(data.open)}>
       {data.open > 999 ? '999+' : data.open}
@@ -81,7 +83,9 @@ const HealthDot = () => {
     queryKey: ['alive'],
     queryFn: async () => {
       const { response } = await client.GET('/health/live', { signal: AbortSignal.timeout(5_000) })
-      if (!response.ok) throw new Error(String(response.status))
+      if (!response.ok) {
+        throw new Error(String(response.status))
+      }
       return true
     },
     refetchInterval: 2_000,
@@ -92,9 +96,15 @@ const HealthDot = () => {
     queryKey: ['health'],
     queryFn: async () => {
       const { data } = await client.GET('/health/ready')
-      if (!data) return 'notReady'
-      if (data.drift === 'held') return 'held'
-      if (data.callbacks === 'callbacks-missing') return 'unheard'
+      if (!data) {
+        return 'notReady'
+      }
+      if (data.drift === 'held') {
+        return 'held'
+      }
+      if (data.callbacks === 'callbacks-missing') {
+        return 'unheard'
+      }
       return data.details['deliveries']?.['reachable'] === false ? 'undelivered' : 'ready'
     },
     refetchInterval: 15_000,
@@ -102,7 +112,9 @@ const HealthDot = () => {
   const isAway = alive.isError
   useEffect(() => {
     // It is there again: what could not be read is read now.
-    if (!isAway) void queryClient.refetchQueries({ type: 'active', predicate: ({ state: { error } }) => error !== null && canRetry(error) })
+    if (!isAway) {
+      void queryClient.refetchQueries({ type: 'active', predicate: ({ state: { error } }) => error !== null && canRetry(error) })
+    }
   }, [isAway, queryClient])
   const text =
     isAway && alive.dataUpdatedAt
@@ -140,7 +152,9 @@ const Allowed = ({ children }: { readonly children: ReactNode }) => {
   const texts = useTexts().states
   const can = useCan()
   const scope = scopes[useLocation().pathname.split('/')[1]!]
-  if (!scope || can(scope)) return children
+  if (!scope || can(scope)) {
+    return children
+  }
   return (
     <Notice role="alert" title={texts.forbidden}>
       {texts.scopeMissing(scope)}

@@ -25,7 +25,9 @@ export const Search = () => {
     const onKey = (event: KeyboardEvent) => {
       goByArrows(event)
       const isAsked = event.key === '/' ? !isTyping(event.target) : event.key === 'k' && (event.ctrlKey || event.metaKey)
-      if (!isAsked) return
+      if (!isAsked) {
+        return
+      }
       event.preventDefault()
       field.current?.select()
     }
@@ -35,14 +37,23 @@ export const Search = () => {
 
   /** Opens what the text names, or the list of rooms that it may mean. */
   const find = async (q: string) => {
-    if (!q) return
+    if (!q) {
+      return
+    }
     const { data } = await client.GET('/v1/search', { params: { query: { q } } })
     const { rooms = [], accounts = [], operations = [] } = data ?? {}
-    if (operations.length > 0) return go({ to: '/operations', search: { operationId: q } })
-    if (rooms[0]?.roomId === q || (rooms.length === 1 && accounts.length === 0))
+    if (operations.length > 0) {
+      return go({ to: '/operations', search: { operationId: q } })
+    }
+    if (rooms[0]?.roomId === q || (rooms.length === 1 && accounts.length === 0)) {
       return go({ to: '/rooms/$roomId', params: { roomId: rooms[0]!.roomId } })
-    if (accounts[0]?.account === q) return go({ to: '/accounts/$account', params: { account: q } })
-    if (isId(q) && can('audit:read')) return go({ to: '/events/$eventId', params: { eventId: q } })
+    }
+    if (accounts[0]?.account === q) {
+      return go({ to: '/accounts/$account', params: { account: q } })
+    }
+    if (isId(q) && can('audit:read')) {
+      return go({ to: '/events/$eventId', params: { eventId: q } })
+    }
     return go({ to: '/rooms', search: { q } })
   }
   return (

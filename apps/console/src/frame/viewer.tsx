@@ -10,7 +10,9 @@ export const Viewer = () => {
   const { viewer: texts, keys } = useTexts()
   const user = useSession().data?.user
   const signOut = useSignOut()
-  if (!user) return null
+  if (!user) {
+    return null
+  }
   return (
     <>
       <Button className="plain cut" label={user.id} popoverTarget="viewer" aria-label={texts.title(user.id)} />

@@ -43,8 +43,12 @@ export const Keys = () => {
 /** Sends a credential as a program would. @throws Problem why it is refused; that it may not read rooms proves it valid */
 const tryToken = async (token: string): Promise<'valid' | 'limited'> => {
   const response = await fetch(addressOf('/v1/rooms?limit=1'), { headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
-  if (response.ok) return 'valid'
-  if (response.status === 403) return 'limited'
+  if (response.ok) {
+    return 'valid'
+  }
+  if (response.status === 403) {
+    return 'limited'
+  }
   throw (await response.json()) as Problem
 }
 

@@ -46,7 +46,9 @@ const Open = () => {
   const texts = useTexts().operations
   const query = { status: 'requested,accepted,unresolved', limit: 100 } as const
   const { data } = api.useQuery('get', '/v1/operations', { params: { query } }, { refetchInterval: 3_000 })
-  if (!data?.items.length) return null
+  if (!data?.items.length) {
+    return null
+  }
   return (
     <Section title={texts.open}>
       <p className="quiet">{texts.openDetail}</p>
@@ -113,7 +115,9 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
     {
       title: texts.answer,
       cell: ({ vendor }) => {
-        if (!vendor?.requestId && !vendor?.errorInfo) return <span className="quiet">–</span>
+        if (!vendor?.requestId && !vendor?.errorInfo) {
+          return <span className="quiet">–</span>
+        }
         return (
           <>
             {vendor.errorCode === 0 ? 'OK' : `${vendor.errorCode ?? ''} ${vendor.errorInfo ?? ''}`}

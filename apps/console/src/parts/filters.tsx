@@ -44,17 +44,23 @@ export const TextFilter = ({ name, label, type = 'text', of }: TextFilterProps) 
   if (known !== value) {
     setKnown(value)
     // Changed by somebody else, such as the button that clears all.
-    if (wantedOf(typed) !== value) setTyped(value)
+    if (wantedOf(typed) !== value) {
+      setTyped(value)
+    }
   }
   useEffect(() => {
     const wanted = wantedOf(typed)
-    if (wanted === value) return
+    if (wanted === value) {
+      return
+    }
     const timer = setTimeout(() => change({ ...search, [name]: wanted || undefined }), 250)
     return () => clearTimeout(timer)
   })
   const shape = type === 'moment' ? { placeholder: '2026-03-26 17:29' } : { type }
   const field = <Field label={label} value={typed} onChange={({ target }) => setTyped(target.value)} {...shape} />
-  if (!of) return field
+  if (!of) {
+    return field
+  }
   return (
     <div className="picker">
       {field}

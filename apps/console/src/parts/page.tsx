@@ -18,7 +18,9 @@ export const Page = ({ title, actions, children }: PageProps) => {
   }, [title])
   useEffect(() => {
     // The first screen is read from its beginning; on the next ones the focus would stay with a link that is gone.
-    if (document.activeElement !== document.body) heading.current?.focus({ preventScroll: true })
+    if (document.activeElement !== document.body) {
+      heading.current?.focus({ preventScroll: true })
+    }
   }, [])
   return (
     <>
@@ -76,7 +78,9 @@ export const Notice = ({ title, children, role, tone = role && 'bad' }: NoticePr
 /** What went wrong, if anything did, in the service's own words, with the id under which its log has it. */
 export const Failure = ({ error, onRetry }: { readonly error: unknown; readonly onRetry?: () => unknown }) => {
   const texts = useTexts().states
-  if (!error) return null
+  if (!error) {
+    return null
+  }
   const { status, title, detail, errors = {}, requestId } = problemOf(error)
   const problems = Object.entries(errors).map(([field, all]) =>
     all.map((one) => (one.startsWith(field) ? one : `${field}: ${one}`)).join('; '),
@@ -141,7 +145,9 @@ export const Copy = ({ text }: { readonly text: string }) => {
     setTimeout(() => setCopied(false), 2_000)
   }
   // Browsers have it for pages that came by TLS, or from this very machine.
-  if (!isSecureContext) return null
+  if (!isSecureContext) {
+    return null
+  }
   return <Button kind="plain" label={<span aria-live="polite">{copied ? texts.copied : texts.copy}</span>} onClick={() => void copy()} />
 }
 

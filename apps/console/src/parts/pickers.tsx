@@ -26,7 +26,9 @@ export const useFound = (typed: string) => {
 export const goByArrows = (event: KeyboardEvent): void => {
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key]
   const picker = document.activeElement?.closest('.picker')
-  if (!step || !picker) return
+  if (!step || !picker) {
+    return
+  }
   event.preventDefault()
   const all = [...picker.querySelectorAll<HTMLElement>('input, a, button')]
   all[all.indexOf(document.activeElement as HTMLElement) + step]?.focus()
@@ -85,7 +87,9 @@ export const Suggestions = ({ of, text, onChoose }: SuggestionsProps) => {
   const { found } = useFound(text)
   const accounts = found?.accounts.map(({ account }) => [account] as const)
   const choices = of === 'accounts' ? accounts : found?.rooms.map(({ roomId, roomName }) => [roomId, roomName] as const)
-  if (!choices?.length || choices.some(([id]) => id === text.trim())) return null
+  if (!choices?.length || choices.some(([id]) => id === text.trim())) {
+    return null
+  }
   return <Choices label={suggestions} choices={choices} onChoose={onChoose} />
 }
 

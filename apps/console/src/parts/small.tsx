@@ -49,8 +49,12 @@ export const isNothing = (value: unknown): boolean =>
 /** A value of a room in words. */
 export const Value = ({ value }: { readonly value: unknown }) => {
   const texts = useTexts()
-  if (isNothing(value)) return <span className="quiet">–</span>
-  if (typeof value === 'boolean') return value ? texts.yes : texts.no
+  if (isNothing(value)) {
+    return <span className="quiet">–</span>
+  }
+  if (typeof value === 'boolean') {
+    return value ? texts.yes : texts.no
+  }
   return Array.isArray(value) ? value.join(', ') : String(value)
 }
 

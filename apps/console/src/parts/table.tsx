@@ -45,7 +45,9 @@ export const textOf = (value: unknown): string =>
 const useSearched = <Row,>(rows: readonly Row[], wordsOf: (row: Row) => string, text: string): readonly Row[] =>
   useMemo(() => {
     const words = text.toLowerCase().split(/\s+/).filter(Boolean)
-    if (words.length === 0) return rows
+    if (words.length === 0) {
+      return rows
+    }
     return rows.filter((row) => {
       const all = wordsOf(row).toLowerCase()
       return words.every((word) => all.includes(word))
@@ -93,7 +95,9 @@ const Rows = <Row,>(props: TableProps<Row>) => {
   const last = shown.at(-1)
   const isAtEnd = last !== undefined && last.index >= rows.length - 20
   useEffect(() => {
-    if (isAtEnd) onEnd?.()
+    if (isAtEnd) {
+      onEnd?.()
+    }
   }, [isAtEnd, onEnd])
 
   const table = (
@@ -126,7 +130,9 @@ const Rows = <Row,>(props: TableProps<Row>) => {
       </tbody>
     </table>
   )
-  if (isSearched || all.length < many) return table
+  if (isSearched || all.length < many) {
+    return table
+  }
   return (
     <>
       <p className="apart quiet">

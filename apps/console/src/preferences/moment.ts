@@ -17,7 +17,9 @@ export const momentsIn = (text: string, zone: Zone): readonly string[] => {
   const iso = text.trim().replace(' ', 'T')
   // `Date` takes much else for a time, also a mere 5.
   const [day] = /^\d{4}-\d\d-\d\d/.exec(iso) ?? []
-  if (!day || !isDay(day)) return []
+  if (!day || !isDay(day)) {
+    return []
+  }
   const isWholeDay = iso === day
   const hasZone = /(Z|[+-]\d\d:?\d\d)$/i.test(iso.slice(day.length))
   if (isWholeDay || hasZone || zone === 'utc') {

@@ -96,8 +96,12 @@ const Ago = ({ at, children }: { readonly at: string; readonly children: string 
   const date = useFormat({ ...(passed > 300 * dayMs && { year: 'numeric' }), ...day, ...clock })
   const { language } = usePreferences()
   const ago = () => {
-    if (passed < minuteMs) return momentsAgo
-    if (passed >= dayMs) return date.format(new Date(at))
+    if (passed < minuteMs) {
+      return momentsAgo
+    }
+    if (passed >= dayMs) {
+      return date.format(new Date(at))
+    }
     const relative = new Intl.RelativeTimeFormat(localeOf(language), { style: 'short' })
     return passed < hourMs
       ? relative.format(-Math.floor(passed / minuteMs), 'minute')
@@ -120,7 +124,9 @@ interface TimeProps {
 /** A moment in the viewer's zone; in UTC on hover, and for programs. */
 export const Time = ({ at, precise = false, isAgo }: TimeProps) => {
   const format = useTimeFormat({ precise })
-  if (!at) return <span className="quiet">–</span>
+  if (!at) {
+    return <span className="quiet">–</span>
+  }
   return (
     <time dateTime={at} title={at}>
       {isAgo ? <Ago at={at}>{format(at)}</Ago> : format(at)}

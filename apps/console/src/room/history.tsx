@@ -20,7 +20,9 @@ export const History = ({ roomId, position }: PartProps) => {
   const query = { limit: 200, order, include: 'operations', minPosition: shown, ...useAsOf() } as const
   const history = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query } }, followed)
   const isHeld = isFurtherDown && (history.data?.pages.length ?? 0) > 1
-  if (shown !== position && !isHeld) follow(position)
+  if (shown !== position && !isHeld) {
+    follow(position)
+  }
   const readOn = useReadOn(history)
   return (
     <Section
@@ -93,8 +95,9 @@ const What = ({ group }: { readonly group: Group }) => {
 const When = ({ entry }: { readonly entry: Entry }) => {
   const texts = useTexts().trail
   const { type, occurredAt, recordedAt, late } = entry
-  if ('occurredAfter' in entry && entry.occurredAfter !== undefined && type !== 'RoomObserved')
+  if ('occurredAfter' in entry && entry.occurredAfter !== undefined && type !== 'RoomObserved') {
     return <Bound at={null} within={{ after: entry.occurredAfter, by: occurredAt }} />
+  }
   return (
     <>
       <Time at={occurredAt} />
@@ -137,7 +140,9 @@ const groupsOf = (entries: readonly Entry[]): readonly Group[] =>
 /** What a group is shown as: the fact if there is one, else the request; and what became of a request that changed nothing, so far. */
 const tellingOf = ({ entries }: Group): { readonly main: Entry; readonly outcome: Entry | undefined } => {
   const fact = tellingFact(entries)
-  if (fact) return { main: fact, outcome: undefined }
+  if (fact) {
+    return { main: fact, outcome: undefined }
+  }
   const outcomes = entries.filter(({ type }) => type.startsWith('Request')).toSorted((one, other) => other.revision - one.revision)
   return { main: entries.find(({ type }) => type.endsWith('Requested')) ?? entries[0]!, outcome: outcomes[0] }
 }

@@ -46,10 +46,14 @@ const Slider = ({ roomId, at, onChange }: SliderProps) => {
   const { data } = api.useQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query: { order: 'asc', limit: 1 } } })
   const [now] = useState(Date.now)
   const begin = data?.items[0] && Date.parse(data.items[0].occurredAt)
-  if (begin === undefined || begin >= now) return null
+  if (begin === undefined || begin >= now) {
+    return null
+  }
   const value = moved ?? (at ? Date.parse(at) : now)
   const done = () => {
-    if (moved !== undefined) onChange(new Date(moved).toISOString())
+    if (moved !== undefined) {
+      onChange(new Date(moved).toISOString())
+    }
     setMoved(undefined)
   }
   return (

@@ -4,7 +4,9 @@ import { Time, useTexts, useTimeFormat } from '../preferences/preferences.js'
 /** A colour for an account: always the same hue, lighter in every other part, so that neighbours differ. White text can be read on each. */
 const colourOf = (account: string, index: number): string => {
   let hue = 0
-  for (const character of account) hue = (hue * 31 + character.codePointAt(0)!) % 360
+  for (const character of account) {
+    hue = (hue * 31 + character.codePointAt(0)!) % 360
+  }
   return `oklch(${index % 2 === 0 ? 0.38 : 0.5} 0.09 ${hue})`
 }
 
@@ -27,10 +29,14 @@ export const OwnerBand = ({ owners, readAt }: OwnerBandProps) => {
   const now = [new Date(readAt).toISOString(), ...owners.flatMap(({ since }) => since ?? [])].toSorted().at(-1)!
   const stretches = drawable(stretchesOf(owners, now))
   const [begin, end] = [stretches[0]?.from, stretches.at(-1)?.to]
-  if (!begin || !end || begin >= end) return null
+  if (!begin || !end || begin >= end) {
+    return null
+  }
   const share = (at: string) => ((Date.parse(at) - Date.parse(begin)) / (Date.parse(end) - Date.parse(begin))) * 100
   const nameOf = ({ owners, isKnown }: Stretch) => {
-    if (owners.length > (isKnown ? 1 : maxNamed)) return texts.several(owners.length)
+    if (owners.length > (isKnown ? 1 : maxNamed)) {
+      return texts.several(owners.length)
+    }
     return isKnown ? owners[0]! : texts.unknown(owners)
   }
   return (
@@ -102,13 +108,18 @@ const most = 100
 
 /** Joins neighbours that are too short to be seen, where there are more than a band has room for. */
 const drawable = (stretches: readonly Stretch[]): readonly Stretch[] => {
-  if (stretches.length <= most) return stretches
+  if (stretches.length <= most) {
+    return stretches
+  }
   const least = (Date.parse(stretches.at(-1)!.to) - Date.parse(stretches[0]!.from)) / most
   const joined: Stretch[][] = []
   for (const stretch of stretches) {
     const group = joined.at(-1)
-    if (group && Date.parse(stretch.to) - Date.parse(group[0]!.from) < least) group.push(stretch)
-    else joined.push([stretch])
+    if (group && Date.parse(stretch.to) - Date.parse(group[0]!.from) < least) {
+      group.push(stretch)
+    } else {
+      joined.push([stretch])
+    }
   }
   return joined.map((group) => ({
     from: group[0]!.from,

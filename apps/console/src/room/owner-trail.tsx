@@ -19,7 +19,9 @@ export const useOwners = ({ roomId, position }: PartProps) => {
   const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, followed)
   const { hasNextPage, isFetching, fetchNextPage } = query
   useEffect(() => {
-    if (hasNextPage && !isFetching) void fetchNextPage()
+    if (hasNextPage && !isFetching) {
+      void fetchNextPage()
+    }
   }, [hasNextPage, isFetching, fetchNextPage])
   return query
 }

@@ -20,8 +20,12 @@ interface BoundProps {
 export const Bound = ({ at, within, open, isAgo = false }: BoundProps) => {
   const texts = useTexts().trail
   const time = useTimeFormat()
-  if (at) return <Time at={at} isAgo={isAgo} />
-  if (within) return <span className="unsure">{texts.within(within.after && time(within.after), time(within.by))}</span>
+  if (at) {
+    return <Time at={at} isAgo={isAgo} />
+  }
+  if (within) {
+    return <span className="unsure">{texts.within(within.after && time(within.after), time(within.by))}</span>
+  }
   return <span className="quiet">{open ?? texts.notSeen}</span>
 }
 

@@ -24,7 +24,9 @@ export const Rooms = () => {
   const isFiltered = Object.keys(search).some((name) => name !== 'sort')
   const save = async () => {
     const all = (await readAll(rooms))?.map((room) => ({ ...room, roomName: room.info.roomName }))
-    if (all) downloadCsv('rooms.csv', ['roomId', 'roomName', 'owner', 'status', 'life', 'createdAt', 'updatedAt', 'destroyedAt'], all)
+    if (all) {
+      downloadCsv('rooms.csv', ['roomId', 'roomName', 'owner', 'status', 'life', 'createdAt', 'updatedAt', 'destroyedAt'], all)
+    }
   }
   return (
     <Page
@@ -36,8 +38,9 @@ export const Rooms = () => {
       <Loaded query={rooms}>
         {(data) => {
           const items = itemsOf(data)
-          if (items.length === 0)
+          if (items.length === 0) {
             return isFiltered ? <Notice title={texts.noMatch} /> : <Notice title={texts.none}>{texts.noneDetail}</Notice>
+          }
           return (
             <>
               {data.pages[0]?.indexLag !== undefined && <Notice title={texts.behind} />}

@@ -31,7 +31,9 @@ const useLiveRooms = (queryKey: readonly unknown[]) => {
   const refresh = useMemo(
     () =>
       gathering<string>(settling, async (roomIds) => {
-        if (await readAgain(queryClient, JSON.parse(key), new Set(roomIds))) return setChanged({ changed: none, of: key })
+        if (await readAgain(queryClient, JSON.parse(key), new Set(roomIds))) {
+          return setChanged({ changed: none, of: key })
+        }
         setChanged((before) => ({ changed: new Set([...(before.of === key ? before.changed : none), ...roomIds]), of: key }))
       }),
     [queryClient, key],
@@ -59,7 +61,9 @@ const readAgain = async (queryClient: QueryClient, queryKey: readonly unknown[],
     return true
   }
   const shown = pages.flatMap(({ items }) => items.filter(({ roomId }) => changed.has(roomId)))
-  if (shown.length === 0) return false
+  if (shown.length === 0) {
+    return false
+  }
   const fresh = new Map((await read(shown)).map((room) => [room.roomId, room as Partial<Room>]))
   const renew = (page: Rooms['pages'][number]) =>
     page.items.some(({ roomId }) => fresh.has(roomId))
@@ -71,7 +75,9 @@ const readAgain = async (queryClient: QueryClient, queryKey: readonly unknown[],
 
 /** A few rooms are read one by one. Of many, those that changed last are read: one request. */
 const read = async (rooms: readonly Room[]) => {
-  if (rooms.length > 5) return (await client.GET('/v1/rooms', { params: { query: { sort: '-updatedAt', limit: 100 } } })).data?.items ?? []
+  if (rooms.length > 5) {
+    return (await client.GET('/v1/rooms', { params: { query: { sort: '-updatedAt', limit: 100 } } })).data?.items ?? []
+  }
   const answers = await Promise.all(rooms.map(({ roomId }) => client.GET('/v1/rooms/{roomId}', { params: { path: { roomId } } })))
   return answers.flatMap(({ data }) => data ?? [])
 }

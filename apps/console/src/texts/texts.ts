@@ -261,15 +261,23 @@ const both = {
       (when, owners, isDestroyed) => {
         const ended = when ? `${capital(when)}, the room was already destroyed` : 'The room is destroyed'
         const begin = isDestroyed ? `${ended}. Its last owner was` : when ? `${capital(when)}, the owner was` : 'The owner is'
-        if (owners.length === 0) return [`${begin} not known.`]
-        if (owners.length === 1) return [`${begin} `, owners[0]!, '.']
+        if (owners.length === 0) {
+          return [`${begin} not known.`]
+        }
+        if (owners.length === 1) {
+          return [`${begin} `, owners[0]!, '.']
+        }
         const named = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' or ', owner]))
         return [`${begin} not known: `, ...named, ', or somebody in between whom nobody reported.']
       },
       (when, owners, isDestroyed) => {
         const begin = isDestroyed ? `${when && `${when}，`}房间已解散，最后的房主` : when ? `${when}，房主` : '房主'
-        if (owners.length === 0) return [`${begin}未知。`]
-        if (owners.length === 1) return [`${begin}是 `, owners[0]!, '。']
+        if (owners.length === 0) {
+          return [`${begin}未知。`]
+        }
+        if (owners.length === 1) {
+          return [`${begin}是 `, owners[0]!, '。']
+        }
         const named = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' 或 ', owner]))
         return [`${begin}未知：`, ...named, '，或其间无人上报的其他人。']
       },
@@ -807,8 +815,12 @@ type In<Texts> = Texts extends readonly (infer One)[]
     : { readonly [Name in keyof Texts]: In<Texts[Name]> }
 
 const inLanguage = <Texts>(all: Texts, index: 0 | 1): In<Texts> => {
-  if (Array.isArray(all)) return all[index]
-  if (typeof all === 'function') return ((...values: unknown[]) => all(...values)[index]) as In<Texts>
+  if (Array.isArray(all)) {
+    return all[index]
+  }
+  if (typeof all === 'function') {
+    return ((...values: unknown[]) => all(...values)[index]) as In<Texts>
+  }
   return Object.fromEntries(Object.entries(all as object).map(([name, some]) => [name, inLanguage(some, index)])) as In<Texts>
 }
 

@@ -29,14 +29,20 @@ const refused = (is: Exclude<FileVerdict['is'], 'verified' | 'not-verified'>, se
 const check = async ({ file, trusted }: Task, onProgress: OnProgress): Promise<FileVerdict> => {
   const { keys, checkpoint, rotations, allowUnsealed } = trusted
   const statements = rotations === undefined ? [] : parseRotationStatements(rotations)
-  if (!statements) return refused('invalid-rotations', { code: 'invalid-rotations' })
+  if (!statements) {
+    return refused('invalid-rotations', { code: 'invalid-rotations' })
+  }
   const read = keys.map((key) => createTrustedKeyLookup(key, statements))
   const trusts = read.filter((key) => key.ok).map(({ trust }) => trust)
   const why = read.find((key) => !key.ok)?.why ?? ''
-  if (trusts.length === 0) return refused('invalid-key', { code: 'invalid-key', values: { why } })
+  if (trusts.length === 0) {
+    return refused('invalid-key', { code: 'invalid-key', values: { why } })
+  }
   const trust: TrustedKeyLookup = (origin) => trusts.flatMap((keysOf) => keysOf(origin))
   const verdict = await verifyExport(readExportLines(piecesOf(file, onProgress)), { trust, old: checkpoint, allowUnsealed })
-  if (!verdict.isExport) return refused('not-an-export', { code: 'not-an-export', values: { file: file.name } })
+  if (!verdict.isExport) {
+    return refused('not-an-export', { code: 'not-an-export', values: { file: file.name } })
+  }
   return { is: verdict.ok ? 'verified' : 'not-verified', verdict, sentences: describeVerdict(verdict) }
 }
 
@@ -44,6 +50,8 @@ const check = async ({ file, trusted }: Task, onProgress: OnProgress): Promise<F
 export const checkFile = (task: Task, onProgress: OnProgress): Promise<FileVerdict> =>
   check(task, onProgress).catch((error: unknown) => {
     // The file was altered, moved or removed since it was chosen.
-    if (error instanceof DOMException) return refused('unreadable', { code: 'unreadable', values: { file: task.file.name } })
+    if (error instanceof DOMException) {
+      return refused('unreadable', { code: 'unreadable', values: { file: task.file.name } })
+    }
     throw error
   })

@@ -13,8 +13,9 @@ const [form, progress, answer] = [element<HTMLFormElement>('form'), element<HTML
 document.documentElement.lang = language
 document.title = texts.verify
 progress.ariaLabel = texts.verifying
-for (const place of document.querySelectorAll<HTMLElement>('[data-text]'))
+for (const place of document.querySelectorAll<HTMLElement>('[data-text]')) {
   place.textContent = texts[place.dataset['text'] as keyof typeof texts]
+}
 
 const show = (lines: readonly string[], isGood = false): void => {
   answer.className = isGood ? 'verified' : ''
@@ -30,7 +31,9 @@ form.addEventListener('input', async () => {
   const [file, key] = [given.get('file') as File, textIn('key')]
   show([])
   progress.hidden = !file.name || key === undefined
-  if (!file.name || key === undefined) return
+  if (!file.name || key === undefined) {
+    return
+  }
   const trusted = {
     keys: [key.trim()],
     checkpoint: textIn('checkpoint'),
@@ -39,13 +42,21 @@ form.addEventListener('input', async () => {
   }
   try {
     const verdict = await checkFile({ file, trusted }, (bytesRead) => {
-      if (run !== newest) throw new Error('something else was entered')
+      if (run !== newest) {
+        throw new Error('something else was entered')
+      }
       progress.value = bytesRead / file.size
     })
-    if (run === newest) show(verdictInWords(verdict, language), verdict.is === 'verified')
+    if (run === newest) {
+      show(verdictInWords(verdict, language), verdict.is === 'verified')
+    }
   } catch (error) {
-    if (run === newest) show([texts.notVerified, String(error)])
+    if (run === newest) {
+      show([texts.notVerified, String(error)])
+    }
   }
-  if (run === newest) progress.hidden = true
+  if (run === newest) {
+    progress.hidden = true
+  }
 })
 form.addEventListener('submit', (event) => event.preventDefault())

@@ -6,6 +6,8 @@ import type { FileVerdict } from './file-verdict.js'
 /** @returns what it comes to, then the details, a line each */
 export const verdictInWords = ({ is, sentences }: FileVerdict, language: 'en' | 'zh'): readonly string[] => {
   const inWords = sentences.map((sentence) => formatVerifierMessage(sentence, language === 'zh' ? chineseMessages : undefined))
-  if (is === 'verified') return inWords
+  if (is === 'verified') {
+    return inWords
+  }
   return [verifying[language].notVerified, ...inWords.slice(is === 'not-verified' ? 1 : 0)]
 }

@@ -22,8 +22,11 @@ export const verifyFile = (
   const abort = (): void => reject(signal!.reason)
   signal?.addEventListener('abort', abort)
   worker.addEventListener('message', ({ data }: MessageEvent<Reply>) => {
-    if ('bytesRead' in data) onProgress(data.bytesRead, file.size)
-    else resolve(data)
+    if ('bytesRead' in data) {
+      onProgress(data.bytesRead, file.size)
+    } else {
+      resolve(data)
+    }
   })
   worker.addEventListener('error', ({ message }) => reject(new Error(message || 'the verifier could not be loaded')))
   worker.postMessage({ file, trusted } satisfies Task)

@@ -30,12 +30,18 @@ export const Manage = ({ webhook: { name, state, types, lastAnswers, waitingRoom
     mutationFn: async ({ roomId, position: after }: Webhook['waitingRooms'][number]) => {
       const query = { after, limit: 1, roomId, ...(types && { types: types.join(',') }) }
       const { data, error } = await client.GET('/v1/events', { params: { query } })
-      if (!data) throw error
+      if (!data) {
+        throw error
+      }
       const [event] = data.events
       // It was taken a moment ago.
-      if (!event) return
+      if (!event) {
+        return
+      }
       const skipped = await client.POST('/v1/webhooks/{name}/skip', { params, body: { cursor: event.cursor } })
-      if (skipped.error) throw skipped.error
+      if (skipped.error) {
+        throw skipped.error
+      }
     },
     onSuccess,
   })

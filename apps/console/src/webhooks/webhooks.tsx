@@ -75,7 +75,9 @@ const WaitingRooms = ({ webhooks }: { readonly webhooks: readonly Webhook[] }) =
     { title: trail.since, cell: ({ since }) => <Time at={since} /> },
     { title: texts.nextAttempt, cell: ({ retryAt }) => <Time at={retryAt} /> },
   ]
-  if (rows.length === 0) return null
+  if (rows.length === 0) {
+    return null
+  }
   return (
     <Section title={texts.waitingRooms}>
       <p className="quiet">{texts.waitingRoomsDetail}</p>
@@ -99,7 +101,7 @@ const bodyOf = (read: Read, form: HTMLFormElement): Schemas['WebhookBody'] => {
 const NewWebhook = ({ onClose }: { readonly onClose: () => void }) => {
   const { webhooks: texts, feed, types, fields, more } = useTexts()
   const { mutate, data, error } = api.useMutation('put', '/v1/webhooks/{name}', { onSuccess: useReread() })
-  if (data)
+  if (data) {
     return (
       <Dialog title={`${texts.made}: ${data.name}`} onClose={onClose}>
         {data.secret ? <WebhookSecret secret={data.secret} /> : <p>{texts.thereAlready}</p>}
@@ -109,6 +111,7 @@ const NewWebhook = ({ onClose }: { readonly onClose: () => void }) => {
         </div>
       </Dialog>
     )
+  }
   return (
     <Dialog title={texts.make} onClose={onClose}>
       <Form onSend={(read, form) => mutate({ params: { path: { name: read('name') } }, body: bodyOf(read, form) })}>

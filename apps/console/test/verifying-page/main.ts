@@ -12,7 +12,9 @@ const verifyChosen = async (trusted: Trusted, abortAt = Infinity) => {
   const controller = new AbortController()
   const tell = (bytesRead: number): void => {
     progress.push(bytesRead)
-    if (bytesRead >= abortAt) controller.abort(new Error('the reader has left'))
+    if (bytesRead >= abortAt) {
+      controller.abort(new Error('the reader has left'))
+    }
   }
   const startedAt = performance.now()
   const { is, sentences } = await verifyFile(file, trusted, tell, controller.signal)

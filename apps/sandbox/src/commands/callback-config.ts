@@ -7,12 +7,18 @@ import { isStringArray } from '../read-json.js'
 type Config = (target: CallbackTarget, body: Record<string, unknown>) => object | void
 
 const configure: Config = (target, { Url: url, CallbackCommandList: commands }) => {
-  if (typeof url !== 'string' || !isHttpUrl(url)) throw invalidParameterError('Url must begin with http:// or https://')
-  if (!isStringArray(commands)) throw invalidParameterError('CallbackCommandList must be an array of strings')
+  if (typeof url !== 'string' || !isHttpUrl(url)) {
+    throw invalidParameterError('Url must begin with http:// or https://')
+  }
+  if (!isStringArray(commands)) {
+    throw invalidParameterError('CallbackCommandList must be an array of strings')
+  }
   Object.assign(target, { url, commands })
 }
 const assertConfigured = ({ url }: CallbackTarget): void => {
-  if (url === undefined) throw new VendorApiError(100301, 'callback configuration does not exist')
+  if (url === undefined) {
+    throw new VendorApiError(100301, 'callback configuration does not exist')
+  }
 }
 
 /** The commands of `v4/live_config/`, by the last part of their path. */
@@ -20,7 +26,9 @@ export const configCommandHandlers: ReadonlyMap<string, Config> = new Map(
   Object.entries<Config>({
     // The first time only.
     set_callback: (target, body) => {
-      if (target.url !== undefined) throw new VendorApiError(100300, 'callback configuration already exists')
+      if (target.url !== undefined) {
+        throw new VendorApiError(100300, 'callback configuration already exists')
+      }
       configure(target, body)
     },
     update_callback: (target, body) => {
@@ -35,13 +43,18 @@ export const configCommandHandlers: ReadonlyMap<string, Config> = new Map(
     set_callback_token: (target, body) => {
       const kept = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
       const { Token: token, IsTokenEnable: tokenEnabled } = { ...kept, ...body }
-      if (typeof token !== 'string' || token === '' || !fitsByteLimit(token, vendorLimits.callbackTokenBytes))
+      if (typeof token !== 'string' || token === '' || !fitsByteLimit(token, vendorLimits.callbackTokenBytes)) {
         throw invalidParameterError(`Token must be a string of 1 to ${vendorLimits.callbackTokenBytes} bytes`)
-      if (typeof tokenEnabled !== 'boolean') throw invalidParameterError('IsTokenEnable must be a boolean')
+      }
+      if (typeof tokenEnabled !== 'boolean') {
+        throw invalidParameterError('IsTokenEnable must be a boolean')
+      }
       Object.assign(target, { token, tokenEnabled })
     },
     get_callback_token: ({ token, tokenEnabled }) => {
-      if (token === undefined) throw new VendorApiError(100302, 'token configuration does not exist')
+      if (token === undefined) {
+        throw new VendorApiError(100302, 'token configuration does not exist')
+      }
       return { Token: token, IsTokenEnable: tokenEnabled }
     },
   }),

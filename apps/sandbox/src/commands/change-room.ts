@@ -11,7 +11,9 @@ import { isJsonObject } from '../read-json.js'
  * changes nothing; the sandbox sends no callback for it, so that clients cannot come to rely on one.
  */
 export const updateRoom: CommandHandler = (world, actor, { RoomInfo: given }) => {
-  if (!isJsonObject(given)) throw invalidParameterError('RoomInfo is missing')
+  if (!isJsonObject(given)) {
+    throw invalidParameterError('RoomInfo is missing')
+  }
   updateInfo(world, actor, given)
 }
 
@@ -25,7 +27,9 @@ const shownByUpdate = `RoomId RoomName MaxMemberCount IsMessageDisabled CoverURL
 const updateInfo = withRoom((world, actor, room, given) => {
   const after = { ...room.info, ...readRoomInfoFields(given, updatableFields) }
   assertOperator(world, actor, room)
-  if (isDeepStrictEqual(after, room.info)) return
+  if (isDeepStrictEqual(after, room.info)) {
+    return
+  }
   room.info = after
   sendCallback(world, actor, room, callbackCommands.updated, { RoomInfo: toVendorRoomInfo(room, shownByUpdate) })
 })
@@ -34,7 +38,9 @@ const updateInfo = withRoom((world, actor, room, given) => {
 export const changeOwner = withRoom((world, actor, room, body) => {
   const next = readAccount(world, body['NewOwner_Account'], 'NewOwner_Account')
   assertOperator(world, actor, room)
-  if (next === room.owner) return
+  if (next === room.owner) {
+    return
+  }
   const owners = { CurrentOwner_Account: next, OriginalOwner_Account: room.owner }
   room.owner = next
   // The waits of rules 2 and 3 are about the owner, and that is somebody else now.

@@ -10,11 +10,19 @@ const shownByCreate = `RoomId RoomName RoomType Owner_Account MaxMemberCount IsM
 
 /** `create_room` (tc 1071/76885). */
 export const createRoom: CommandHandler = (world, actor, { RoomInfo: given }) => {
-  if (!isJsonObject(given)) throw invalidParameterError('RoomInfo is missing')
+  if (!isJsonObject(given)) {
+    throw invalidParameterError('RoomInfo is missing')
+  }
   const roomId = readRoomId(given['RoomId'])
-  if (typeof given['RoomType'] !== 'string') throw invalidParameterError('RoomType is missing')
-  if (given['RoomType'] !== 'Live') throw new VendorApiError(100015, 'RoomType must be Live')
-  if (given['SeatTemplate'] === undefined || given['SeatTemplate'] === '') throw invalidParameterError('SeatTemplate is missing')
+  if (typeof given['RoomType'] !== 'string') {
+    throw invalidParameterError('RoomType is missing')
+  }
+  if (given['RoomType'] !== 'Live') {
+    throw new VendorApiError(100015, 'RoomType must be Live')
+  }
+  if (given['SeatTemplate'] === undefined || given['SeatTemplate'] === '') {
+    throw invalidParameterError('SeatTemplate is missing')
+  }
   const info = readRoomInfoFields(given, creatableFields)
   const owner = readAccount(world, given['Owner_Account'] === undefined ? actor.account : given['Owner_Account'], 'Owner_Account')
   assertIdFree(world, actor, roomId, owner)
@@ -47,12 +55,16 @@ export const createRoom: CommandHandler = (world, actor, { RoomInfo: given }) =>
  */
 function assertIdFree(world: SandboxContext, actor: SandboxActor, roomId: string, owner: string): void {
   const last = world.rooms.lastCreatedAt(roomId)
-  if (last !== undefined && world.now() - last < world.settings.createIntervalMs)
+  if (last !== undefined && world.now() - last < world.settings.createIntervalMs) {
     throw new VendorApiError(100012, 'room is created too frequently')
+  }
   const room = world.rooms.get(roomId)
-  if (!room) return
-  if (room.owner === owner || room.owner === actor.account)
+  if (!room) {
+    return
+  }
+  if (room.owner === owner || room.owner === actor.account) {
     throw new VendorApiError(100010, 'room id has been used and the operator is its owner')
+  }
   throw new VendorApiError(100003, 'room id already exists')
 }
 

@@ -15,10 +15,12 @@ export const getRoomInfo = withRoom((_world, _actor, room) => ({ RoomInfo: toVen
  * is an offset, so rooms that rise or fall between two calls are seen twice or not at all, as at the vendor.
  */
 export const getRoomList: CommandHandler = (world, _actor, { Next: next, Count: count }) => {
-  if (typeof next !== 'string' || !/^\d{0,9}$/.test(next))
+  if (typeof next !== 'string' || !/^\d{0,9}$/.test(next)) {
     throw invalidParameterError('Next must be a cursor of an earlier answer, or empty')
-  if (typeof count !== 'number' || !Number.isSafeInteger(count) || count < 1)
+  }
+  if (typeof count !== 'number' || !Number.isSafeInteger(count) || count < 1) {
     throw invalidParameterError('Count must be a positive integer')
+  }
   const listed = world.rooms
     .active()
     .filter((room) => room.info.IsPublicVisible)

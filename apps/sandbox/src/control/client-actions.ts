@@ -44,11 +44,20 @@ export function runClientAction(world: SandboxContext, body: Act): { response: o
   const name = body['action'] ?? body['deed']
   const known = actions.get(name)
   const errors: Record<string, string> = {}
-  if (!known) errors['action'] = `must be one of ${[...actions.keys()].join(', ')}`
-  for (const [field, value] of Object.entries({ account, platform, clientIp }))
-    if (typeof value !== 'string' || (field === 'account' && value === '')) errors[field] = 'must be a string'
-  if (name === 'rename' && body['roomName'] === undefined) errors['roomName'] = 'is missing'
-  if (!known || Object.keys(errors).length > 0) return { errors }
+  if (!known) {
+    errors['action'] = `must be one of ${[...actions.keys()].join(', ')}`
+  }
+  for (const [field, value] of Object.entries({ account, platform, clientIp })) {
+    if (typeof value !== 'string' || (field === 'account' && value === '')) {
+      errors[field] = 'must be a string'
+    }
+  }
+  if (name === 'rename' && body['roomName'] === undefined) {
+    errors['roomName'] = 'is missing'
+  }
+  if (!known || Object.keys(errors).length > 0) {
+    return { errors }
+  }
   const [action, wireBody] = known
   const actor = { account: String(account), platform: String(platform), clientIp: String(clientIp), responseSent: Promise.resolve() }
   world.markChanged()

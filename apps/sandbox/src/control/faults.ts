@@ -62,12 +62,24 @@ export function createFaultInjector() {
       // A stream of its own: it was added later, and must not change the numbers of the others.
       const idle = roll(`effect:${command}:${roomId}`)
       const { rest } = present
-      if (rest.commands && !rest.commands.includes(command)) return { kind: 'none' }
-      if (bad < rest.http502) return { kind: 'http502' }
-      if (silent < rest.timeout) return { kind: 'timeout' }
-      if (rest.failWith && refused < rest.failWith.probability) return { kind: 'failWith', code: rest.failWith.code }
-      if (writes && lost < rest.acceptThenTimeout) return { kind: 'acceptThenTimeout' }
-      if (writes && idle < rest.acceptWithoutEffect) return { kind: 'acceptWithoutEffect' }
+      if (rest.commands && !rest.commands.includes(command)) {
+        return { kind: 'none' }
+      }
+      if (bad < rest.http502) {
+        return { kind: 'http502' }
+      }
+      if (silent < rest.timeout) {
+        return { kind: 'timeout' }
+      }
+      if (rest.failWith && refused < rest.failWith.probability) {
+        return { kind: 'failWith', code: rest.failWith.code }
+      }
+      if (writes && lost < rest.acceptThenTimeout) {
+        return { kind: 'acceptThenTimeout' }
+      }
+      if (writes && idle < rest.acceptWithoutEffect) {
+        return { kind: 'acceptWithoutEffect' }
+      }
       return { kind: 'none' }
     },
     /** A random order for what was held back; never the old one if there are two or more. */
@@ -111,7 +123,9 @@ const whole =
     Number.isSafeInteger(value) && Number(value) >= lowest && Number(value) <= highest ? value : undefined
 const code = whole(Number.MAX_SAFE_INTEGER, 1)
 const refusal: Read = (value) => {
-  if (value === null) return null
+  if (value === null) {
+    return null
+  }
   const { code: given, probability: share = 1, ...more } = isJsonObject(value) ? value : { code: value }
   const read = { code: code(given), probability: probability(share) }
   return Object.keys(more).length > 0 || Object.values(read).includes(undefined) ? undefined : read
@@ -139,13 +153,19 @@ export function parseFaultSettings(body: Record<string, unknown>): { settings: F
   const errors: Record<string, string> = {}
   const values = new Map<string, unknown>()
   const take = (from: unknown, readers: Readonly<Record<string, Read>>, group = '') => {
-    if (!isJsonObject(from)) return void (errors[group] = 'must be an object')
+    if (!isJsonObject(from)) {
+      return void (errors[group] = 'must be an object')
+    }
     for (const [name, value] of Object.entries(from)) {
       const path = group === '' ? name : `${group}.${name}`
       const read = Object.hasOwn(readers, name) ? readers[name]!(value) : undefined
-      if (!Object.hasOwn(readers, name)) errors[path] = 'is not a known fault'
-      else if (read === undefined) errors[path] = 'has no value of that kind'
-      else values.set(name, read)
+      if (!Object.hasOwn(readers, name)) {
+        errors[path] = 'is not a known fault'
+      } else if (read === undefined) {
+        errors[path] = 'has no value of that kind'
+      } else {
+        values.set(name, read)
+      }
     }
   }
   const { callback = {}, callbacks = callback, rest = {}, ...flat } = body
@@ -154,7 +174,9 @@ export function parseFaultSettings(body: Record<string, unknown>): { settings: F
   take(flat, topLevel)
   const chosen = <Group extends object>(defaults: Group): Group =>
     Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, values.get(name) ?? value])) as Group
-  if (Object.keys(errors).length > 0) return { errors }
+  if (Object.keys(errors).length > 0) {
+    return { errors }
+  }
   const { seed } = chosen({ seed: noFaults.seed })
   return { settings: { seed, callbacks: chosen(noFaults.callbacks), rest: chosen(noFaults.rest) } }
 }

@@ -20,7 +20,9 @@ export function registerControlRoutes(app: FastifyInstance, world: SandboxContex
   app.get('/_sandbox/timers', async () => timers)
   app.put('/_sandbox/timers', async (request, reply) => {
     const read = withObject(request.body, parseTimers)
-    if ('errors' in read) return malformed(reply, read.errors)
+    if ('errors' in read) {
+      return malformed(reply, read.errors)
+    }
     Object.assign(timers, read.timers)
     changed()
     return read.timers
@@ -31,7 +33,9 @@ export function registerControlRoutes(app: FastifyInstance, world: SandboxContex
       const result = withObject(request.body, (body) => runClientAction(world, body))
       return 'errors' in result ? malformed(reply, result.errors) : { ok: true, ...result.response }
     } catch (error) {
-      if (!(error instanceof VendorApiError)) throw error
+      if (!(error instanceof VendorApiError)) {
+        throw error
+      }
       return reply.code(409).send({ ok: false, errorCode: error.code, errorInfo: error.message })
     }
   })

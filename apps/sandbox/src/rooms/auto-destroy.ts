@@ -19,8 +19,11 @@ export const defaultTimers: AutoDestroyTimers = { afterNoUsersMs: 30 * 60_000, a
 export function parseTimers(body: Record<string, unknown>): { timers: AutoDestroyTimers } | { errors: Record<string, string> } {
   const errors: Record<string, string> = {}
   for (const [name, value] of Object.entries(body)) {
-    if (!Object.hasOwn(defaultTimers, name)) errors[name] = 'is not a known timer'
-    else if (value !== null && !(Number.isSafeInteger(value) && Number(value) >= 0)) errors[name] = 'must be milliseconds, or null for off'
+    if (!Object.hasOwn(defaultTimers, name)) {
+      errors[name] = 'is not a known timer'
+    } else if (value !== null && !(Number.isSafeInteger(value) && Number(value) >= 0)) {
+      errors[name] = 'must be milliseconds, or null for off'
+    }
   }
   return Object.keys(errors).length > 0 ? { errors } : { timers: { ...defaultTimers, ...body } }
 }
@@ -48,7 +51,9 @@ export function createAutoDestroy(world: SandboxContext, timers: AutoDestroyTime
   let alarmAt = Infinity
 
   const set = (at: number) => {
-    if (at >= alarmAt) return
+    if (at >= alarmAt) {
+      return
+    }
     clearTimeout(alarm)
     alarmAt = at
     alarm = setTimeout(sweep, Math.min(Math.max(at - world.now(), 0), MAX_TIMER_MS)).unref()
@@ -58,8 +63,9 @@ export function createAutoDestroy(world: SandboxContext, timers: AutoDestroyTime
     alarmAt = Infinity
     for (const room of world.rooms.active()) {
       const due = dueAt(room, timers)
-      if (due > world.now()) set(due)
-      else {
+      if (due > world.now()) {
+        set(due)
+      } else {
         endRoom(world, platform, room, 'DestroyBySystem')
         ended()
       }

@@ -28,7 +28,9 @@ export const withRoom =
   (act: (world: SandboxContext, actor: SandboxActor, room: SandboxRoom, body: Body) => object | void): CommandHandler =>
   (world, actor, body) => {
     const room = world.rooms.get(readRoomId(body['RoomId']))
-    if (!room) throw new VendorApiError(100004, 'room does not exist or has been dissolved')
+    if (!room) {
+      throw new VendorApiError(100004, 'room does not exist or has been dissolved')
+    }
     return act(world, actor, room, body)
   }
 
@@ -46,18 +48,27 @@ export function sendCallback(
 
 /** 100006 is for operators that are neither the owner nor a root admin, and every REST caller is a root admin. */
 export function assertOperator(world: SandboxContext, actor: SandboxActor, room: SandboxRoom): void {
-  if (actor.account === room.owner || world.settings.adminAccounts.includes(actor.account)) return
+  if (actor.account === room.owner || world.settings.adminAccounts.includes(actor.account)) {
+    return
+  }
   throw new VendorApiError(100006, 'operator is neither the owner of the room nor an App admin')
 }
 
 /** An account that may own a room: a string (60015), not empty, and imported (70107) where imports are kept. */
 export function readAccount({ settings }: SandboxContext, value: unknown, name: string): string {
-  if (value === undefined || value === null) throw invalidParameterError(`${name} is missing`)
-  if (typeof value !== 'string') throw new VendorApiError(60015, `${name} must be a string`)
-  if (value === '') throw invalidParameterError(`${name} is empty`)
+  if (value === undefined || value === null) {
+    throw invalidParameterError(`${name} is missing`)
+  }
+  if (typeof value !== 'string') {
+    throw new VendorApiError(60015, `${name} must be a string`)
+  }
+  if (value === '') {
+    throw invalidParameterError(`${name} is empty`)
+  }
   const imported = settings.importedAccounts
-  if (imported && !imported.includes(value) && !settings.adminAccounts.includes(value))
+  if (imported && !imported.includes(value) && !settings.adminAccounts.includes(value)) {
     throw new VendorApiError(70107, `${name} has not been imported`)
+  }
   return value
 }
 

@@ -8,17 +8,24 @@ type Rule = (value: unknown, name: string) => void
 const text =
   (limit: number): Rule =>
   (value, name) => {
-    if (typeof value !== 'string') throw invalidParameterError(`${name} must be a string`)
-    if (!fitsByteLimit(value, limit)) throw invalidParameterError(`${name} is longer than ${limit} bytes`)
+    if (typeof value !== 'string') {
+      throw invalidParameterError(`${name} must be a string`)
+    }
+    if (!fitsByteLimit(value, limit)) {
+      throw invalidParameterError(`${name} is longer than ${limit} bytes`)
+    }
   }
 const flag: Rule = (value, name) => {
-  if (typeof value !== 'boolean') throw invalidParameterError(`${name} must be a boolean`)
+  if (typeof value !== 'boolean') {
+    throw invalidParameterError(`${name} must be a boolean`)
+  }
 }
 const integer =
   (lowest: number): Rule =>
   (value, name) => {
-    if (!Number.isSafeInteger(value) || Number(value) < lowest)
+    if (!Number.isSafeInteger(value) || Number(value) < lowest) {
       throw invalidParameterError(`${name} must be an integer of at least ${lowest}`)
+    }
   }
 
 /** Limits in bytes as the create and update pages print them (tc 647/63401, cn 647/110037); none is printed for CustomInfo. */
@@ -38,12 +45,17 @@ const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
   IsUnlimitedRoomEnabled: flag,
   IsCloudRecordEnabled: flag,
   TakeSeatMode: (value, name) => {
-    if (value !== 'FreeToTake' && value !== 'ApplyToTake') throw invalidParameterError(`${name} must be FreeToTake or ApplyToTake`)
+    if (value !== 'FreeToTake' && value !== 'ApplyToTake') {
+      throw invalidParameterError(`${name} must be FreeToTake or ApplyToTake`)
+    }
   },
   Category: (value, name) => {
-    if (!Array.isArray(value) || !value.every(Number.isSafeInteger)) throw invalidParameterError(`${name} must be an array of integers`)
-    if (value.length > vendorLimits.categoryItems)
+    if (!Array.isArray(value) || !value.every(Number.isSafeInteger)) {
+      throw invalidParameterError(`${name} must be an array of integers`)
+    }
+    if (value.length > vendorLimits.categoryItems) {
       throw new VendorApiError(100009, `${name} has more than ${vendorLimits.categoryItems} tags`)
+    }
   },
 }
 
@@ -55,13 +67,19 @@ export const updatableFields = allFields.filter((name) => !fixed.includes(name))
 /** Takes the named fields that are there, checked. Fields of other names are passed over, as the vendor does with what it does not know. */
 export function readRoomInfoFields(source: Record<string, unknown>, names: readonly (keyof SandboxRoomInfo)[]): Partial<SandboxRoomInfo> {
   const given = names.filter((name) => source[name] !== undefined)
-  for (const name of given) rules[name](source[name], name)
+  for (const name of given) {
+    rules[name](source[name], name)
+  }
   return Object.fromEntries(given.map((name) => [name, source[name]]))
 }
 
 /** RoomId: 1 to 48 bytes of printable ASCII (trtc 60027, code -2105). */
 export function readRoomId(value: unknown): string {
-  if (typeof value !== 'string') throw invalidParameterError('RoomId must be a string')
-  if (!/^[\x20-\x7e]{1,48}$/.test(value)) throw invalidParameterError('RoomId must be 1 to 48 bytes of printable ASCII')
+  if (typeof value !== 'string') {
+    throw invalidParameterError('RoomId must be a string')
+  }
+  if (!/^[\x20-\x7e]{1,48}$/.test(value)) {
+    throw invalidParameterError('RoomId must be 1 to 48 bytes of printable ASCII')
+  }
   return value
 }

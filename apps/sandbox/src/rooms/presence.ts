@@ -9,16 +9,25 @@ const notMember = () => new VendorApiError(100005, 'not a member of the room')
 /** Every entry counts as a view, repeated ones too. Entering once more while inside is a second entry (another device). */
 export const enterRoom = withRoom((world, actor, room) => {
   const known = member(room, actor.account)
-  if (!known && room.members.length >= room.info.MaxMemberCount) throw new VendorApiError(100008, 'room is full')
-  if (known) known.online = true
-  else room.members.push({ account: actor.account, online: true })
+  if (!known && room.members.length >= room.info.MaxMemberCount) {
+    throw new VendorApiError(100008, 'room is full')
+  }
+  if (known) {
+    known.online = true
+  } else {
+    room.members.push({ account: actor.account, online: true })
+  }
   room.entries += 1
-  if (actor.account === room.owner) room.ownerLeftAt = room.ownerLostAt = null
+  if (actor.account === room.owner) {
+    room.ownerLeftAt = room.ownerLostAt = null
+  }
   announce(world, actor, room, 'Enter')
 })
 
 export const leaveRoom = withRoom((world, actor, room) => {
-  if (!member(room, actor.account)) throw notMember()
+  if (!member(room, actor.account)) {
+    throw notMember()
+  }
   room.members = room.members.filter((one) => one.account !== actor.account)
   if (actor.account === room.owner) {
     room.ownerLeftAt = world.now()
@@ -30,10 +39,16 @@ export const leaveRoom = withRoom((world, actor, room) => {
 const heartbeat = (isHeard: boolean) =>
   withRoom((world, actor, room) => {
     const known = member(room, actor.account)
-    if (!known) throw notMember()
-    if (known.online === isHeard) return
+    if (!known) {
+      throw notMember()
+    }
+    if (known.online === isHeard) {
+      return
+    }
     known.online = isHeard
-    if (actor.account === room.owner) room.ownerLostAt = isHeard ? null : world.now()
+    if (actor.account === room.owner) {
+      room.ownerLostAt = isHeard ? null : world.now()
+    }
     announce(world, actor, room, isHeard ? 'HeartbeatRecover' : 'HeartbeatInterrupt')
   })
 
@@ -68,7 +83,9 @@ const bot = (change: (bots: string[], account: string) => string[]) =>
     const exempt = room.bots.length > 0
     room.bots = change(room.bots, account)
     // The wait of rule 1 begins when nothing exempts the room any more, not when people left.
-    if (exempt && room.bots.length === 0 && room.emptySince !== null) room.emptySince = world.now()
+    if (exempt && room.bots.length === 0 && room.emptySince !== null) {
+      room.emptySince = world.now()
+    }
   })
 
 export const addBot = bot((bots, account) => (bots.includes(account) ? bots : [...bots, account]))

@@ -10,9 +10,14 @@ export function createRoomStore(now: () => number, kept: readonly SandboxRoom[] 
   const newest = new Map<string, SandboxRoom>()
 
   for (const room of kept) {
-    if ((newest.get(room.roomId)?.life ?? 0) <= room.life) newest.set(room.roomId, room)
-    if (room.destroyed) destroyed.push(room)
-    else rooms.set(room.roomId, room)
+    if ((newest.get(room.roomId)?.life ?? 0) <= room.life) {
+      newest.set(room.roomId, room)
+    }
+    if (room.destroyed) {
+      destroyed.push(room)
+    } else {
+      rooms.set(room.roomId, room)
+    }
   }
 
   return {
@@ -26,8 +31,14 @@ export function createRoomStore(now: () => number, kept: readonly SandboxRoom[] 
     markDestroyed(room: SandboxRoom): void {
       rooms.delete(room.roomId)
       destroyed.push(room)
-      if (destroyed.length <= DESTROYED_KEPT * 1.1) return
-      for (const old of destroyed.slice(0, -DESTROYED_KEPT)) if (newest.get(old.roomId) === old) newest.delete(old.roomId)
+      if (destroyed.length <= DESTROYED_KEPT * 1.1) {
+        return
+      }
+      for (const old of destroyed.slice(0, -DESTROYED_KEPT)) {
+        if (newest.get(old.roomId) === old) {
+          newest.delete(old.roomId)
+        }
+      }
       destroyed = destroyed.slice(-DESTROYED_KEPT)
     },
     /** Life number that a new room of this id would have: 1, 2, … */
@@ -41,7 +52,9 @@ export function createRoomStore(now: () => number, kept: readonly SandboxRoom[] 
     nextEventTime(roomId: string): number {
       const at = Math.max(now(), (newest.get(roomId)?.lastEventAt ?? 0) + 1)
       const room = rooms.get(roomId)
-      if (room) room.lastEventAt = at
+      if (room) {
+        room.lastEventAt = at
+      }
       return at
     },
     /** Forgets an account as the vendor does with one that is deleted: it leaves the rooms there are, and those that it was in are gone. */
@@ -51,7 +64,11 @@ export function createRoomStore(now: () => number, kept: readonly SandboxRoom[] 
         room.members = room.members.filter((member) => member.account !== account)
       }
       const isGone = (room: SandboxRoom): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
-      for (const { roomId } of destroyed.filter(isGone)) if (!rooms.has(roomId)) newest.delete(roomId)
+      for (const { roomId } of destroyed.filter(isGone)) {
+        if (!rooms.has(roomId)) {
+          newest.delete(roomId)
+        }
+      }
       destroyed = destroyed.filter((room) => !isGone(room))
     },
     clear(): void {

@@ -21,7 +21,9 @@ export async function startReceiver(answer: (received: ReceivedRequest) => numbe
     request.on('data', (chunk: Buffer) => chunks.push(chunk))
     request.on('end', async () => {
       const url = new URL(request.url ?? '', 'http://receiver')
-      if (!connections.has(request.socket)) connections.set(request.socket, connections.size + 1)
+      if (!connections.has(request.socket)) {
+        connections.set(request.socket, connections.size + 1)
+      }
       const one: ReceivedRequest = {
         path: url.pathname,
         query: Object.fromEntries(url.searchParams),
@@ -54,7 +56,11 @@ export type TestReceiver = Awaited<ReturnType<typeof startReceiver>>
 export async function eventually<T>(ask: () => T | undefined | false | Promise<T | undefined | false>, deadlineMs = 60_000): Promise<T> {
   for (const end = Date.now() + deadlineMs; ; await sleep(10)) {
     const answer = await ask()
-    if (answer) return answer
-    if (Date.now() > end) throw new Error('it did not come to pass')
+    if (answer) {
+      return answer
+    }
+    if (Date.now() > end) {
+      throw new Error('it did not come to pass')
+    }
   }
 }

@@ -37,7 +37,11 @@ export function createVendorClient(url: string) {
   const raw = (command: string, body: unknown, options: CallOptions = {}): Promise<Response> => {
     const query = new URLSearchParams()
     const parameters = { sdkappid: '1400000000', identifier: 'administrator', usersig, random: '42', contenttype: 'json', ...options.query }
-    for (const [name, value] of Object.entries(parameters)) if (value !== null) query.set(name, value)
+    for (const [name, value] of Object.entries(parameters)) {
+      if (value !== null) {
+        query.set(name, value)
+      }
+    }
     const method = options.method ?? 'POST'
     return fetch(`${url}/v4/${options.service ?? 'live_engine_http_srv'}/${command}?${query}`, {
       method,
@@ -48,7 +52,9 @@ export function createVendorClient(url: string) {
   }
   const call = async (command: string, body: unknown = {}, options: CallOptions = {}): Promise<VendorEnvelope> => {
     const response = await raw(command, body, options)
-    if (response.status !== 200) throw new Error(`HTTP ${response.status} for ${command}`)
+    if (response.status !== 200) {
+      throw new Error(`HTTP ${response.status} for ${command}`)
+    }
     return (await response.json()) as VendorEnvelope
   }
   const control = async (method: string, path: string, body?: unknown) => {

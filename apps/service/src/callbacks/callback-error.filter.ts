@@ -15,6 +15,7 @@ export class CallbackErrorFilter extends ProblemFilter {
 
   override catch(error: unknown, host: ArgumentsHost): void {
     this.monitor.recordRejected(toProblem(error), host.switchToHttp().getRequest<FastifyRequest>())
+    // oxlint-disable-next-line promise/no-promise-in-callback, promise/valid-params -- This is Nest's filter method, not a promise.
     super.catch(error, host)
   }
 }

@@ -19,8 +19,14 @@ export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): 
   new Html(parts.map((part, place) => part + (place < values.length ? asText(values[place]!) : '')).join(''))
 
 const asText = (value: Value): string => {
-  if (value instanceof Html) return value.text
-  if (value === undefined || value === false) return ''
-  if (typeof value === 'object') return value.map(({ text }) => text).join('')
+  if (value instanceof Html) {
+    return value.text
+  }
+  if (value === undefined || value === false) {
+    return ''
+  }
+  if (typeof value === 'object') {
+    return value.map(({ text }) => text).join('')
+  }
   return escape(String(value))
 }

@@ -39,9 +39,13 @@ const pageFrom = (folder: string, basePath: string): (() => Promise<string>) => 
 export const createConsoleNotFoundHook = (folder: string, basePath = ''): onRequestHookHandler => {
   const readPage = pageFrom(folder, basePath)
   return (request, reply, done) => {
-    if (!request.is404 || request.method !== 'GET' || request.url.startsWith('/v1/')) return done()
+    if (!request.is404 || request.method !== 'GET' || request.url.startsWith('/v1/')) {
+      return done()
+    }
     const { accept, authorization } = request.headers
-    if (!accept?.includes('text/html') || authorization !== undefined) return done()
+    if (!accept?.includes('text/html') || authorization !== undefined) {
+      return done()
+    }
     readPage().then(
       (page) => reply.status(404).headers(consoleHeaders).type('text/html; charset=utf-8').send(page),
       // It has not been built.
@@ -62,7 +66,7 @@ export const createConsolePlugin =
       void reply.headers(consoleHeaders)
       done()
     })
-    for (const path of new Set(['', basePath]))
+    for (const path of new Set(['', basePath])) {
       await fastify.register(files, {
         root: join(folder, 'assets'),
         prefix: `${path}/assets/`,
@@ -73,14 +77,19 @@ export const createConsolePlugin =
         // The pages report a missing build themselves.
         suppressWarning: true,
       })
+    }
     const index = join(folder, 'index.html')
     const readPage = pageFrom(folder, basePath)
-    for (const url of pages)
+    for (const url of pages) {
       fastify.get(url, async (_request, reply) => {
-        if (!existsSync(index))
+        if (!existsSync(index)) {
           return reply.status(404).type('text/plain; charset=utf-8').send('The console has not been built. Run: npm run build\n')
+        }
         void reply.header('Cache-Control', 'no-cache')
-        if (basePath === '') return reply.sendFile('index.html', folder, { cacheControl: false })
+        if (basePath === '') {
+          return reply.sendFile('index.html', folder, { cacheControl: false })
+        }
         return reply.type('text/html; charset=utf-8').send(await readPage())
       })
+    }
   }

@@ -22,7 +22,9 @@ export const listen = async (app: NestFastifyApplication, port: number, host: st
   const reusePort = (await tryListening({ host, port: 0, reusePort: true })) === undefined
   const options: ListenOptions & { readonly port: number } = { port, host, backlog, reusePort }
   await app.listen(options)
-  if (!reusePort) return async () => undefined
+  if (!reusePort) {
+    return async () => undefined
+  }
   const main = app.getHttpServer() as Server
   const bound = (main.address() as AddressInfo).port
   const others = Array.from({ length: listeners - 1 }, () =>

@@ -20,8 +20,12 @@ export const run = async (env: Environment): Promise<RunningService> => {
   let stopping = false
   const stop = (): void => {
     // Nothing was accepted yet, and the files survive any exit.
-    if (!service) process.exit(0)
-    if (stopping) return
+    if (!service) {
+      process.exit(0)
+    }
+    if (stopping) {
+      return
+    }
     stopping = true
     // Force exit if shutdown takes too long: ten seconds are promised.
     setTimeout(() => process.exit(1), maxStopMs).unref()

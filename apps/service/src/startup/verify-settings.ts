@@ -27,9 +27,13 @@ export const checkedSettings = async (env: Environment, madeLater: readonly stri
   const found = [...problems]
   for (const [variable, check] of Object.entries(checksOf(settings))) {
     const message = unchecked.has(variable) ? undefined : await check()
-    if (message) found.push({ variable, message })
+    if (message) {
+      found.push({ variable, message })
+    }
   }
-  if (found.length > 0) throw new SettingsError(found)
+  if (found.length > 0) {
+    throw new SettingsError(found)
+  }
   return settings
 }
 
@@ -47,13 +51,19 @@ const checksOf = (settings: Settings): Readonly<Record<string, () => Flaw | Prom
     API_KEYS_FILE: () => apiKeysFile && (checkFileAccess(apiKeysFile, constants.R_OK) ?? checkKeys(apiKeysFile, sandbox)),
     AUDIT_SIGNING_KEY_FILE: () => {
       const closed = checkFileAccess(signingKeyFile, constants.R_OK)
-      if (closed !== undefined) return closed
+      if (closed !== undefined) {
+        return closed
+      }
       const key = readKeyFile(signingKeyFile)
-      if (key.ok) return undefined
+      if (key.ok) {
+        return undefined
+      }
       // It is made where a ledger begins, unless it is that of several instances.
       const isMade = key.problem === 'missing' && eventStore.kind === 'sqlite'
       const locked = isMade ? checkDirectoryWritable(dirname(signingKeyFile)) : undefined
-      if (key.problem === 'missing' && locked === undefined) return undefined
+      if (key.problem === 'missing' && locked === undefined) {
+        return undefined
+      }
       return `${signingKeyFile} ${key.why}${locked === undefined ? '' : `, and ${locked}`}`
     },
     AUDIT_CHECKPOINT_SINK: () => (checkpointSink && !/^https:/i.test(checkpointSink) ? checkDirectoryWritable(checkpointSink) : undefined),
@@ -75,8 +85,12 @@ const checkKeys = (file: string, isSandbox: boolean): Flaw => {
 /** A SQLite file with those that belong to it. */
 const checkFile = (path: string): Flaw => {
   const closed = checkDirectoryWritable(dirname(path))
-  if (closed !== undefined) return closed
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return `${path} is a folder, not a file`
+  if (closed !== undefined) {
+    return closed
+  }
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
+    return `${path} is a folder, not a file`
+  }
   const files = ['', '-wal', '-shm', '-lock', '-head', '-seal'].map((suffix) => path + suffix)
   return files.map((file) => checkFileAccess(file, undefined, `${resolve(path)}*`)).find((flaw) => flaw !== undefined)
 }

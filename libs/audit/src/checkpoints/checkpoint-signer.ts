@@ -52,18 +52,25 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   /** @returns false when another instance has signed in between */
   const signOnce = async (wanted: 'due' | 'now'): Promise<boolean> => {
     const keys = (await readAdoptedKeys(store)).map((key) => key.verifier)
-    if (keys.at(-1)?.vkey !== verifier.vkey)
+    if (keys.at(-1)?.vkey !== verifier.vkey) {
       throw new CheckpointRefused('key-replaced', `another key signs by now (${keys.at(-1)?.vkey}): start this instance with it`)
+    }
     // The memory is read first: a checkpoint that is signed later is then in the log too when the tree is looked at.
     last = await checkpoints.last()
-    if (last && last.size >= (largest?.size ?? 0)) largest = last
+    if (last && last.size >= (largest?.size ?? 0)) {
+      largest = last
+    }
     await assertContinues({ 'the store': last, 'this instance': largest, 'the sink': await sink?.recall(keys, last) })
     const { size } = auditLog.status()
-    if (last?.size === size || (wanted === 'due' && (dueInMs() > 0 || size === 0))) return true
+    if (last?.size === size || (wanted === 'due' && (dueInMs() > 0 || size === 0))) {
+      return true
+    }
     const root = auditLog.root(size)
     const note = signNote(formatCheckpoint({ origin, size, root }), { name: origin, privateKey })
     const next = { size, root, note, createdAt: now(), revision: (last?.revision ?? -1) + 1 }
-    if (!(await checkpoints.add(next, verifier.keyId))) return false
+    if (!(await checkpoints.add(next, verifier.keyId))) {
+      return false
+    }
     last = next
     largest = next
     return true
@@ -82,14 +89,23 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const sign = (wanted: 'due' | 'now'): Promise<SignedCheckpoint | undefined> =>
     mutex.runExclusive('sign', async () => {
       try {
-        for (let tries = 1; !(await signOnce(wanted)); tries += 1)
-          if (tries === maxTries) throw new Error('other instances sign faster than this one')
-        if (last) await sink?.bring(last)
-        if (sink && sink.failure() === undefined) sinkReachedAt = now()
+        for (let tries = 1; !(await signOnce(wanted)); tries += 1) {
+          if (tries === maxTries) {
+            throw new Error('other instances sign faster than this one')
+          }
+        }
+        if (last) {
+          await sink?.bring(last)
+        }
+        if (sink && sink.failure() === undefined) {
+          sinkReachedAt = now()
+        }
         noteRefusal(undefined)
         return last
       } catch (error) {
-        if (error instanceof CheckpointRefused) noteRefusal({ kind: error.kind, reason: error.message })
+        if (error instanceof CheckpointRefused) {
+          noteRefusal({ kind: error.kind, reason: error.message })
+        }
         throw error
       }
     })

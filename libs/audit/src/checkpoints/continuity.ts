@@ -37,14 +37,21 @@ export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
   const findFlaw = async (memories: Readonly<Record<string, TreeHead | undefined>>): Promise<string | undefined> => {
     const isCaughtUp = await auditLog.catchUp(timeoutMs)
     const { size: has } = auditLog.status()
-    if (!isCaughtUp) throw new CheckpointRefused('behind', `the tree has not read the whole log yet; it has ${has} events`)
+    if (!isCaughtUp) {
+      throw new CheckpointRefused('behind', `the tree has not read the whole log yet; it has ${has} events`)
+    }
     for (const [who, remembered] of Object.entries(memories)) {
-      if (!remembered) continue
+      if (!remembered) {
+        continue
+      }
       const { size, root } = remembered
-      if (has < size) return `${who} has a checkpoint of ${size} events, the log has ${has}`
+      if (has < size) {
+        return `${who} has a checkpoint of ${size} events, the log has ${has}`
+      }
       const now = auditLog.root(size)
-      if (!now.equals(root))
+      if (!now.equals(root)) {
         return `${who} has a checkpoint of ${size} events with the root ${root.toString('base64')}, those in the log have ${now.toString('base64')}`
+      }
     }
     return undefined
   }
@@ -57,8 +64,9 @@ export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
       await auditLog.rebuild()
       flaw = await findFlaw(memories)
     }
-    if (flaw !== undefined)
+    if (flaw !== undefined) {
       throw new CheckpointRefused('inconsistent', `${flaw}: the store is a restored backup, or was altered; nothing is signed`)
+    }
     isRebuilt = false
   }
 }

@@ -25,13 +25,19 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
   const read = (note: string, verifiers: readonly NoteVerifier[]): TreeHead => {
     const opened = verifyCheckpoint(note, verifiers)
     const refused = (why: string) => new CheckpointRefused('inconsistent', `the sink ${sink.name} ${why}`)
-    if (!opened.ok) throw refused(`holds no checkpoint that a key of this ledger has signed (${opened.problem})`)
-    if (opened.checkpoint.origin !== origin) throw refused(`holds a checkpoint of another log, ${opened.checkpoint.origin}`)
+    if (!opened.ok) {
+      throw refused(`holds no checkpoint that a key of this ledger has signed (${opened.problem})`)
+    }
+    if (opened.checkpoint.origin !== origin) {
+      throw refused(`holds a checkpoint of another log, ${opened.checkpoint.origin}`)
+    }
     return opened.checkpoint
   }
   const missed = async (last: SignedCheckpoint): Promise<readonly SignedCheckpoint[]> => {
     const { size: from } = remembered ?? {}
-    if (from === undefined) return [last]
+    if (from === undefined) {
+      return [last]
+    }
     return from >= last.size ? [] : (await checkpoints.page(maxAtOnce, last.revision)).filter(({ size }) => size > from).toReversed()
   }
   return {
@@ -48,8 +54,12 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
         hasAnswered = true
       } catch (error) {
         fail(error)
-        if (error instanceof CheckpointRefused) throw error
-        if (!hasAnswered) throw new CheckpointRefused('sink-away', `the sink cannot be asked what it holds: ${failure}`)
+        if (error instanceof CheckpointRefused) {
+          throw error
+        }
+        if (!hasAnswered) {
+          throw new CheckpointRefused('sink-away', `the sink cannot be asked what it holds: ${failure}`)
+        }
       }
       return remembered
     },

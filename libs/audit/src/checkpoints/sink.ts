@@ -34,17 +34,25 @@ const directorySink = (place: string): CheckpointSink => {
     latest: async (mustExist) => {
       // A disk that is not mounted would look like a place that has never held anything.
       const isThere = !mustExist || (await stat(folder).catch(() => undefined))?.isDirectory()
-      if (!isThere) throw new Error(`there is no directory ${folder}; make it only to begin again without the earlier checkpoints`)
+      if (!isThere) {
+        throw new Error(`there is no directory ${folder}; make it only to begin again without the earlier checkpoints`)
+      }
       return readFile(join(folder, 'latest.txt'), 'utf8').catch((error: NodeJS.ErrnoException) => {
-        if (error.code === 'ENOENT') return undefined
+        if (error.code === 'ENOENT') {
+          return undefined
+        }
         throw failed('read', error)
       })
     },
     put: async (size, note) => {
       try {
         await mkdir(folder, { recursive: true, mode: 0o700 })
-        for (const name of filesOf(size)) await replaceFileAtomically(join(folder, name), note)
-        if (process.platform === 'win32') return
+        for (const name of filesOf(size)) {
+          await replaceFileAtomically(join(folder, name), note)
+        }
+        if (process.platform === 'win32') {
+          return
+        }
         // Makes the new names in the folder durable.
         const directory = await open(folder, 'r')
         await directory.sync().finally(() => directory.close())
@@ -77,9 +85,13 @@ const httpsSink = (place: string): CheckpointSink => {
     const answer = await fetch(url, init).catch((error: unknown) => {
       throw new Error(`${name} gave no answer (${causeOf(error)})`, { cause: error })
     })
-    if (answer.ok) return answer
+    if (answer.ok) {
+      return answer
+    }
     await answer.body?.cancel()
-    if (answer.status === 404 && method === 'GET') return undefined
+    if (answer.status === 404 && method === 'GET') {
+      return undefined
+    }
     throw new Error(`${name} answered ${answer.status} to ${method} ${file}`)
   }
   return {
@@ -89,7 +101,9 @@ const httpsSink = (place: string): CheckpointSink => {
       return answer && textOf(answer, name)
     },
     put: async (size, note) => {
-      for (const file of filesOf(size)) await (await ask('PUT', file, note))?.body?.cancel()
+      for (const file of filesOf(size)) {
+        await (await ask('PUT', file, note))?.body?.cancel()
+      }
     },
   }
 }
@@ -98,7 +112,9 @@ const textOf = async ({ body }: Response, name: string): Promise<string> => {
   let note = Buffer.alloc(0)
   for await (const piece of body ?? []) {
     note = Buffer.concat([note, piece])
-    if (note.length > maxNoteBytes) throw new Error(`${name} answered with more than a note to GET latest.txt`)
+    if (note.length > maxNoteBytes) {
+      throw new Error(`${name} answered with more than a note to GET latest.txt`)
+    }
   }
   return note.toString()
 }
@@ -106,6 +122,8 @@ const textOf = async ({ body }: Response, name: string): Promise<string> => {
 /** The message of fetch itself only says that it failed. */
 const causeOf = (error: unknown): string => {
   const { name, message, cause } = error as Error
-  if (name === 'TimeoutError') return `none within ${timeoutMs / 1000} s`
+  if (name === 'TimeoutError') {
+    return `none within ${timeoutMs / 1000} s`
+  }
   return cause instanceof Error ? ((cause as NodeJS.ErrnoException).code ?? cause.message) : message
 }

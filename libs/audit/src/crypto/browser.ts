@@ -27,14 +27,18 @@ export const decodeUtf8 = (bytes: Uint8Array): string | undefined => {
 
 export const toBase64 = (bytes: Uint8Array): string => {
   let text = ''
-  for (const byte of bytes) text += String.fromCharCode(byte)
+  for (const byte of bytes) {
+    text += String.fromCharCode(byte)
+  }
   return btoa(text)
 }
 export const decodeBase64 = (text: string): Bytes | undefined => {
   try {
     const decoded = atob(text)
     const bytes = new Uint8Array(decoded.length)
-    for (let at = 0; at < bytes.length; at += 1) bytes[at] = decoded.charCodeAt(at)
+    for (let at = 0; at < bytes.length; at += 1) {
+      bytes[at] = decoded.charCodeAt(at)
+    }
     return bytes
   } catch {
     return undefined

@@ -27,12 +27,22 @@ export const matchesExportFilter = (
   { roomId, account, from, to, types }: ExportFilter,
   { stream, type, data, metadata }: Content,
 ): boolean => {
-  if (roomId !== undefined && stream !== toRoomStreamName(roomId)) return false
-  if (types && !types.includes(type)) return false
+  if (roomId !== undefined && stream !== toRoomStreamName(roomId)) {
+    return false
+  }
+  if (types && !types.includes(type)) {
+    return false
+  }
   const at = metadata['occurredAt']
-  if (from !== undefined && !(typeof at === 'string' && at >= from)) return false
-  if (to !== undefined && !(typeof at === 'string' && at < to)) return false
-  if (account === undefined) return true
+  if (from !== undefined && !(typeof at === 'string' && at >= from)) {
+    return false
+  }
+  if (to !== undefined && !(typeof at === 'string' && at < to)) {
+    return false
+  }
+  if (account === undefined) {
+    return true
+  }
   const paths = ['owner', 'from', 'to', 'lastInfo.owner', 'parameters.owner', 'parameters.newOwner']
   const admins = getFieldAtPath(data, 'admins')
   const named = [
@@ -70,10 +80,16 @@ export const createExportSelector = (filter: ExportFilter) => {
   return {
     takes: (event: Content): boolean => {
       const isRecord = isNeeded(event)
-      if (!isRecord && !matchesExportFilter(filter, event)) return false
-      if (isRecord) erasures.set(getFieldAtPath(event.data, 'erasureId'), true)
+      if (!isRecord && !matchesExportFilter(filter, event)) {
+        return false
+      }
+      if (isRecord) {
+        erasures.set(getFieldAtPath(event.data, 'erasureId'), true)
+      }
       const erasure = getFieldAtPath(event.metadata, 'erasure.id')
-      if (typeof erasure === 'string' && !erasures.has(erasure)) erasures.set(erasure, false)
+      if (typeof erasure === 'string' && !erasures.has(erasure)) {
+        erasures.set(erasure, false)
+      }
       return true
     },
     /** True if an event records an erasure whose events are in the export. */

@@ -101,14 +101,18 @@ export const createLeafHintList = () => {
  * @returns its place, from 0, and what was done there; undefined when there is none
  */
 export const findFirstLeafDifference = (listed: Uint8Array, found: Uint8Array) => {
-  if (areBytesEqual(listed, found)) return undefined
+  if (areBytesEqual(listed, found)) {
+    return undefined
+  }
   const [expected, actual] = [numbersIn(listed), numbersIn(found)]
   const differs = expected.findIndex((hint, place) => hint !== actual[place])
   const place = differs < 0 ? expected.length : differs
   const [missing, extra] = [expected[place], actual[place]]
   const isMissing = missing !== undefined && !actual.includes(missing)
   const isExtra = extra !== undefined && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra))
-  if (isMissing) return { place, kind: isExtra ? 'altered' : 'removed' } as const
+  if (isMissing) {
+    return { place, kind: isExtra ? 'altered' : 'removed' } as const
+  }
   return { place, kind: isExtra ? 'inserted' : 'moved' } as const
 }
 

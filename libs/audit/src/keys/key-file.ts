@@ -20,7 +20,9 @@ export const readKeyFile = (file: string) => {
   }
   try {
     const privateKey = createPrivateKey(text)
-    if (privateKey.asymmetricKeyType === 'ed25519') return { ok: true, privateKey } as const
+    if (privateKey.asymmetricKeyType === 'ed25519') {
+      return { ok: true, privateKey } as const
+    }
     return unreadable(`holds a key of another kind (${privateKey.asymmetricKeyType}), not Ed25519`)
   } catch {
     // The parser's message could repeat what it has read.
@@ -66,7 +68,9 @@ interface RotationRequest {
  */
 export const rotateKeyFile = async ({ file, origin, at, removeOld }: RotationRequest) => {
   const read = readKeyFile(file)
-  if (!read.ok) return { ok: false, why: `${file} ${read.why}` } as const
+  if (!read.ok) {
+    return { ok: false, why: `${file} ${read.why}` } as const
+  }
   const from = createNoteVerifier(origin, createPublicKey(read.privateKey))
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
   const to = createNoteVerifier(origin, publicKey)
@@ -75,7 +79,9 @@ export const rotateKeyFile = async ({ file, origin, at, removeOld }: RotationReq
   const oldPublicFile = `${file}.${from.keyId}.pub`
   const oldPrivateFile = removeOld ? undefined : `${file}.${from.keyId}.old`
   await replaceFileAtomically(oldPublicFile, from.publicKey.export({ type: 'spki', format: 'pem' }).toString())
-  if (oldPrivateFile !== undefined) await replaceFileAtomically(oldPrivateFile, pemOf(read.privateKey))
+  if (oldPrivateFile !== undefined) {
+    await replaceFileAtomically(oldPrivateFile, pemOf(read.privateKey))
+  }
   // The statement of an earlier rotation is kept: its key may not have been adopted yet.
   const earlier = existsSync(rotationFile) ? readFileSync(rotationFile, 'utf8') : ''
   const statement = signRotationStatement({ origin, from: from.vkey, to: to.vkey, at }, { name: origin, privateKey: read.privateKey })

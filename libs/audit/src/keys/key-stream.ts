@@ -18,7 +18,9 @@ export const readAdoptedKeys = async (store: EventStore): Promise<readonly Adopt
   const keys: AdoptedKey[] = []
   for await (const { data, metadata } of store.readStream(keyStream)) {
     const read = parseNoteVerifier(String(data['vkey']))
-    if (!read.ok) continue
+    if (!read.ok) {
+      continue
+    }
     const statement = typeof data['statement'] === 'string' ? data['statement'] : null
     keys.push({ verifier: read.verifier, statement, adoptedAt: String(metadata['recordedAt']) })
   }
@@ -46,10 +48,16 @@ export const adoptKey = async ({ store, verifier, statements, now }: Adoption) =
   for (let tries = 0; tries < maxTries; tries += 1) {
     const keys = await readAdoptedKeys(store)
     const current = keys.at(-1)?.verifier
-    if (current?.vkey === verifier.vkey) return { ok: true } as const
-    if (current && statements === undefined) return { ok: false, problem: 'other-key', current } as const
+    if (current?.vkey === verifier.vkey) {
+      return { ok: true } as const
+    }
+    if (current && statements === undefined) {
+      return { ok: false, problem: 'other-key', current } as const
+    }
     const next = current ? nextOnTheWay(current, verifier, statements!) : { verifier }
-    if (!next) return { ok: false, problem: 'bad-statement', current: current! } as const
+    if (!next) {
+      return { ok: false, problem: 'bad-statement', current: current! } as const
+    }
     const { vkey } = next.verifier
     const data = { vkey, statement: next.statement ?? null }
     // The next look shows the adopted key, whichever instance wrote it.
@@ -64,6 +72,8 @@ const beginning = /^(?=room-ledger key rotation v1$)/m
 /** The key after `current` on the way to the wanted one; undefined when no statements lead there. */
 const nextOnTheWay = (current: NoteVerifier, wanted: NoteVerifier, statements: string): TrustedKey | undefined => {
   let key = collectTrustedKeys(current, statements.split(beginning)).find(({ verifier }) => verifier.vkey === wanted.vkey)
-  while (key?.by?.by) key = key.by
+  while (key?.by?.by) {
+    key = key.by
+  }
   return key
 }

@@ -17,15 +17,23 @@ interface Parts {
  */
 export const findEventById = async ({ store, log, checkpoints }: Parts, eventId: string): Promise<RecordedEvent | undefined> => {
   const index = log.indexOf(eventId)
-  if (index === undefined) return undefined
+  if (index === undefined) {
+    return undefined
+  }
   const isBefore = ({ id }: RecordedEvent): boolean => (log.indexOf(id) ?? Infinity) < index
   // Events that came while the checkpoint was signed may stand before it: the search goes further back each time.
   for (let mark = (await checkpoints.atMost(index))?.revision ?? -1, step = 1; ; mark -= step, step *= 2) {
     const after = mark < 0 ? -1n : await checkpoints.positionOf(mark)
     for await (const event of store.readAll({ after, prefixes: log.streams })) {
-      if (event.id === eventId) return event
-      if (isStreamCovered(log.streams, event.stream) && !isBefore(event)) break
+      if (event.id === eventId) {
+        return event
+      }
+      if (isStreamCovered(log.streams, event.stream) && !isBefore(event)) {
+        break
+      }
     }
-    if (mark < 0) return undefined
+    if (mark < 0) {
+      return undefined
+    }
   }
 }

@@ -28,9 +28,13 @@ export const createStoredTreeReader = (db: DatabaseSync) => {
   /** The last full row that was read: an export reads the leaves in their order. */
   let held: { readonly row: number; readonly hashes: Buffer } | undefined
   const readRow = (row: number): Buffer => {
-    if (held?.row === row) return held.hashes
+    if (held?.row === row) {
+      return held.hashes
+    }
     const hashes = Buffer.from((findRow.get(row)?.['hashes'] ?? []) as Uint8Array)
-    if (hashes.length === nodesPerRow * hashSize) held = { row, hashes }
+    if (hashes.length === nodesPerRow * hashSize) {
+      held = { row, hashes }
+    }
     return hashes
   }
   return {
@@ -41,15 +45,18 @@ export const createStoredTreeReader = (db: DatabaseSync) => {
      * @throws RangeError
      */
     within: (wanted: number): number => {
-      if (!isNonNegativeInteger(wanted) || (wanted > lastSize && wanted > size()))
+      if (!isNonNegativeInteger(wanted) || (wanted > lastSize && wanted > size())) {
         throw new RangeError(`the tree has ${size()} leaves, not ${wanted}`)
+      }
       return wanted
     },
     /** @throws RangeError when there is no such node */
     readNode: (place: number): Buffer => {
       const start = (place % nodesPerRow) * hashSize
       const node = readRow(Math.floor(place / nodesPerRow)).subarray(start, start + hashSize)
-      if (node.length !== hashSize) throw new RangeError(`the tree has no node ${place}`)
+      if (node.length !== hashSize) {
+        throw new RangeError(`the tree has no node ${place}`)
+      }
       return node
     },
     indexOf: (eventId: string): number | undefined => findPlace.get(keyOf(eventId))?.['place'] as number | undefined,
@@ -86,9 +93,13 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
         const stored = countStoredNodes(tree.size())
         const nodes: Buffer[] = []
         for (const event of events) {
-          if (!isStreamCovered(streams, event.stream)) continue
+          if (!isStreamCovered(streams, event.stream)) {
+            continue
+          }
           addPlace.run(keyOf(event.id), tree.size())
-          for (const node of tree.append(hashLeaf(toMerkleLeaf(event).leaf))) nodes.push(node)
+          for (const node of tree.append(hashLeaf(toMerkleLeaf(event).leaf))) {
+            nodes.push(node)
+          }
         }
         addNodes(stored, nodes)
         writeSize.run(tree.size())
@@ -96,7 +107,9 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
       })
     } catch (error) {
       // The tree in memory has grown already, the stored one has not.
-      if (db.isOpen) tree = createIncrementalTree(size(), readNode)
+      if (db.isOpen) {
+        tree = createIncrementalTree(size(), readNode)
+      }
       throw error
     }
   }
@@ -105,7 +118,9 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
     /** Events have other ids now; their leaves are the same. */
     rewrite: ({ ids }: RewriteSummary): void =>
       inTransaction(db, () => {
-        for (const [before, now] of ids) renamePlace.run(keyOf(now), keyOf(before))
+        for (const [before, now] of ids) {
+          renamePlace.run(keyOf(now), keyOf(before))
+        }
       }),
   }
 }

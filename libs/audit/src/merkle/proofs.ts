@@ -8,10 +8,13 @@ import { hashNode, hashSize, isNonNegativeInteger, computeRangeRoot, getSplitPoi
  * @throws RangeError when there is no such leaf in a tree of this size
  */
 export const buildInclusionProof = (index: number, size: number, readNode: MerkleNodeReader): Bytes[] => {
-  if (!isNonNegativeInteger(index) || !isNonNegativeInteger(size) || index >= size)
+  if (!isNonNegativeInteger(index) || !isNonNegativeInteger(size) || index >= size) {
     throw new RangeError(`no leaf ${index} in a tree of ${size}`)
+  }
   const pathWithin = (start: number, end: number): Bytes[] => {
-    if (end - start === 1) return []
+    if (end - start === 1) {
+      return []
+    }
     const middle = start + getSplitPoint(end - start)
     return index < middle
       ? [...pathWithin(start, middle), computeRangeRoot(middle, end, readNode)]
@@ -27,11 +30,14 @@ export const buildInclusionProof = (index: number, size: number, readNode: Merkl
  * @throws RangeError when `from` is not within 0 … `to`
  */
 export const buildConsistencyProof = (from: number, to: number, readNode: MerkleNodeReader): Bytes[] => {
-  if (!isNonNegativeInteger(from) || !isNonNegativeInteger(to) || from > to)
+  if (!isNonNegativeInteger(from) || !isNonNegativeInteger(to) || from > to) {
     throw new RangeError(`a tree of ${from} is not the beginning of one of ${to}`)
+  }
   const proofWithin = (start: number, end: number): Bytes[] => {
     // The verifier knows the root of the whole earlier tree.
-    if (end === from) return start === 0 ? [] : [computeRangeRoot(start, end, readNode)]
+    if (end === from) {
+      return start === 0 ? [] : [computeRangeRoot(start, end, readNode)]
+    }
     const middle = start + getSplitPoint(end - start)
     return from <= middle
       ? [...proofWithin(start, middle), computeRangeRoot(middle, end, readNode)]
@@ -47,10 +53,13 @@ export const computeRootFromProof = (index: number, size: number, leafHash: Byte
     !isNonNegativeInteger(size) ||
     index >= size ||
     [leafHash, ...proof].some(({ length }) => length !== hashSize)
-  )
+  ) {
     return undefined
+  }
   const rootOf = (index: number, size: number, depth: number): Bytes | undefined => {
-    if (size === 1) return depth === 0 ? leafHash : undefined
+    if (size === 1) {
+      return depth === 0 ? leafHash : undefined
+    }
     const sibling = proof[depth - 1]
     const left = getSplitPoint(size)
     const isLeft = index < left
@@ -79,9 +88,12 @@ export const verifyConsistencyProof = ({ from, to, fromRoot, toRoot, proof }: Co
     !isNonNegativeInteger(to) ||
     from > to ||
     [fromRoot, toRoot, ...proof].some(({ length }) => length !== hashSize)
-  )
+  ) {
     return false
-  if (from === 0) return proof.length === 0 && areBytesEqual(fromRoot, emptyRoot) && (to > 0 || areBytesEqual(toRoot, emptyRoot))
+  }
+  if (from === 0) {
+    return proof.length === 0 && areBytesEqual(fromRoot, emptyRoot) && (to > 0 || areBytesEqual(toRoot, emptyRoot))
+  }
   /** The earlier and the later root of a subtree; `isWholeTree`: it begins where the tree begins. */
   const rootsOf = (from: number, to: number, depth: number, isWholeTree: boolean): readonly [Bytes, Bytes] | undefined => {
     if (from === to) {
@@ -92,7 +104,9 @@ export const verifyConsistencyProof = ({ from, to, fromRoot, toRoot, proof }: Co
     const left = getSplitPoint(to)
     const isLeft = from <= left
     const roots = isLeft ? rootsOf(from, left, depth - 1, isWholeTree) : rootsOf(from - left, to - left, depth - 1, false)
-    if (!sibling || !roots) return undefined
+    if (!sibling || !roots) {
+      return undefined
+    }
     const [earlier, later] = roots
     return isLeft ? [earlier, hashNode(later, sibling)] : [hashNode(sibling, earlier), hashNode(sibling, later)]
   }

@@ -38,7 +38,9 @@ export const computeRoot = (size: number, readNode: MerkleNodeReader): Bytes =>
 export const computeRangeRoot = (start: number, end: number, readNode: MerkleNodeReader): Bytes => {
   const size = end - start
   const split = getSplitPoint(size)
-  if (split * 2 === size || size === 1) return readNode(getStoredNodeIndex(Math.log2(size), start / size))
+  if (split * 2 === size || size === 1) {
+    return readNode(getStoredNodeIndex(Math.log2(size), start / size))
+  }
   return hashNode(computeRangeRoot(start, start + split, readNode), computeRangeRoot(start + split, end, readNode))
 }
 
@@ -64,7 +66,9 @@ export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => 
     /** @returns the nodes that this leaf completes, in the order in which they are stored: the leaf, then each parent */
     append: (leafHash: Bytes): readonly Bytes[] => {
       const nodes = [leafHash]
-      for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) nodes.push(hashNode(peaks.pop()!, nodes.at(-1)!))
+      for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) {
+        nodes.push(hashNode(peaks.pop()!, nodes.at(-1)!))
+      }
       peaks.push(nodes.at(-1)!)
       size += 1
       return nodes
@@ -76,7 +80,10 @@ export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => 
 /** The complete subtrees of a tree, the largest first: one for each binary digit of its size that is 1. */
 const peakPlaces = (size: number): number[] => {
   const places: number[] = []
-  for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2))
-    if (rest % 2 === 1) places.unshift(getStoredNodeIndex(level, rest - 1))
+  for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) {
+    if (rest % 2 === 1) {
+      places.unshift(getStoredNodeIndex(level, rest - 1))
+    }
+  }
   return places
 }

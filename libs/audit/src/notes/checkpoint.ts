@@ -18,7 +18,9 @@ export interface Checkpoint {
  */
 export const formatCheckpoint = ({ origin, size, root }: Checkpoint): string => {
   const body = `${origin}\n${size}\n${toBase64(root)}\n`
-  if (origin.includes('\n') || !parseCheckpoint(body)) throw new TypeError(`no checkpoint can be made of ${JSON.stringify(body)}`)
+  if (origin.includes('\n') || !parseCheckpoint(body)) {
+    throw new TypeError(`no checkpoint can be made of ${JSON.stringify(body)}`)
+  }
   return body
 }
 
@@ -32,7 +34,9 @@ export const parseCheckpoint = (body: string): Checkpoint | undefined => {
 /** Opens a note and reads the checkpoint in it. `no-checkpoint`: it is signed, but says something else. */
 export const verifyCheckpoint = (note: string, verifiers: readonly NoteVerifier[]) => {
   const opened = verifyNote(note, verifiers)
-  if (!opened.ok) return opened
+  if (!opened.ok) {
+    return opened
+  }
   const checkpoint = parseCheckpoint(opened.body)
   return checkpoint ? ({ ok: true, checkpoint } as const) : ({ ok: false, problem: 'no-checkpoint' } as const)
 }

@@ -26,20 +26,26 @@ export const verifyNote = (text: string, verifiers: readonly NoteVerifier[]): Op
   const rows = text.slice(divide + 2, -1).split('\n')
   const isNote = encodeUtf8(text).length <= maxBytes && divide >= 0 && isValidNoteBody(text) && rows.length <= maxSignatures
   const signatures = isNote ? rows.map(signatureIn) : []
-  if (signatures.length === 0 || signatures.includes(undefined)) return { ok: false, problem: 'malformed' }
+  if (signatures.length === 0 || signatures.includes(undefined)) {
+    return { ok: false, problem: 'malformed' }
+  }
   const matches = verifiers.flatMap(({ name, keyId, publicKey }) =>
     signatures
       .filter((signature) => signature!.name === name && signature!.keyId === keyId)
       .map((signature) => verifySignature(publicKey, encodeUtf8(body), signature!.bytes)),
   )
-  if (matches.length === 0) return { ok: false, problem: 'no-known-key' }
+  if (matches.length === 0) {
+    return { ok: false, problem: 'no-known-key' }
+  }
   return matches.includes(false) ? { ok: false, problem: 'bad-signature' } : { ok: true, body }
 }
 
 const signatureIn = (row: string): { name: string; keyId: string; bytes: Bytes } | undefined => {
   const [, name, encoded] = /^\u2014 ([^ ]+) ([^ ]+)$/u.exec(row) ?? []
   const bytes = decodeStrictBase64(encoded ?? '')
-  if (name === undefined || !isValidKeyName(name) || !bytes || bytes.length < 5) return undefined
+  if (name === undefined || !isValidKeyName(name) || !bytes || bytes.length < 5) {
+    return undefined
+  }
   return { name, keyId: readKeyId(bytes), bytes: bytes.subarray(4) }
 }
 

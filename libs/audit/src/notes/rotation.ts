@@ -17,18 +17,26 @@ export interface KeyRotation {
 /** Reads a statement that the old key must have signed, and gives the new key. `other-key`: it is not about the key given. */
 export const verifyRotation = (note: string, old: NoteVerifier) => {
   const opened = verifyNote(note, [old])
-  if (!opened.ok) return opened
+  if (!opened.ok) {
+    return opened
+  }
   const parsed = parseRotation(opened.body)
-  if (!parsed) return { ok: false, problem: 'malformed' } as const
+  if (!parsed) {
+    return { ok: false, problem: 'malformed' } as const
+  }
   return parsed.rotation.from === old.vkey ? ({ ok: true, ...parsed } as const) : ({ ok: false, problem: 'other-key' } as const)
 }
 
 /** Reads the text of a statement, signed or not. */
 export const parseRotation = (body: string): { rotation: KeyRotation; to: NoteVerifier } | undefined => {
   const [first, origin, from, to, at, end, ...more] = body.split('\n')
-  if (first !== rotationHeader || !origin || !from || !to || !at || end !== '' || more.length > 0) return undefined
+  if (first !== rotationHeader || !origin || !from || !to || !at || end !== '' || more.length > 0) {
+    return undefined
+  }
   const read = parseNoteVerifier(to)
-  if (!read.ok || !parseNoteVerifier(from).ok || !/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(at)) return undefined
+  if (!read.ok || !parseNoteVerifier(from).ok || !/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(at)) {
+    return undefined
+  }
   return { rotation: { origin, from, to, at }, to: read.verifier }
 }
 
@@ -46,11 +54,13 @@ export interface TrustedKey {
 export const collectTrustedKeys = (first: NoteVerifier, statements: readonly string[]): readonly TrustedKey[] => {
   const keys = new Map<string, TrustedKey>([[first.vkey, { verifier: first }]])
   // A map also goes through what is added meanwhile.
-  for (const by of keys.values())
+  for (const by of keys.values()) {
     for (const statement of statements) {
       const read = verifyRotation(statement, by.verifier)
-      if (read.ok && read.rotation.origin === first.name && !keys.has(read.to.vkey))
+      if (read.ok && read.rotation.origin === first.name && !keys.has(read.to.vkey)) {
         keys.set(read.to.vkey, { verifier: read.to, by, statement })
+      }
     }
+  }
   return [...keys.values()]
 }

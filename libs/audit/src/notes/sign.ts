@@ -16,7 +16,9 @@ export interface NoteSigner {
  * @throws TypeError when the body or the name of the key cannot be in a note
  */
 export const signNote = (body: string, { name, privateKey }: NoteSigner): string => {
-  if (!isValidNoteBody(body)) throw new TypeError('the text of a note ends with a newline and has no other control characters')
+  if (!isValidNoteBody(body)) {
+    throw new TypeError('the text of a note ends with a newline and has no other control characters')
+  }
   const { keyId } = createNoteVerifier(name, createPublicKey(privateKey))
   const signature = Buffer.concat([Buffer.from(keyId, 'hex'), sign(null, Buffer.from(body), privateKey)])
   return `${body}\n\u2014 ${name} ${signature.toString('base64')}\n`
@@ -30,8 +32,11 @@ export const signNote = (body: string, { name, privateKey }: NoteSigner): string
  */
 export const signRotationStatement = ({ origin, from, to, at }: KeyRotation, old: NoteSigner): string => {
   const body = `${[rotationHeader, origin, from, to, at].join('\n')}\n`
-  if (!parseRotation(body)) throw new TypeError('no statement of rotation can be made of these fields')
-  if (createNoteVerifier(old.name, createPublicKey(old.privateKey)).vkey !== from)
+  if (!parseRotation(body)) {
+    throw new TypeError('no statement of rotation can be made of these fields')
+  }
+  if (createNoteVerifier(old.name, createPublicKey(old.privateKey)).vkey !== from) {
     throw new TypeError('a rotation is signed by the key that it is from')
+  }
   return signNote(body, old)
 }

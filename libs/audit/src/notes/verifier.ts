@@ -25,9 +25,13 @@ export const readKeyId = (bytes: Uint8Array): string =>
 
 /** @throws TypeError when the key is not Ed25519, or the name is empty, or holds white space or a plus */
 export const createNoteVerifier = (name: string, publicKey: PublicKey): NoteVerifier => {
-  if (!isValidKeyName(name)) throw new TypeError(`a key cannot have the name ${JSON.stringify(name)}`)
+  if (!isValidKeyName(name)) {
+    throw new TypeError(`a key cannot have the name ${JSON.stringify(name)}`)
+  }
   const raw = exportRawPublicKey(publicKey)
-  if (!raw) throw new TypeError('not an Ed25519 public key')
+  if (!raw) {
+    throw new TypeError('not an Ed25519 public key')
+  }
   const encoded = joinBytes([ed25519, raw])
   const keyId = readKeyId(sha256(joinBytes([encodeUtf8(`${name}\n`), encoded])))
   return { name, keyId, vkey: `${name}+${keyId}+${toBase64(encoded)}`, publicKey }
@@ -40,28 +44,41 @@ export const createNoteVerifier = (name: string, publicKey: PublicKey): NoteVeri
  */
 export const parseNoteVerifier = (text: string, name?: string): ReadVerifier => {
   const trimmed = text.trim()
-  if (trimmed.startsWith('-----BEGIN')) return readPem(trimmed, name)
+  if (trimmed.startsWith('-----BEGIN')) {
+    return readPem(trimmed, name)
+  }
   const read = readVkey(trimmed)
   return read.ok && name !== undefined && read.verifier.name !== name ? no(`the key is named ${read.verifier.name}, not ${name}`) : read
 }
 
 const readVkey = (text: string): ReadVerifier => {
   const [, name = '', keyId, key = ''] = /^([^+]+)\+([\da-f]{8})\+(.+)$/u.exec(text) ?? []
-  if (!isValidKeyName(name)) return no('neither PEM nor a verifier string (name+id+key)')
+  if (!isValidKeyName(name)) {
+    return no('neither PEM nor a verifier string (name+id+key)')
+  }
   const encoded = decodeStrictBase64(key)
-  if (encoded?.length !== 33 || encoded[0] !== ed25519[0]) return no('the verifier string holds no Ed25519 key')
+  if (encoded?.length !== 33 || encoded[0] !== ed25519[0]) {
+    return no('the verifier string holds no Ed25519 key')
+  }
   const verifier = createNoteVerifier(name, importPublicKey(encoded.subarray(1)))
   return verifier.keyId === keyId ? { ok: true, verifier } : no('the verifier string is damaged: its id is not that of its key')
 }
 
 const readPem = (text: string, name: string | undefined): ReadVerifier => {
-  if (name === undefined) return no('PEM has no name of the key')
-  if (!isValidKeyName(name)) return no(`a key cannot have the name ${JSON.stringify(name)}`)
-  if (text.includes('PRIVATE KEY')) return no('this is a private key; give the public one')
+  if (name === undefined) {
+    return no('PEM has no name of the key')
+  }
+  if (!isValidKeyName(name)) {
+    return no(`a key cannot have the name ${JSON.stringify(name)}`)
+  }
+  if (text.includes('PRIVATE KEY')) {
+    return no('this is a private key; give the public one')
+  }
   const [, body = ''] = /^-----BEGIN PUBLIC KEY-----([^-]+)-----END PUBLIC KEY-----/.exec(text) ?? []
   const der = decodeStrictBase64(body.replaceAll(/\s/g, ''))
-  if (der?.length !== derStart.length + 32 || !areBytesEqual(der.subarray(0, derStart.length), derStart))
+  if (der?.length !== derStart.length + 32 || !areBytesEqual(der.subarray(0, derStart.length), derStart)) {
     return no('not an Ed25519 public key')
+  }
   return { ok: true, verifier: createNoteVerifier(name, importPublicKey(der.subarray(derStart.length))) }
 }
 

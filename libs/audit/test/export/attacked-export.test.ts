@@ -44,7 +44,9 @@ describe('a sealed filtered export that was altered on purpose', () => {
     ['the first event', (parts) => (parts.rows.shift(), tidy(parts))],
     ['one in the middle', (parts) => (parts.rows.splice(4, 1), tidy(parts))],
   ])('given that %s was removed together with the seal, then it is not verified', async (_, change) => {
-    for (const text of [room, named]) expect((await ledger.verify(alter(text, change))).ok).toBe(false)
+    for (const text of [room, named]) {
+      expect((await ledger.verify(alter(text, change))).ok).toBe(false)
+    }
   })
 
   it.each<[string, (parts: Parts) => void]>([
@@ -63,19 +65,24 @@ describe('a sealed filtered export that was altered on purpose', () => {
     ['the seal is empty', ({ end }) => void Object.assign(end, { seal: '' })],
     ['the seal is the checkpoint', ({ end }) => void Object.assign(end, { seal: end.checkpoint })],
   ])('given that %s, then it is not verified, also when no seal is required', async (_, change) => {
-    for (const allowUnsealed of [false, true]) expect((await ledger.verify(alter(room, change), { allowUnsealed })).ok).toBe(false)
+    for (const allowUnsealed of [false, true]) {
+      expect((await ledger.verify(alter(room, change), { allowUnsealed })).ok).toBe(false)
+    }
   })
 
   it('given two exports in one file, or the end of one behind the beginning of the other, then neither is verified', async () => {
-    for (const text of [`${earlier}${room}`, `${room}${earlier}`, `${room}${room}`]) expect((await ledger.verify(text)).ok).toBe(false)
+    for (const text of [`${earlier}${room}`, `${room}${earlier}`, `${room}${room}`]) {
+      expect((await ledger.verify(text)).ok).toBe(false)
+    }
     const [a, b] = [partsOf(earlier), partsOf(room)]
     for (const parts of [
       { ...a, end: b.end },
       { ...b, end: a.end },
       { ...b, rows: a.rows },
       { ...b, head: a.head },
-    ])
+    ]) {
       expect((await ledger.verify(textOf(parts), { allowUnsealed: true })).ok).toBe(false)
+    }
   })
 
   it('given that no seal is required, when the newest events were removed, then only a warning is left', async () => {
@@ -103,7 +110,8 @@ describe('a file that is not an export', () => {
   })
   it('given part of an export, then it is taken for one', async () => {
     const lines = room.split('\n')
-    for (const text of ['', '{"ro', lines[0]!, `x\n${lines[1]}\n`, room.slice(0, 50), `x${room}`])
+    for (const text of ['', '{"ro', lines[0]!, `x\n${lines[1]}\n`, room.slice(0, 50), `x${room}`]) {
       expect(await ledger.verify(text)).toMatchObject({ ok: false, isExport: true })
+    }
   })
 })

@@ -90,13 +90,14 @@ describe('an export of a ledger with erased events', () => {
 
   it('given erasures on many days, then the last ten have a sentence each', async () => {
     let many: readonly RecordedEvent[] = buildEvents(36)
-    for (let n = 1; n <= 12; n += 1)
+    for (let n = 1; n <= 12; n += 1) {
       many = withErasure(
         many,
         ({ position }) => Number(position) % 12 === n - 1 && position < 36n,
         n,
         new Date(Date.UTC(2026, 0, n)).toISOString(),
       )
+    }
     const notes = (await said(createFakeLedger(many))).filter((note) => note.includes('erased'))
     expect([notes.length, notes[0], notes[1]]).toEqual([
       11,
@@ -115,8 +116,9 @@ describe('an export of a ledger with erased events', () => {
   })
 
   it('given an erasure after its checkpoint, then no export ends as if it were whole', async () => {
-    for (const filter of [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }])
+    for (const filter of [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }]) {
       await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedAfterCheckpoint)
+    }
   })
 
   it('given an erasure that is under way, whose record is still to come, then no export accuses anybody of it', async () => {
@@ -138,14 +140,17 @@ describe('an export of a ledger with erased events', () => {
       log: { ...ledger.log, indexOf: (id: string) => (id === events[7]!.id ? undefined : ledger.log.indexOf(id)) },
     }
     const request = { filter: { roomId: 'r1' }, checkpoint: { size: events.length, origin, note: '' } }
-    for (const write of [writeCsv, writeNdjson])
+    for (const write of [writeCsv, writeNdjson]) {
       await expect(Array.fromAsync(write(source, request))).rejects.toThrow(ErasedAfterCheckpoint)
+    }
   })
 
   it('given thousands of erased events, then each is found again, once, and the others stay in order', () => {
     const lines = createErasedLineTable()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
-    for (const [n, hash] of hashes.entries()) lines.add(hash, n + 2)
+    for (const [n, hash] of hashes.entries()) {
+      lines.add(hash, n + 2)
+    }
     const settled = hashes.filter((hash, n) => n % 5 !== 0 && lines.settle(hash))
     expect([settled.length, hashes.filter(lines.settle).length, lines.settle(hash('sha256', 'none', 'buffer'))]).toEqual([
       4_000,

@@ -16,15 +16,23 @@ import { verifyInclusion } from '../support/verify-proofs.js'
 
 const sha256 = (...parts: (Buffer | string)[]): Buffer => {
   const sum = createHash('sha256')
-  for (const part of parts) sum.update(part)
+  for (const part of parts) {
+    sum.update(part)
+  }
   return sum.digest()
 }
 /** RFC 6962, §2.1, word for word. */
 const rootOf = (leaves: readonly Buffer[]): Buffer => {
-  if (leaves.length === 0) return sha256('')
-  if (leaves.length === 1) return leaves[0]!
+  if (leaves.length === 0) {
+    return sha256('')
+  }
+  if (leaves.length === 1) {
+    return leaves[0]!
+  }
   let split = 1
-  while (split * 2 < leaves.length) split *= 2
+  while (split * 2 < leaves.length) {
+    split *= 2
+  }
   return sha256(Buffer.from([1]), rootOf(leaves.slice(0, split)), rootOf(leaves.slice(split)))
 }
 const linesOfText = (text: string) =>
@@ -55,7 +63,9 @@ describe('an export', () => {
     const [head, ...rows] = linesOfText(await ledger.export({ roomId: 'r1' }))
     const { checkpoint, events } = rows.pop()
     const opened = verifyCheckpoint(checkpoint, trustSigner(ledger.signer)(origin))
-    if (!opened.ok) throw new Error(opened.problem)
+    if (!opened.ok) {
+      throw new Error(opened.problem)
+    }
     expect(head).toMatchObject({ filtered: true, filter: { roomId: 'r1' } })
     expect(events).toBe(7)
     for (const { leaf, index, proof } of rows) {
@@ -100,8 +110,9 @@ describe('an export', () => {
   it('given events of streams that the tree does not cover, then they are left out', async () => {
     const ledger = createFakeLedger(buildEvents(3))
     const readAll = async function* () {
-      for (const event of buildEvents(3))
+      for (const event of buildEvents(3)) {
         yield* [buildNumberedEvent(99, 'roomHistory-r0', 0), event, buildNumberedEvent(98, 'auditAccessX', 0)]
+      }
     }
     const request = { filter: {}, checkpoint: { size: 3, origin, note: ledger.checkpoint() } }
     const lines = await Array.fromAsync(writeNdjson({ ...ledger, store: { ...ledger.store, readAll } }, request))
@@ -127,7 +138,9 @@ describe('an export', () => {
     const request = { filter: {}, checkpoint: { size: 6, origin, note: ledger.checkpoint() } }
     const lines: string[] = []
     await expect(async () => {
-      for await (const line of writeNdjson(source, request)) lines.push(line)
+      for await (const line of writeNdjson(source, request)) {
+        lines.push(line)
+      }
     }).rejects.toThrow(LedgerAltered)
     expect(await ledger.verify(lines.join(''))).toMatchObject({ ok: false, findings: [{ kind: 'truncated' }] })
     const shorter = { ...ledger, store: createFakeLedger(buildEvents(5)).store }

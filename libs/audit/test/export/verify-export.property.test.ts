@@ -41,7 +41,9 @@ const changes: Readonly<Record<string, Change>> = {
     return { kinds: ['inserted', 'altered', 'proof', 'filter'], lines: [lineOf(at)] }
   },
   move: (rows, at, other) => {
-    if (at === other) return undefined
+    if (at === other) {
+      return undefined
+    }
     rows.splice(other, 0, ...rows.splice(at, 1))
     return { kinds: ['moved'], lines: [lineOf(Math.min(at, other))] }
   },
@@ -65,7 +67,9 @@ describe('any alteration of an export', () => {
         const [head, ...rows] = text.trimEnd().split('\n')
         const end = rows.pop()
         const named = changes[name]!(rows, a % rows.length, b % rows.length)
-        if (!named) return
+        if (!named) {
+          return
+        }
         const { ok, findings } = await ledger.verify(`${[head, ...rows, end].join('\n')}\n`)
         expect(ok).toBe(false)
         const hits = findings.filter(
@@ -122,7 +126,9 @@ const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | 
     return formatExportRow({ ...row, content: text.slice(0, at) + byte + text.slice(at + 1) })
   },
   'the commitment': (row, n) => {
-    if (row.erasure === undefined) return undefined
+    if (row.erasure === undefined) {
+      return undefined
+    }
     const { commitment } = JSON.parse(row.leaf) as { readonly commitment: string }
     return JSON.stringify(row).replaceAll(commitment, hash('sha256', String(n), 'base64'))
   },
@@ -131,7 +137,9 @@ const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | 
     return typeof id === 'string' ? JSON.stringify(row).replaceAll(id, buildNumberedEvent(n, '', 0).id) : undefined
   },
   'the content of an event that nobody erased': ({ salt, content, index, proof }) => {
-    if (salt === undefined) return undefined
+    if (salt === undefined) {
+      return undefined
+    }
     const event = redactEvent({ ...content, metadata: { ...content.metadata, salt }, position: 0n }, buildNumberedEvent(-1, '', 0).id)
     return formatExportRow({ ...toMerkleLeaf(event), index, proof } as never)
   },
@@ -166,7 +174,9 @@ describe('any alteration of an export with erased events, without seal and list 
       expect(await verify([head, ...rows, end(0)])).toMatchObject({ ok: true })
       for (const [at, row] of rows.entries()) {
         const { stream, type } = (JSON.parse(row) as ExportRow).content
-        if (type !== 'SubjectErased') continue
+        if (type !== 'SubjectErased') {
+          continue
+        }
         const { findings } = await verify([head, ...rows.toSpliced(at, 1), end(1)])
         const isOfRecord = (line: string): boolean => line.includes('"erasure":"') && line.includes(`"stream":"${stream}"`)
         const lines = rows.flatMap((line, place) => (isOfRecord(line) ? [lineOf(place)] : []))

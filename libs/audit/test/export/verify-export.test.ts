@@ -182,7 +182,9 @@ describe('verifying an export', () => {
     const pem = createPublicKey(ledger.signer.privateKey).export({ type: 'spki', format: 'pem' }) as string
     const trustIn = (name?: string) => {
       const read = createTrustedKeyLookup(pem, [], name)
-      if (!read.ok) throw new Error(read.why)
+      if (!read.ok) {
+        throw new Error(read.why)
+      }
       return read.trust
     }
     expect(await found(whole, { trust: trustIn() })).toEqual([])
@@ -206,10 +208,14 @@ describe('verifying an export', () => {
   })
 
   it('given an older checkpoint, then the export must be its continuation', async () => {
-    for (const size of [0, 1, 16, 17, 30]) expect(await found(whole, { old: ledger.checkpoint(size) })).toEqual([])
+    for (const size of [0, 1, 16, 17, 30]) {
+      expect(await found(whole, { old: ledger.checkpoint(size) })).toEqual([])
+    }
     const other = createFakeLedger(buildEvents(40).with(3, buildNumberedEvent(77, 'room-r0', 1)), ledger.signer)
     expect(await found(whole, { old: other.checkpoint(3) })).toEqual([])
-    for (const size of [4, 29, 30]) expect(await found(whole, { old: other.checkpoint(size) })).toEqual([['inconsistent', undefined]])
+    for (const size of [4, 29, 30]) {
+      expect(await found(whole, { old: other.checkpoint(size) })).toEqual([['inconsistent', undefined]])
+    }
     expect(await found(whole, { old: other.checkpoint(31) })).toEqual([['inconsistent', undefined]])
     expect(await found(whole, { old: 'nonsense' })).toEqual([['key', undefined]])
     expect(await found(whole, { old: createFakeLedger(buildEvents(30)).checkpoint(4) })).toEqual([['key', undefined]])
@@ -296,17 +302,20 @@ describe('verifying an export', () => {
         salt: path === 'metadata' ? 'x' : row.salt,
         more: 1,
       })
-      if (path === 'metadata') delete row.content.metadata.more
+      if (path === 'metadata') {
+        delete row.content.metadata.more
+      }
       return JSON.stringify(row)
     }
     const bare = await ledger.export({}, { sealed: false })
-    for (const path of ['row', 'content', 'metadata'] as const)
+    for (const path of ['row', 'content', 'metadata'] as const) {
       expect(
         await found(
           alter(bare, (lines) => void (lines[4] = added(lines[4]!, path))),
           { allowUnsealed: true },
         ),
       ).toContainEqual(expect.arrayContaining(['altered', 4]))
+    }
   })
 
   it('given a byte that is not UTF-8, then its line is named', async () => {
@@ -317,10 +326,12 @@ describe('verifying an export', () => {
   })
 
   it('given lines of any other content, then each is named, and nothing is thrown', async () => {
-    for (const junk of ['', 'null', '[]', '{}', '{"leaf":1}', '{"leaf":"x","salt":"","content":null}', '\ufeff{}', whole.split('\n')[0]!])
+    for (const junk of ['', 'null', '[]', '{}', '{"leaf":1}', '{"leaf":"x","salt":"","content":null}', '\ufeff{}', whole.split('\n')[0]!]) {
       expect(await found(alter(whole, (lines) => void (lines[6] = junk)))).toContainEqual(['altered', 6])
-    for (const junk of ['{"checkpoint":"x","events":1}', JSON.stringify({ checkpoint: '\n\n', events: 30 })])
+    }
+    for (const junk of ['{"checkpoint":"x","events":1}', JSON.stringify({ checkpoint: '\n\n', events: 30 })]) {
       expect((await ledger.verify(alter(whole, (lines) => void (lines[32] = junk)))).ok).toBe(false)
+    }
   })
 })
 

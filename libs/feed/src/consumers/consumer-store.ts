@@ -93,12 +93,20 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     mutex.runExclusive(name, async () => {
       for (let tries = 0; tries < maxAttempts; tries += 1) {
         const found = await find(name)
-        if (!found) return { ok: false, problem: 'unknown' }
+        if (!found) {
+          return { ok: false, problem: 'unknown' }
+        }
         const { registration, progress, revision } = found
         const next = await decide(progress)
-        if (typeof next === 'string') return { ok: false, problem: next }
-        if (!next) return { ok: true, ...progress }
-        if ((await keep(registration, next, revision, type)) !== undefined) return { ok: true, ...next }
+        if (typeof next === 'string') {
+          return { ok: false, problem: next }
+        }
+        if (!next) {
+          return { ok: true, ...progress }
+        }
+        if ((await keep(registration, next, revision, type)) !== undefined) {
+          return { ok: true, ...next }
+        }
       }
       throw new ConcurrencyExhausted(`${maxAttempts} attempts to move the consumer ${name} met other writers`)
     })
@@ -108,7 +116,9 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     move(name, type, async ({ acked, delivered }) => {
       const from = await locate(acked)
       const to = delivered === acked ? from : await locate(delivered)
-      if (!from.ok) return from.problem
+      if (!from.ok) {
+        return from.problem
+      }
       return to.ok ? decide({ acked: from.place, delivered: to.place }) : to.problem
     })
 
@@ -166,8 +176,12 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     /** Everything up to a place is done with. @throws StoreUnavailable */
     acknowledge: (name: string, upTo: FeedLocation): Promise<ConsumerMoveResult> =>
       moveInLog(name, 'ConsumerAcknowledged', ({ acked, delivered }) => {
-        if (upTo.position < acked.position) return 'backwards'
-        if (upTo.position > delivered.position) return 'beyond-delivery'
+        if (upTo.position < acked.position) {
+          return 'backwards'
+        }
+        if (upTo.position > delivered.position) {
+          return 'beyond-delivery'
+        }
         return upTo.position === acked.position ? undefined : { acked: upTo.cursor, delivered: delivered.cursor }
       }),
     /**

@@ -36,11 +36,16 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
   const next = new Map(registry)
   for (const { id, type, data, metadata } of events) {
     const { name, from, cursor, types, target, push, by = null } = data as unknown as RegistrationRequest & { readonly by?: Json }
-    if (type === 'ConsumerRegistered')
+    if (type === 'ConsumerRegistered') {
       next.set(name, { id, name, from, cursor, types, target, push, createdAt: String(metadata['recordedAt']), createdBy: by })
+    }
     const known = next.get(name)
-    if (type === 'ConsumerChanged' && known) next.set(name, { ...known, push: { ...known.push, ...push } })
-    if (type === 'ConsumerRemoved') next.delete(name)
+    if (type === 'ConsumerChanged' && known) {
+      next.set(name, { ...known, push: { ...known.push, ...push } })
+    }
+    if (type === 'ConsumerRemoved') {
+      next.delete(name)
+    }
   }
   return next
 }
@@ -62,7 +67,9 @@ export const checkRegistration = (
     const isSame = from === known.from || (decodeFeedCursor(from) !== undefined && placeIn(cursor) === placeIn(known.from))
     return isSame && known.types?.join() === types?.join() && isDeepStrictEqual(known.target, target) ? 'same' : 'exists'
   }
-  if (registry.size >= maxConsumers) return 'too-many'
+  if (registry.size >= maxConsumers) {
+    return 'too-many'
+  }
   const owner = getConsumerOwner({ createdBy })
   return [...registry.values()].filter((other) => getConsumerOwner(other) === owner).length < maxConsumersPerOwner
     ? 'new'

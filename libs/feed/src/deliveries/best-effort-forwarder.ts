@@ -32,21 +32,33 @@ export const createBestEffortForwarder = (
     let notBefore = 0
     for (const [index, begin] of begins.entries()) {
       const end = begins[index + 1] ?? overMs
-      if (notBefore >= end) continue
+      if (notBefore >= end) {
+        continue
+      }
       const waitMs = Math.max(begin, notBefore) - passed()
-      if (waitMs > 0) await pauseFor(waitMs, stopping)
-      if (index > 0 && stopping.aborted) break
+      if (waitMs > 0) {
+        await pauseFor(waitMs, stopping)
+      }
+      if (index > 0 && stopping.aborted) {
+        break
+      }
       const answer = await send(callback, end - Math.max(begin, notBefore))
-      if (isSuccessResponse(answer)) return onResult('taken')
+      if (isSuccessResponse(answer)) {
+        return onResult('taken')
+      }
       onResult('failed')
-      if (answer.retryAfter !== undefined) notBefore = passed() + answer.retryAfter
+      if (answer.retryAfter !== undefined) {
+        notBefore = passed() + answer.retryAfter
+      }
     }
     onResult('lost')
   }
   return {
     send: (callback: ForwardedCallback): void => {
       const size = callback.body.length + overhead
-      if (waiting + size > maxWaiting) return onResult('lost')
+      if (waiting + size > maxWaiting) {
+        return onResult('lost')
+      }
       waiting += size
       const done = attempt(callback).finally(() => {
         waiting -= size

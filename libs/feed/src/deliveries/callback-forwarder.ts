@@ -57,7 +57,9 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
     const signal = AbortSignal.any([stopping.signal, pausing.signal])
     following = targets.map(async ({ name, send }) => {
       const registration = registrations.get(name)
-      if (!registration) return
+      if (!registration) {
+        return
+      }
       await runDeliveryLoop(signal, {
         consumers,
         registration,
@@ -85,7 +87,9 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
     for (const url of urls) {
       const name = getForwardTargetName(url)
       const found = await consumers.find(name)
-      if (found) yield { name, url, standing: getDeliveryState(found) }
+      if (found) {
+        yield { name, url, standing: getDeliveryState(found) }
+      }
     }
   }
   /** Cursor of the next callback after another one, in one stream or in all. */
@@ -135,22 +139,27 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
     /** Forwards a callback that is not recorded, without waiting for the result. */
     forwardUnrecorded: (callback: ForwardedCallback): void => {
-      for (const target of targets) target.passOn.send(callback)
+      for (const target of targets) {
+        target.passOn.send(callback)
+      }
     },
     /** Seconds for which the oldest callback has waited for each backend; 0 = none waits. @throws StoreUnavailable */
     measureLag: () =>
       Array.fromAsync(standings(), async ({ name, standing: { place, lanes } }) => {
         const next = await nextAfter(place)
         const times = Object.values(lanes).map(({ since }) => since)
-        if (next !== null) times.push(String((await readEventAtCursor(store, next))?.metadata['recordedAt']))
+        if (next !== null) {
+          times.push(String((await readEventAtCursor(store, next))?.metadata['recordedAt']))
+        }
         return { name, seconds: Math.max(0, ...times.map((time) => (Date.now() - Date.parse(time)) / 1000)) }
       }),
     /** @throws StoreUnavailable */
     list: () =>
       Array.fromAsync(standings(), async ({ name, url, standing }) => {
         const waiting = []
-        for (const { lane, after, since, failures, retryAt, why } of listFailingLanes(standing))
+        for (const { lane, after, since, failures, retryAt, why } of listFailingLanes(standing)) {
           waiting.push({ stream: lane, next: await nextAfter(after, lane), since, failures, retryAt, answer: why })
+        }
         const { attempts = [] } = standing
         return {
           name,
@@ -171,12 +180,17 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
      * @returns what is not known, or why not. @throws StoreUnavailable
      */
     skip: async (name: string, cursor: string): Promise<'target' | 'callback' | SkipFailureReason | undefined> => {
-      if (!targets.some((target) => target.name === name)) return 'target'
+      if (!targets.some((target) => target.name === name)) {
+        return 'target'
+      }
       const skipped = cursor === 'now' ? await store.last(prefixes) : await readEventAtCursor(store, cursor)
-      if (!skipped || !prefixes.some((prefix) => skipped.stream.startsWith(prefix))) return cursor === 'now' ? undefined : 'callback'
+      if (!skipped || !prefixes.some((prefix) => skipped.stream.startsWith(prefix))) {
+        return cursor === 'now' ? undefined : 'callback'
+      }
       const event = { ...skipped, cursor: toCallbackCursor(skipped) }
-      if (cursor === 'now')
+      if (cursor === 'now') {
         return updateDeliveryState<never>(consumers, name, (standing) => ({ ...standing, place: event.cursor, lanes: {} }))
+      }
       return updateDeliveryState(consumers, name, (standing) =>
         skipDelivery(standing, event, {
           locate: (to) => locateCallback(callbacks, to),

@@ -40,9 +40,13 @@ export const readEventAtCursor = async (store: EventStore, cursor: string): Prom
 
 /** @returns position of what a cursor names, or of something before it; undefined if the ledger does not hold it */
 export const locateCallback = async ({ store, since }: CallbackSourceDeps, cursor: string): Promise<bigint | undefined> => {
-  if (cursor === callbackStartCursor) return -1n
+  if (cursor === callbackStartCursor) {
+    return -1n
+  }
   const event = await readEventAtCursor(store, cursor)
-  if (event) return event.position
+  if (event) {
+    return event.position
+  }
   const recordedAt = readCursor(cursor)?.recordedAt
   return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
 }
@@ -52,15 +56,21 @@ export const createCallbackSource = (callbacks: CallbackSourceDeps): DeliverySou
   const { store, prefixes } = callbacks
   let last = { cursor: callbackStartCursor, position: -1n }
   const locate = async (cursor: string): Promise<bigint> => {
-    if (cursor === last.cursor) return last.position
+    if (cursor === last.cursor) {
+      return last.position
+    }
     const position = await locateCallback(callbacks, cursor)
-    if (position === undefined) throw new Error(`the ledger does not hold ${cursor}`)
+    if (position === undefined) {
+      throw new Error(`the ledger does not hold ${cursor}`)
+    }
     return position
   }
   /** @returns revision of the first event of a lane after a cursor */
   const behind = async (lane: string, after: string): Promise<number> => {
     const { stream, revision } = readCursor(after) ?? {}
-    if (stream === lane) return revision! + 1
+    if (stream === lane) {
+      return revision! + 1
+    }
     const position = await locate(after)
     return bisectStream(store, lane, (event) => event.position <= position)
   }
@@ -70,25 +80,37 @@ export const createCallbackSource = (callbacks: CallbackSourceDeps): DeliverySou
     for (;;) {
       const events = await Array.fromAsync(store.readStream(lane, { from, limit }))
       const items = events.flatMap(toItem)
-      if (items.length > 0 || events.length < limit) return { items, cursor: events.length > 0 ? toCallbackCursor(events.at(-1)!) : after }
+      if (items.length > 0 || events.length < limit) {
+        return { items, cursor: events.length > 0 ? toCallbackCursor(events.at(-1)!) : after }
+      }
       from += events.length
     }
   }
   /** @returns whether there is a new event */
   const wait = async (after: bigint, ms: number, signal: AbortSignal): Promise<boolean> => {
     const ended = AbortSignal.any([signal, AbortSignal.timeout(ms)])
-    for await (const { events } of store.follow({ after, prefixes, signal: ended })) if (events.length > 0) return true
+    for await (const { events } of store.follow({ after, prefixes, signal: ended })) {
+      if (events.length > 0) {
+        return true
+      }
+    }
     return false
   }
   return {
     read: async ({ after, lane, limit, waitMs, signal }) => {
-      if (lane !== undefined) return readLane(lane, after, limit)
+      if (lane !== undefined) {
+        return readLane(lane, after, limit)
+      }
       const position = await locate(after)
       const read = () => Array.fromAsync(store.readAll({ after: position, prefixes, limit }))
       let events = await read()
-      if (events.length === 0 && waitMs > 0 && (await wait(position, waitMs, signal))) events = await read()
+      if (events.length === 0 && waitMs > 0 && (await wait(position, waitMs, signal))) {
+        events = await read()
+      }
       const reached = events.at(-1)
-      if (reached) last = { cursor: toCallbackCursor(reached), position: reached.position }
+      if (reached) {
+        last = { cursor: toCallbackCursor(reached), position: reached.position }
+      }
       return { items: events.flatMap(toItem), cursor: reached ? last.cursor : after }
     },
   }

@@ -13,7 +13,9 @@ const maxRetryAfterMs = 3_600_000
  */
 const readRetryAfter = (status: number, headers: IncomingHttpHeaders): number | undefined => {
   const value = headers['retry-after']?.trim()
-  if (value === undefined || (status !== 429 && status !== 503)) return undefined
+  if (value === undefined || (status !== 429 && status !== 503)) {
+    return undefined
+  }
   // Compared with the time of the answer, so that the clock there may be wrong.
   const ms = /^\d+$/.test(value) ? Number(value) * 1000 : readDate(value) - (readDate(headers.date ?? '') || Date.now())
   return ms > 0 ? Math.min(ms, maxRetryAfterMs) : undefined
@@ -64,7 +66,9 @@ export const createDeliveryClient = (allowed: DeliveryAllowlist | undefined, { l
     bodyTimeout: defaultTimeoutMs,
     connect: (options, done) => {
       try {
-        if (allowed) assertHostAllowed(options.hostname, allowed)
+        if (allowed) {
+          assertHostAllowed(options.hostname, allowed)
+        }
         connect(options, done)
       } catch (error) {
         done(error as Error, null)

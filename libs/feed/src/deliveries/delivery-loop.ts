@@ -80,11 +80,17 @@ export const updateDeliveryState = async <Reason extends string = never>(
 ): Promise<Reason | undefined> => {
   for (let tries = 0; tries < maxTries; tries += 1) {
     const found = await consumers.find(name)
-    if (!found) return undefined
+    if (!found) {
+      return undefined
+    }
     const standing = getDeliveryState(found)
     const next = await change(standing)
-    if (typeof next === 'string') return next
-    if (next === standing || (await keepStanding(consumers, found.registration, next, found.revision)) !== undefined) return undefined
+    if (typeof next === 'string') {
+      return next
+    }
+    if (next === standing || (await keepStanding(consumers, found.registration, next, found.revision)) !== undefined) {
+      return undefined
+    }
   }
   throw new ConcurrencyExhausted(`${maxTries} attempts to change the place of ${name} met other writers`)
 }
@@ -106,10 +112,16 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     return ok ? { ok } : { ok, why, isFinal: why === '410', retryAfter: answer.retryAfter }
   }
   const isDue = async (standing: DeliveryState): Promise<boolean> => {
-    if (isTargetThrottled(standing, new Date().toISOString())) return false
+    if (isTargetThrottled(standing, new Date().toISOString())) {
+      return false
+    }
     const hasCome = ({ retryAt }: { readonly retryAt: string }): boolean => Date.parse(retryAt) <= Date.now()
-    if (Object.values(standing.lanes).some(hasCome)) return true
-    if (hasMaxWaitingLanes(standing)) return false
+    if (Object.values(standing.lanes).some(hasCome)) {
+      return true
+    }
+    if (hasMaxWaitingLanes(standing)) {
+      return false
+    }
     return (await source.read({ after: standing.place, limit: 1, waitMs: 0, signal })).items.length > 0
   }
   /**
@@ -121,36 +133,51 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     let silence: { readonly revision: number; readonly since: number } | undefined
     while (!signal.aborted) {
       const found = await consumers.find(registration.name)
-      if (found?.registration.id !== registration.id) return undefined
+      if (found?.registration.id !== registration.id) {
+        return undefined
+      }
       const standing = getDeliveryState(found)
-      if (me === undefined || standing.by === null || standing.by === me) return found
-      if (!(await isDue(standing))) silence = undefined
-      else if (silence?.revision !== found.revision) silence = { revision: found.revision, since: performance.now() }
-      else if (performance.now() - silence.since >= takeOverMs) return found
+      if (me === undefined || standing.by === null || standing.by === me) {
+        return found
+      }
+      if (!(await isDue(standing))) {
+        silence = undefined
+      } else if (silence?.revision !== found.revision) {
+        silence = { revision: found.revision, since: performance.now() }
+      } else if (performance.now() - silence.since >= takeOverMs) {
+        return found
+      }
       await pauseFor(watchEvery, signal)
     }
     return undefined
   }
   const work = async (): Promise<void> => {
     const found = await waitForTurn()
-    if (!found) return
+    if (!found) {
+      return
+    }
     let revision: number | undefined = found.revision
     let isKeeping = false
     const keep = async (standing: DeliveryState): Promise<boolean> => {
       isKeeping = true
-      if (revision !== undefined)
+      if (revision !== undefined) {
         revision = await keepStanding(consumers, registration, { ...standing, attempts: attempts.splice(0) }, revision)
+      }
       isKeeping = false
       return revision !== undefined
     }
     const standing = getDeliveryState(found)
     const mine = { ...standing, by: me ?? null }
-    if (me !== undefined && standing.by !== me && !(await keep(mine))) return
+    if (me !== undefined && standing.by !== me && !(await keep(mine))) {
+      return
+    }
     const superseded = new AbortController()
     const lookForOthers = async (): Promise<void> => {
       const known = revision
       const now = await consumers.find(registration.name)
-      if (now?.registration.id !== registration.id || (!isKeeping && known === revision && now.revision !== known)) superseded.abort()
+      if (now?.registration.id !== registration.id || (!isKeeping && known === revision && now.revision !== known)) {
+        superseded.abort()
+      }
     }
     // A failed check needs no report: the next write of the progress detects a takeover or an unavailable store too.
     const takeoverWatch = new PeriodicTask({ intervalMs: watchEvery, run: lookForOthers, onError: () => undefined })
@@ -159,7 +186,9 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     const reached = await runPusher(mine, { ...options, send, saveState: keep }, ended).finally(() => void takeoverWatch.stop())
     backoff.reset()
     // Lets another instance take over at once, and stores the last attempts.
-    if (signal.aborted) await keep({ ...reached, by: null })
+    if (signal.aborted) {
+      await keep({ ...reached, by: null })
+    }
   }
 
   while (!signal.aborted) {

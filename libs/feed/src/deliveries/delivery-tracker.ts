@@ -24,12 +24,16 @@ export const createDeliveryTracker = <Payload>(begun: DeliveryState, onChange: (
     let lanes = changed
     for (const item of held.keys()) {
       const waits = lanes[item.lane]
-      if (!waits) break
+      if (!waits) {
+        break
+      }
       held.delete(item)
       lanes = { ...lanes, [item.lane]: { ...waits, upTo: item.revision, waiting: waits.waiting + 1 } }
     }
     const [place = readTo] = held.values()
-    if (place === standing.place && lanes === standing.lanes) return
+    if (place === standing.place && lanes === standing.lanes) {
+      return
+    }
     standing = { ...standing, place, lanes }
     onChange(standing)
   }
@@ -44,7 +48,9 @@ export const createDeliveryTracker = <Payload>(begun: DeliveryState, onChange: (
     schedule: (change: (standing: DeliveryState) => DeliveryState): void => void (standing = change(standing)),
     /** The target wants no request until then. */
     rest: (until: string): void => {
-      if (isTargetThrottled(standing, until)) return
+      if (isTargetThrottled(standing, until)) {
+        return
+      }
       standing = { ...standing, restsUntil: until }
       onChange(standing)
     },
@@ -52,7 +58,9 @@ export const createDeliveryTracker = <Payload>(begun: DeliveryState, onChange: (
     readTo: (): string => readTo,
     /** @param cursor where the next read begins */
     add: (items: readonly DeliveryItem<Payload>[], cursor: string): void => {
-      if (cursor === readTo) return
+      if (cursor === readTo) {
+        return
+      }
       for (const item of items) {
         held.set(item, readTo)
         readTo = item.cursor
@@ -66,7 +74,9 @@ export const createDeliveryTracker = <Payload>(begun: DeliveryState, onChange: (
         const { lane, revision, cursor } = item
         const wasPassed = !held.delete(item)
         const waits = lanes[lane]
-        if (!waits) continue
+        if (!waits) {
+          continue
+        }
         const waiting = Math.max(1, waits.waiting - Number(wasPassed))
         lanes = revision >= waits.upTo ? without(lane, lanes) : { ...lanes, [lane]: { ...waits, after: cursor, waiting, failures: 0 } }
       }
@@ -82,7 +92,9 @@ export const createDeliveryTracker = <Payload>(begun: DeliveryState, onChange: (
     /** Lets the others pass the lane of the oldest item. */
     passOldest: (now: string): void => {
       const [first] = held.entries()
-      if (first) moveOn({ ...standing.lanes, [first[0].lane]: createWaitingLane(first[1], now) })
+      if (first) {
+        moveOn({ ...standing.lanes, [first[0].lane]: createWaitingLane(first[1], now) })
+      }
     },
     /** The lane has no more items up to where the others are. */
     caughtUp: (lane: string): void => moveOn(without(lane)),

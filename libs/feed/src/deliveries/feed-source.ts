@@ -17,9 +17,13 @@ export const createFeedSource = (feed: Feed, filter: FeedFilter): DeliverySource
   /** To find a place, the store must be read. Usually it is the place that was reached last. */
   let last: FeedLocation | undefined
   const locate = async (cursor: string): Promise<FeedLocation> => {
-    if (last?.cursor === cursor) return last
+    if (last?.cursor === cursor) {
+      return last
+    }
     const found = await feed.locate(cursor)
-    if (!found.ok) throw new Error(`the cursor ${cursor} is ${found.problem}`)
+    if (!found.ok) {
+      throw new Error(`the cursor ${cursor} is ${found.problem}`)
+    }
     return found.place
   }
   return {
@@ -30,7 +34,9 @@ export const createFeedSource = (feed: Feed, filter: FeedFilter): DeliverySource
         filter: { ...filter, roomId: lane === undefined ? filter.roomId : parseRoomStreamName(lane) },
         ...how,
       })
-      if (lane === undefined) last = place
+      if (lane === undefined) {
+        last = place
+      }
       return { items: events.map(toItem), cursor: place.cursor }
     },
   }

@@ -59,40 +59,58 @@ export const runPusher = async <Payload>(
 
   let ended: void | Promise<void> | undefined
   const end = (how: 'gone' | 'failed'): void => {
-    if (!ending.signal.aborted) ended = onEnd?.(how)
+    if (!ending.signal.aborted) {
+      ended = onEnd?.(how)
+    }
     ending.abort()
   }
   /** Milliseconds since 1970 of the first failure after the last success. At the start no success is known. */
   let failedSince: number | undefined = 0
   const succeed = (items: readonly DeliveryItem<Payload>[]): void => {
     const since = failedSince
-    if (since !== undefined && Date.now() - since >= retryDelays.first)
+    if (since !== undefined && Date.now() - since >= retryDelays.first) {
       progress.schedule((standing) => expediteRetriesAfterOutage(standing, since, timeNow()))
+    }
     failedSince = undefined
-    for (const { lane } of items) alone.delete(lane)
+    for (const { lane } of items) {
+      alone.delete(lane)
+    }
     progress.taken(items)
   }
   // Lanes that failed together are tried together, and stored with one write.
   const chance = Math.random()
   const fail = (items: readonly DeliveryItem<Payload>[], { why, retryAfter }: Extract<DeliveryOutcome, { ok: false }>): void => {
     failedSince ??= Date.now()
-    if (retryAfter !== undefined) progress.rest(new Date(Date.now() + retryAfter).toISOString())
-    for (const { lane } of items) alone.add(lane)
+    if (retryAfter !== undefined) {
+      progress.rest(new Date(Date.now() + retryAfter).toISOString())
+    }
+    for (const { lane } of items) {
+      alone.add(lane)
+    }
     const [first] = items
     // If several lanes were sent together, the failing one is unknown: each is tried by itself, at once.
-    if (items.some(({ lane }) => lane !== first!.lane)) return
+    if (items.some(({ lane }) => lane !== first!.lane)) {
+      return
+    }
     progress.failed(first!, timeNow(), (before) => {
       const failing = recordDeliveryFailure(before, why, Date.now(), retryDelays, chance, retryAfter)
-      if (Date.now() - Date.parse(failing.since) > giveUpMs) end('failed')
+      if (Date.now() - Date.parse(failing.since) > giveUpMs) {
+        end('failed')
+      }
       return failing
     })
   }
   /** @returns whether they were taken */
   const deliver = async (items: readonly DeliveryItem<Payload>[]): Promise<boolean> => {
     const outcome = await send(items)
-    if (outcome.ok) succeed(items)
-    else fail(items, outcome)
-    if (!outcome.ok && outcome.isFinal && onEnd) end('gone')
+    if (outcome.ok) {
+      succeed(items)
+    } else {
+      fail(items, outcome)
+    }
+    if (!outcome.ok && outcome.isFinal && onEnd) {
+      end('gone')
+    }
     return outcome.ok
   }
   /** Delivers to a lane that waits what the place has passed. */
@@ -103,11 +121,17 @@ export const runPusher = async <Payload>(
     // Items that were passed during the read may be missing from it: the next read finds them.
     if (items.length === 0 && progress.standing().lanes[lane]!.upTo === upTo) {
       // A source may look through many items without finding one that is wanted.
-      if (read.items.length > 0 || read.cursor === after) progress.caughtUp(lane)
-      else progress.nothingUpTo(lane, read.cursor)
+      if (read.items.length > 0 || read.cursor === after) {
+        progress.caughtUp(lane)
+      } else {
+        progress.nothingUpTo(lane, read.cursor)
+      }
     }
-    for (let from = 0; from < items.length && !signal.aborted && !isTargetThrottled(progress.standing(), timeNow()); from += batch)
-      if (!(await deliver(items.slice(from, from + batch)))) return
+    for (let from = 0; from < items.length && !signal.aborted && !isTargetThrottled(progress.standing(), timeNow()); from += batch) {
+      if (!(await deliver(items.slice(from, from + batch)))) {
+        return
+      }
+    }
   }
 
   /** Items that can be sent now, in recorded order: those of free lanes, up to a batch. */
@@ -118,13 +142,20 @@ export const runPusher = async <Payload>(
     const left = new Set(busy.keys())
     for (const item of progress.held.keys()) {
       const { lane } = item
-      if (left.has(lane)) continue
+      if (left.has(lane)) {
+        continue
+      }
       const waits = standing.lanes[lane]
       const isReady = waits ? waits.waiting === 0 && waits.retryAt <= now : !hasMaxWaitingLanes(standing)
       const first = chosen[0]?.lane ?? lane
-      if (isReady && (lane === first || !(alone.has(lane) || alone.has(first)))) chosen.push(item)
-      else left.add(lane)
-      if (chosen.length === batch) break
+      if (isReady && (lane === first || !(alone.has(lane) || alone.has(first)))) {
+        chosen.push(item)
+      } else {
+        left.add(lane)
+      }
+      if (chosen.length === batch) {
+        break
+      }
     }
     return chosen
   }
@@ -132,38 +163,56 @@ export const runPusher = async <Payload>(
   const occupy = (lanes: ReadonlySet<string>, work: Promise<unknown>): void => {
     const free = async (): Promise<void> => {
       await work
-      for (const lane of lanes) busy.delete(lane)
+      for (const lane of lanes) {
+        busy.delete(lane)
+      }
       sendMore()
       // Nothing more comes for now: the progress is stored without delay.
-      if (busy.size === 0) keeper.hurry()
+      if (busy.size === 0) {
+        keeper.hurry()
+      }
     }
     const done = free().catch(failure.reject)
-    for (const lane of lanes) busy.set(lane, done)
+    for (const lane of lanes) {
+      busy.set(lane, done)
+    }
   }
   const sendMore = (): void => {
     const now = timeNow()
-    if (signal.aborted || isTargetThrottled(progress.standing(), now)) return
+    if (signal.aborted || isTargetThrottled(progress.standing(), now)) {
+      return
+    }
     const waiting = Object.entries(progress.standing().lanes)
     // Lanes that wait come first, but have half of the places: a target may hang for all of them.
     let places = atOnce / 2 - waiting.filter(([lane]) => busy.has(lane)).length
     for (const [lane, waits] of waiting) {
-      if (places <= 0 || busy.size >= atOnce) break
-      if (waits.waiting === 0 || waits.retryAt > now || busy.has(lane)) continue
+      if (places <= 0 || busy.size >= atOnce) {
+        break
+      }
+      if (waits.waiting === 0 || waits.retryAt > now || busy.has(lane)) {
+        continue
+      }
       places -= 1
       occupy(new Set([lane]), catchUp(lane))
     }
     while (busy.size < atOnce) {
       const items = next()
-      if (items.length === 0) break
+      if (items.length === 0) {
+        break
+      }
       occupy(new Set(items.map(({ lane }) => lane)), deliver(items))
     }
-    if (progress.held.size < pageSize && !hasMaxWaitingLanes(progress.standing())) roomToRead.resolve()
+    if (progress.held.size < pageSize && !hasMaxWaitingLanes(progress.standing())) {
+      roomToRead.resolve()
+    }
   }
 
   const readOn = async (): Promise<void> => {
     while (!signal.aborted) {
       const { items, cursor } = await source.read({ after: progress.readTo(), limit: pageSize, waitMs: 10_000, signal })
-      if (signal.aborted) return
+      if (signal.aborted) {
+        return
+      }
       progress.add(items, cursor)
       roomToRead = Promise.withResolvers()
       sendMore()
@@ -175,11 +224,17 @@ export const runPusher = async <Payload>(
     for (let looks = 1; !signal.aborted; looks += 1) {
       await pauseFor(Math.min(lookEvery, retryDelays.first), signal)
       sendMore()
-      if (looks % (maxPause / lookEvery) > 0) continue
+      if (looks % (maxPause / lookEvery) > 0) {
+        continue
+      }
       // A lane that holds back the place for long waits from then on, and the others continue.
-      if (slow !== undefined && slow === progress.oldest() && busy.has(slow)) progress.passOldest(timeNow())
+      if (slow !== undefined && slow === progress.oldest() && busy.has(slow)) {
+        progress.passOldest(timeNow())
+      }
       slow = progress.oldest()
-      if (busy.size > 0) keeper.save(progress.standing())
+      if (busy.size > 0) {
+        keeper.save(progress.standing())
+      }
     }
     roomToRead.resolve()
   }

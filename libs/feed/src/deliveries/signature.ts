@@ -13,7 +13,9 @@ export const generateWebhookSecret = (): string => prefix + randomBytes(32).toSt
 export const validateWebhookSecret = (secret: string): string | undefined => {
   const size = Buffer.from(secret.slice(prefix.length), 'base64').length
   const isWellFormed = secret.startsWith(prefix) && /^[A-Za-z0-9+/]+={0,2}$/.test(secret.slice(prefix.length))
-  if (!isWellFormed) return `must be ${prefix} and base64`
+  if (!isWellFormed) {
+    return `must be ${prefix} and base64`
+  }
   return size < sizes.min || size > sizes.max ? `must hold ${sizes.min} to ${sizes.max} bytes` : undefined
 }
 

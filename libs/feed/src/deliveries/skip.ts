@@ -35,27 +35,43 @@ export const skipDelivery = async (
   const { locate, after, rest, now } = options
   const { stream, revision, position, cursor } = skipped
   const place = await locate(standing.place)
-  if (place === undefined) return 'lost'
+  if (place === undefined) {
+    return 'lost'
+  }
   const isAhead = position > place
   const lanes = new Map(Object.entries(getLanesWithBacklog(standing)))
   if (isAhead) {
     const max = lanes.size + maxStreamsPassedBySkip + 1
     for await (const event of after(place)) {
-      if (event.position > position) break
+      if (event.position > position) {
+        break
+      }
       const lane = lanes.get(event.stream) ?? createWaitingLane(standing.place, now)
-      if (event.revision > lane.upTo) lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
-      if (lanes.size > max) return 'too-far'
+      if (event.revision > lane.upTo) {
+        lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
+      }
+      if (lanes.size > max) {
+        return 'too-far'
+      }
     }
   }
   const lane = lanes.get(stream)
-  if (!lane || ((await locate(lane.after)) ?? -1n) >= position) return standing
+  if (!lane || ((await locate(lane.after)) ?? -1n) >= position) {
+    return standing
+  }
   let left = 0
-  if (lane.upTo > revision)
+  if (lane.upTo > revision) {
     for await (const event of rest()) {
-      if (event.revision > lane.upTo) break
+      if (event.revision > lane.upTo) {
+        break
+      }
       left += 1
     }
-  if (left > 0) lanes.set(stream, { ...createWaitingLane(cursor, now), upTo: lane.upTo, waiting: left })
-  else lanes.delete(stream)
+  }
+  if (left > 0) {
+    lanes.set(stream, { ...createWaitingLane(cursor, now), upTo: lane.upTo, waiting: left })
+  } else {
+    lanes.delete(stream)
+  }
   return { ...standing, place: isAhead ? cursor : standing.place, lanes: Object.fromEntries(lanes) }
 }

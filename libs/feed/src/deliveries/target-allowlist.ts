@@ -38,13 +38,21 @@ const plain = (hostname: string): string => hostname.replace(/^\[|\]$/g, '').rep
  */
 export const validateTargetUrl = (address: string, allowed: DeliveryAllowlist): string | undefined => {
   const url = URL.parse(address)
-  if (!url) return 'must be an address such as https://example.com/events'
-  if (url.username !== '' || url.password !== '') return 'must hold no user name and no password: receivers check the signature'
+  if (!url) {
+    return 'must be an address such as https://example.com/events'
+  }
+  if (url.username !== '' || url.password !== '') {
+    return 'must hold no user name and no password: receivers check the signature'
+  }
   const host = plain(url.hostname)
   const isAddress = isIP(host) > 0
   const isAllowed = allowed.hosts.has(host) || (isAddress && isListed(allowed, host))
-  if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isAllowed)) return 'must begin with https://'
-  if (isAllowed) return undefined
+  if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isAllowed)) {
+    return 'must begin with https://'
+  }
+  if (isAllowed) {
+    return undefined
+  }
   const isLocal = isAddress ? !isPublic(host) : localNames.test(host) || !host.includes('.')
   return isLocal ? 'must not lead to a private, local or reserved address, unless DELIVERY_ALLOW lists it' : undefined
 }
@@ -54,7 +62,9 @@ const refusal = new Error('the name leads to a private address')
 /** Checks an IP address, which needs no lookup. @throws Error if it is private */
 export const assertHostAllowed = (hostname: string, allowed: DeliveryAllowlist): void => {
   const host = plain(hostname)
-  if (isIP(host) > 0 && !allowed.hosts.has(host) && !isPublic(host) && !isListed(allowed, host)) throw refusal
+  if (isIP(host) > 0 && !allowed.hosts.has(host) && !isPublic(host) && !isListed(allowed, host)) {
+    throw refusal
+  }
 }
 
 /**
@@ -65,12 +75,18 @@ export const createRestrictedLookup =
   (allowed: DeliveryAllowlist, lookup: typeof dnsLookup): LookupFunction =>
   (hostname, options, done) =>
     lookup(hostname, { ...options, all: true }, (error, found) => {
-      if (error) return done(error, [])
+      if (error) {
+        return done(error, [])
+      }
       const open = allowed.hosts.has(plain(hostname))
         ? found
         : found.filter(({ address }) => isPublic(address) || isListed(allowed, address))
       const [first] = open
-      if (!first) done(refusal, [])
-      else if (options.all) done(null, open)
-      else done(null, first.address, first.family)
+      if (!first) {
+        done(refusal, [])
+      } else if (options.all) {
+        done(null, open)
+      } else {
+        done(null, first.address, first.family)
+      }
     })

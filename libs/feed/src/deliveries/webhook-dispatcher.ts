@@ -121,7 +121,9 @@ export const createWebhookDispatcher = (options: WebhooksOptions) => {
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
       })
     const done = (before ?? Promise.resolve()).then(start).finally(() => {
-      if (running.get(registration.id)?.stopping === stopping) running.delete(registration.id)
+      if (running.get(registration.id)?.stopping === stopping) {
+        running.delete(registration.id)
+      }
     })
     running.set(registration.id, { settings: JSON.stringify(settings), stopping, done })
   }
@@ -145,10 +147,15 @@ export const createWebhookDispatcher = (options: WebhooksOptions) => {
     for (const [id, { settings, stopping }] of running) {
       const registration = wanted.get(id)
       const isSame = registration && JSON.stringify(getWebhookSettings(registration)) === settings
-      if (isSame && !stopping.signal.aborted) wanted.delete(id)
-      else stopping.abort()
+      if (isSame && !stopping.signal.aborted) {
+        wanted.delete(id)
+      } else {
+        stopping.abort()
+      }
     }
-    for (const registration of wanted.values()) run(registration, running.get(registration.id)?.done)
+    for (const registration of wanted.values()) {
+      run(registration, running.get(registration.id)?.done)
+    }
   }
   /** Does not read the store, so it also works during an outage. */
   const stopLoops = async (): Promise<void> => {

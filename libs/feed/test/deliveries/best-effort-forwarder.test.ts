@@ -43,7 +43,9 @@ describe.concurrent('callbacks that nobody keeps', () => {
       new AbortController().signal,
     )
     const body = 'x'.repeat(256 * 1024)
-    for (let n = 0; n < 100; n += 1) passOn.send({ ...callback, body })
+    for (let n = 0; n < 100; n += 1) {
+      passOn.send({ ...callback, body })
+    }
     expect(results.length).toBeGreaterThan(30)
     hanging.resolve({ status: 200 })
     await passOn.drain()

@@ -15,13 +15,17 @@ const loopback: DeliveryAllowlist = { hosts: new Set<string>(), networks }
 
 const closing: (() => Promise<unknown>)[] = []
 afterEach(async () => {
-  for (const close of closing.splice(0).toReversed()) await close()
+  for (const close of closing.splice(0).toReversed()) {
+    await close()
+  }
 })
 const listen = async (server: Server): Promise<number> => {
   const sockets = new Set<Socket>()
   server.on('connection', (socket: Socket) => void sockets.add(socket.on('error', () => undefined)))
   closing.push(async () => {
-    for (const socket of sockets) socket.destroy()
+    for (const socket of sockets) {
+      socket.destroy()
+    }
     await new Promise((closed) => server.close(closed))
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -45,8 +49,12 @@ const target = async (answer: (socket: Socket) => void) => {
 }
 /** Writes the same again as fast as it is taken, until the other side has enough. */
 const endlessly = (socket: Socket, text: string): void => {
-  while (socket.writable && socket.write(text)) void 0
-  if (socket.writable) socket.once('drain', () => endlessly(socket, text))
+  while (socket.writable && socket.write(text)) {
+    void 0
+  }
+  if (socket.writable) {
+    socket.once('drain', () => endlessly(socket, text))
+  }
 }
 const leadingTo = (...addresses: string[]): typeof dnsLookup =>
   ((_name: string, _options: object, done: (error: null, found: object[]) => void) =>
@@ -137,7 +145,9 @@ describe('answers that never come, or never end', () => {
       endlessly(socket, `10000\r\n${'x'.repeat(65_536)}\r\n`)
     })
     const before = process.memoryUsage().rss
-    for (let n = 0; n < 50; n++) expect(await posting()(url)).toEqual({ status: 200 })
+    for (let n = 0; n < 50; n++) {
+      expect(await posting()(url)).toEqual({ status: 200 })
+    }
     expect(socketOf!.bytesWritten).toBeLessThan(20e6)
     expect(process.memoryUsage().rss - before).toBeLessThan(200e6)
   })

@@ -11,7 +11,9 @@ import { silentLogger } from '../../../../test/support/test-logger.js'
 
 const closing: (() => Promise<unknown>)[] = []
 afterEach(async () => {
-  for (const close of closing.splice(0).toReversed()) await close()
+  for (const close of closing.splice(0).toReversed()) {
+    await close()
+  }
 })
 
 /** A backend, and a ledger that passes callbacks on to it. @param answer the status for a body; 503 asks for two seconds */
@@ -22,8 +24,12 @@ const given = async (answer: (body: string) => number, { isStarted = true } = {}
     const body = Buffer.concat((await Array.fromAsync(request)) as Buffer[]).toString()
     asked.push(performance.now())
     response.statusCode = answer(body)
-    if (response.statusCode === 503) response.setHeader('Retry-After', '2')
-    if (response.statusCode === 200) taken.push(`${request.url} ${body}`)
+    if (response.statusCode === 503) {
+      response.setHeader('Retry-After', '2')
+    }
+    if (response.statusCode === 200) {
+      taken.push(`${request.url} ${body}`)
+    }
     response.end('{"ErrorCode":7}')
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')

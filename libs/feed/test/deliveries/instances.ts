@@ -25,13 +25,21 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
     const done = new Set([...target.arrived, ...leftOut].map(({ payload }) => payload))
     const waiting = new Map<string, number>()
     for (const { lane, payload } of log.events) {
-      if (payload > Number(place)) break
+      if (payload > Number(place)) {
+        break
+      }
       const waits = lanes[lane]
-      if (waits && Number(waits.after) < payload) waiting.set(lane, (waiting.get(lane) ?? 0) + 1)
-      else if (!done.has(payload)) broken.add(`event ${payload} is lost`)
+      if (waits && Number(waits.after) < payload) {
+        waiting.set(lane, (waiting.get(lane) ?? 0) + 1)
+      } else if (!done.has(payload)) {
+        broken.add(`event ${payload} is lost`)
+      }
     }
-    for (const [lane, waits] of Object.entries(lanes))
-      if (waits.waiting !== (waiting.get(lane) ?? 0)) broken.add(`${waits.waiting} wait in a room instead of ${waiting.get(lane) ?? 0}`)
+    for (const [lane, waits] of Object.entries(lanes)) {
+      if (waits.waiting !== (waiting.get(lane) ?? 0)) {
+        broken.add(`${waits.waiting} wait in a room instead of ${waiting.get(lane) ?? 0}`)
+      }
+    }
   }
 
   const start = () => {
@@ -45,20 +53,34 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
     const send = async (items: readonly SimulatedEvent[]) => {
       sent += 1
       const lanes = new Set(items.map(({ lane }) => lane))
-      if (lanes.size > 1 && [...lanes].some((lane) => failing.has(lane))) broken.add('a batch holds an event of a room that waits')
-      if (underWay === 0) silentSince = Date.now()
+      if (lanes.size > 1 && [...lanes].some((lane) => failing.has(lane))) {
+        broken.add('a batch holds an event of a room that waits')
+      }
+      if (underWay === 0) {
+        silentSince = Date.now()
+      }
       underWay += 1
       const outcome = await target.send(items, () => ending === 'killed')
       underWay -= 1
-      if (ending === undefined && Date.now() - silentSince > 5_000) broken.add('others think that this instance is dead')
-      for (const lane of lanes)
-        if (outcome.ok) failing.delete(lane)
-        else if (lanes.size === 1) failing.add(lane)
+      if (ending === undefined && Date.now() - silentSince > 5_000) {
+        broken.add('others think that this instance is dead')
+      }
+      for (const lane of lanes) {
+        if (outcome.ok) {
+          failing.delete(lane)
+        } else if (lanes.size === 1) {
+          failing.add(lane)
+        }
+      }
       return outcome
     }
     const keep = async (standing: DeliveryState) => {
-      if (ending === 'storeless') throw new Error('store unavailable')
-      if (ending !== undefined) return false
+      if (ending === 'storeless') {
+        throw new Error('store unavailable')
+      }
+      if (ending !== undefined) {
+        return false
+      }
       check(standing)
       kept = standing
       silentSince = Date.now()
@@ -69,11 +91,17 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
     done.catch((error: Error) => ending === 'storeless' || broken.add(error.message))
     return async (how: InstanceFailure): Promise<void> => {
       ending = how
-      if (how === 'stopped' || how === 'killed') stopping.abort()
+      if (how === 'stopped' || how === 'killed') {
+        stopping.abort()
+      }
       // Longer than an answer takes.
-      if (how !== 'killed') await pass(11_000)
+      if (how !== 'killed') {
+        await pass(11_000)
+      }
       stopping.abort()
-      if (how === 'stopped') kept = await done
+      if (how === 'stopped') {
+        kept = await done
+      }
     }
   }
 
@@ -85,8 +113,14 @@ export const createInstances = ({ log, target, batch, pass }: InstancesOptions) 
     change: (to: DeliveryState): void => void (kept = to),
     skip: async (event: SimulatedEvent): Promise<void> => {
       const next = await log.skip(event, kept)
-      if (typeof next === 'string') return
-      for (const one of log.events) if (one.lane === event.lane && one.revision <= event.revision) leftOut.add(one)
+      if (typeof next === 'string') {
+        return
+      }
+      for (const one of log.events) {
+        if (one.lane === event.lane && one.revision <= event.revision) {
+          leftOut.add(one)
+        }
+      }
       kept = next
     },
   }

@@ -49,8 +49,12 @@ describe('deliveries in simulated time', () => {
           await pass(afterMs)
           await end(ending)
           const event = log.events.find(({ payload }) => payload > skipped)
-          if (change === 'resume') instances.change(resetRetries(instances.standing(), new Date().toISOString()))
-          if (change === 'skip' && event && event.payload <= log.length()) await instances.skip(event)
+          if (change === 'resume') {
+            instances.change(resetRetries(instances.standing(), new Date().toISOString()))
+          }
+          if (change === 'skip' && event && event.payload <= log.length()) {
+            await instances.skip(event)
+          }
         }
         target.repair()
         const end = instances.start()

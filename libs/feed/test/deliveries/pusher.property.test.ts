@@ -19,7 +19,9 @@ const logOf = (lanes: readonly string[]): DeliverySource<number> => {
         .slice(Number(after))
         .filter((item) => lane === undefined || item.lane === lane)
         .slice(0, limit)
-      if (found.length === 0 && waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined)
+      if (found.length === 0 && waitMs > 0) {
+        await sleep(waitMs, undefined, { signal }).catch(() => undefined)
+      }
       return { items: found, cursor: found.at(-1)?.cursor ?? after }
     },
   }
@@ -65,12 +67,18 @@ describe('deliveries to a target', () => {
               }
               // Some arrive although the answer is lost; some answers are late.
               const chance = chances.next().value
-              if (chance % 3 === 0) await sleep(1)
-              if (chance < 9) arrived.push(...items.map(({ payload }) => payload))
+              if (chance % 3 === 0) {
+                await sleep(1)
+              }
+              if (chance < 9) {
+                arrived.push(...items.map(({ payload }) => payload))
+              }
               return chance < 7 ? ({ ok: true } as const) : ({ ok: false, why: 'no answer' } as const)
             }
             const keep = async (standing: DeliveryState) => {
-              if (!stopping.signal.aborted) kept = standing
+              if (!stopping.signal.aborted) {
+                kept = standing
+              }
               return true
             }
             const looking = setInterval(() => isAll() && stopping.abort(), 2)
@@ -100,11 +108,17 @@ describe('deliveries to a target', () => {
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       const { payload } = item!
       // The first is taken, but after the others have failed.
-      if (payload === 0) await sleep(20)
+      if (payload === 0) {
+        await sleep(20)
+      }
       const ok = payload === 0 || tried.has(payload)
       tried.add(payload)
-      if (ok) arrived.add(payload)
-      if (arrived.size === lanes.length) stopping.abort()
+      if (ok) {
+        arrived.add(payload)
+      }
+      if (arrived.size === lanes.length) {
+        stopping.abort()
+      }
       return ok ? ({ ok } as const) : ({ ok, why: '500' } as const)
     }
     const retryDelays = { first: 1, max: 4 }
@@ -147,14 +161,18 @@ describe('deliveries to a target', () => {
     let kept: DeliveryState | undefined
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       const { lane } = item!
-      if (lane === 'slow') await Promise.race([others.promise, sleep(9_000)])
+      if (lane === 'slow') {
+        await Promise.race([others.promise, sleep(9_000)])
+      }
       taken.push(lane)
       others.resolve()
       return { ok: true } as const
     }
     const keep = async (standing: DeliveryState) => {
       kept = standing
-      if (taken.length === 2 && standing.place === '2' && Object.keys(standing.lanes).length === 0) stopping.abort()
+      if (taken.length === 2 && standing.place === '2' && Object.keys(standing.lanes).length === 0) {
+        stopping.abort()
+      }
       return true
     }
     const retryDelays = { first: 1, max: 4 }
@@ -173,7 +191,9 @@ describe('deliveries to a target', () => {
       const taken: string[] = []
       const send = async ([item]: readonly DeliveryItem<number>[]) => {
         const { lane } = item!
-        if (lane !== 'well') return { ok: false, why: '500' } as const
+        if (lane !== 'well') {
+          return { ok: false, why: '500' } as const
+        }
         taken.push(lane)
         stopping.abort()
         return { ok: true } as const
@@ -194,7 +214,9 @@ describe('deliveries to a target', () => {
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       const { lane } = item!
       tried.push(lane)
-      if (lane === 'b') setTimeout(() => stopping.abort(), 50)
+      if (lane === 'b') {
+        setTimeout(() => stopping.abort(), 50)
+      }
       return lane === 'a' ? ({ ok: false, why: '500' } as const) : ({ ok: true } as const)
     }
     const retryDelays = { first: 10, max: 3_600_000 }
@@ -225,8 +247,11 @@ describe('deliveries to a target', () => {
         if (query.lane !== undefined) {
           looking.resolve()
           await passed.promise
-        } else if (query.after === '2') await looking.promise
-        else passed.resolve()
+        } else if (query.after === '2') {
+          await looking.promise
+        } else {
+          passed.resolve()
+        }
         return log.read(query)
       },
     }
@@ -246,7 +271,9 @@ describe('deliveries to a target', () => {
     const arrived = new Set<number>()
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       arrived.add(item!.payload)
-      if (arrived.size === 101) stopping.abort()
+      if (arrived.size === 101) {
+        stopping.abort()
+      }
       return { ok: true } as const
     }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
@@ -263,7 +290,9 @@ describe('deliveries to a target', () => {
     const unanswered: string[] = []
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       const { lane } = item!
-      if (lane === 'well') stopping.abort()
+      if (lane === 'well') {
+        stopping.abort()
+      }
       await sleep(10_000, undefined, { signal: stopping.signal }).then(
         () => unanswered.push(lane),
         () => undefined,
@@ -280,8 +309,12 @@ describe('deliveries to a target', () => {
     const stopping = new AbortController()
     const sent: string[] = []
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
-      if (sent.push(item!.lane) > 2) stopping.abort()
-      if (item!.lane === 'failing') return { ok: false, why: '500' } as const
+      if (sent.push(item!.lane) > 2) {
+        stopping.abort()
+      }
+      if (item!.lane === 'failing') {
+        return { ok: false, why: '500' } as const
+      }
       await sleep(1)
       stopping.abort()
       return { ok: true } as const

@@ -25,8 +25,9 @@ export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
   const source: DeliverySource<number> = {
     read: async ({ after, lane, limit, waitMs, signal }) => {
       const from = Number(after)
-      for (const until = Date.now() + waitMs; length() <= from && Date.now() < until && !signal.aborted;)
+      for (const until = Date.now() + waitMs; length() <= from && Date.now() < until && !signal.aborted;) {
         await sleep(100, undefined, { signal }).catch(() => undefined)
+      }
       const to = Math.min(length(), from + (lane === undefined ? looksAt : 20 * looksAt))
       const wanted = ({ payload, ...event }: SimulatedEvent) => payload > from && payload <= to && (lane ?? event.lane) === event.lane
       const items = events.filter(wanted).slice(0, limit)
@@ -48,8 +49,11 @@ export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
         },
         locate: async (to) => BigInt(to),
         after: async function* (position) {
-          for (const { lane: stream, revision, payload } of events)
-            if (payload > position) yield { stream, revision, position: BigInt(payload) }
+          for (const { lane: stream, revision, payload } of events) {
+            if (payload > position) {
+              yield { stream, revision, position: BigInt(payload) }
+            }
+          }
         },
       },
     )
@@ -80,8 +84,12 @@ export const createFlakyTarget = ({ failing, down: [from, to], chances }: Target
       const fails = !isRepaired && ((seconds >= from && seconds < to) || items.some(({ lane }) => seconds < failing(lane)))
       const isHanging = chance < 3
       await sleep(isHanging ? 10_000 : chance > 90 ? 3_000 : chance)
-      if (isCutOff()) return { ok: false, why: 'cut off' }
-      if (!fails && chance !== 0) arrived.push(...items)
+      if (isCutOff()) {
+        return { ok: false, why: 'cut off' }
+      }
+      if (!fails && chance !== 0) {
+        arrived.push(...items)
+      }
       return fails || isHanging || chance < 10 ? { ok: false, why: '500' } : { ok: true }
     },
   }

@@ -69,8 +69,9 @@ const privateTargets = [
 
 describe('addresses that events may be sent to', () => {
   it.each(privateTargets)('given %s, then it is refused, with any port and path', (host) => {
-    for (const address of [`https://${host}`, `https://${host}:8443/events?for=us`, `HTTPS:\\\\${host}\\events`])
+    for (const address of [`https://${host}`, `https://${host}:8443/events?for=us`, `HTTPS:\\\\${host}\\events`]) {
       expect(validateTargetUrl(address, emptyAllowlist)).toMatch(/must not lead to a private|must be an address/)
+    }
   })
 
   it.each([
@@ -98,8 +99,11 @@ describe('addresses that events may be sent to', () => {
       `http://${host}:3000/`,
       `https://${host}/`,
     ])
-    for (const address of good) expect([address, validateTargetUrl(address, allowed)]).toEqual([address, undefined])
-    for (const host of ['other.internal', 'sub.hooks.internal', '11.1.2.3', '192.168.0.1', '[fe80::1]'])
+    for (const address of good) {
+      expect([address, validateTargetUrl(address, allowed)]).toEqual([address, undefined])
+    }
+    for (const host of ['other.internal', 'sub.hooks.internal', '11.1.2.3', '192.168.0.1', '[fe80::1]']) {
       expect(validateTargetUrl(`http://${host}/`, allowed)).toBe('must begin with https://')
+    }
   })
 })

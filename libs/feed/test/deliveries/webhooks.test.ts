@@ -26,7 +26,9 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
     post: async (_, headers) => {
       const id = headers['webhook-id']!
       const status = answer(id)
-      if (status === 204) taken.push(id)
+      if (status === 204) {
+        taken.push(id)
+      }
       return { status, retryAfter }
     },
     sdkAppId: 1400000000,
@@ -72,7 +74,9 @@ describe('a webhook that fails', () => {
     let isRepaired = false
     const one = await given(store, () => (isRepaired ? 204 : 500))
     stop = one.stop
-    for (const id of ids) await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id }))
+    for (const id of ids) {
+      await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id }))
+    }
     await one.webhooks.syncNow()
     await expect.poll(async () => (await one.state()).state).toBe('failed')
     expect((await one.state()).why).toMatch('three days')

@@ -23,7 +23,9 @@ export const openDerivedFileReader = <Reader>(
     opened = undefined
   }
   const currentReader = (): Reader => {
-    if (isClosed) throw new StoreUnavailable(`${file} was closed`)
+    if (isClosed) {
+      throw new StoreUnavailable(`${file} was closed`)
+    }
     const { fileId } = keeper.status()
     return opened?.fileId === fileId ? opened.reader : reopen(fileId)
   }
@@ -35,7 +37,9 @@ export const openDerivedFileReader = <Reader>(
     return opened.reader
   }
   const rebuild = async (damage: unknown): Promise<void> => {
-    if (isRebuilding) return
+    if (isRebuilding) {
+      return
+    }
     isRebuilding = true
     logger?.warn({ file, err: damage }, `${file} is damaged. Rebuilding it from the event log`)
     await keeper.rebuild().catch((err: unknown) => logger?.warn({ file, err }, `Could not rebuild ${file}`))
@@ -63,7 +67,9 @@ export const openDerivedFileReader = <Reader>(
       try {
         return question(currentReader())
       } catch (error) {
-        if (isSqliteCorruptionError(error)) void rebuild(error)
+        if (isSqliteCorruptionError(error)) {
+          void rebuild(error)
+        }
         throw error
       }
     },

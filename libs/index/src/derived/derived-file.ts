@@ -50,7 +50,9 @@ export const openDerivedFile = async (options: DerivedFileOptions, tables: Deriv
     },
     /** Puts an empty file in the place of this one. */
     replace: (): void => {
-      if (db.isOpen) db.close()
+      if (db.isOpen) {
+        db.close()
+      }
       db = createDerivedFile(file, tables)
     },
     /** @param isTrusted false: the next start must check all of it */
@@ -58,7 +60,9 @@ export const openDerivedFile = async (options: DerivedFileOptions, tables: Deriv
       // A replacement that failed has left it closed.
       if (db.isOpen) {
         db.close()
-        if (isTrusted) writeCleanShutdownMarker(file)
+        if (isTrusted) {
+          writeCleanShutdownMarker(file)
+        }
       }
       opened.dispose()
     },
@@ -69,7 +73,9 @@ const lock = (file: string): Disposable => {
   try {
     return lockSqliteFile(file)
   } catch (error) {
-    if (!isSqliteBusyError(error)) throw error
+    if (!isSqliteBusyError(error)) {
+      throw error
+    }
     const remedy = 'each instance of the service needs a data directory of its own'
     throw new Error(`${file} is in use by another process; ${remedy}`, { cause: error })
   }
@@ -77,7 +83,9 @@ const lock = (file: string): Disposable => {
 
 /** @returns undefined where there is none that can be used */
 const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: DerivedFileSchema): Promise<DatabaseSync | undefined> => {
-  if (!existsSync(file)) return undefined
+  if (!existsSync(file)) {
+    return undefined
+  }
   let db: DatabaseSync | undefined
   try {
     db = new DatabaseSync(file)
@@ -92,8 +100,12 @@ const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: 
     }
     db.close()
   } catch (error) {
-    if (db?.isOpen) db.close()
-    if (!isSqliteError(error)) throw error
+    if (db?.isOpen) {
+      db.close()
+    }
+    if (!isSqliteError(error)) {
+      throw error
+    }
     logger?.warn({ file, err: error }, `${file} cannot be read. Rebuilding it from the event log`)
   }
   return undefined
@@ -105,13 +117,21 @@ const findFlaw = async (db: DatabaseSync, file: string, { formatVersion, tables 
   // Locked first: the mark of a file that another process has open belongs to that process.
   const version = pragma('user_version')
   const mark = consumeCleanShutdownMarker(file)
-  if (mark === 'altered') return 'was altered since it was closed'
-  if (version !== formatVersion) return `has format ${String(version)}, not ${formatVersion}`
+  if (mark === 'altered') {
+    return 'was altered since it was closed'
+  }
+  if (version !== formatVersion) {
+    return `has format ${String(version)}, not ${formatVersion}`
+  }
   using intended = new DatabaseSync(':memory:')
   intended.exec(logCheckpointTable + tables)
-  if (tablesIn(db) !== tablesIn(intended)) return 'has other tables than it should'
+  if (tablesIn(db) !== tablesIn(intended)) {
+    return 'has other tables than it should'
+  }
   const check = mark === 'intact' ? 'ok' : pragma('integrity_check(1)')
-  if (check !== 'ok') return `is damaged (${String(check)})`
+  if (check !== 'ok') {
+    return `is damaged (${String(check)})`
+  }
   return (await isBuiltFromStore(store, db)) ? undefined : 'was computed from another log'
 }
 
@@ -121,7 +141,9 @@ const tablesIn = (db: DatabaseSync): string =>
 /** Deletes what is there and makes an empty file. */
 export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedFileSchema): DatabaseSync => {
   using _ = acquireFileSwapLock()
-  for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) rmSync(file + suffix, { force: true })
+  for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) {
+    rmSync(file + suffix, { force: true })
+  }
   const db = new DatabaseSync(file)
   try {
     db.exec(settings)

@@ -8,17 +8,26 @@ export const derivedFilePath = (dataDir: string, name: string): string => join(d
 export const moveLegacyDerivedFiles = (dataDir: string, names: readonly string[]): void => {
   for (const name of names) {
     const before = join(dataDir, `${name}.db`)
-    if (!existsSync(before)) continue
+    if (!existsSync(before)) {
+      continue
+    }
     const isNew = !existsSync(derivedFilePath(dataDir, name))
     mkdirSync(join(dataDir, 'derived'), { recursive: true })
-    for (const suffix of ['-seal', '-wal', '-shm', ''])
-      if (isNew && existsSync(before + suffix)) renameSync(before + suffix, derivedFilePath(dataDir, name) + suffix)
-      else rmSync(before + suffix, { force: true })
+    for (const suffix of ['-seal', '-wal', '-shm', '']) {
+      if (isNew && existsSync(before + suffix)) {
+        renameSync(before + suffix, derivedFilePath(dataDir, name) + suffix)
+      } else {
+        rmSync(before + suffix, { force: true })
+      }
+    }
   }
 }
 
 /** Removes what earlier releases derived, and this one does not. */
 export const removeDerivedFile = (dataDir: string, name: string): void => {
-  for (const path of [join(dataDir, `${name}.db`), derivedFilePath(dataDir, name)])
-    for (const suffix of ['-seal', '-wal', '-shm', '-lock', '']) rmSync(path + suffix, { force: true })
+  for (const path of [join(dataDir, `${name}.db`), derivedFilePath(dataDir, name)]) {
+    for (const suffix of ['-seal', '-wal', '-shm', '-lock', '']) {
+      rmSync(path + suffix, { force: true })
+    }
+  }
 }

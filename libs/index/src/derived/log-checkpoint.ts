@@ -32,8 +32,12 @@ export const createLogCheckpointWriter = (db: DatabaseSync): ((checkpoint: LogCh
  */
 export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promise<boolean> => {
   const checkpoint = readLogCheckpoint(db)
-  if (!checkpoint) return true
+  if (!checkpoint) {
+    return true
+  }
   const { stream, revision, id, position } = checkpoint
-  for await (const event of store.readStream(stream, { from: revision, limit: 1 })) return event.id === id && event.position === position
+  for await (const event of store.readStream(stream, { from: revision, limit: 1 })) {
+    return event.id === id && event.position === position
+  }
   return false
 }

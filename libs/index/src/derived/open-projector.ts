@@ -73,7 +73,9 @@ export const openProjector = async (
   const rewrite = async (change: RewriteSummary): Promise<void> => {
     // Half of it would be wrong for good, and so would rows without a checkpoint: of those nobody knows what they hold.
     isUnusable = true
-    if (!readLogCheckpoint(file.db)) throw new Error('events were rewritten while it was built')
+    if (!readLogCheckpoint(file.db)) {
+      throw new Error('events were rewritten while it was built')
+    }
     await writer.rewrite(change)
     isUnusable = false
     report({ fileId: randomUUID() })
@@ -93,9 +95,15 @@ export const openProjector = async (
       canWait: true,
       signal,
     })) {
-      if (rewritten && !signal.aborted && gathered.length > 0) await takeFirst(gathered.length)
-      if (signal.aborted) return
-      if (rewritten) await rewrite(rewritten)
+      if (rewritten && !signal.aborted && gathered.length > 0) {
+        await takeFirst(gathered.length)
+      }
+      if (signal.aborted) {
+        return
+      }
+      if (rewritten) {
+        await rewrite(rewritten)
+      }
       gathered = gathered.concat(events)
       if (writer.remove && deleted.length > 0) {
         gathered = gathered.filter(({ stream }) => !deleted.includes(stream))
@@ -104,11 +112,17 @@ export const openProjector = async (
       // While there is more, it is gathered: a large transaction costs less than many small ones.
       while (gathered.length >= (caughtUp ? 1 : batchSize)) {
         await takeFirst(batchSize)
-        if (signal.aborted) return
+        if (signal.aborted) {
+          return
+        }
       }
-      if (gathered.length === 0) report({ position, caughtUp: status.caughtUp || caughtUp })
+      if (gathered.length === 0) {
+        report({ position, caughtUp: status.caughtUp || caughtUp })
+      }
     }
-    if (!signal.aborted) throw new Error('the store ended the subscription')
+    if (!signal.aborted) {
+      throw new Error('the store ended the subscription')
+    }
   }
   /** After a failure it reads on from where it was, with growing pauses. */
   const follow = async (stopped: AbortSignal): Promise<void> => {
@@ -117,15 +131,21 @@ export const openProjector = async (
       const attempt = new AbortController()
       const before = status.position
       try {
-        if (isUnusable) replace()
+        if (isUnusable) {
+          replace()
+        }
         await takeBatches(AbortSignal.any([stopped, attempt.signal]))
       } catch (error) {
         // This subscription must not go on reading beside the next one.
         attempt.abort()
-        if (stopped.aborted) return
+        if (stopped.aborted) {
+          return
+        }
         isUnusable ||= isSqliteCorruptionError(error) || error instanceof LogReplaced
         report({ caughtUp: false })
-        if (status.position !== before) pauses.reset()
+        if (status.position !== before) {
+          pauses.reset()
+        }
         const waitMs = pauses.next()
         logger?.warn(
           { file: options.file, position: String(status.position), err: error },
@@ -144,7 +164,9 @@ export const openProjector = async (
   /** Does something with the file between two batches of the log. */
   const between = (work: (wasFollowing: boolean) => void | Promise<void>): Promise<void> =>
     mutex.runExclusive('', async () => {
-      if (isClosed) return
+      if (isClosed) {
+        return
+      }
       const wasFollowing = following !== undefined
       stopping.abort()
       await following
@@ -152,7 +174,9 @@ export const openProjector = async (
       try {
         await work(wasFollowing)
       } finally {
-        if (wasFollowing && !isClosed) start()
+        if (wasFollowing && !isClosed) {
+          start()
+        }
       }
     })
 
@@ -173,7 +197,9 @@ export const openProjector = async (
     rebuild: () => between((wasFollowing) => (wasFollowing ? void (isUnusable = true) : replace())),
     rewrite: (change) =>
       between(async () => {
-        if (isUnusable || !readLogCheckpoint(file.db)) return replace()
+        if (isUnusable || !readLogCheckpoint(file.db)) {
+          return replace()
+        }
         await rewrite(change).catch((error: unknown) => {
           replace()
           logger?.warn(
@@ -188,7 +214,9 @@ export const openProjector = async (
       await between(async () => {
         file.db.exec('VACUUM')
         // Until nobody reads from the write-ahead log.
-        while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) await pause(20)
+        while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {
+          await pause(20)
+        }
       })
     },
   }

@@ -9,11 +9,17 @@ export const createPositionTracker = (position: bigint, hurry?: () => void) => {
     /** Resolves the waits for that position. */
     set: (reached: bigint): void => {
       position = reached
-      for (const { wanted, end } of waits) if (wanted <= reached) end(true)
+      for (const { wanted, end } of waits) {
+        if (wanted <= reached) {
+          end(true)
+        }
+      }
     },
     /** Resolves `true` when the position is reached, `false` after the time, or when `endWaits` is called first. Without a time it waits on. */
     waitFor: async (wanted: bigint, timeoutMs?: number): Promise<boolean> => {
-      if (position >= wanted) return true
+      if (position >= wanted) {
+        return true
+      }
       hurry?.()
       const { promise, resolve } = Promise.withResolvers<boolean>()
       const wait = { wanted, end: resolve }
@@ -28,7 +34,9 @@ export const createPositionTracker = (position: bigint, hurry?: () => void) => {
     },
     /** Answers all that wait now: the reader does not go on. */
     endWaits: (): void => {
-      for (const { end } of waits) end(false)
+      for (const { end } of waits) {
+        end(false)
+      }
     },
   }
 }

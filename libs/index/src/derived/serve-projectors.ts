@@ -45,8 +45,12 @@ export const serveProjectors = (port: MessagePort, open: OpenProjectors): void =
   let served: Served
   const changed = (name: string): void => send({ name, status: served.projectors[name]!.status() })
   const carryOut = async (call: ProjectorRequest): Promise<void> => {
-    if ('name' in call) return served.projectors[call.name]![call.method](call.change!)
-    if (call.method === 'hurry') return served.store.wakeFollowers?.()
+    if ('name' in call) {
+      return served.projectors[call.name]![call.method](call.change!)
+    }
+    if (call.method === 'hurry') {
+      return served.store.wakeFollowers?.()
+    }
     await Promise.all(Object.values(served.projectors).map((follower) => follower.stop()))
     await served.store.close()
   }

@@ -54,7 +54,9 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
 
   const answerTo = (id: number): Promise<void> => pending.set(id, Promise.withResolvers()).get(id)!.promise
   const ask = async (call: ProjectorRequest): Promise<void> => {
-    if (!isOpen) throw new Error('the thread that reads the log is being started again')
+    if (!isOpen) {
+      throw new Error('the thread that reads the log is being started again')
+    }
     asked += 1
     thread.port.postMessage({ ...call, id: asked })
     return answerTo(asked)
@@ -75,8 +77,11 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
       return progress.set(status.position)
     }
     const { id, error } = message
-    if (error) pending.get(id)?.reject(restoreError(error))
-    else pending.get(id)?.resolve()
+    if (error) {
+      pending.get(id)?.reject(restoreError(error))
+    } else {
+      pending.get(id)?.resolve()
+    }
     pending.delete(id)
   }
 
@@ -97,15 +102,23 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
     logger.error({ err: cause }, 'The read-side thread stopped unexpectedly and will restart')
     const why = `the thread that reads the log ended (${cause?.message ?? 'no reason given'}); it is started again`
     isOpen = false
-    for (const { reject } of pending.values()) reject(new Error(why))
+    for (const { reject } of pending.values()) {
+      reject(new Error(why))
+    }
     pending.clear()
-    for (const one of known.values()) one.status = { ...one.status, caughtUp: false }
+    for (const one of known.values()) {
+      one.status = { ...one.status, caughtUp: false }
+    }
     const report = (err: unknown) => logger.error({ err }, 'Could not restart the read-side thread')
     for (const pauses = new Backoff({ initialMs: 200, maxMs: 10_000 }); ;) {
       await pause(pauses.next())
-      if (isStopping) return
+      if (isStopping) {
+        return
+      }
       await open().catch(report)
-      if (isOpen) break
+      if (isOpen) {
+        break
+      }
     }
     // Should it end meanwhile, it is started again from there.
     await Promise.all([...started].map((name) => ask({ name, method: 'start' }))).catch((err: unknown) =>
@@ -122,13 +135,17 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
         start: async () => {
           started.add(name)
           // A thread that is being started again starts it too.
-          if (isOpen) await ask({ name, method: 'start' })
+          if (isOpen) {
+            await ask({ name, method: 'start' })
+          }
         },
         stop: async () => {
           started.delete(name)
           progress.endWaits()
           // One that has ended with its thread needs no stopping.
-          if (isOpen) await ask({ name, method: 'stop' })
+          if (isOpen) {
+            await ask({ name, method: 'stop' })
+          }
         },
         status: () => known.get(name)!.status,
         waitFor: (position, timeoutMs) => progress.waitFor(position, started.has(name) ? timeoutMs : 0),
@@ -140,7 +157,9 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
     /** Closes their files in good order and ends the thread. */
     stop: async (): Promise<void> => {
       isStopping = true
-      if (isOpen) await Promise.race([ask({ method: 'close' }), thread.ended])
+      if (isOpen) {
+        await Promise.race([ask({ method: 'close' }), thread.ended])
+      }
       await thread.end()
     },
   }

@@ -38,7 +38,9 @@ export const startTestIndex = async (
 export const waitUntilCaughtUp = async (directory: RoomIndex): Promise<void> => expect(await directory.catchUp(50_000)).toBe(true)
 
 export const itemsOf = <T>(page: PageResult<T>): readonly T[] => {
-  if ('refused' in page) throw new Error(page.refused)
+  if ('refused' in page) {
+    throw new Error(page.refused)
+  }
   return page.items
 }
 

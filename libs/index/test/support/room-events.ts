@@ -67,5 +67,7 @@ export const rejected = (operationId: string): Outcome => ({
 /** Appends to the stream of the room that the events tell of. */
 export const record = async (store: EventStore, roomId: string, ...events: EventToAppend[]): Promise<void> => {
   const result = await store.append(`room-${roomId}`, events, 'any')
-  if (!result.ok) throw new Error(`append to room-${roomId} met revision ${result.actual}`)
+  if (!result.ok) {
+    throw new Error(`append to room-${roomId} met revision ${result.actual}`)
+  }
 }

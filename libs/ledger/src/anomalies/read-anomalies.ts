@@ -21,7 +21,9 @@ const keyOf = ({ occurredAt, kind, eventIds }: Anomaly): Key => [occurredAt, kin
 const placeIn = (cursor: string): Place | undefined => {
   const [roomId, occurredAt, kind, eventId]: readonly string[] =
     decodeListCursor(cursor, ['text', 'text', 'text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
-  if (roomId === undefined) return undefined
+  if (roomId === undefined) {
+    return undefined
+  }
   return occurredAt === undefined ? { roomId } : { roomId, key: [occurredAt, legacyAnomalyKinds[kind!] ?? kind!, eventId!] }
 }
 
@@ -40,11 +42,15 @@ const walkRooms = async (store: EventStore, rooms: Iterable<string>, query: Anom
   const looked = { rooms: 0, events: 0 }
   let behind: string | undefined
   for (const room of rooms) {
-    if (items.length > limit || looked.rooms >= max.rooms || looked.events >= max.events) return page(behind)
+    if (items.length > limit || looked.rooms >= max.rooms || looked.events >= max.events) {
+      return page(behind)
+    }
     const { anomalies, events } = await searchRoomAnomalies(store, room, query)
     const key = from?.roomId === room ? from.key : undefined
     const left = key ? anomalies.filter((anomaly) => compareAnomalyKeys(keyOf(anomaly), key) > 0) : anomalies
-    for (const anomaly of left.toSorted((a, b) => compareAnomalyKeys(keyOf(a), keyOf(b)))) items.push(anomaly)
+    for (const anomaly of left.toSorted((a, b) => compareAnomalyKeys(keyOf(a), keyOf(b)))) {
+      items.push(anomaly)
+    }
     looked.rooms += 1
     looked.events += events
     behind = room
@@ -54,11 +60,15 @@ const walkRooms = async (store: EventStore, rooms: Iterable<string>, query: Anom
 
 /** Room by room, beginning with the one that the cursor stands in. */
 function* roomsFrom(directory: Pick<RoomIndex, 'roomIds'>, from: Place | undefined): Generator<string> {
-  if (from?.key) yield from.roomId
+  if (from?.key) {
+    yield from.roomId
+  }
   for (let after = from?.roomId; ;) {
     const page = directory.roomIds({ limit: roomsPerPage, after })
     yield* page
-    if (page.length < roomsPerPage) return
+    if (page.length < roomsPerPage) {
+      return
+    }
     after = page.at(-1)
   }
 }
@@ -75,21 +85,33 @@ export const createAnomalyLister = (store: EventStore, directory: Pick<RoomIndex
   /** By an anomaly alone: a room that was asked for and never created. */
   const isKnownRoom = async (roomId: string): Promise<boolean> => {
     const page = directory.listAnomalies({ roomId, limit: 1 })
-    if (!isRefusal(page) && page.items.length > 0) return true
-    for await (const event of store.readStream(toRoomStreamName(roomId))) if (isFact(event)) return true
+    if (!isRefusal(page) && page.items.length > 0) {
+      return true
+    }
+    for await (const event of store.readStream(toRoomStreamName(roomId))) {
+      if (isFact(event)) {
+        return true
+      }
+    }
     return false
   }
 
   const listRoom = async (roomId: string, query: AnomaliesQuery): Promise<AnomalyListPage | Refusal> => {
     const { limit, cursor } = query
     const [room, ...key] = decodeListCursor(cursor ?? '', ['text', 'text', 'text', 'text', 'text']) ?? []
-    if (cursor !== undefined && room !== roomId) return { refused: 'bad-cursor' }
+    if (cursor !== undefined && room !== roomId) {
+      return { refused: 'bad-cursor' }
+    }
     const { anomalies, isKnown } = await searchRoomAnomalies(store, roomId, query)
-    if (!isKnown) return { refused: 'unknown-room', roomId }
+    if (!isKnown) {
+      return { refused: 'unknown-room', roomId }
+    }
     const left = room === undefined ? anomalies : anomalies.filter((anomaly) => compareAnomalyKeys(getAnomalyKey(anomaly), key) < 0)
     const items = left.slice(0, limit)
     const total: Record<string, number> = {}
-    for (const { kind } of anomalies) total[kind] = (total[kind] ?? 0) + 1
+    for (const { kind } of anomalies) {
+      total[kind] = (total[kind] ?? 0) + 1
+    }
     return { items, nextCursor: left.length > limit ? encodeListCursor(roomId, ...getAnomalyKey(items.at(-1)!)) : null, total }
   }
 
@@ -99,10 +121,14 @@ export const createAnomalyLister = (store: EventStore, directory: Pick<RoomIndex
     const isIndexed = lateMs === defaultLateCallbackMs
     if (from || (!isIndexed && roomId === undefined)) {
       const isOfAnother = from ? roomId !== undefined && !(from.roomId === roomId && from.key) : cursor !== undefined
-      if (isOfAnother) return { refused: 'bad-cursor' }
+      if (isOfAnother) {
+        return { refused: 'bad-cursor' }
+      }
       return walkRooms(store, roomId === undefined ? roomsFrom(directory, from) : [roomId], query, from)
     }
-    if (!isIndexed) return listRoom(roomId!, query)
+    if (!isIndexed) {
+      return listRoom(roomId!, query)
+    }
     const page = directory.listAnomalies(query)
     const isEmpty = !isRefusal(page) && page.items.length === 0
     return isEmpty && roomId !== undefined && !(await isKnownRoom(roomId)) ? { refused: 'unknown-room', roomId } : page

@@ -36,19 +36,24 @@ export const createReviewRecorder = (store: EventStore, { sdkAppId, now }: Envel
 
   const review = async ({ events, kinds: wanted, note, by, lateMs }: NewReview): Promise<readonly Review[] | Refusal> => {
     const rooms = new Map<string, readonly Anomaly[]>()
-    for (const roomId of new Set(events.map((event) => event.roomId)))
+    for (const roomId of new Set(events.map((event) => event.roomId))) {
       rooms.set(roomId, findRoomAnomalies(roomId, await loadRoomWithoutBodies(store, roomId), { lateMs }))
+    }
     const looked = events.map(({ roomId, eventId }) => {
       const anomalies = rooms.get(roomId)!.filter((one) => one.eventIds.at(-1) === eventId && (wanted?.includes(one.kind) ?? true))
       return { roomId, eventId, anomalies }
     })
     const withoutAnomaly = looked.find(({ anomalies }) => anomalies.length === 0)
-    if (withoutAnomaly) return { refused: 'no-anomaly', eventId: withoutAnomaly.eventId }
+    if (withoutAnomaly) {
+      return { refused: 'no-anomaly', eventId: withoutAnomaly.eventId }
+    }
     const isSame = (one: Review): boolean => one.note === note && isDeepStrictEqual(one.by, by)
 
     const write = async ({ roomId, eventId, anomalies }: (typeof looked)[number]): Promise<Review> => {
       const known = anomalies.map(({ reviews }) => reviews?.find(isSame))
-      if (known[0] && !known.includes(undefined)) return known[0]
+      if (known[0] && !known.includes(undefined)) {
+        return known[0]
+      }
       const metadata = { ...createActionMetadata(by.id, now), sdkAppId, $causationId: eventId }
       const data: ReviewData = { eventId, kinds: anomalies.map(({ kind }) => kind), note, requestedBy: by }
       const event = { id: randomUUID(), type: reviewEventType, data: data as unknown as JsonObject, metadata }

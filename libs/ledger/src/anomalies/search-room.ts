@@ -24,7 +24,9 @@ export const loadRoomWithoutBodies = async (store: EventStore, roomId: string): 
     await Array.fromAsync(store.readStream(toRoomStreamName(roomId)), (stored) => {
       const event = toRoomEvent(stored)
       const { callback, ...metadata } = event.metadata
-      if (!callback) return event
+      if (!callback) {
+        return event
+      }
       const { request: _, ...kept } = callback
       return { ...event, metadata: { ...metadata, callback: { ...kept, body: '' } } }
     }),

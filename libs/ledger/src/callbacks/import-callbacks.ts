@@ -28,9 +28,13 @@ export const createCallbackImporter =
     })
     const receipts = (await during(() => receiveAll(sent))).values()
     return read.map((line) => {
-      if ('why' in line) return { result: 'rejected', why: line.why }
+      if ('why' in line) {
+        return { result: 'rejected', why: line.why }
+      }
       const receipt = receipts.next().value!
-      if (receipt.kind === 'refused') return { result: 'rejected', why: `body is ${receipt.why}` }
+      if (receipt.kind === 'refused') {
+        return { result: 'rejected', why: `body is ${receipt.why}` }
+      }
       return receipt.kind === 'quarantined' ? { result: 'quarantined', why: receipt.why } : { result: receipt.kind }
     })
   }

@@ -16,7 +16,9 @@ const markEveryMs = 2_000
 export const createImportTracker = (store: EventStore, now: () => string) => {
   let markedAt = -Infinity
   const mark = async (): Promise<void> => {
-    if (performance.now() - markedAt < markEveryMs) return
+    if (performance.now() - markedAt < markEveryMs) {
+      return
+    }
     markedAt = performance.now()
     await store.append(importStream, [createNonRoomEvent('CallbacksImported', {}, now())], 'any')
   }
@@ -36,8 +38,9 @@ export const createImportTracker = (store: EventStore, now: () => string) => {
     },
     /** @throws StoreUnavailable */
     isImporting: async (): Promise<boolean> => {
-      for await (const { metadata } of store.readStream(importStream, { direction: 'backwards', limit: 1 }))
+      for await (const { metadata } of store.readStream(importStream, { direction: 'backwards', limit: 1 })) {
         return Date.parse(now()) - Date.parse(String(metadata['recordedAt'])) < quietMs + markEveryMs
+      }
       return false
     },
   }

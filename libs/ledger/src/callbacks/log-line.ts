@@ -31,20 +31,28 @@ export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback |
   // In a cell of a CSV file each quote stands twice.
   const unquoted = json.startsWith('{""') ? json.replaceAll('""', '"') : json
   const text = tryParseJson(unquoted) === undefined ? unquoted.replace(/(?:\\x[\da-f]{2})+/gi, unescapeBytes) : unquoted
-  if (depth > maxDepth || tryParseJson(text) === undefined) return undefined
+  if (depth > maxDepth || tryParseJson(text) === undefined) {
+    return undefined
+  }
   const members = readRawJsonMembers(text)
   const around = contextIn(members.filter((member) => !isVendorField(member)))
   const receivedAt = around.receivedAt ?? timeIn(before)
   // The body's own command counts, whatever the address says.
   const command = tryParseJson(members.find(([name]) => name === 'CallbackCommand')?.[1] ?? '')
-  if (typeof command === 'string') return { body: withoutShipperFields(text, members), command, receivedAt }
+  if (typeof command === 'string') {
+    return { body: withoutShipperFields(text, members), command, receivedAt }
+  }
   for (const [name, value] of members) {
     const inner = value.startsWith('"') ? (JSON.parse(value) as string) : value
-    if (!inner.includes('{')) continue
+    if (!inner.includes('{')) {
+      continue
+    }
     // The command may stand in the address alone.
     const isBody = around.command !== undefined && /body$/i.test(name) && isObject(inner)
     const found = extractLoggedCallback(inner, depth + 1) ?? (isBody ? { body: inner } : undefined)
-    if (found) return { ...around, receivedAt, ...defined(found), body: found.body }
+    if (found) {
+      return { ...around, receivedAt, ...defined(found), body: found.body }
+    }
   }
   return undefined
 }
@@ -68,7 +76,9 @@ const contextIn = (members: Members): Omit<LoggedCallback, 'body'> => {
   const find = <Found>(names: RegExp, read: (value: string) => Found | undefined): Found | undefined => {
     for (const [name, value] of members) {
       const found = names.test(name) ? read(String(tryParseJson(value))) : undefined
-      if (found !== undefined) return found
+      if (found !== undefined) {
+        return found
+      }
     }
     return undefined
   }

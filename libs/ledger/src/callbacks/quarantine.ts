@@ -27,19 +27,28 @@ export interface ReplayResult {
 export const createQuarantine = (store: EventStore, receive: CallbackReceiver['receive'], now: () => string) => {
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
     // The search goes through everything in quarantine: skip it for an invalid id.
-    for await (const event of isUuid(eventId) ? store.readAll({ prefixes: [quarantinePrefix] }) : [])
-      if (event.id === eventId && event.type === 'CallbackQuarantined') return event
+    for await (const event of isUuid(eventId) ? store.readAll({ prefixes: [quarantinePrefix] }) : []) {
+      if (event.id === eventId && event.type === 'CallbackQuarantined') {
+        return event
+      }
+    }
     return undefined
   }
   return {
     list: async (limit: number, cursor?: string): Promise<Page<QuarantinedCallback> | Refusal> => {
       const place = cursor === undefined ? '-1' : (decodeListCursor(cursor, ['text'])?.[0] ?? '')
-      if (cursor !== undefined && !/^\d+$/.test(place)) return { refused: 'bad-cursor' }
+      if (cursor !== undefined && !/^\d+$/.test(place)) {
+        return { refused: 'bad-cursor' }
+      }
       const items: QuarantinedCallback[] = []
       let last: bigint | undefined
       for await (const event of store.readAll({ prefixes: [quarantinePrefix], after: BigInt(place) })) {
-        if (event.type !== 'CallbackQuarantined') continue
-        if (items.length === limit) return { items, nextCursor: encodeListCursor(String(last)) }
+        if (event.type !== 'CallbackQuarantined') {
+          continue
+        }
+        if (items.length === limit) {
+          return { items, nextCursor: encodeListCursor(String(last)) }
+        }
         items.push(present(event))
         last = event.position
       }
@@ -52,14 +61,18 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
      */
     replay: async (eventId: string, by: string): Promise<ReplayResult | Refusal> => {
       const event = await find(eventId)
-      if (!event) return { refused: 'not-in-quarantine', eventId }
+      if (!event) {
+        return { refused: 'not-in-quarantine', eventId }
+      }
       const { callback, recordedAt } = present(event)
       // Of an imported callback, the time of recording is not that of receipt.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importSource ? undefined : recordedAt)
       const response = event.data['response'] as BeforeHookResponse | undefined
       // The quarantined event is the one that gets forwarded, so the replay omits the request.
       const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })
-      if (receipt.kind === 'quarantined' || receipt.kind === 'refused') return { refused: 'still-not-recognised', why: receipt.why }
+      if (receipt.kind === 'quarantined' || receipt.kind === 'refused') {
+        return { refused: 'still-not-recognised', why: receipt.why }
+      }
       const result = receipt.kind
       const metadata = { ...createActionMetadata(by, now), $causationId: eventId }
       const id = deriveId('replay', eventId, metadata.recordedAt)

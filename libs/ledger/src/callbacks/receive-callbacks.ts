@@ -58,13 +58,18 @@ export const createCallbackReceiver = (parts: CallbackReceiverDeps) => {
   /** Records callbacks that belong to one stream, in their order. */
   const record = async (callbacks: readonly ParsedCallback[]): Promise<readonly CallbackReceipt[]> => {
     const facts = callbacks.flatMap((callback) => (callback.kind === 'fact' ? [callback.fact] : []))
-    if (facts.length > 0)
+    if (facts.length > 0) {
       return recordFacts(parts, facts).catch(async (error: unknown) => {
-        if (!(error instanceof StreamDeleted)) throw error
+        if (!(error instanceof StreamDeleted)) {
+          throw error
+        }
         return quarantine(facts, "the record of the room was deleted at the event store, which takes nothing under that room's id any more")
       })
+    }
     const events = callbacks.flatMap((callback) => (isRawCallback(callback) ? [toRawCallbackEvent(parts, callback)] : []))
-    if (events.length > 0) await appendOnce(streamOf(callbacks[0]!), events)
+    if (events.length > 0) {
+      await appendOnce(streamOf(callbacks[0]!), events)
+    }
     return callbacks.map(toReceipt)
   }
 
@@ -79,7 +84,9 @@ export const createCallbackReceiver = (parts: CallbackReceiverDeps) => {
 
   const recordAll = async (_stream: string, callbacks: readonly ParsedCallback[]): Promise<readonly CallbackReceipt[]> => {
     const receipts: CallbackReceipt[] = []
-    for (const some of chunkForAppend(callbacks, sizeOf)) receipts.push(...(await record(some)))
+    for (const some of chunkForAppend(callbacks, sizeOf)) {
+      receipts.push(...(await record(some)))
+    }
     return receipts
   }
   const recordInTurn = createKeyedBatcher(recordAll)
@@ -100,7 +107,9 @@ export const createCallbackReceiver = (parts: CallbackReceiverDeps) => {
       const callbacks = all.map(read)
       const receipts = new Map<ParsedCallback, CallbackReceipt>()
       await forEachConcurrent([...Map.groupBy(callbacks, streamOf)], async ([stream, ofStream]) => {
-        for (const [index, receipt] of (await recordAll(stream, ofStream)).entries()) receipts.set(ofStream[index]!, receipt)
+        for (const [index, receipt] of (await recordAll(stream, ofStream)).entries()) {
+          receipts.set(ofStream[index]!, receipt)
+        }
       })
       return callbacks.map((callback) => receipts.get(callback)!)
     },
@@ -141,10 +150,14 @@ const recordFacts = async (
       },
     },
   )
-  if (appended.length > 0 && needsLook(state, appended)) askAbout(roomId)
+  if (appended.length > 0 && needsLook(state, appended)) {
+    askAbout(roomId)
+  }
   return facts.map((fact) => {
     const written = eventsByFact.get(fact)?.find(({ id }) => appended.includes(id))
-    if (!written) return { kind: 'duplicate' }
+    if (!written) {
+      return { kind: 'duplicate' }
+    }
     const { operationId, occurredAt, timeSource } = written.metadata
     return { kind: 'recorded', position, operationId, ...(timeSource !== 'received' && { occurredAt }) }
   })
@@ -156,13 +169,17 @@ const maxReadBack = 2000
 /** Finds the duplicates that can be found without their room's whole past. */
 const recordedBefore = async (store: EventStore, stream: string, facts: readonly CallbackFact[]): Promise<ReadonlySet<CallbackFact>> => {
   const { hasEvent: holds } = store
-  if (holds) return new Set(facts.filter(({ id }) => holds(stream, id)))
+  if (holds) {
+    return new Set(facts.filter(({ id }) => holds(stream, id)))
+  }
   // None was recorded long before it happened.
   const since = Math.min(...facts.map(({ occurredAt }) => Date.parse(occurredAt))) - maxVendorClockLeadMs
   const missing = new Set(facts.map(({ id }) => id))
   for await (const { id, metadata } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
     missing.delete(id)
-    if (missing.size === 0 || Date.parse(String(metadata['recordedAt'])) < since) break
+    if (missing.size === 0 || Date.parse(String(metadata['recordedAt'])) < since) {
+      break
+    }
   }
   return new Set(facts.filter(({ id }) => !missing.has(id)))
 }
@@ -183,7 +200,9 @@ const leftOutOfCreate = ({ operations }: RoomState, appended: readonly string[])
 
 /** Where a callback is recorded; empty for one that is not. */
 const streamOf = (callback: ParsedCallback): string => {
-  if (callback.kind === 'fact') return toRoomStreamName(callback.fact.fact.data.roomId)
+  if (callback.kind === 'fact') {
+    return toRoomStreamName(callback.fact.fact.data.roomId)
+  }
   return isRawCallback(callback) ? rawCallbackStreamOf(callback) : ''
 }
 

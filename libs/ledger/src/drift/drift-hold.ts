@@ -36,9 +36,15 @@ const initial: DriftState = { state: 'running', hold: null, decision: null }
 
 const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): DriftState => {
   const at = String(metadata['recordedAt'])
-  if (type === 'DriftHeld') return { state: 'held', hold: { since: at, ...(data as unknown as DriftFindings) }, decision: null }
-  if (type === 'DriftResumed') return { ...state, state: 'running' }
-  if (type !== 'DriftDecided') return state
+  if (type === 'DriftHeld') {
+    return { state: 'held', hold: { since: at, ...(data as unknown as DriftFindings) }, decision: null }
+  }
+  if (type === 'DriftResumed') {
+    return { ...state, state: 'running' }
+  }
+  if (type !== 'DriftDecided') {
+    return state
+  }
   const { decision, by } = data as { decision: DriftDecision; by: JsonObject }
   return { ...state, state: decision === 'accept' ? 'accepted' : 'running', decision: { decision, at, by } }
 }

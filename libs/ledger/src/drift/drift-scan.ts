@@ -75,7 +75,9 @@ export const createDriftScan = (parts: DriftScanDeps) => {
 
   const backOff = (lookBegan: number): void => {
     // Looks that were under way together fail together, and count as one.
-    if (lookBegan < waitedSince) return
+    if (lookBegan < waitedSince) {
+      return
+    }
     failures += 1
     waitedSince = performance.now()
     nextAt = waitedSince + backoffDelay(failures, { initialMs: pauses.first, maxMs: pauses.max })
@@ -97,15 +99,21 @@ export const createDriftScan = (parts: DriftScanDeps) => {
     const mayBeGone = () => doubts.sawMissing(roomId, isSecond)
     const result = await reconcileInBackground({ ...parts, shouldCheck: isWanted, decide: decideDrift, mayRecordAsGone: mayBeGone }, roomId)
     if (result.outcome === 'looked') {
-      if (result.exists) doubts.sawThere(roomId)
+      if (result.exists) {
+        doubts.sawThere(roomId)
+      }
       onLook(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
     } else {
       // A refusal concerns this room alone: the vendor is there.
       const outcome = result.outcome === 'unanswered' && result.failure.outcome === 'refused' ? 'refused' : result.outcome
       onLook(outcome, roomId, [])
-      if (outcome === 'skipped') return
+      if (outcome === 'skipped') {
+        return
+      }
       if (outcome === 'unanswered') {
-        if (isSecond) doubts.lookAgain(roomId)
+        if (isSecond) {
+          doubts.lookAgain(roomId)
+        }
         return backOff(began)
       }
     }
@@ -114,9 +122,13 @@ export const createDriftScan = (parts: DriftScanDeps) => {
 
   /** @returns undefined at the end of a round. */
   const nextRoom = (): string | undefined => {
-    if (!begun) last = parts.randomActiveRoom()
+    if (!begun) {
+      last = parts.randomActiveRoom()
+    }
     begun = true
-    if (page.length === 0) page = parts.activeRooms({ limit: 100, after: last })
+    if (page.length === 0) {
+      page = parts.activeRooms({ limit: 100, after: last })
+    }
     ;[last, ...page] = page
     return last
   }
@@ -140,22 +152,31 @@ export const createDriftScan = (parts: DriftScanDeps) => {
     if (doubts.isAnswered()) {
       await Promise.all(underWay)
       // A room without an answer is looked at again.
-      if (doubts.isAnswered()) await doubts.resume()
+      if (doubts.isAnswered()) {
+        await doubts.resume()
+      }
       return
     }
     const again = doubts.next()
     const roomId = again ?? nextRoom()
-    if (roomId === undefined) return endRound(signal)
+    if (roomId === undefined) {
+      return endRound(signal)
+    }
     const inDoubt = doubts.isAwaited() ? maxInDoubt : doubts.isOpen() ? Math.min(10 * parts.rate, maxInDoubt) : 0
     nextAt = Math.max(nextAt, performance.now()) + 1000 / Math.max(parts.rate, inDoubt)
-    if (parts.isBeingReconciled(roomId)) return onLook('skipped', roomId, [])
+    if (parts.isBeingReconciled(roomId)) {
+      return onLook('skipped', roomId, [])
+    }
     const looking: Promise<void> = look(roomId, again !== undefined)
       .catch((error: unknown) => fail(error, began))
       .finally(() => underWay.delete(looking))
     underWay.add(looking)
     // After a pause one look tries whether the vendor is back, not many.
-    if (failures > 0) await looking
-    else if (underWay.size >= maxConcurrent) await Promise.race(underWay)
+    if (failures > 0) {
+      await looking
+    } else if (underWay.size >= maxConcurrent) {
+      await Promise.race(underWay)
+    }
   }
 
   const scan = new PeriodicTask({
@@ -169,7 +190,9 @@ export const createDriftScan = (parts: DriftScanDeps) => {
 
   return {
     start: (): void => {
-      if (parts.rate > 0) scan.start()
+      if (parts.rate > 0) {
+        scan.start()
+      }
     },
     /** Waits for the looks under way. */
     stop: async (): Promise<void> => {

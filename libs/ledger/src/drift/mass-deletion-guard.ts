@@ -35,7 +35,9 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
       survey = undefined
       accepted = new Set(state === 'accepted' ? held?.roomIds : [])
       ahead = [...accepted]
-      if (state === 'held' && held) onHeld(held)
+      if (state === 'held' && held) {
+        onHeld(held)
+      }
     }
     return state
   }
@@ -43,7 +45,9 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
     survey !== undefined &&
     (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || rooms.doubted.size >= maxRoomsPerHold)
   const takeCredible = (): void => {
-    if (!survey) ahead.push(...rooms.takeCredible())
+    if (!survey) {
+      ahead.push(...rooms.takeCredible())
+    }
   }
 
   return {
@@ -51,7 +55,9 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
       if (isSurveyed()) {
         survey = undefined
         // They may be few among all, or there again.
-        if (rooms.areTooMany()) await hold.hold({ looked: rooms.looked(), roomIds: [...rooms.doubted] })
+        if (rooms.areTooMany()) {
+          await hold.hold({ looked: rooms.looked(), roomIds: [...rooms.doubted] })
+        }
         await read()
       }
       return (performance.now() - readAt > readEveryMs[state] ? await read() : state) === 'held'
@@ -77,10 +83,16 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
     },
     /** @returns true if it may be recorded as gone: it was accepted, or is found missing a second time while few are */
     sawMissing: async (roomId: string, isSecondLook: boolean): Promise<boolean> => {
-      if ((await read()) !== 'running') return accepted.has(roomId)
-      if (isSecondLook && !survey) return true
+      if ((await read()) !== 'running') {
+        return accepted.has(roomId)
+      }
+      if (isSecondLook && !survey) {
+        return true
+      }
       rooms.count(roomId, true)
-      if (rooms.areTooMany()) survey ??= { since: performance.now(), roundsLeft: roundsToSurvey }
+      if (rooms.areTooMany()) {
+        survey ??= { since: performance.now(), roundsLeft: roundsToSurvey }
+      }
       return false
     },
     /** The same for looks that are no part of the walk. */
@@ -88,7 +100,9 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
     /** All rooms had their turn, and all answers are in. */
     endRound: (): void => {
       rooms.endRound()
-      if (survey) survey.roundsLeft -= 1
+      if (survey) {
+        survey.roundsLeft -= 1
+      }
       takeCredible()
     },
   }

@@ -20,7 +20,9 @@ export const createMissingRoomTracker = () => {
   let allLookedAt = false
 
   const forget = (roomId: string): void => {
-    if (looks.get(roomId)?.isMissing) missing -= 1
+    if (looks.get(roomId)?.isMissing) {
+      missing -= 1
+    }
     looks.delete(roomId)
   }
 
@@ -30,15 +32,24 @@ export const createMissingRoomTracker = () => {
       const now = performance.now()
       forget(roomId)
       looks.set(roomId, { isMissing, at: now })
-      if (isMissing) missing += 1
+      if (isMissing) {
+        missing += 1
+      }
       for (const [oldest, { at }] of looks) {
-        if (now - at <= hourMs && looks.size <= maxRemembered) break
+        if (now - at <= hourMs && looks.size <= maxRemembered) {
+          break
+        }
         forget(oldest)
       }
-      if (isMissing) doubted.add(roomId)
-      else doubted.delete(roomId)
+      if (isMissing) {
+        doubted.add(roomId)
+      } else {
+        doubted.delete(roomId)
+      }
       looksSinceDoubt = doubted.size === 0 ? 0 : looksSinceDoubt + 1
-      if (doubted.size === 0) wasDoubtful = false
+      if (doubted.size === 0) {
+        wasDoubtful = false
+      }
     },
     /** True if too many are missing to be believed without an administrator. */
     areTooMany: (): boolean => missing > missingRoomThreshold && missing > looks.size * tenth,
@@ -50,7 +61,9 @@ export const createMissingRoomTracker = () => {
      * at. They are no longer doubted.
      */
     takeCredible: (): readonly string[] => {
-      if (doubted.size === 0 || !(allLookedAt || doubted.size <= looksSinceDoubt * tenth)) return []
+      if (doubted.size === 0 || !(allLookedAt || doubted.size <= looksSinceDoubt * tenth)) {
+        return []
+      }
       const credible = [...doubted]
       doubted.clear()
       looksSinceDoubt = 0

@@ -68,13 +68,21 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
   /** @param name of the field that holds the value @param ids of events that have another one now */
   const reword = (value: Json, name = '', ids: ReadonlyMap<string, string> = new Map(), isText = false): Json => {
     if (typeof value === 'string') {
-      if (!isText && ownWords.has(name)) return value
+      if (!isText && ownWords.has(name)) {
+        return value
+      }
       // A consumer has a cursor in `from`, which names a room.
-      if (!isText && accountFields.test(name)) return value === account ? alias : (rewriteCursor(value, inWords) ?? value)
+      if (!isText && accountFields.test(name)) {
+        return value === account ? alias : (rewriteCursor(value, inWords) ?? value)
+      }
       return ids.get(value) ?? (name === 'path' ? inPath(value) : inText(value))
     }
-    if (typeof value !== 'object' || value === null) return value
-    if (Array.isArray(value)) return value.map((item: Json) => reword(item, name, ids, isText))
+    if (typeof value !== 'object' || value === null) {
+      return value
+    }
+    if (Array.isArray(value)) {
+      return value.map((item: Json) => reword(item, name, ids, isText))
+    }
     // A credential and a person are named by `kind` and `id`.
     const isActor = 'kind' in value && 'id' in value
     return Object.fromEntries(
@@ -94,15 +102,21 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
   }
   /** Most events do not hold the account in any form: to see that takes a tenth of the time. */
   const mayBeNamed = ({ stream, type, data, metadata }: RecordedEvent): boolean => {
-    if (!isPlain || type === 'SubjectErased' || !isStreamCovered(evidenceStreams, stream)) return true
+    if (!isPlain || type === 'SubjectErased' || !isStreamCovered(evidenceStreams, stream)) {
+      return true
+    }
     const text = JSON.stringify([stream, data, metadata])
     return text.includes(account) || escaped.test(text)
   }
   const isNamed = (event: RecordedEvent): boolean => {
-    if (!mayBeNamed(event)) return false
+    if (!mayBeNamed(event)) {
+      return false
+    }
     const { callback, ...metadata } = event.metadata
     const { data, response } = splitResponse(event.data)
-    if (inStream(event.stream) !== event.stream || isChanged(data) || isChanged(metadata)) return true
+    if (inStream(event.stream) !== event.stream || isChanged(data) || isChanged(metadata)) {
+      return true
+    }
     if (response !== undefined && namesIn({ body: response.body })) {
       return true
     }
@@ -115,10 +129,14 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     const { data, response } = splitResponse(before.data)
     const { salt: _salt, callback, ...rest } = metadata
     const left = { data: reword(data, '', ids) as JsonObject, metadata: reword(rest, '', ids) as JsonObject }
-    if (!isNamed && JSON.stringify([data, rest]) === JSON.stringify([left.data, left.metadata])) return undefined
+    if (!isNamed && JSON.stringify([data, rest]) === JSON.stringify([left.data, left.metadata])) {
+      return undefined
+    }
     const moved = { ...before, ...left, id: ids.get(id) ?? id, stream: inStream(stream) }
     // Nothing is proved over the others, and they have no salt.
-    if (!isStreamCovered(evidenceStreams, stream)) return { before, after: moved }
+    if (!isStreamCovered(evidenceStreams, stream)) {
+      return { before, after: moved }
+    }
     const kept = callback !== undefined && { callback: isNamed ? emptied(callback as unknown as CallbackEvidence) : callback }
     const remainingData = isNamed ? withoutFreeText(left.data) : left.data
     const remainingResponse = response && isNamed ? { ...response, body: '' } : response
@@ -139,7 +157,9 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     /** @param events all of one stream, in their order; first those of rooms @returns the changes */
     eraseIn: (events: readonly RecordedEvent[]): readonly EventReplacement[] => {
       const named = new Set(events.filter(isNamed))
-      for (const [before, now] of newIds(events, named)) ids.set(before, now)
+      for (const [before, now] of newIds(events, named)) {
+        ids.set(before, now)
+      }
       return events.flatMap((event) => erase(event, named.has(event), ids) ?? [])
     },
   }
@@ -178,15 +198,23 @@ const isDerived = ({ id, data }: RecordedEvent): boolean => id.charAt(14) === '5
 const newIds = (events: readonly RecordedEvent[], named: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
   const ids = new Map<string, string>()
   for (const tied of Map.groupBy(events, ({ metadata }) => metadata['occurredAt']).values()) {
-    if (!tied.some((event) => named.has(event))) continue
+    if (!tied.some((event) => named.has(event))) {
+      continue
+    }
     const sorted = tied.toSorted((a, b) => (a.id < b.id ? -1 : 1))
     const isReplaced = (event: RecordedEvent | undefined): boolean => event !== undefined && named.has(event) && isDerived(event)
     for (let from = 0; from < sorted.length; from += 1) {
-      if (!isReplaced(sorted[from])) continue
+      if (!isReplaced(sorted[from])) {
+        continue
+      }
       let end = from + 1
-      while (isReplaced(sorted[end])) end += 1
+      while (isReplaced(sorted[end])) {
+        end += 1
+      }
       const fresh = Array.from({ length: end - from }, () => idBetween(sorted[from - 1]?.id, sorted[end]?.id)).toSorted()
-      for (const [index, id] of fresh.entries()) ids.set(sorted[from + index]!.id, id)
+      for (const [index, id] of fresh.entries()) {
+        ids.set(sorted[from + index]!.id, id)
+      }
       from = end
     }
   }
@@ -198,8 +226,12 @@ const idBetween = (after = '', before = 'g'): string => {
   const alike = after || before
   for (let [kept, tries] = [0, 0]; kept < alike.length; tries += 1) {
     const id = alike.slice(0, kept) + randomUUID().slice(kept)
-    if (id > after && id < before) return id
-    if (tries % 100 === 99) kept += 1
+    if (id > after && id < before) {
+      return id
+    }
+    if (tries % 100 === 99) {
+      kept += 1
+    }
   }
   return randomUUID()
 }

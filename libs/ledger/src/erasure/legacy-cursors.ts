@@ -16,11 +16,15 @@ const inText = (text: string): string => (mayHoldIds.test(text) ? rewriteCursor(
 export const planLegacyCursorRewrites = async (store: EventStore, position: bigint): Promise<readonly EventReplacement[]> => {
   const changes: EventReplacement[] = []
   for await (const before of store.readAll({ prefixes })) {
-    if (before.position >= position) break
+    if (before.position >= position) {
+      break
+    }
     const data = JSON.parse(JSON.stringify(before.data), (_, value: unknown) =>
       typeof value === 'string' ? inText(value) : value,
     ) as JsonObject
-    if (!isDeepStrictEqual(data, before.data)) changes.push({ before, after: { ...before, data } })
+    if (!isDeepStrictEqual(data, before.data)) {
+      changes.push({ before, after: { ...before, data } })
+    }
   }
   return changes
 }

@@ -20,13 +20,17 @@ export const findOtherLedger = async (settings: Place): Promise<SettingProblem |
   for (const path of new Set([...inFolder, resolve(earlierPlace)])) {
     const begun = isSqliteEventStore(path) ? await beginningOf(path, settings) : undefined
     // A sandbox elsewhere was tried out, and its rooms are made up.
-    if (!begun || validateLedgerApp(begun, settings) || (begun.isSandbox && !inFolder.includes(path))) continue
+    if (!begun || validateLedgerApp(begun, settings) || (begun.isSandbox && !inFolder.includes(path))) {
+      continue
+    }
     const remedy =
       eventStore.kind === 'sqlite' ? `set EVENT_STORE_URL=sqlite:${path}` : `copy it with room-ledger migrate --from sqlite:${path}`
     return problem(eventStore, `there is one at ${path}: ${remedy}. To begin another one, move that file away`)
   }
   const wasUsed = ['derived/directory.db', 'directory.db'].some((name) => existsSync(join(dataDir, name)))
-  if (inFolder.length > 0 || !wasUsed) return undefined
+  if (inFolder.length > 0 || !wasUsed) {
+    return undefined
+  }
   const remedy = `name it, such as ${earlierPlace} in the folder where the service was started before`
   return problem(eventStore, `the files in ${resolve(dataDir)} belong to one: ${remedy}. To begin another one, set another DATA_DIR`)
 }

@@ -47,9 +47,13 @@ export const openStore = async (
       let [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
       // A server's projections show rewritten events as they were: for rooms with such events the texts run here.
       const readEmitted: Projections['readEmitted'] = (stream, options) => {
-        if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) return atServer.readEmitted(stream, options)
+        if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) {
+          return atServer.readEmitted(stream, options)
+        }
         // Its cache holds the old events.
-        if (upTo !== rewritten.upTo()) [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
+        if (upTo !== rewritten.upTo()) {
+          ;[here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
+        }
         return here.readEmitted(stream, options)
       }
       return { ...atServer, readEmitted }

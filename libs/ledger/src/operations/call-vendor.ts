@@ -37,15 +37,22 @@ export const callVendorAndRecordOutcome = async (
     kind === 'create-room' && vendor && isRoomAlreadyOwned(vendor) ? await lookAtExisting(parts, operation, vendor) : undefined
   const { outcome = toOutcome(operationId, result), observation } = existing ?? {}
   const { state } = await ledger.record(roomId, (current) => decideOutcome(current, deriveId(outcome.type, operationId), outcome))
-  if (observation) await ledger.record(roomId, (current) => decideObservation(current, observation))
-  if (needsReconciliation(state)) askAbout(roomId)
+  if (observation) {
+    await ledger.record(roomId, (current) => decideObservation(current, observation))
+  }
+  if (needsReconciliation(state)) {
+    askAbout(roomId)
+  }
 }
 
 const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
-  if (result.outcome === 'held' || result.outcome === 'unknown')
+  if (result.outcome === 'held' || result.outcome === 'unknown') {
     return { type: 'RequestUnresolved', data: { operationId, cause: result.cause, ...(result.vendor && { vendor: result.vendor }) } }
+  }
   const data = { operationId, vendor: result.vendor }
-  if (result.outcome !== 'ok') return { type: 'RequestRejected', data }
+  if (result.outcome !== 'ok') {
+    return { type: 'RequestRejected', data }
+  }
   return { type: 'RequestAccepted', data: { ...data, ...(result.statistics && { statistics: result.statistics }) } }
 }
 

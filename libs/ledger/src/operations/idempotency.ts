@@ -18,7 +18,9 @@ export const findClaim = async (
   store: EventStore,
   operationId: string,
 ): Promise<Partial<Record<'roomId' | 'sha256', string>> | undefined> => {
-  for await (const { data } of store.readStream(claimStreamOf(operationId), { limit: 1 })) return data
+  for await (const { data } of store.readStream(claimStreamOf(operationId), { limit: 1 })) {
+    return data
+  }
   return undefined
 }
 

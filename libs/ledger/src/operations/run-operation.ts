@@ -66,7 +66,9 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     { idempotencyKey, callVendor }: OperationRequest,
     permit: CallPermit,
   ): Promise<Operation | Refusal> => {
-    if (idempotencyKey !== undefined && !(await claimIdempotencyKey(store, now, command))) return { refused: 'idempotency-key-reused' }
+    if (idempotencyKey !== undefined && !(await claimIdempotencyKey(store, now, command))) {
+      return { refused: 'idempotency-key-reused' }
+    }
     const {
       result: decision,
       appended,
@@ -96,10 +98,13 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     const claim = request.idempotencyKey === undefined ? undefined : await findClaim(store, command.operationId)
     // A repetition makes no call: it is answered whether the vendor can be reached or not.
     const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
-    if (recorded) return (await claimIdempotencyKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
+    if (recorded) {
+      return (await claimIdempotencyKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
+    }
     const admission = await live.admit(rateLimitedApis[request.kind])
-    if (!admission.permit)
+    if (!admission.permit) {
       return { refused: 'by-vendor', failure: { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs } }
+    }
     return carryOut(command, request, admission.permit).finally(admission.permit.release)
   }
 
@@ -108,13 +113,17 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
       // Asked for before reading, so that no change in between is missed; the timeout catches writes of other instances.
       const change = ledger.waitForChange(known.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
       known = (await ledger.findOperation(known.roomId, known.operationId).catch(ignoreUnavailable)) ?? known
-      if (!isOperationOpen(known) || performance.now() >= deadline || stopping.aborted) return known
+      if (!isOperationOpen(known) || performance.now() >= deadline || stopping.aborted) {
+        return known
+      }
       await change
     }
   }
 
   const run = async (request: OperationRequest): Promise<Operation | Refusal> => {
-    if (requireReason && !request.reason?.trim()) return { refused: 'reason-required' }
+    if (requireReason && !request.reason?.trim()) {
+      return { refused: 'reason-required' }
+    }
     const deadline = performance.now() + request.waitMs
     const written = await enqueue(request.roomId, () => begin(request))
     return isRefusal(written) ? written : waitForEnd(written, deadline)
@@ -125,7 +134,9 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
 export type OperationRunner = ReturnType<typeof createOperationRunner>
 
 const ignoreUnavailable = (error: unknown): undefined => {
-  if (!(error instanceof StoreUnavailable)) throw error
+  if (!(error instanceof StoreUnavailable)) {
+    throw error
+  }
 }
 
 const toCommand = ({ kind, roomId, parameters, reason, requestedBy, ifMatch, idempotencyKey }: OperationRequest): OperationCommand => {

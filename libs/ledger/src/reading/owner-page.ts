@@ -57,24 +57,34 @@ export const readOwnerPage = async (
   }
   const place = cursor === undefined ? [0] : decodeListCursor(cursor, ['count', 'text'])
   const doubtful = reader.uncertainRanges()
-  if (limit === Infinity || !place || doubtful.length > maxDoubtful) return readWhole()
+  if (limit === Infinity || !place || doubtful.length > maxDoubtful) {
+    return readWhole()
+  }
 
   const trails: Trail[] = []
   const left: Item[] = []
   for (let next = place[0], span = 2 * limit; next < Infinity && left.length <= limit; span *= 2) {
     const part = await reader.read({ by: 'revision', first: next, last: next + span })
-    if (isRefusal(part)) return part
+    if (isRefusal(part)) {
+      return part
+    }
     const trail = trailIn(part, query)
     const start = trails.length > 0 || cursor === undefined ? 0 : placeOf(trail.items, part.room, cursor)
-    if (start === undefined) return { refused: 'bad-cursor' }
+    if (start === undefined) {
+      return { refused: 'bad-cursor' }
+    }
     trails.push(trail)
     left.push(...trail.items.slice(start))
     next = part.to?.revision ?? Infinity
   }
   for (const wanted of doubtful) {
-    if (trails.some((trail) => holds(trail, wanted))) continue
+    if (trails.some((trail) => holds(trail, wanted))) {
+      continue
+    }
     const part = await reader.read(wanted)
-    if (isRefusal(part)) return part
+    if (isRefusal(part)) {
+      return part
+    }
     trails.push(trailIn(part, query))
   }
   trails.sort((a, b) => startOf(a) - startOf(b))
@@ -117,7 +127,9 @@ const toPage = (roomId: string, trails: readonly Trail[], left: readonly Item[],
 /** Behind the last item given: two may have one event, where one is only named by it. */
 const placeOf = (all: readonly OwnerTrailItem[], room: RoomState, cursor: string): number | undefined => {
   const place = decodeListCursor(cursor, ['count', 'text'])
-  if (place) return all.findIndex(({ revision, link }) => revision === place[0] && link === place[1]) + 1 || undefined
+  if (place) {
+    return all.findIndex(({ revision, link }) => revision === place[0] && link === place[1]) + 1 || undefined
+  }
   // Cursors of release 965de60 hold the id of the event and its link, those of 9db1f1e the id alone.
   const [eventId, link]: readonly (string | undefined)[] =
     decodeListCursor(cursor, ['text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []

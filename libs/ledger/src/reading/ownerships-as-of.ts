@@ -25,13 +25,17 @@ export const readOwnershipsAsOf = async (
   { at, knownAt, limit, cursor }: OwnershipsQuery,
 ): Promise<Page<OwnershipAsOf> | Refusal> => {
   const place = cursor === undefined ? (['', 0] as const) : decodeListCursor(cursor, ['text', 'count'])
-  if (!place) return { refused: 'bad-cursor' }
+  if (!place) {
+    return { refused: 'bad-cursor' }
+  }
   const [from, given] = place
   const roomIds = directory.roomsPossiblyOwnedBy(account, { at, knownAt, from, limit: maxRooms + 1 })
   const items: OwnershipAsOf[] = []
   let facts = 0
   for (const [index, roomId] of roomIds.entries()) {
-    if (items.length === limit || index === maxRooms || facts >= maxFacts) return { items, nextCursor: encodeListCursor(roomId, 0) }
+    if (items.length === limit || index === maxRooms || facts >= maxFacts) {
+      return { items, nextCursor: encodeListCursor(roomId, 0) }
+    }
     const room = await ledger.load(roomId)
     facts += room.facts.length
     const start = roomId === from ? given : 0
@@ -40,14 +44,18 @@ export const readOwnershipsAsOf = async (
       owner === account ? holding(ownership, at) : [],
     )
     items.push(...owned.slice(start, end))
-    if (end < owned.length) return { items, nextCursor: encodeListCursor(roomId, end) }
+    if (end < owned.length) {
+      return { items, nextCursor: encodeListCursor(roomId, end) }
+    }
   }
   return { items, nextCursor: null }
 }
 
 /** With a time, keeps only an ownership that held then, or may have. */
 const holding = (ownership: Ownership, at: string | undefined): OwnershipAsOf[] => {
-  if (at === undefined) return [ownership]
+  if (at === undefined) {
+    return [ownership]
+  }
   const owned = wasOwnerAt(ownership, at)
   return owned === 'no' ? [] : [{ ...ownership, certain: owned === 'yes' }]
 }

@@ -30,32 +30,44 @@ const pauseMs = 50
 export const createPositionWaiter = ({ store, ledger, roomIndex: directory }: PositionWaiterDeps) => {
   /** Of a room that may have another name since: what was erased lies far behind. */
   const isErased = async (): Promise<boolean> => {
-    for await (const _ of store.readStream(erasuresStream, { limit: 1 })) return true
+    for await (const _ of store.readStream(erasuresStream, { limit: 1 })) {
+      return true
+    }
     return false
   }
   const findInLog = async (stream: string, revision: number, deadline: number): Promise<bigint | undefined> => {
     const patience = deadline - maxCatchUpWaitMs + usualWaitMs
     do {
-      for await (const event of store.readStream(stream, { from: revision, limit: 1 })) return event.position
-      if (performance.now() > patience && (await isErased())) return -1n
+      for await (const event of store.readStream(stream, { from: revision, limit: 1 })) {
+        return event.position
+      }
+      if (performance.now() > patience && (await isErased())) {
+        return -1n
+      }
       await pause(pauseMs)
     } while (performance.now() < deadline)
     return undefined
   }
 
   const reach = async (model: ReadModel, position: bigint, deadline: number): Promise<boolean> => {
-    if (model === 'ledger' || directory.status().position >= position) return true
+    if (model === 'ledger' || directory.status().position >= position) {
+      return true
+    }
     return directory.waitFor(position, Math.max(0, Math.ceil(deadline - performance.now())))
   }
 
   return async (model: ReadModel, minPosition?: string): Promise<Refusal | undefined> => {
     if (minPosition === undefined) {
-      if (model === 'ledger') return undefined
+      if (model === 'ledger') {
+        return undefined
+      }
       await reach(model, ledger.lastWrittenPosition(), performance.now() + usualWaitMs)
       return undefined
     }
     const wanted = decodePosition(minPosition)
-    if (!wanted) return { refused: 'bad-position' }
+    if (!wanted) {
+      return { refused: 'bad-position' }
+    }
     const deadline = performance.now() + maxCatchUpWaitMs
     const position = await findInLog(wanted.stream, wanted.revision, deadline)
     return position !== undefined && (await reach(model, position, deadline)) ? undefined : { refused: 'not-caught-up' }

@@ -55,10 +55,15 @@ const hasEmitted = async (projections: ProjectionReader, stream: string, { factR
   const deadline = performance.now() + maxCatchUpWaitMs
   const pauses = new Backoff({ initialMs: firstPauseMs, maxMs: maxPauseMs })
   for (;;) {
-    for await (const { data } of projections.readEmitted(stream, { direction: 'backwards', limit: 1 }))
-      if ((data as { revision: number }).revision >= factRevision) return true
+    for await (const { data } of projections.readEmitted(stream, { direction: 'backwards', limit: 1 })) {
+      if ((data as { revision: number }).revision >= factRevision) {
+        return true
+      }
+    }
     const pauseMs = pauses.next()
-    if (performance.now() + pauseMs > deadline) return false
+    if (performance.now() + pauseMs > deadline) {
+      return false
+    }
     await pause(pauseMs)
   }
 }

@@ -22,7 +22,9 @@ export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: s
   const { order, limit, cursor } = query
   // Cursors of release 9db1f1e hold a second number.
   const place = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
-  if (cursor !== undefined && !place) return { refused: 'bad-cursor' } satisfies Refusal
+  if (cursor !== undefined && !place) {
+    return { refused: 'bad-cursor' } satisfies Refusal
+  }
   const isAscending = order === 'asc'
   const left: (Entry & RequestAttribution)[] = []
   /** Revisions that are still to be looked at, `[from, to)`. */
@@ -32,11 +34,16 @@ export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: s
       ? [from, from + span]
       : [Math.min(to, reader.lastFactRevision) - span, Math.min(to, reader.lastFactRevision)]
     const part = await reader.read({ by: 'revision', first, last })
-    if (isRefusal(part)) return part
+    if (isRefusal(part)) {
+      return part
+    }
     const entries = entriesIn(part, query).filter(({ revision }) => revision >= from && revision < to)
     left.push(...(isAscending ? entries : entries.toReversed()))
-    if (isAscending) from = part.to?.revision ?? Infinity
-    else to = part.from?.revision ?? 0
+    if (isAscending) {
+      from = part.to?.revision ?? Infinity
+    } else {
+      to = part.from?.revision ?? 0
+    }
   }
   const items = left.slice(0, limit).map((entry) => ({ ...entry, position: encodeRoomPosition(roomId, entry.revision) }))
   return { items, nextCursor: left.length > limit ? encodeListCursor(items.at(-1)!.revision) : null }

@@ -60,18 +60,24 @@ export const openRoomReader = async <Kind extends ProjectedEntry>(
   // Read before the room: the index may learn of facts that are recorded in between.
   const indexed = directory.lastFactRevisionOf(roomId)
   const { snapshot: past, life, factRevision } = await ledger.loadCurrent(roomId)
-  if (!life) return ledger.unknownRoomRefusal(roomId)
+  if (!life) {
+    return ledger.unknownRoomRefusal(roomId)
+  }
   const readAll = async (): Promise<LoadedSegment<Kind> | Refusal> => {
     const room = await ledger.load(roomId)
-    if (!room.life) return ledger.unknownRoomRefusal(roomId)
-    if (getRoomStateAsOf(room, { at, knownAt }).state.facts.length === 0)
+    if (!room.life) {
+      return ledger.unknownRoomRefusal(roomId)
+    }
+    if (getRoomStateAsOf(room, { at, knownAt }).state.facts.length === 0) {
       return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } }
+    }
     const entries = await readProjectedEntries<Kind>(projections, about, room)
     return isRefusal(entries) ? entries : { room, entries, standing: undefined }
   }
   const readWhole = () => (past ? mutex.runExclusive('whole', readAll) : readAll())
-  if (!past || indexed < 0 || at !== undefined || knownAt !== undefined)
+  if (!past || indexed < 0 || at !== undefined || knownAt !== undefined) {
     return { lastFactRevision: factRevision, read: readWhole, readAll: readWhole, uncertainRanges: () => [] }
+  }
 
   const isBehind = factRevision > indexed
   // One of the facts that the index lacks may be late: it then belongs before cuts that the index has.
@@ -82,9 +88,13 @@ export const openRoomReader = async <Kind extends ProjectedEntry>(
     readAll: readWhole,
     read: async (wanted) => {
       const { from, to } = directory.findSegment(roomId, { ...wanted, before })
-      if (!from && !to) return readWhole()
+      if (!from && !to) {
+        return readWhole()
+      }
       const { events, room } = await ledger.loadSegment(roomId, from?.revision, to?.revision)
-      if (!standsAlone(room, from)) return readWhole()
+      if (!standsAlone(room, from)) {
+        return readWhole()
+      }
       const entries = await readProjectedEntries<Kind>(projections, about, room, events)
       return isRefusal(entries) ? entries : { from, to, room, entries, standing: from && getLifecycleAtSplit(from) }
     },
@@ -98,7 +108,9 @@ export const openRoomReader = async <Kind extends ProjectedEntry>(
 /** True if a part begins as the index says, and has the requests that its events answer. */
 const standsAlone = ({ facts: sorted, calls, operations }: RoomState, from: SplitPoint | undefined): boolean => {
   const [first] = sorted
-  if (from && (first?.type !== 'RoomCreated' || first.metadata.occurredAt !== from.createdAt)) return false
+  if (from && (first?.type !== 'RoomCreated' || first.metadata.occurredAt !== from.createdAt)) {
+    return false
+  }
   const asked = new Set<string | undefined>(operations.map(({ operationId }) => operationId))
   return [...sorted, ...calls].every((event) => getOperationId(event) === undefined || asked.has(getOperationId(event)))
 }

@@ -7,8 +7,12 @@ import { resolveOperation, type ResolveOperationDeps } from './resolve-operation
 /** True if a callback can still be expected to show the missing fields. */
 const expectsCallback = (operation: Operation, life: Life | undefined): boolean => {
   const { kind, parameters, seen } = operation
-  if (kind === 'change-owner') return life?.owner !== parameters.newOwner
-  if (kind !== 'update-room') return true
+  if (kind === 'change-owner') {
+    return life?.owner !== parameters.newOwner
+  }
+  if (kind !== 'update-room') {
+    return true
+  }
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
   // The vendor's update callback carries all that a command can set, but in no known edition `notice`.
   return missing.some(
@@ -84,7 +88,9 @@ export const createOperationReconciler = (parts: SettlerParts) => {
 
   const track = (key: string, status = ''): Progress => {
     const known = progressByKey.get(key)
-    if (known?.status === status) return known
+    if (known?.status === status) {
+      return known
+    }
     const progress = { failures: 0, ...known, status, seenAt: performance.now() }
     progressByKey.set(key, progress)
     return progress
@@ -92,16 +98,22 @@ export const createOperationReconciler = (parts: SettlerParts) => {
 
   /** When an open operation is to be settled by asking the vendor. */
   const dueOf = async (operation: Operation, { retryAt, firstLookAt, seenAt }: Progress): Promise<number> => {
-    if (retryAt !== undefined) return retryAt
+    if (retryAt !== undefined) {
+      return retryAt
+    }
     const { roomId, status, answeredAt, requestedAt } = operation
     // The recorded time may come from a clock that has been set since: nothing waits longer than its time from when this process first saw
     // it.
     const after = (waitMs: number): number =>
       Math.min(performance.now() + Date.parse(answeredAt ?? requestedAt) - Date.now(), seenAt) + waitMs
     // Also where the first look did not wait for a callback, the last one gives it its whole time.
-    if (firstLookAt !== undefined) return Math.max(firstLookAt + secondLookMs, after(confirmationMs))
+    if (firstLookAt !== undefined) {
+      return Math.max(firstLookAt + secondLookMs, after(confirmationMs))
+    }
     const soonest = after(status === 'unresolved' ? 0 : status === 'accepted' ? promptMs : callMs)
-    if (soonest > performance.now()) return soonest
+    if (soonest > performance.now()) {
+      return soonest
+    }
     const { life } = await ledger.loadCurrent(roomId)
     return status === 'accepted' && expectsCallback(operation, life) ? after(confirmationMs) : soonest
   }
@@ -110,30 +122,41 @@ export const createOperationReconciler = (parts: SettlerParts) => {
   const settleOne = async (operation: Operation, progress: Progress): Promise<boolean> => {
     const { firstLookAt = Infinity } = progress
     const settled = await resolveOperation(parts, operation, performance.now() - firstLookAt >= secondLookMs)
-    if (settled === 'contradicted') progress.firstLookAt ??= performance.now()
+    if (settled === 'contradicted') {
+      progress.firstLookAt ??= performance.now()
+    }
     return settled !== 'open'
   }
 
   const askAboutRoom = async (roomId: string): Promise<boolean> => {
     const answered = (await reconcileInBackground(parts, roomId)).outcome === 'looked'
-    if (answered) rooms.delete(roomId)
+    if (answered) {
+      rooms.delete(roomId)
+    }
     return answered
   }
 
   const dueTasks = async (signal: AbortSignal): Promise<readonly Task[]> => {
     const tasks: Task[] = []
-    for (let page = openOperations({ limit }); page.length > 0; page = openOperations({ limit, after: page.at(-1) }))
+    for (let page = openOperations({ limit }); page.length > 0; page = openOperations({ limit, after: page.at(-1) })) {
       for (const operation of page) {
-        if (signal.aborted) return []
+        if (signal.aborted) {
+          return []
+        }
         const progress = track(operation.operationId, operation.status)
         tasks.push({ progress, roomId: operation.roomId, at: await dueOf(operation, progress), work: () => settleOne(operation, progress) })
       }
+    }
     for (const roomId of rooms) {
       const progress = track(`room ${roomId}`)
       tasks.push({ progress, roomId, at: progress.retryAt ?? 0, work: () => askAboutRoom(roomId) })
     }
     const wanted = new Set(tasks.map(({ progress }) => progress))
-    for (const [key, progress] of progressByKey) if (!wanted.has(progress)) progressByKey.delete(key)
+    for (const [key, progress] of progressByKey) {
+      if (!wanted.has(progress)) {
+        progressByKey.delete(key)
+      }
+    }
     const now = performance.now()
     return tasks
       .filter(({ at, roomId }) => at <= now && !underWay.has(roomId))
@@ -146,22 +169,34 @@ export const createOperationReconciler = (parts: SettlerParts) => {
       return false
     })
     progress.failures = done ? 0 : progress.failures + 1
-    if (done) delete progress.retryAt
-    else progress.retryAt = performance.now() + retryDelayOf(progress)
+    if (done) {
+      delete progress.retryAt
+    } else {
+      progress.retryAt = performance.now() + retryDelayOf(progress)
+    }
   }
 
   const sweep = (): void => {
-    if (performance.now() < nextSweep) return
-    for (let page = roomsToAskAbout({ limit }); page.length > 0; page = roomsToAskAbout({ limit, after: page.at(-1) }))
-      for (const roomId of page) rooms.add(roomId)
+    if (performance.now() < nextSweep) {
+      return
+    }
+    for (let page = roomsToAskAbout({ limit }); page.length > 0; page = roomsToAskAbout({ limit, after: page.at(-1) })) {
+      for (const roomId of page) {
+        rooms.add(roomId)
+      }
+    }
     nextSweep = performance.now() + sweepMs
   }
 
   const startDueTasks = async (signal: AbortSignal): Promise<void> => {
     sweep()
     for (const task of await dueTasks(signal)) {
-      if (signal.aborted || underWay.size >= maxConcurrent) return
-      if (underWay.has(task.roomId)) continue
+      if (signal.aborted || underWay.size >= maxConcurrent) {
+        return
+      }
+      if (underWay.has(task.roomId)) {
+        continue
+      }
       const attempted = attempt(task).finally(() => underWay.delete(task.roomId))
       underWay.set(task.roomId, attempted)
     }

@@ -30,7 +30,9 @@ export const observeRoom = async (
     const { owner, info } = answer.room
     return { ...base, exists: true, ...(owner !== undefined && { owner }), info }
   }
-  if (answer.outcome === 'refused' && isRoomNotFound(answer.vendor)) return { ...base, exists: false }
+  if (answer.outcome === 'refused' && isRoomNotFound(answer.vendor)) {
+    return { ...base, exists: false }
+  }
   return { outcome: 'unanswered', failure: answer }
 }
 
@@ -58,10 +60,16 @@ export const reconcileInBackground = (parts: BackgroundCheckDeps, roomId: string
   parts.roomMutex.runExclusive(roomId, async () => {
     const { ledger, isImporting, shouldCheck: isWanted = () => true, decide, mayRecordAsGone: mayBeGone } = parts
     const before = await ledger.loadCurrent(roomId)
-    if (!isWanted(before) || (isBackfilled(before) && (await isImporting()))) return { outcome: 'skipped' } as const
+    if (!isWanted(before) || (isBackfilled(before) && (await isImporting()))) {
+      return { outcome: 'skipped' } as const
+    }
     const observation = await observeRoom(parts, roomId)
-    if ('failure' in observation) return observation
-    if (!observation.exists && before.life?.status === 'active' && !(await mayBeGone())) return { outcome: 'missing' } as const
+    if ('failure' in observation) {
+      return observation
+    }
+    if (!observation.exists && before.life?.status === 'active' && !(await mayBeGone())) {
+      return { outcome: 'missing' } as const
+    }
     return record(parts, observation, decide)
   })
 

@@ -32,9 +32,13 @@ export const resolveOperation = (parts: ResolveOperationDeps, { roomId, operatio
     const openIn = ({ operations }: RoomState): Operation | undefined =>
       operations.find((operation) => operation.operationId === operationId && isOperationOpen(operation))
     // Its fact may have come while others had their turn.
-    if (!openIn(await ledger.loadCurrent(roomId))) return 'ended'
+    if (!openIn(await ledger.loadCurrent(roomId))) {
+      return 'ended'
+    }
     const observation = await observeRoom(parts, roomId, operationId)
-    if ('failure' in observation) return 'open'
+    if ('failure' in observation) {
+      return 'open'
+    }
     const isBelieved = observation.exists || kind === 'destroy-room' || (await mayBeGone())
     const { result, state } = await ledger.record(roomId, (current) => {
       const operation = openIn(current)
@@ -46,7 +50,9 @@ export const resolveOperation = (parts: ResolveOperationDeps, { roomId, operatio
       const eventsToRecord = isBelieved ? events : events.filter(({ event }) => event.type === 'RequestRejected')
       return { events: eventsToRecord, result: { isContradicted: false } }
     })
-    if (!openIn(state)) return 'ended'
+    if (!openIn(state)) {
+      return 'ended'
+    }
     return result.isContradicted ? 'contradicted' : 'open'
   })
 
@@ -67,13 +73,21 @@ const decideSettlement = (
     return [...decideOutcome(state, deriveId('RequestRejected', operationId), rejected), ...decideObservation(others, found)]
   }
   if (status !== 'accepted') {
-    if (isAsRequested(operation, observation)) return decideObservation(state, observation)
+    if (isAsRequested(operation, observation)) {
+      return decideObservation(state, observation)
+    }
     return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : rejection({}, 'not-as-requested')
   }
-  if (!isContradicted(operation, observation, state.operations)) return decideObservation(state, observation)
+  if (!isContradicted(operation, observation, state.operations)) {
+    return decideObservation(state, observation)
+  }
   // Events recorded while the vendor was being asked may be newer than its answer.
-  if (state.heardAt >= observation.observedAt) return []
-  if (!contradictedBefore) return 'contradicted'
+  if (state.heardAt >= observation.observedAt) {
+    return []
+  }
+  if (!contradictedBefore) {
+    return 'contradicted'
+  }
   const { statistics: _, ...vendor } = operation.vendor ?? {}
   return rejection(vendor, acceptedButNotDone)
 }

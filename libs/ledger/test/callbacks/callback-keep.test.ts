@@ -11,9 +11,13 @@ describe('a vendor command that shall be kept', () => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })
       const body = JSON.stringify({ CallbackCommand: sent, RoomId: 'r', EventType: 'Online', EventCause: 'Enter', EventTime: 1 })
-      for (let i = 0; i < 2; i += 1) expect(await receive({ command: sent, body, receivedFrom: '127.0.0.1' })).toEqual({ kind: 'kept' })
+      for (let i = 0; i < 2; i += 1) {
+        expect(await receive({ command: sent, body, receivedFrom: '127.0.0.1' })).toEqual({ kind: 'kept' })
+      }
       const kept = []
-      for await (const { stream } of store.readAll({ prefixes: ['callbackKept-'] })) kept.push(stream)
+      for await (const { stream } of store.readAll({ prefixes: ['callbackKept-'] })) {
+        kept.push(stream)
+      }
       expect(kept).toEqual(['callbackKept-Live.CallbackAfterMemberStateChanged'])
     },
   )
@@ -44,7 +48,9 @@ describe('a vendor command that shall be kept', () => {
       expect(await send(command)).toEqual({ kind: 'kept' })
       expect(await send(`${command}2`)).toMatchObject({ kind: 'quarantined' })
       const streams = []
-      for await (const { stream } of store.readAll({ prefixes: ['callback'] })) streams.push(stream)
+      for await (const { stream } of store.readAll({ prefixes: ['callback'] })) {
+        streams.push(stream)
+      }
       expect(streams).toEqual([`callbackKept-${command}`, `callbackQuarantine-${command}2`])
     },
   )

@@ -12,7 +12,9 @@ const setUp = () => {
   const send = (command: string | undefined, body: string) => receive({ command, body, receivedFrom: '127.0.0.1' })
   const listed = async () => {
     const page = await quarantine.list(50)
-    if (isRefusal(page)) throw new Error(page.refused)
+    if (isRefusal(page)) {
+      throw new Error(page.refused)
+    }
     return page
   }
   return { store, ledger, quarantine, send, listed }

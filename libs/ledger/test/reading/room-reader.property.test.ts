@@ -31,8 +31,11 @@ const deliveries = fc
   .map((odd) => {
     const places = new Map(Array.from({ length: callbacks }, (_, n) => [n, n]))
     for (const { n, delay, isLost } of odd) {
-      if (isLost) places.delete(n)
-      else if (places.has(n)) places.set(n, n + delay + 0.5)
+      if (isLost) {
+        places.delete(n)
+      } else if (places.has(n)) {
+        places.set(n, n + delay + 0.5)
+      }
     }
     return [...places].toSorted(([, a], [, b]) => a - b).map(([n]) => n)
   })
@@ -46,7 +49,9 @@ const everyPage = async <Page extends { readonly nextCursor: string | null }>(
   const pages: Page[] = []
   do {
     const page = await ask(pages.at(-1)?.nextCursor ?? undefined)
-    if (isRefusal(page)) throw new Error(page.refused)
+    if (isRefusal(page)) {
+      throw new Error(page.refused)
+    }
     pages.push(page as Page)
   } while (pages.at(-1)!.nextCursor !== null)
   return pages
@@ -70,7 +75,9 @@ it('given a long room and an index that is behind, then its pages are those of t
         const projections = createEmbeddedProjections(store, projectionDefinitions)
         const file = join(folder, `${(files += 1)}.db`)
         const tell = async (numbers: readonly number[]): Promise<void> => {
-          for (const n of numbers) await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
+          for (const n of numbers) {
+            await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
+          }
         }
         await tell(told.slice(0, indexed))
         const first = await openRoomIndex({ file, store })
@@ -80,7 +87,9 @@ it('given a long room and an index that is behind, then its pages are those of t
         await tell(told.slice(indexed))
         // It is not started: so it does not follow.
         const directory = await openRoomIndex({ file, store })
-        if (directory.findSegment(roomId, { by: 'revision', first: 99, last: 99, before: '~' }).from) cut += 1
+        if (directory.findSegment(roomId, { by: 'revision', first: 99, last: 99, before: '~' }).from) {
+          cut += 1
+        }
 
         const historyBy = async (index: RoomReaderDeps['roomIndex'], order: 'asc' | 'desc', limit: number) => {
           const pages = await everyPage(async (cursor) => {
@@ -108,7 +117,9 @@ it('given a long room and an index that is behind, then its pages are those of t
         const [all] = await ownersBy(whole, callbacks)
         const owners = await ownersBy(directory, limit)
         expect(owners.flatMap(({ items }) => items)).toEqual(all!.items)
-        for (const page of owners) expect({ ...page, items: all!.items, nextCursor: null }).toEqual(all)
+        for (const page of owners) {
+          expect({ ...page, items: all!.items, nextCursor: null }).toEqual(all)
+        }
         await directory.stop()
       },
     ),

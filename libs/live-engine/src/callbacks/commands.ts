@@ -31,11 +31,18 @@ export const classifyCallback = (
   keep: readonly string[],
 ): Dispatched | UnrecognizedCallback => {
   const command = canonical(said || addressed || '', said, body)
-  if (command === '') return toUnrecognizedCallback(command, 'CallbackCommand is required')
-  if (addressed && canonical(addressed, said, body) !== command)
+  if (command === '') {
+    return toUnrecognizedCallback(command, 'CallbackCommand is required')
+  }
+  if (addressed && canonical(addressed, said, body) !== command) {
     return toUnrecognizedCallback(command, 'the address names another CallbackCommand than the body')
-  if (isRoomCommand(command)) return { kind: 'room', command }
-  if (others.has(command) || (includesCommand(keep, command) && isStreamName(command))) return { kind: 'other', command }
+  }
+  if (isRoomCommand(command)) {
+    return { kind: 'room', command }
+  }
+  if (others.has(command) || (includesCommand(keep, command) && isStreamName(command))) {
+    return { kind: 'other', command }
+  }
   return toUnrecognizedCallback(command, 'unknown CallbackCommand')
 }
 
@@ -46,9 +53,13 @@ export const includesCommand = (names: readonly string[], command: string): bool
 /** One name for what the vendor calls by two. */
 const canonical = (command: string, said: string | undefined, body: VendorObject): string => {
   const { metadataSet, metadataDeleted } = callbackCommands
-  if (command !== metadataSet && command !== metadataDeleted) return toCanonicalCommand(command)
+  if (command !== metadataSet && command !== metadataDeleted) {
+    return toCanonicalCommand(command)
+  }
   // The page of the delete names the command of the set in its address; the body distinguishes the two.
-  if (isSent(body['Keys']) !== isSent(body['Metadata'])) return isSent(body['Keys']) ? metadataDeleted : metadataSet
+  if (isSent(body['Keys']) !== isSent(body['Metadata'])) {
+    return isSent(body['Keys']) ? metadataDeleted : metadataSet
+  }
   return said === metadataDeleted ? metadataDeleted : metadataSet
 }
 
@@ -73,7 +84,9 @@ type ReadFact = (body: FieldReader, info: FieldReader, roomId: string) => Fact |
 /** How the body of each command becomes a fact (trtc 64422, 67938, 72553, 64423, 68222, 68223, 72554). */
 export const factReaders: Readonly<Record<RoomCommand, ReadFact>> = {
   [callbackCommands.created]: (body, info, roomId) => {
-    if (!info.present) return body.addProblem('RoomInfo is required')
+    if (!info.present) {
+      return body.addProblem('RoomInfo is required')
+    }
     const owner = info.account('Owner_Account')
     return { type: 'RoomCreated', data: { roomId, ...(owner !== undefined && { owner }), info: readRoomInfo(info) } }
   },
@@ -82,7 +95,9 @@ export const factReaders: Readonly<Record<RoomCommand, ReadFact>> = {
   [callbackCommands.ownerChanged]: (body, _info, roomId) => {
     const to = body.account('CurrentOwner_Account')
     const from = body.account('OriginalOwner_Account')
-    if (to === undefined) return body.addProblem('CurrentOwner_Account is required')
+    if (to === undefined) {
+      return body.addProblem('CurrentOwner_Account is required')
+    }
     return { type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } }
   },
   // Editions of 2024 have no RoomInfo, those before 2025-11 no Statistic. That the room is gone is sure also where nothing says why.
@@ -95,9 +110,13 @@ export const factReaders: Readonly<Record<RoomCommand, ReadFact>> = {
   // A key that comes twice holds what came last. `fromEntries` makes even `__proto__` a key of its own.
   [callbackCommands.metadataSet]: (body, _info, roomId) => {
     const list = body.objects('Metadata')
-    if (!list) return body.addProblem('Metadata is required')
+    if (!list) {
+      return body.addProblem('Metadata is required')
+    }
     const entries = list.flatMap((entry) => readEntry(entry) ?? [])
-    if (entries.length === 0 && list.length > 0) return body.addProblem('no entry of Metadata can be read')
+    if (entries.length === 0 && list.length > 0) {
+      return body.addProblem('no entry of Metadata can be read')
+    }
     return { type: 'RoomMetadataSet', data: { roomId, entries: Object.fromEntries(entries) } }
   },
   [callbackCommands.metadataDeleted]: (body, _info, roomId) => {
@@ -108,13 +127,17 @@ export const factReaders: Readonly<Record<RoomCommand, ReadFact>> = {
   [callbackCommands.adminsChanged]: (body, _info, roomId) => {
     const admins = body.requiredAccounts('Admin_Account')
     const change = (body.text('opType') ?? body.text('OpType'))?.toLowerCase()
-    if (change !== 'add' && change !== 'delete') return body.addProblem('opType must be add or delete')
+    if (change !== 'add' && change !== 'delete') {
+      return body.addProblem('opType must be add or delete')
+    }
     return admins && { type: 'RoomAdminsChanged', data: { roomId, change, admins } }
   },
 }
 
 const readLastInfo = (info: FieldReader) => {
-  if (!info.present) return undefined
+  if (!info.present) {
+    return undefined
+  }
   const owner = info.account('Owner_Account')
   const viewCount = info.integer('ViewCount')
   return { ...readRoomInfo(info), ...(owner !== undefined && { owner }), ...(viewCount !== undefined && { viewCount }) }
@@ -126,9 +149,13 @@ const toMetadataValue = (value: unknown): string | undefined =>
 
 /** Each entry stands for itself: one that cannot be read does not make the others untrue. */
 const readEntry = (entry: FieldReader): readonly [readonly [string, string]] | undefined => {
-  if (!entry.present) return undefined
+  if (!entry.present) {
+    return undefined
+  }
   const key = entry.textOrDigits('Key')
   const value = entry.value('Value', toMetadataValue)
-  if (key === undefined) return entry.ignore('Key')
+  if (key === undefined) {
+    return entry.ignore('Key')
+  }
   return value === undefined ? entry.ignore('Value') : [[key, value]]
 }

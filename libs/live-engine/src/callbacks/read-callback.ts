@@ -46,21 +46,30 @@ export interface CallbackReaderOptions {
 export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlausible }: CallbackReaderOptions) => {
   return (sent: RawCallback, now: string): ParsedCallback => {
     const text = typeof sent.body === 'string' ? sent.body : decodeUtf8(sent.body)
-    if (text === undefined) return { kind: 'refused', why: 'not valid UTF-8' }
+    if (text === undefined) {
+      return { kind: 'refused', why: 'not valid UTF-8' }
+    }
     const parsed = parseVendorJson(text)
-    if (!parsed.ok && !parsed.isJson) return { kind: 'refused', why: parsed.problem }
+    if (!parsed.ok && !parsed.isJson) {
+      return { kind: 'refused', why: parsed.problem }
+    }
     const withEvidence = <Aside extends { readonly command: string }>(aside: Aside) => ({
       ...aside,
       callback: toCallbackEvidence(sent, text, aside.command, parsed.value),
     })
-    if (!parsed.ok) return withEvidence(toUnrecognizedCallback(sent.command, parsed.problem))
+    if (!parsed.ok) {
+      return withEvidence(toUnrecognizedCallback(sent.command, parsed.problem))
+    }
 
     const body = new FieldReader(parsed.value)
     const dispatched = classifyCallback(sent.command, body.text('CallbackCommand'), parsed.value, keep)
-    if (dispatched.kind === 'unrecognised') return withEvidence(dispatched)
+    if (dispatched.kind === 'unrecognised') {
+      return withEvidence(dispatched)
+    }
     const { command } = dispatched
-    if (dispatched.kind === 'other')
+    if (dispatched.kind === 'other') {
       return includesCommand(keep, command) ? withEvidence({ kind: 'kept' as const, command }) : { kind: 'ignored', command }
+    }
 
     const info = body.object('RoomInfo')
     const roomId = readRoomId(body, info)
@@ -70,9 +79,12 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
     const moment = readOccurrenceTime(body, info, { isCreate, now, receivedAt, isPlausible })
     const actor = readActor(body.account('Operator_Account'), sent.optPlatform, adminAccount)
     const fact = factReaders[dispatched.command](body, info, roomId ?? '')
-    if (roomId === undefined || fact === undefined || body.problems.size > 0)
+    if (roomId === undefined || fact === undefined || body.problems.size > 0) {
       return withEvidence(toUnrecognizedCallback(command, [...body.problems].join('; ')))
-    if (!moment) return { kind: 'refused', why: withoutTime }
+    }
+    if (!moment) {
+      return { kind: 'refused', why: withoutTime }
+    }
     const callback = toCallbackEvidence(sent, text, command, parsed.value)
     const ids = computeCallbackIds({ sdkAppId, command, roomId, body: parsed.value, callback })
     const ours = actor.kind === 'apiClient' && actor.id === adminAccount
@@ -89,10 +101,15 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
   const outer = body.account('RoomId')
   const inner = info.account('RoomId')
   const roomId = outer ?? inner
-  if (roomId === undefined) return body.addProblem('RoomId is required')
-  if (inner !== undefined && inner !== roomId) return body.addProblem('RoomId and RoomInfo.RoomId differ')
-  if (Buffer.byteLength(roomId) > vendorLimits.roomIdBytes)
+  if (roomId === undefined) {
+    return body.addProblem('RoomId is required')
+  }
+  if (inner !== undefined && inner !== roomId) {
+    return body.addProblem('RoomId and RoomInfo.RoomId differ')
+  }
+  if (Buffer.byteLength(roomId) > vendorLimits.roomIdBytes) {
     return body.addProblem(`RoomId must be at most ${vendorLimits.roomIdBytes} bytes`)
+  }
   return /\p{Cc}/u.test(roomId) ? body.addProblem('RoomId must not hold control characters') : roomId
 }
 
@@ -101,8 +118,12 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
  * `Unknown` (tc 647/64412): there our own admin account is taken to be us, since nothing else should use it.
  */
 const readActor = (operator: string | undefined, optPlatform: string | undefined, adminAccount: string): Actor => {
-  if (operator === undefined) return { kind: 'system', id: 'unknown' }
-  if (operator === systemOperator) return { kind: 'system', id: operator }
+  if (operator === undefined) {
+    return { kind: 'system', id: 'unknown' }
+  }
+  if (operator === systemOperator) {
+    return { kind: 'system', id: operator }
+  }
   const platform = optPlatform?.toUpperCase() || 'UNKNOWN'
   const isOurs = platform === 'UNKNOWN' && operator === adminAccount
   return { kind: platform === restPlatform || isOurs ? 'apiClient' : 'account', id: operator }

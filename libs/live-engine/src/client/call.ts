@@ -37,7 +37,9 @@ const nextTry = (
 
 /** One room id may be created once a second (100012); a UserSig that was refused too often is barred for a minute (70050). */
 const throttledWait = (code: number, usual: number): number => {
-  if (code === vendorErrorCodes.userSigRefusedTooOften) return 60_000
+  if (code === vendorErrorCodes.userSigRefusedTooOften) {
+    return 60_000
+  }
   return withJitter(code === vendorErrorCodes.createdTooOften ? Math.max(1000, usual) : usual)
 }
 
@@ -101,8 +103,9 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
   const currentUserSig = (): string => {
     const time = Math.floor(now() / 1000)
     // A clock that was set back would make it look issued in the future.
-    if (!signed || time < signed.time || time - signed.time >= userSigSeconds / 2)
+    if (!signed || time < signed.time || time - signed.time >= userSigSeconds / 2) {
       signed = { time, userSig: signUserSig({ sdkAppId, identifier: adminAccount, secretKey, time, expire: userSigSeconds }) }
+    }
     return signed.userSig
   }
 
@@ -120,8 +123,11 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     inFlight += 1
     const transported = await transport.post(`${getCommandPath(command)}?${query}`, body, signal)
     inFlight -= 1
-    if (transported.ok || !meansAway(transported.cause)) breaker.recordSuccess()
-    else breaker.recordFailure(isProbe)
+    if (transported.ok || !meansAway(transported.cause)) {
+      breaker.recordSuccess()
+    } else {
+      breaker.recordFailure(isProbe)
+    }
     const answer = parseVendorResponse(transported, [userSig, secretKey])
     if (answer.outcome !== 'ok' && answer.outcome !== 'refused') {
       const cause = 'cause' in answer ? answer.cause : answer.outcome
@@ -134,28 +140,41 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
   /** Each API has a queue of its own. Unlike `admit`, this does not ask whether the vendor is available. */
   const reserve = (command: string, background: boolean): CallAdmission => {
     const perSecond = command === restCommands.getRoomList ? Math.min(listPerSecond, rateLimit) : rateLimit
-    if (!limiters.has(command)) limiters.set(command, createRateLimiter(perSecond, maxQueueMs, cut.signal))
+    if (!limiters.has(command)) {
+      limiters.set(command, createRateLimiter(perSecond, maxQueueMs, cut.signal))
+    }
     return limiters.get(command)!.reserve(background)
   }
   const probe = async (): Promise<void> => {
     const { permit } = reserve(restCommands.getRoomInfo, false)
-    if ((await permit?.take()) === 'go') await attempt(restCommands.getRoomInfo, JSON.stringify(noRoom), timeoutMs, true)
-    else breaker.recordFailure(true)
+    if ((await permit?.take()) === 'go') {
+      await attempt(restCommands.getRoomInfo, JSON.stringify(noRoom), timeoutMs, true)
+    } else {
+      breaker.recordFailure(true)
+    }
   }
   /** Asks for a place for one call: see `LiveEngine.admit`. */
   const admit = async (command: string, background = false): Promise<CallAdmission> => {
-    if (breaker.claimProbe()) await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
+    if (breaker.claimProbe()) {
+      await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
+    }
     const admission: CallAdmission =
       breaker.state() === 'closed' ? reserve(command, background) : { refused: 'away', retryAfterMs: breaker.retryAfterMs() }
-    if (admission.refused) settings.onNotSent?.(command, admission.refused)
+    if (admission.refused) {
+      settings.onNotSent?.(command, admission.refused)
+    }
     return admission
   }
   /** Waits before another try, and for its turn; false where there can be none. */
   const mayRepeat = async (command: string, waitMs: number, remainingMs: number, { isRead, background = false }: CallOptions) => {
-    if (waitMs >= remainingMs) return false
+    if (waitMs >= remainingMs) {
+      return false
+    }
     await sleep(waitMs, undefined, { signal: cut.signal }).catch(() => undefined)
     // A write is only repeated after the vendor has turned it away, so it is there.
-    if (cut.signal.aborted || (isRead && breaker.state() !== 'closed')) return false
+    if (cut.signal.aborted || (isRead && breaker.state() !== 'closed')) {
+      return false
+    }
     return (await reserve(command, background).permit?.take()) === 'go'
   }
   const callWithRetries = async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
@@ -167,8 +186,12 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       // A write that is cut off by the deadline has an unknown outcome, where the vendor would have said it a moment later.
       const answer = await attempt(command, text, options.isRead ? remaining() : timeoutMs)
       const next = nextTry(answer, left)
-      if (!next || !(await mayRepeat(command, next.waitMs, remaining(), options)) || remaining() <= 0) return answer
-      if (next.renew) signed = undefined
+      if (!next || !(await mayRepeat(command, next.waitMs, remaining(), options)) || remaining() <= 0) {
+        return answer
+      }
+      if (next.renew) {
+        signed = undefined
+      }
     }
   }
 
@@ -177,16 +200,23 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     /** Calls one command of the vendor, within a deadline and with as many tries as are safe. */
     call: async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
       const admission = options.permit ? { permit: options.permit } : await admit(command, options.background)
-      if (!admission.permit) return { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs }
+      if (!admission.permit) {
+        return { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs }
+      }
       const taken = await admission.permit.take()
-      if (taken === 'cut') return { outcome: 'unknown', cause: 'shutdown' }
+      if (taken === 'cut') {
+        return { outcome: 'unknown', cause: 'shutdown' }
+      }
       if (taken === 'late') {
         settings.onNotSent?.(command, 'busy')
         return { outcome: 'held', cause: 'busy', retryAfterMs: 1000 }
       }
       const result = await callWithRetries(command, body, options)
-      if (isConfigurationFault(result) && result.vendor) faults.record(command, result.vendor)
-      else if (result.outcome === 'ok' || result.outcome === 'refused') faults.clear(command)
+      if (isConfigurationFault(result) && result.vendor) {
+        faults.record(command, result.vendor)
+      } else if (result.outcome === 'ok' || result.outcome === 'refused') {
+        faults.clear(command)
+      }
       return result
     },
     /**

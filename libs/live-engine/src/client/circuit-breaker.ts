@@ -30,16 +30,24 @@ export const createCircuitBreaker = (now: () => number = () => performance.now()
     /** The vendor could not be reached, did not answer in time, or a gateway answered in its place. @param probe it was the probe's. */
     recordFailure: (probe = false): void => {
       // Calls from before the opening that fail later say nothing new.
-      if (isOpen() && !probe) return
+      if (isOpen() && !probe) {
+        return
+      }
       misses += 1
-      if (!isOpen()) return
-      if (probe) failedProbes += 1
+      if (!isOpen()) {
+        return
+      }
+      if (probe) {
+        failedProbes += 1
+      }
       probing = false
       until = now() + backoffDelay(1 + failedProbes, probeBackoff)
     },
     /** True for one caller when the pause is over: a single call of its own is to show whether the vendor is back. */
     claimProbe: (): boolean => {
-      if (state() !== 'open' || now() < until) return false
+      if (state() !== 'open' || now() < until) {
+        return false
+      }
       probing = true
       return true
     },

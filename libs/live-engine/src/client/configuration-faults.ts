@@ -23,12 +23,16 @@ export const createConfigurationFaultTracker = (report: ((fault: ConfigurationFa
   const reported = new Map<number, number>()
   return {
     record: (command: string, { errorCode, errorInfo }: VendorAnswer): void => {
-      if (errorCode === undefined) return
+      if (errorCode === undefined) {
+        return
+      }
       const fault = { errorCode, ...(errorInfo && { errorInfo }), command, at: new Date(now()).toISOString() }
       // Removed first, so that the newest is the last.
       faults.delete(command)
       faults.set(command, fault)
-      if (performance.now() - (reported.get(errorCode) ?? -Infinity) < reportEveryMs) return
+      if (performance.now() - (reported.get(errorCode) ?? -Infinity) < reportEveryMs) {
+        return
+      }
       reported.set(errorCode, performance.now())
       report?.(fault)
     },

@@ -41,14 +41,18 @@ export type VendorCallResult = VendorResult<{ readonly statistics?: Statistics }
 const createCalls = ({ call, admit, ...others }: VendorCaller, background: boolean) => {
   const write = async (command: string, body: object, permit?: CallPermit): Promise<VendorCallResult> => {
     const result = await call(command, body, { isRead: false, permit })
-    if (result.outcome !== 'ok') return result
+    if (result.outcome !== 'ok') {
+      return result
+    }
     const statistics = readStatistics(result.response.object('Statistic'))
     return { outcome: 'ok', vendor: result.vendor, ...(statistics && { statistics }) }
   }
   /** "Nothing is configured" is an answer too. */
   const readConfig = async (command: string, none: number): Promise<RawVendorResult> => {
     const answer = await call(command, {}, { isRead: true })
-    if (answer.outcome !== 'refused' || answer.vendor.errorCode !== none) return answer
+    if (answer.outcome !== 'refused' || answer.vendor.errorCode !== none) {
+      return answer
+    }
     return { outcome: 'ok', vendor: answer.vendor, response: new FieldReader(undefined) }
   }
   return {
@@ -72,18 +76,24 @@ const createCalls = ({ call, admit, ...others }: VendorCaller, background: boole
     destroyRoom: ({ roomId }: { roomId: string }, permit?: CallPermit) => write(restCommands.destroyRoom, { RoomId: roomId }, permit),
     getRoomInfo: async ({ roomId }: { roomId: string }): Promise<VendorResult<{ readonly room: VendorRoom }>> => {
       const result = await call(restCommands.getRoomInfo, { RoomId: roomId }, { isRead: true, background })
-      if (result.outcome !== 'ok') return result
+      if (result.outcome !== 'ok') {
+        return result
+      }
       const { vendor, response } = result
       const info = response.object('RoomInfo')
       const room = readVendorRoom(info, roomId)
       // The answer about another room, or about none, is no answer.
-      if (!info.present || room?.roomId !== roomId) return { outcome: 'unknown', cause: 'unreadable-answer', vendor }
+      if (!info.present || room?.roomId !== roomId) {
+        return { outcome: 'unknown', cause: 'unreadable-answer', vendor }
+      }
       return { outcome: 'ok', vendor, room }
     },
     /** Public rooms only. @param page.next empty for the first page, as after the last @param page.count at most 20 (tc 1071/76888) */
     getRoomList: async (page: { next: string; count: number }): Promise<VendorResult<{ rooms: readonly VendorRoom[]; next: string }>> => {
       const result = await call(restCommands.getRoomList, { Next: page.next, Count: page.count }, { isRead: true, background })
-      if (result.outcome !== 'ok') return result
+      if (result.outcome !== 'ok') {
+        return result
+      }
       const rooms = result.response.objects('RoomList')?.flatMap((room) => readVendorRoom(room) ?? []) ?? []
       return { outcome: 'ok', vendor: result.vendor, rooms, next: result.response.account('Next') ?? '' }
     },
@@ -92,8 +102,12 @@ const createCalls = ({ call, admit, ...others }: VendorCaller, background: boole
         readConfig(configCommands.getCallback, vendorErrorCodes.noCallbackConfig),
         readConfig(configCommands.getCallbackToken, vendorErrorCodes.noCallbackToken),
       ])
-      if (callback.outcome !== 'ok') return callback
-      if (signing.outcome !== 'ok') return signing
+      if (callback.outcome !== 'ok') {
+        return callback
+      }
+      if (signing.outcome !== 'ok') {
+        return signing
+      }
       const { vendor, response } = callback
       const config: CallbackConfig = {
         url: response.text('Url') || undefined,

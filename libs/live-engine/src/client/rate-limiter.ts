@@ -42,7 +42,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: 
   const serve = (): void => {
     clearTimeout(timer)
     timer = undefined
-    for (const { waiting } of [foreground, background])
+    for (const { waiting } of [foreground, background]) {
       for (const go of waiting) {
         if (!bucket.tryRemoveTokens(1)) {
           timer = setTimeout(serve, bucket.getWaitTime(1))
@@ -51,24 +51,31 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: 
         waiting.delete(go)
         go('go')
       }
+    }
   }
   cutOff.addEventListener('abort', () => {
     clearTimeout(timer)
     for (const { waiting } of [foreground, background]) {
-      for (const go of waiting) go('cut')
+      for (const go of waiting) {
+        go('cut')
+      }
       waiting.clear()
     }
   })
   const wait = ({ waiting }: typeof foreground, patienceMs?: number): Promise<PermitOutcome> =>
     new Promise((resolve) => {
-      if (cutOff.aborted) return resolve('cut')
+      if (cutOff.aborted) {
+        return resolve('cut')
+      }
       const late = patienceMs === undefined ? undefined : setTimeout(() => waiting.delete(go) && resolve('late'), patienceMs)
       const go = (taken: PermitOutcome): void => {
         clearTimeout(late)
         resolve(taken)
       }
       waiting.add(go)
-      if (!timer) serve()
+      if (!timer) {
+        serve()
+      }
     })
 
   return {
@@ -78,10 +85,14 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: 
       const line = inBackground ? background : foreground
       const ahead = sizeOf(foreground) + (inBackground ? sizeOf(background) : 0)
       const waitMs = Math.max(0, (ahead + 1 - bucket.content) * msPerCall)
-      if (waitMs > maxWaitMs) return { refused: 'busy', retryAfterMs: waitMs }
+      if (waitMs > maxWaitMs) {
+        return { refused: 'busy', retryAfterMs: waitMs }
+      }
       let held = true
       const release = (): void => {
-        if (held) line.reserved -= 1
+        if (held) {
+          line.reserved -= 1
+        }
         held = false
       }
       const take = (): Promise<PermitOutcome> => {

@@ -37,7 +37,9 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number) => {
         const bytes = await response.body.bytes()
         return status === 200 ? { ok: true, body: bytes } : { ok: false, cause: `http-${status}`, body: bytes }
       } catch (error) {
-        if (signal.aborted) return { ok: false, cause: signal.reason === shutdownAbortReason ? 'shutdown' : 'timeout' }
+        if (signal.aborted) {
+          return { ok: false, cause: signal.reason === shutdownAbortReason ? 'shutdown' : 'timeout' }
+        }
         return { ok: false, cause: causeOf(error as NodeJS.ErrnoException, status) }
       }
     },
@@ -46,8 +48,14 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number) => {
 }
 
 const causeOf = ({ code }: NodeJS.ErrnoException, status: number | undefined): string => {
-  if (status !== undefined && status !== 200) return `http-${status}`
-  if (code === 'UND_ERR_RES_EXCEEDED_MAX_SIZE') return 'oversized-answer'
-  if (code === 'UND_ERR_CONNECT_TIMEOUT') return 'timeout'
+  if (status !== undefined && status !== 200) {
+    return `http-${status}`
+  }
+  if (code === 'UND_ERR_RES_EXCEEDED_MAX_SIZE') {
+    return 'oversized-answer'
+  }
+  if (code === 'UND_ERR_CONNECT_TIMEOUT') {
+    return 'timeout'
+  }
   return status === undefined ? 'connection' : 'truncated-answer'
 }

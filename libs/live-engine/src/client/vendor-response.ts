@@ -35,20 +35,34 @@ export const parseVendorResponse = (transported: HttpResult, secrets: readonly s
   const { body } = transported
   const parsed = body && parseVendorJson(body)
   const unread = transported.ok ? 'unreadable-answer' : transported.cause
-  if (!parsed?.ok) return { outcome: 'unknown', cause: unread }
+  if (!parsed?.ok) {
+    return { outcome: 'unknown', cause: unread }
+  }
   const envelope = new FieldReader(parsed.value)
   const status = envelope.text('ActionStatus')
   const vendor = readVendorAnswer(envelope, secrets)
   const { errorCode } = vendor
   const unknown = (cause: string): RawVendorResult => ({ outcome: 'unknown', cause, ...(Object.keys(vendor).length > 0 && { vendor }) })
 
-  if (!transported.ok && !(transported.cause.startsWith('http-4') && status === 'FAIL')) return unknown(transported.cause)
-  if (status === undefined || errorCode === undefined) return unknown(unread)
-  if (errorCode === 0 && status !== 'OK') return unknown('contradictory-answer')
+  if (!transported.ok && !(transported.cause.startsWith('http-4') && status === 'FAIL')) {
+    return unknown(transported.cause)
+  }
+  if (status === undefined || errorCode === undefined) {
+    return unknown(unread)
+  }
+  if (errorCode === 0 && status !== 'OK') {
+    return unknown('contradictory-answer')
+  }
   const errorClass = classifyErrorCode(errorCode)
-  if (errorClass === 'ok') return { outcome: 'ok', vendor, response: envelope.object('Response') }
-  if (errorClass === 'retry' || (errorClass === 'unlisted' && status !== 'FAIL')) return unknown(`vendor-${errorCode}`)
-  if (errorClass === 'refused' || errorClass === 'unlisted') return { outcome: 'refused', vendor }
+  if (errorClass === 'ok') {
+    return { outcome: 'ok', vendor, response: envelope.object('Response') }
+  }
+  if (errorClass === 'retry' || (errorClass === 'unlisted' && status !== 'FAIL')) {
+    return unknown(`vendor-${errorCode}`)
+  }
+  if (errorClass === 'refused' || errorClass === 'unlisted') {
+    return { outcome: 'refused', vendor }
+  }
   return { outcome: errorClass === 'throttled' ? 'throttled' : 'configuration', vendor }
 }
 
@@ -68,6 +82,8 @@ const readVendorAnswer = (envelope: FieldReader, secrets: readonly string[]): Ve
  */
 export const isConfigurationFault = ({ outcome, vendor }: VendorResult): boolean => {
   const code = vendor?.errorCode
-  if (outcome === 'refused') return code !== undefined && problemForVendorCode(code).type === 'vendor-configuration'
+  if (outcome === 'refused') {
+    return code !== undefined && problemForVendorCode(code).type === 'vendor-configuration'
+  }
   return outcome === 'configuration' || code === vendorErrorCodes.userSigRefusedTooOften
 }

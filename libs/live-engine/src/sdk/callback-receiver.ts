@@ -71,22 +71,32 @@ export class CallbackError extends Error {
 export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: CallbackReceiverOptions) => {
   const callbackTokens = token === null ? [] : [token].flat()
   // An environment variable that is not set must not switch the check off.
-  if (token !== null && (callbackTokens.length === 0 || !callbackTokens.every((one) => typeof one === 'string' && one !== '')))
+  if (token !== null && (callbackTokens.length === 0 || !callbackTokens.every((one) => typeof one === 'string' && one !== ''))) {
     throw new TypeError('token must be the token of callback authentication, or null if callbacks are not signed')
+  }
   const verify = createCallbackVerifier({ sdkAppId, callbackTokens })
   const read = createCallbackReader({ sdkAppId, adminAccount, isPlausible: isPlausibleTime })
 
   /** @throws CallbackError if the callback is not to be believed, or its body is not JSON */
   return (body: string | Uint8Array, query: CallbackQuery): ReceivedCallback => {
-    if (typeof body !== 'string' && !(body instanceof Uint8Array))
+    if (typeof body !== 'string' && !(body instanceof Uint8Array)) {
       throw new TypeError('body must be the text or bytes as received, not parsed JSON. In Express, use express.raw({ type: () => true })')
+    }
     const now = new Date()
     const sender = verify(toRecord(query), now.getTime())
-    if (sender.refused) throw new CallbackError(sender.refused)
+    if (sender.refused) {
+      throw new CallbackError(sender.refused)
+    }
     const callback = read({ ...sender, receivedFrom: '', body }, now.toISOString())
-    if (callback.kind === 'refused') throw new CallbackError('unreadable')
-    if (callback.kind === 'unrecognised') return { command: callback.command, problem: callback.why }
-    if (callback.kind !== 'fact') return { command: callback.command }
+    if (callback.kind === 'refused') {
+      throw new CallbackError('unreadable')
+    }
+    if (callback.kind === 'unrecognised') {
+      return { command: callback.command, problem: callback.why }
+    }
+    if (callback.kind !== 'fact') {
+      return { command: callback.command }
+    }
     const { id, fact, occurredAt, timeSource, actor, callback: evidence } = callback.fact
     return { command: evidence.command, fact: { ...(fact as RoomFact), id, occurredAt, timeSource, actor } }
   }
@@ -94,7 +104,9 @@ export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: C
 
 /** A parameter that comes twice has a list of values, as frameworks have it. */
 const toRecord = (query: CallbackQuery): Readonly<Record<string, unknown>> => {
-  if (typeof query === 'object' && !(query instanceof URLSearchParams)) return query
+  if (typeof query === 'object' && !(query instanceof URLSearchParams)) {
+    return query
+  }
   const parameters = new URLSearchParams(typeof query === 'string' ? query.slice(query.indexOf('?') + 1) : query)
   return parse(parameters.toString(), '&', '=', { maxKeys: 0 })
 }

@@ -67,7 +67,9 @@ export const createClient = (options: ClientOptions): Client => {
   const engine = createLiveEngine({ timeoutMs: 5000, ...options })
   const orThrow = async <Response extends object>(method: string, call: Promise<VendorResult<Response>>) => {
     const result = await call
-    if (result.outcome !== 'ok') throw new VendorError(method, result)
+    if (result.outcome !== 'ok') {
+      throw new VendorError(method, result)
+    }
     return result
   }
   return {

@@ -51,7 +51,9 @@ export class FieldReader {
   /** One for each element, not `present` where it is no object; a single object is a list of one. */
   objects(name: string): readonly FieldReader[] | undefined {
     return this.unlessEmpty(name, (sent) => {
-      if (isObject(sent)) return [this.inner(sent, `${name}[0]`)]
+      if (isObject(sent)) {
+        return [this.inner(sent, `${name}[0]`)]
+      }
       return Array.isArray(sent) ? sent.map((item, index) => this.element(item, `${name}[${index}]`)) : undefined
     })
   }
@@ -71,7 +73,9 @@ export class FieldReader {
     this.problems.add(why)
   }
   ignore(name: string): undefined {
-    if (this.ignored.size < maxNamed) this.ignored.add(this.path + name)
+    if (this.ignored.size < maxNamed) {
+      this.ignored.add(this.path + name)
+    }
   }
 
   private unlessEmpty<T>(name: string, take: (value: unknown) => T | undefined): T | undefined {
@@ -81,12 +85,16 @@ export class FieldReader {
     return new FieldReader(value, `${this.path}${name}.`, this)
   }
   private element(item: unknown, name: string): FieldReader {
-    if (!isObject(item)) this.ignore(name)
+    if (!isObject(item)) {
+      this.ignore(name)
+    }
     return this.inner(item, name)
   }
   private needed(name: string, what: string, take: (value: unknown) => string | undefined): readonly string[] | undefined {
     const sent = this.fields[name] ?? ''
-    if (sent === '') return this.addProblem(`${this.path}${name} is required`)
+    if (sent === '') {
+      return this.addProblem(`${this.path}${name} is required`)
+    }
     const items = (Array.isArray(sent) ? sent : [sent]).map(take)
     return items.every((item) => item !== undefined) ? items : this.addProblem(`${this.path}${name} must be a list of ${what}`)
   }

@@ -24,14 +24,20 @@ const leastWithFraction = 2 ** 28
  * where it names no offset); and as mail, HTTP and access logs write it. Undefined for anything else; 0 and less say no time.
  */
 export const toUnixMs = (value: unknown): number | undefined => {
-  if (typeof value === 'number') return fromNumber(value)
-  if (typeof value !== 'string') return undefined
+  if (typeof value === 'number') {
+    return fromNumber(value)
+  }
+  if (typeof value !== 'string') {
+    return undefined
+  }
   const text = value.trim()
   return /^\d+(\.\d*)?(e\+?\d\d?)?$/i.test(text) ? fromNumber(Number(text)) : fromDate(text)
 }
 
 const fromNumber = (time: number): number | undefined => {
-  if (!(time > 0) || (time < leastWithFraction && !Number.isInteger(time))) return undefined
+  if (!(time > 0) || (time < leastWithFraction && !Number.isInteger(time))) {
+    return undefined
+  }
   const unit = units.find(({ below }) => time < below)
   // Rounded to the microsecond first: 1772362800.31 seconds are a little less than 310 ms in binary.
   return unit ? Math.min(endOfTime, Math.floor(Math.round(time * unit.inMs * 1_000) / 1_000)) : endOfTime
@@ -95,8 +101,9 @@ export const readOccurrenceTime = (
   const createTime = isCreate ? readCreateTime(info) : undefined
   const said = eventTime ?? createTime
   const claimedAt = said === undefined ? undefined : toRfc3339(said)
-  if (claimedAt !== undefined && isPlausible(claimedAt, receivedAt ?? now))
+  if (claimedAt !== undefined && isPlausible(claimedAt, receivedAt ?? now)) {
     return { occurredAt: claimedAt, timeSource: eventTime === undefined ? 'createTime' : 'eventTime' }
+  }
   return receivedAt === undefined
     ? undefined
     : { occurredAt: receivedAt, timeSource: 'received', ...(claimedAt !== undefined && { claimedAt }) }

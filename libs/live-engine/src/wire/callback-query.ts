@@ -26,6 +26,8 @@ export const addCallbackQuery = (configured: string, callback: CallbackQueryPara
     ...(origin && { ClientIP: origin.clientIp, OptPlatform: origin.platform }),
     ...(token !== undefined && { Sign: signCallback(token, requestTime), RequestTime: String(requestTime) }),
   }
-  for (const [name, value] of Object.entries(parameters)) url.searchParams.append(name, value)
+  for (const [name, value] of Object.entries(parameters)) {
+    url.searchParams.append(name, value)
+  }
   return url
 }

@@ -25,9 +25,15 @@ export const verifyCallbackSign = (
   now: number,
   toleranceSeconds = 60,
 ): CallbackSignVerdict => {
-  if (!sign || !requestTime) return 'missing'
-  if (!/^\d{1,12}$/.test(requestTime)) return 'wrong'
-  if (Math.abs(now - Number(requestTime) * 1000) > toleranceSeconds * 1000) return 'stale'
+  if (!sign || !requestTime) {
+    return 'missing'
+  }
+  if (!/^\d{1,12}$/.test(requestTime)) {
+    return 'wrong'
+  }
+  if (Math.abs(now - Number(requestTime) * 1000) > toleranceSeconds * 1000) {
+    return 'stale'
+  }
   const given = Buffer.from(sign)
   const right = tokens.map((token) => isSame(Buffer.from(signCallback(token, requestTime)), given))
   return right.includes(true) ? 'ok' : 'wrong'
@@ -69,15 +75,23 @@ export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVer
     const query = new Map<string, string>()
     for (const [parameter, value] of Object.entries(sent)) {
       const name = parameter.toLowerCase()
-      if (typeof value !== 'string' || query.has(name)) return { refused: 'doubled', parameter }
+      if (typeof value !== 'string' || query.has(name)) {
+        return { refused: 'doubled', parameter }
+      }
       query.set(name, value)
     }
-    if (query.get('sdkappid') !== String(sdkAppId)) return { refused: 'other-application' }
+    if (query.get('sdkappid') !== String(sdkAppId)) {
+      return { refused: 'other-application' }
+    }
     if (callbackTokens.length > 0) {
       const requestTime = query.get('requesttime')
       const verdict = verifyCallbackSign({ sign: query.get('sign'), requestTime }, callbackTokens, now)
-      if (verdict !== 'ok') return { refused: `sign-${verdict}` }
-      if (!isAlive(Number(requestTime), now)) return { refused: 'sign-old' }
+      if (verdict !== 'ok') {
+        return { refused: `sign-${verdict}` }
+      }
+      if (!isAlive(Number(requestTime), now)) {
+        return { refused: 'sign-old' }
+      }
     }
     // An English edition of the vendor's overview calls the parameter `WebhookCommand` (trtc 64412).
     const command = query.get('callbackcommand') || query.get('webhookcommand')
@@ -99,10 +113,16 @@ export const createReplayWindow = () => {
   /** @param requestTime Unix seconds @param now Unix milliseconds */
   return (requestTime: number, now: number): boolean => {
     const seenAt = firstSeen.get(requestTime)
-    if (seenAt !== undefined) return now - seenAt <= signLifeMs
+    if (seenAt !== undefined) {
+      return now - seenAt <= signLifeMs
+    }
     if (requestTime * 1000 > now) {
       // A second has one entry, and what its own time has ended needs none: two minutes of them at the most.
-      for (const time of firstSeen.keys()) if (now - time * 1000 > signLifeMs) firstSeen.delete(time)
+      for (const time of firstSeen.keys()) {
+        if (now - time * 1000 > signLifeMs) {
+          firstSeen.delete(time)
+        }
+      }
       firstSeen.set(requestTime, now)
     }
     return true

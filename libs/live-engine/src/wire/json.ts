@@ -32,17 +32,25 @@ const deepest = 64
  */
 export const parseVendorJson = (body: string | Uint8Array): ParsedVendorJson => {
   const decoded = typeof body === 'string' ? body : decodeUtf8(body)
-  if (decoded === undefined) return notJson('not valid UTF-8')
+  if (decoded === undefined) {
+    return notJson('not valid UTF-8')
+  }
   const text = decoded.startsWith('\uFEFF') ? decoded.slice(1) : decoded
   const parsed = parse(text)
-  if (parsed === undefined) return notJson(text.trim() === '' ? 'empty' : 'not JSON')
-  if (isDeeper(parsed, deepest)) return { ok: false, isJson: true, problem: `nested deeper than ${deepest}` }
+  if (parsed === undefined) {
+    return notJson(text.trim() === '' ? 'empty' : 'not JSON')
+  }
+  if (isDeeper(parsed, deepest)) {
+    return { ok: false, isJson: true, problem: `nested deeper than ${deepest}` }
+  }
   const value = mayLoseDigits.test(text) ? parse(text, keepDigits)! : parsed
   // A text that is the same when written again has lost nothing: most bodies need no closer look.
-  if (JSON.stringify(value) !== text && countMembers(value) !== membersIn(text))
+  if (JSON.stringify(value) !== text && countMembers(value) !== membersIn(text)) {
     return { ok: false, isJson: true, problem: 'a key comes twice' }
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
+  }
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return { ok: false, isJson: true, problem: 'not a JSON object', value }
+  }
   return { ok: true, value: value as VendorObject }
 }
 
@@ -68,7 +76,9 @@ const parse = (text: string, reviver?: Reviver): VendorJson | undefined => {
 const mayLoseDigits = /(?:^|[[:,])\s*-?\d(?:\d{15}|[\d.]*[eE])/
 
 const keepDigits: Reviver = (_key, value, { source = '' }) => {
-  if (typeof value !== 'number') return value
+  if (typeof value !== 'number') {
+    return value
+  }
   return Number.isFinite(value) && (Number.isSafeInteger(value) || !/^-?\d+$/.test(source)) ? value : source
 }
 
@@ -79,14 +89,18 @@ const isDeeper = (value: VendorJson, levels: number): boolean =>
 const membersIn = (text: string): number => {
   let members = 0
   scanJson(text, (char) => {
-    if (char === ':') members += 1
+    if (char === ':') {
+      members += 1
+    }
   })
   return members
 }
 
 /** Fewer than were written where a key comes twice. */
 const countMembers = (value: VendorJson): number => {
-  if (typeof value !== 'object' || value === null) return 0
+  if (typeof value !== 'object' || value === null) {
+    return 0
+  }
   const inside = Object.values(value).reduce<number>((sum, item) => sum + countMembers(item), 0)
   return Array.isArray(value) ? inside : inside + Object.keys(value).length
 }

@@ -24,8 +24,11 @@ const maxContent = 16_384
  * @throws RangeError when a number is not an integer: the vendor would sign the word instead.
  */
 export const signUserSig = ({ secretKey, ...parts }: UserSigClaims & { readonly secretKey: string }): string => {
-  for (const name of ['sdkAppId', 'time', 'expire'] as const)
-    if (!Number.isSafeInteger(parts[name])) throw new RangeError(`${name} of a UserSig must be an integer`)
+  for (const name of ['sdkAppId', 'time', 'expire'] as const) {
+    if (!Number.isSafeInteger(parts[name])) {
+      throw new RangeError(`${name} of a UserSig must be an integer`)
+    }
+  }
   const content = {
     'TLS.ver': '2.0',
     'TLS.identifier': parts.identifier,
@@ -42,14 +45,22 @@ export const signUserSig = ({ secretKey, ...parts }: UserSigClaims & { readonly 
  * is only in signatures for private rooms.
  */
 export const readUserSig = (userSig: string) => {
-  if (!/^[A-Za-z0-9*\-_]+$/.test(userSig)) return undefined
+  if (!/^[A-Za-z0-9*\-_]+$/.test(userSig)) {
+    return undefined
+  }
   const content = inflateJson(userSig) as Readonly<Record<string, unknown>> | null | undefined
   const said = (name: string): unknown => content?.[`TLS.${name}`]
   const [version, identifier, sig, userbuf] = ['ver', 'identifier', 'sig', 'userbuf'].map(said)
   const [sdkAppId, time, expire] = ['sdkappid', 'time', 'expire'].map(said)
-  if (version !== '2.0' || typeof identifier !== 'string' || typeof sig !== 'string') return undefined
-  if (!isInteger(sdkAppId) || !isInteger(time) || !isInteger(expire)) return undefined
-  if (userbuf !== undefined && typeof userbuf !== 'string') return undefined
+  if (version !== '2.0' || typeof identifier !== 'string' || typeof sig !== 'string') {
+    return undefined
+  }
+  if (!isInteger(sdkAppId) || !isInteger(time) || !isInteger(expire)) {
+    return undefined
+  }
+  if (userbuf !== undefined && typeof userbuf !== 'string') {
+    return undefined
+  }
   return { identifier, sdkAppId, time, expire, sig, userbuf }
 }
 
@@ -59,18 +70,28 @@ export const verifyUserSig = (
   expected: { readonly secretKey: string; readonly sdkAppId: number; readonly identifier: string; readonly now: number },
 ): UserSigVerdict => {
   const signed = readUserSig(userSig)
-  if (!signed) return 'malformed'
+  if (!signed) {
+    return 'malformed'
+  }
   const given = Buffer.from(signed.sig, 'base64')
   const right = hmac(signed, expected.secretKey, signed.userbuf)
-  if (given.length !== right.length || !timingSafeEqual(given, right)) return 'bad-signature'
-  if (signed.sdkAppId !== expected.sdkAppId) return 'sdkappid-mismatch'
-  if (signed.identifier !== expected.identifier) return 'identifier-mismatch'
+  if (given.length !== right.length || !timingSafeEqual(given, right)) {
+    return 'bad-signature'
+  }
+  if (signed.sdkAppId !== expected.sdkAppId) {
+    return 'sdkappid-mismatch'
+  }
+  if (signed.identifier !== expected.identifier) {
+    return 'identifier-mismatch'
+  }
   return expected.now >= (signed.time + signed.expire) * 1000 ? 'expired' : 'ok'
 }
 
 const hmac = ({ identifier, sdkAppId, time, expire }: UserSigClaims, secretKey: string, userbuf?: string): Buffer => {
   const lines = [`TLS.identifier:${identifier}`, `TLS.sdkappid:${sdkAppId}`, `TLS.time:${time}`, `TLS.expire:${expire}`]
-  if (userbuf !== undefined) lines.push(`TLS.userbuf:${userbuf}`)
+  if (userbuf !== undefined) {
+    lines.push(`TLS.userbuf:${userbuf}`)
+  }
   return createHmac('sha256', secretKey)
     .update(lines.map((line) => `${line}\n`).join(''))
     .digest()

@@ -31,13 +31,14 @@ describe('a callback receiver', () => {
       receive(Buffer.from(body), text),
       receive(new TextEncoder().encode(body), new URL(text, 'http://a').searchParams),
     ]
-    for (const { fact } of received)
+    for (const { fact } of received) {
       expect(fact).toMatchObject({
         type: 'OwnerChanged',
         data: { roomId: 'live-42', to: 'ben' },
         occurredAt: '2026-03-26T17:29:16.000Z',
         id: received[0]!.fact!.id,
       })
+    }
   })
 
   it.each([
@@ -64,8 +65,9 @@ describe('a callback receiver', () => {
   })
 
   it('given a token that is not set, then it does not start; null takes unsigned callbacks, and of two tokens each is good', () => {
-    for (const missing of [undefined, '', [], ['']])
+    for (const missing of [undefined, '', [], ['']]) {
       expect(() => createCallbackReceiver({ sdkAppId, token: missing as string })).toThrow(TypeError)
+    }
     expect(createCallbackReceiver({ sdkAppId, token: null })(body, { SdkAppid: String(sdkAppId) }).fact).toBeDefined()
     expect(createCallbackReceiver({ sdkAppId, token: ['new-token', token] })(body, signed()).fact).toBeDefined()
   })

@@ -28,6 +28,8 @@ export const translateToFact = (
   address?: CallbackOverrides,
 ): CallbackFact & { readonly kind: 'fact'; readonly roomId: string } => {
   const read = readSent(body, address)
-  if (read.kind !== 'fact') throw new Error(JSON.stringify(read))
+  if (read.kind !== 'fact') {
+    throw new Error(JSON.stringify(read))
+  }
   return { kind: 'fact', ...read.fact, roomId: read.fact.fact.data.roomId }
 }

@@ -34,8 +34,11 @@ export const startVendor = async (...behaviours: VendorBehavior[]) => {
       const body: unknown = JSON.parse(Buffer.concat(chunks).toString())
       calls.push({ command: pathname.split('/').at(-1) ?? '', path: pathname, query: searchParams, body, at: performance.now() })
       const behaviour = behaviours[Math.min(calls.length, behaviours.length) - 1] ?? ok()
-      if (typeof behaviour === 'function') behaviour(response, request)
-      else response.setHeader('content-type', 'application/json').end(JSON.stringify(behaviour))
+      if (typeof behaviour === 'function') {
+        behaviour(response, request)
+      } else {
+        response.setHeader('content-type', 'application/json').end(JSON.stringify(behaviour))
+      }
     })
   })
   server.on('connection', () => (connections += 1))

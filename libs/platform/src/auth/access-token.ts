@@ -10,13 +10,19 @@ const accessTokenTypes = ['jwt', 'at+jwt']
  * same keys: ID tokens, logout tokens. And one that is bound to a key of its holder (`cnf`) is no bearer token.
  */
 export const readAccessToken = (typ: unknown, payload: JWTPayload): Credential | RejectedToken => {
-  if (!isAccessTokenType(typ)) return rejectToken('The token is not an access token (typ).')
-  if ('at_hash' in payload || 'c_hash' in payload)
+  if (!isAccessTokenType(typ)) {
+    return rejectToken('The token is not an access token (typ).')
+  }
+  if ('at_hash' in payload || 'c_hash' in payload) {
     return rejectToken('The token is an ID token (it has at_hash or c_hash): send the access token.')
-  if ('cnf' in payload) return rejectToken('The token is bound to a key of its holder (cnf), which this service cannot check.')
+  }
+  if ('cnf' in payload) {
+    return rejectToken('The token is bound to a key of its holder (cnf), which this service cannot check.')
+  }
   const sub: unknown = payload.sub
-  if (typeof sub !== 'string' || sub === '' || Buffer.byteLength(sub) > maxSubject || /\p{Cc}/u.test(sub))
+  if (typeof sub !== 'string' || sub === '' || Buffer.byteLength(sub) > maxSubject || /\p{Cc}/u.test(sub)) {
     return rejectToken(`The token must name its subject (sub): a text of 1 to ${maxSubject} bytes without control characters.`)
+  }
   const granted = new Set([payload['scope'], payload['scp'], payload['permissions'], payload['roles']].flatMap(namesIn))
   return { kind: 'oidc', id: sub, scopes: scopes.filter((scope) => granted.has(scope)), mayActFor: false, expiresAt: payload.exp! * 1000 }
 }
@@ -49,7 +55,9 @@ const byClaim: Readonly<Record<string, string>> = {
 }
 
 export const toRejectedToken = (error: errors.JOSEError): RejectedToken => {
-  if (!(error instanceof errors.JWTClaimValidationFailed)) return rejectToken(byCode[error.code] ?? 'The token is malformed.')
+  if (!(error instanceof errors.JWTClaimValidationFailed)) {
+    return rejectToken(byCode[error.code] ?? 'The token is malformed.')
+  }
   const { reason, claim } = error
   return rejectToken((reason === 'check_failed' && byClaim[claim]) || `The token has no usable ${claim}.`)
 }

@@ -31,9 +31,15 @@ export const createCredentialResolver = (
   { keysInQuery = false, onRejected: onRefused }: CredentialResolverOptions = {},
 ) => {
   const tokenOf = ({ authorization, keyInQuery, client }: RequestCredentials): string | undefined => {
-    if (keyInQuery === undefined) return /^Bearer +([\x21-\x7e]+) *$/i.exec(authorization ?? '')?.[1]
-    if (!keysInQuery) throw failedAttempts.recordFailure(client, notInQuery())
-    if (authorization !== undefined) throw invalidFieldProblem(accessTokenParameter, both, `${both}: which would count?`)
+    if (keyInQuery === undefined) {
+      return /^Bearer +([\x21-\x7e]+) *$/i.exec(authorization ?? '')?.[1]
+    }
+    if (!keysInQuery) {
+      throw failedAttempts.recordFailure(client, notInQuery())
+    }
+    if (authorization !== undefined) {
+      throw invalidFieldProblem(accessTokenParameter, both, `${both}: which would count?`)
+    }
     return keyInQuery
   }
 
@@ -43,23 +49,35 @@ export const createCredentialResolver = (
     const refuse = (reason: string): Problem => {
       const refusal = invalidToken(reason)
       const answer = failedAttempts.recordFailure(client, refusal)
-      if (answer === refusal) onRefused?.(reason, client)
+      if (answer === refusal) {
+        onRefused?.(reason, client)
+      }
       return answer
     }
     const token = tokenOf(shown)
     if (token === undefined) {
-      if (/^Bearer +[^ ]/i.test(authorization ?? '')) throw refuse('The credential is malformed.')
+      if (/^Bearer +[^ ]/i.test(authorization ?? '')) {
+        throw refuse('The credential is malformed.')
+      }
       const signedIn = authorization === undefined ? session?.() : undefined
-      if (signedIn) return signedIn
+      if (signedIn) {
+        return signedIn
+      }
       const missing = new Problem({ type: 'unauthorized', detail: 'Send Authorization: Bearer with an API key or a token.' })
       // A request without a credential is no failed attempt: a page before its log-in, a probe.
       throw authorization === undefined ? missing : failedAttempts.recordFailure(client, missing)
     }
     const key = apiKeys?.verify(token)
-    if (key) return key
-    if (!oidc || token.split('.').length !== 3) throw refuse('The API key is not known.')
+    if (key) {
+      return key
+    }
+    if (!oidc || token.split('.').length !== 3) {
+      throw refuse('The API key is not known.')
+    }
     const verdict = await oidc.verify(token)
-    if ('refused' in verdict) throw refuse(verdict.refused)
+    if ('refused' in verdict) {
+      throw refuse(verdict.refused)
+    }
     return verdict
   }
 }

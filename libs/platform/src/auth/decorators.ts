@@ -47,6 +47,8 @@ export interface AuthenticatedRequest extends FastifyRequest {
 /** The requester, identified before the body was read; only on routes that require scopes. */
 export const CurrentRequester = createParamDecorator((_: unknown, context: ExecutionContext): Requester => {
   const { requester } = context.switchToHttp().getRequest<AuthenticatedRequest>()
-  if (!requester) throw new Error('CurrentRequester stands on a route that requires no scope')
+  if (!requester) {
+    throw new Error('CurrentRequester stands on a route that requires no scope')
+  }
   return requester
 })

@@ -31,8 +31,12 @@ export const createFailedAuthLimiter = ({ onTooMany }: { readonly onTooMany?: (c
       const window = known && known.endsAt > now ? known : { endsAt: now + windowMs, failed: 0 }
       windows.set(client, window)
       window.failed += 1
-      if (window.failed <= max) return refusal
-      if (window.failed === max + 1) onTooMany?.(client)
+      if (window.failed <= max) {
+        return refusal
+      }
+      if (window.failed === max + 1) {
+        onTooMany?.(client)
+      }
       return new Problem({
         type: 'too-many-requests',
         detail: 'Too many credentials from this address were not valid. One that is valid is taken at any time.',

@@ -41,14 +41,18 @@ export interface GuardRoutesOptions {
  * request will reach, not by how its address is spelled.
  */
 export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticator, rules: GuardRoutesOptions = {}): void => {
-  for (const name of ['identified', 'requester', 'reauthenticate']) fastify.decorateRequest(name)
+  for (const name of ['identified', 'requester', 'reauthenticate']) {
+    fastify.decorateRequest(name)
+  }
   const isDescription = (url = ''): boolean => isApiDocsRoute(url) || /^\/(asyncapi\.yaml|schemas)/.test(url)
   fastify.addHook('onRoute', (route) => {
     const scope = route.url === '/metrics' ? rules.metrics : isDescription(route.url) ? rules.docs : undefined
     const { access = 'public' } = route.config ?? {}
     const isRecorded = Array.isArray(access) && access.some((one) => rules.accessLog?.scopes.includes(one))
     route.config = { ...route.config, needed: scope === undefined ? access : [scope], isRecorded }
-    if (isRecorded) route.onSend = [recordAnswer, route.onSend ?? []].flat()
+    if (isRecorded) {
+      route.onSend = [recordAnswer, route.onSend ?? []].flat()
+    }
   })
   const identify = async (request: AuthenticatedRequest, access: RequiredScopes, isKeyInQuery = false): Promise<Problem | undefined> => {
     const { authorization, 'on-behalf-of': onBehalfOf } = request.headers
@@ -66,19 +70,29 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
       request.requester = await request.reauthenticate()
       return undefined
     } catch (error) {
-      if (error instanceof Problem) return error
+      if (error instanceof Problem) {
+        return error
+      }
       throw error
     }
   }
   const admitKnown = async (request: AuthenticatedRequest, reply: FastifyReply, access: RequiredScopes, config: FastifyContextConfig) => {
     const { keyInQuery, unbounded, isRecorded } = config
     const refusal = await identify(request, access, keyInQuery)
-    if (!unbounded) await rules.admit?.(request, reply)
-    if (request.identified && (!refusal || refusal.status === 403)) {
-      if (rules.onIdentified) await rules.onIdentified()
-      if (isRecorded) await rules.accessLog!.record(request, refusal)
+    if (!unbounded) {
+      await rules.admit?.(request, reply)
     }
-    if (refusal) throw refusal
+    if (request.identified && (!refusal || refusal.status === 403)) {
+      if (rules.onIdentified) {
+        await rules.onIdentified()
+      }
+      if (isRecorded) {
+        await rules.accessLog!.record(request, refusal)
+      }
+    }
+    if (refusal) {
+      throw refusal
+    }
   }
   // After all hooks of the kind onRequest: a browser may read a refusal only with the headers of CORS.
   fastify.addHook('preParsing', (request: AuthenticatedRequest, reply, _payload, done) => {
@@ -86,14 +100,20 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     const { access = 'public', needed = access, unbounded } = config
     const admitted =
       needed !== 'public' ? admitKnown(request, reply, needed, config) : unbounded ? undefined : rules.admit?.(request, reply)
-    if (admitted) admitted.then(() => done(), done)
-    else done()
+    if (admitted) {
+      admitted.then(() => done(), done)
+    } else {
+      done()
+    }
   })
 }
 
 const recordAnswer: onSendHookHandler = (request: AuthenticatedRequest, { statusCode }, payload, done) => {
-  if (request.recordResponse) request.recordResponse(statusCode).then(() => done(null, payload), done)
-  else done(null, payload)
+  if (request.recordResponse) {
+    request.recordResponse(statusCode).then(() => done(null, payload), done)
+  } else {
+    done(null, payload)
+  }
 }
 
 const keyIn = (query: unknown): string | undefined => {
@@ -117,14 +137,19 @@ export const createAuthenticator =
     claim.onIdentified?.({ kind, id })
     const required = 'oneOf' in needed ? [needed.oneOf.find((scope) => scopes.includes(scope)) ?? needed.oneOf[0]] : needed
     const missing = required.filter((scope) => !scopes.includes(scope))
-    if (missing.length > 0)
+    if (missing.length > 0) {
       throw new Problem({
         type: 'forbidden',
         detail: `The credential lacks the scope ${missing.join(' and the scope ')}.`,
         headers: { 'WWW-Authenticate': `Bearer error="insufficient_scope", scope="${required.join(' ')}"` },
       })
-    if (onBehalfOf === undefined) return attachScopes({ kind, id }, scopes)
-    if (!mayActFor) throw new Problem({ type: 'forbidden', detail: 'The credential may not act on behalf of others.' })
+    }
+    if (onBehalfOf === undefined) {
+      return attachScopes({ kind, id }, scopes)
+    }
+    if (!mayActFor) {
+      throw new Problem({ type: 'forbidden', detail: 'The credential may not act on behalf of others.' })
+    }
     return attachScopes({ kind, id, onBehalfOf: readOnBehalfOf(onBehalfOf) }, scopes)
   }
 

@@ -20,12 +20,18 @@ const discoverKeys = async (issuer: string): Promise<URL> => {
   const response = await fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, {
     signal: AbortSignal.timeout(waits.discovery),
   })
-  if (!response.ok) throw new Error(`the issuer answered ${response.status}`)
+  if (!response.ok) {
+    throw new Error(`the issuer answered ${response.status}`)
+  }
   const found: unknown = await response.json()
   const { issuer: named, jwks_uri: address } = (found ?? {}) as { issuer?: unknown; jwks_uri?: unknown }
-  if (named !== issuer) throw new Error('the discovery document speaks for another issuer')
+  if (named !== issuer) {
+    throw new Error('the discovery document speaks for another issuer')
+  }
   const url = typeof address === 'string' ? URL.parse(address) : null
-  if (!url || (url.protocol !== 'https:' && url.protocol !== new URL(issuer).protocol)) throw new Error('jwks_uri cannot be used')
+  if (!url || (url.protocol !== 'https:' && url.protocol !== new URL(issuer).protocol)) {
+    throw new Error('jwks_uri cannot be used')
+  }
   return url
 }
 
@@ -33,10 +39,14 @@ const discoverKeys = async (issuer: string): Promise<URL> => {
 const fetchWithCooldown = (): FetchImplementation => {
   let coolsDownUntil = 0
   return async (address, options) => {
-    if (performance.now() < coolsDownUntil) throw new Error('it could not be asked a moment ago')
+    if (performance.now() < coolsDownUntil) {
+      throw new Error('it could not be asked a moment ago')
+    }
     try {
       const response = await fetch(address, options)
-      if (response.ok) return response
+      if (response.ok) {
+        return response
+      }
       throw new Error(`it answered ${response.status}`)
     } catch (error) {
       coolsDownUntil = performance.now() + waits.afterFailure
@@ -67,8 +77,12 @@ export const createOidcVerifier = (issuer: string, audience: string) => {
     try {
       return await ask(await findKeys())
     } catch (error) {
-      if (error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWKSMultipleMatchingKeys) throw error
-      if (error instanceof errors.JOSENotSupported) throw error
+      if (error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWKSMultipleMatchingKeys) {
+        throw error
+      }
+      if (error instanceof errors.JOSENotSupported) {
+        throw error
+      }
       throw new Problem({ type: 'issuer-unavailable', detail: 'The issuer of the token cannot be asked for its keys at the moment.' })
     }
   }
@@ -77,7 +91,9 @@ export const createOidcVerifier = (issuer: string, audience: string) => {
   /** @returns whether there may be other keys now */
   const renewKeys = (): Promise<boolean> =>
     askIssuer(async (known) => {
-      if (known.coolingDown) return false
+      if (known.coolingDown) {
+        return false
+      }
       await known.reload()
       return true
     })
@@ -89,17 +105,25 @@ export const createOidcVerifier = (issuer: string, audience: string) => {
      */
     verify: async (token: string): Promise<Credential | RejectedToken> => {
       try {
-        if (decodeJwt(token).iss !== issuer) return rejectToken('The token is of another issuer (iss).')
+        if (decodeJwt(token).iss !== issuer) {
+          return rejectToken('The token is of another issuer (iss).')
+        }
         const rules = { issuer, audience, algorithms, requiredClaims: ['exp', 'sub'], clockTolerance: aheadSeconds }
         const { payload, protectedHeader } = await jwtVerify(token, getKey, rules).catch(async (error: unknown) => {
-          if (error instanceof errors.JWSSignatureVerificationFailed && (await renewKeys())) return jwtVerify(token, getKey, rules)
+          if (error instanceof errors.JWSSignatureVerificationFailed && (await renewKeys())) {
+            return jwtVerify(token, getKey, rules)
+          }
           throw error
         })
         // jose applies its tolerance to the expiry as well as to the beginning.
-        if (payload.exp! * 1000 <= Date.now()) return rejectToken('The token has expired (exp).')
+        if (payload.exp! * 1000 <= Date.now()) {
+          return rejectToken('The token has expired (exp).')
+        }
         return readAccessToken(protectedHeader.typ, payload)
       } catch (error) {
-        if (error instanceof errors.JOSEError) return toRejectedToken(error)
+        if (error instanceof errors.JOSEError) {
+          return toRejectedToken(error)
+        }
         throw error
       }
     },

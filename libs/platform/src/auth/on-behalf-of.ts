@@ -14,6 +14,8 @@ export const readOnBehalfOf = (header: string | readonly string[]): string => {
   const isEncoded = /^[^%]*(%[\da-f]{2}[^%]*)+$/i.test(sent)
   const bytes = Buffer.from(isEncoded ? sent.replace(/%(..)/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16))) : sent, 'latin1')
   const name = (isUtf8(bytes) ? bytes.toString() : isEncoded ? '' : sent).trim()
-  if (name === '' || bytes.length > maxBytes || /[\p{Cc}\p{Zl}\p{Zp}]/u.test(name)) throw invalidFieldProblem('On-Behalf-Of', rule)
+  if (name === '' || bytes.length > maxBytes || /[\p{Cc}\p{Zl}\p{Zp}]/u.test(name)) {
+    throw invalidFieldProblem('On-Behalf-Of', rule)
+  }
   return name
 }

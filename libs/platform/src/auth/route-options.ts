@@ -27,8 +27,13 @@ export const RouteFlags =
       marksOf.set(handler, all)
       RouteConfig(all)(handler as () => void)
     }
-    if (method) return set(method.value, { ...marksOf.get(method.value), ...marks })
+    if (method) {
+      return set(method.value, { ...marksOf.get(method.value), ...marks })
+    }
     // Decorators of a class come after those of its methods.
-    for (const { value } of Object.values(Object.getOwnPropertyDescriptors((target as { prototype: object }).prototype)))
-      if (typeof value === 'function' && value !== target) set(value, { ...marks, ...marksOf.get(value) })
+    for (const { value } of Object.values(Object.getOwnPropertyDescriptors((target as { prototype: object }).prototype))) {
+      if (typeof value === 'function' && value !== target) {
+        set(value, { ...marks, ...marksOf.get(value) })
+      }
+    }
   }

@@ -30,7 +30,9 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   }
   const open = (sealed: string) => {
     const all = Buffer.from(sealed, 'base64url')
-    if (all.length < bytes.nonce + bytes.tag) return undefined
+    if (all.length < bytes.nonce + bytes.tag) {
+      return undefined
+    }
     const decipher = createDecipheriv(algorithm, key, all.subarray(0, bytes.nonce), { authTagLength: bytes.tag })
     decipher.setAuthTag(all.subarray(-bytes.tag))
     try {

@@ -53,14 +53,18 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
   const holderOf = ({ kind, id, scopes }: Credential): Holder =>
     kind === 'apiKey' ? { kind, id, proof: proofOf(id)! } : { kind, id, scopes, issuer: trusted }
   const credentialOf = (holder: Holder): Credential | undefined => {
-    if (holder.kind === 'apiKey') return holder.proof === proofOf(holder.id) ? apiKeys!.findById(holder.id)!.credential : undefined
+    if (holder.kind === 'apiKey') {
+      return holder.proof === proofOf(holder.id) ? apiKeys!.findById(holder.id)!.credential : undefined
+    }
     const { kind, id, scopes, issuer } = holder
     return oidc && issuer === trusted ? { kind, id, scopes, mayActFor: false } : undefined
   }
 
   const find = (request: FastifyRequest): Session | undefined => {
     const opened = cookie.read(request)
-    if (!opened || ended.has(opened.value.session)) return undefined
+    if (!opened || ended.has(opened.value.session)) {
+      return undefined
+    }
     const credential = credentialOf(opened.value)
     return credential && { ...credential, expiresAt: opened.until }
   }
@@ -74,21 +78,27 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
      * @throws Problem 401 when the session has ended; 403 for a change that no page of this service asks for
      */
     authenticate: (request: FastifyRequest): Session | undefined => {
-      if (!cookie.isSent(request)) return undefined
+      if (!cookie.isSent(request)) {
+        return undefined
+      }
       const session = find(request)
       // No failed attempt: a browser goes on sending its cookie by itself, and nobody can guess one.
-      if (!session) throw new Problem({ type: 'unauthorized', detail: 'The session has ended: sign in again.' })
-      if (!reading.includes(request.method) && sentBy(request, publicUrl) !== 'own')
+      if (!session) {
+        throw new Problem({ type: 'unauthorized', detail: 'The session has ended: sign in again.' })
+      }
+      if (!reading.includes(request.method) && sentBy(request, publicUrl) !== 'own') {
         throw new Problem({
           type: 'forbidden',
           detail: 'With the cookie of a session only pages of this service may change something: Origin, or Sec-Fetch-Site, must say so.',
         })
+      }
       return session
     },
     /** Refuses a request from a page of another service: it could sign the user in as somebody else. @throws Problem 403 */
     rejectCrossSite: (request: FastifyRequest): void => {
-      if (sentBy(request, publicUrl) === 'foreign')
+      if (sentBy(request, publicUrl) === 'foreign') {
         throw new Problem({ type: 'forbidden', detail: 'Only pages of this service may begin or end a session in a browser.' })
+      }
     },
     begin: (request: FastifyRequest, reply: FastifyReply, credential: Credential): Session => {
       const expiresAt = Math.min(Date.now() + maxSessionMs, credential.expiresAt ?? Infinity)
@@ -97,7 +107,9 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
     },
     end: (request: FastifyRequest, reply: FastifyReply): void => {
       const opened = cookie.read(request)
-      if (opened) ended.set(opened.value.session, true, { ttl: opened.until - Date.now() })
+      if (opened) {
+        ended.set(opened.value.session, true, { ttl: opened.until - Date.now() })
+      }
       cookie.remove(request, reply)
     },
   }
@@ -111,10 +123,16 @@ export type SessionManager = ReturnType<typeof createSessionManager>
  */
 const sentBy = ({ headers, host }: FastifyRequest, publicUrl: string | undefined): 'own' | 'foreign' | 'unknown' => {
   const { origin, 'sec-fetch-site': site } = headers
-  if (site !== undefined) return site === 'same-origin' ? 'own' : 'foreign'
-  if (origin === undefined) return 'unknown'
+  if (site !== undefined) {
+    return site === 'same-origin' ? 'own' : 'foreign'
+  }
+  if (origin === undefined) {
+    return 'unknown'
+  }
   const page = URL.parse(origin)
-  if (!page) return 'foreign'
+  if (!page) {
+    return 'foreign'
+  }
   // Only the host: a proxy that ends TLS may not say that it did.
   return page.host === host?.toLowerCase() || page.origin === (publicUrl && new URL(publicUrl).origin) ? 'own' : 'foreign'
 }

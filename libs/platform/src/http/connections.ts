@@ -40,14 +40,18 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
     server.prependListener('request', (request, response) => {
       const { socket } = request
       const connection = connections.get(socket)
-      if (!connection) return
+      if (!connection) {
+        return
+      }
       connection.request = request
       connection.bodyLeft = Number(request.headers['content-length'] ?? 0)
       response.on('prefinish', () => boundUnread(socket, response))
       response.on('close', () => {
         connection.request = undefined
         // In the next round of the event loop, so that other connections have theirs in between.
-        if (socket.isPaused()) setImmediate(() => socket.resume())
+        if (socket.isPaused()) {
+          setImmediate(() => socket.resume())
+        }
       })
     })
   }
@@ -71,7 +75,11 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       const begun = performance.now()
       const look = (): void => {
         const isLate = performance.now() - begun > patienceMs
-        for (const [socket, { request }] of connections) if (isLate || !request?.complete) socket.destroy()
+        for (const [socket, { request }] of connections) {
+          if (isLate || !request?.complete) {
+            socket.destroy()
+          }
+        }
       }
       look()
       const looking = setInterval(look, lookEveryMs)
@@ -98,23 +106,33 @@ export const endConnection = (socket: Socket, last = ''): void => {
  */
 const parseOneAtATime = (socket: Socket, connection: Connection): void => {
   const [parse] = socket.listeners('data') as ((chunk: Buffer) => void)[]
-  if (!parse) return
+  if (!parse) {
+    return
+  }
   socket.removeListener('data', parse)
   socket.on('data', (chunk: Buffer) => {
     let from = 0
     while (from < chunk.length) {
       // Nothing follows the last answer, and Node may have given the parser to another connection.
-      if (!socket.writable) return
+      if (!socket.writable) {
+        return
+      }
       const { request, bodyLeft } = connection
       // Node pauses too, where a body is read slowly.
-      if (request?.complete || socket.isPaused()) break
+      if (request?.complete || socket.isPaused()) {
+        break
+      }
       const isBody = request !== undefined && bodyLeft > 0
       const to = isBody ? Math.min(from + bodyLeft, chunk.length) : endOfPiece(chunk, from)
-      if (request) connection.bodyLeft -= to - from
+      if (request) {
+        connection.bodyLeft -= to - from
+      }
       parse(to - from === chunk.length ? chunk : chunk.subarray(from, to))
       from = to
     }
-    if (from === chunk.length) return
+    if (from === chunk.length) {
+      return
+    }
     socket.pause()
     socket.unshift(chunk.subarray(from))
   })
@@ -126,7 +144,11 @@ const lineFeed = 0x0a
 /** Headers end with an empty line, and so does a body in chunks. */
 const endOfPiece = (chunk: Buffer, from: number): number => {
   // The empty line may have begun in the chunk before.
-  for (let at = from; at < 3; at += 1) if (chunk[at] === lineFeed) return at + 1
+  for (let at = from; at < 3; at += 1) {
+    if (chunk[at] === lineFeed) {
+      return at + 1
+    }
+  }
   const end = chunk.indexOf(endOfHeaders, from)
   return end === -1 ? chunk.length : end + endOfHeaders.length
 }
@@ -148,12 +170,16 @@ const createUnreadBound = ({ bytes: maxBytes = 64 * 1024 * 1024, timeoutMs: pati
   return (socket: Socket, response: ServerResponse): void => {
     const bytes = socket.writableLength
     // Nearly always the network has taken all of it.
-    if (bytes === 0) return
+    if (bytes === 0) {
+      return
+    }
     unread.set(socket, { bytes, timer: setTimeout(() => socket.destroy(), patienceMs).unref() })
     total += bytes
     response.once('close', () => forget(socket))
     for (const [oldest] of unread) {
-      if (total <= maxBytes) break
+      if (total <= maxBytes) {
+        break
+      }
       forget(oldest)
       oldest.destroy()
     }

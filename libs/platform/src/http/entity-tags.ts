@@ -11,14 +11,20 @@ const coding = /--?(gzip|br|zstd|deflate)$/
  * @returns what stands between the quotes, as it was before a proxy compressed the answer; undefined for what is neither
  */
 export const parseEntityTags = (header: string): '*' | readonly string[] | undefined => {
-  if (header.trim() === '*') return '*'
+  if (header.trim() === '*') {
+    return '*'
+  }
   const tags: string[] = []
   element.lastIndex = 0
   while (element.lastIndex < header.length) {
     const found = element.exec(header)
-    if (!found) return undefined
+    if (!found) {
+      return undefined
+    }
     // A list may have empty elements.
-    if (found[1] !== undefined) tags.push(found[1].replace(coding, ''))
+    if (found[1] !== undefined) {
+      tags.push(found[1].replace(coding, ''))
+    }
   }
   return tags.length > 0 ? tags : undefined
 }

@@ -37,9 +37,13 @@ export const fastifyOptions = {
     void sendProblem(reply, toProblem(error), toRedactedPath(request.url))
   },
   clientErrorHandler: (error: Error & { code?: string }, socket: Socket): void => {
-    if (socket.destroyed) return
+    if (socket.destroyed) {
+      return
+    }
     // The client has gone: there is nothing to answer.
-    if (error.code === 'ECONNRESET' || !socket.writable) return void socket.destroy()
+    if (error.code === 'ECONNRESET' || !socket.writable) {
+      return void socket.destroy()
+    }
     const problem = new Problem(unreadable[error.code ?? ''] ?? noHttp)
     const requestId = randomUUID()
     const body = JSON.stringify(problem.toBody('/', requestId))

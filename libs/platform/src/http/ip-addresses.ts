@@ -10,8 +10,12 @@ export const isIpInRanges = (ranges: BlockList, address: string): boolean =>
  */
 export const toClientNetwork = (address: string): string => {
   const mapped = /^::ffff:([\d.]+)$/i.exec(address)?.[1]
-  if (mapped !== undefined) return mapped
-  if (!isIPv6(address)) return address
+  if (mapped !== undefined) {
+    return mapped
+  }
+  if (!isIPv6(address)) {
+    return address
+  }
   const [before = [], after = []] = address.split('::').map((part) => (part === '' ? [] : part.split(':')))
   const zeros = Array.from({ length: Math.max(0, 8 - before.length - after.length) }, () => '0')
   const network = [...before, ...zeros, ...after].slice(0, 4).map((group) => Number.parseInt(group, 16).toString(16))

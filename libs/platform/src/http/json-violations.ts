@@ -28,22 +28,32 @@ export const findJsonViolation = (text: string): JsonViolation | undefined => {
   let flaw: JsonViolation | undefined
   let from = 0
   scanJson(text, (char, at, depth) => {
-    if (flaw) return
+    if (flaw) {
+      return
+    }
     const level = levels.at(-1)
     const message = level && flawOf(level, text.slice(from, at).trim(), char === ':')
     from = at + 1
-    if (message) flaw = { path: placeOf(levels), message }
-    else if (depth > deepest) flaw = { path: placeOf(levels), message: `nests deeper than ${deepest} levels` }
-    else if (char === '{' || char === '[') levels.push({ keys: char === '{' ? new Set() : undefined, key: '', index: 0 })
-    else if (char === '}' || char === ']') levels.pop()
-    else if (char === ',' && level) level.index += 1
+    if (message) {
+      flaw = { path: placeOf(levels), message }
+    } else if (depth > deepest) {
+      flaw = { path: placeOf(levels), message: `nests deeper than ${deepest} levels` }
+    } else if (char === '{' || char === '[') {
+      levels.push({ keys: char === '{' ? new Set() : undefined, key: '', index: 0 })
+    } else if (char === '}' || char === ']') {
+      levels.pop()
+    } else if (char === ',' && level) {
+      level.index += 1
+    }
   })
   return flaw
 }
 
 /** @param found a key or a plain value as it is written; empty behind an object or a list */
 const flawOf = (level: Level, found: string, isKey: boolean): string | undefined => {
-  if (isKey) return takeKey(level, JSON.parse(found) as string)
+  if (isKey) {
+    return takeKey(level, JSON.parse(found) as string)
+  }
   if (found.startsWith('"')) {
     const isTorn = found.includes('\\u') && !(JSON.parse(found) as string).isWellFormed()
     return isTorn ? 'holds half a surrogate pair' : undefined
@@ -53,7 +63,9 @@ const flawOf = (level: Level, found: string, isKey: boolean): string | undefined
 
 const takeKey = (level: Level, key: string): string | undefined => {
   level.key = key
-  if (level.keys?.has(key)) return 'comes twice'
+  if (level.keys?.has(key)) {
+    return 'comes twice'
+  }
   level.keys?.add(key)
   return isPrototypeKey(key) ? 'is not known here' : undefined
 }

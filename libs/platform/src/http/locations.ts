@@ -4,7 +4,9 @@ import type { FastifyInstance } from 'fastify'
 export const useAbsoluteLocations = (fastify: FastifyInstance, publicUrl: string): void => {
   fastify.addHook('onSend', (_request, reply, _payload, done) => {
     const location = reply.getHeader('location')
-    if (typeof location === 'string' && location.startsWith('/')) void reply.header('Location', publicUrl + location)
+    if (typeof location === 'string' && location.startsWith('/')) {
+      void reply.header('Location', publicUrl + location)
+    }
     done()
   })
 }

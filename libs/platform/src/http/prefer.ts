@@ -6,7 +6,9 @@ export const parsePreferHeader = (header: string | undefined): ReadonlyMap<strin
   const preferences = new Map<string, string>()
   for (const [part] of (header ?? '').matchAll(/(?:"[^"]*"|[^",])+/g)) {
     const [, name = '', value = ''] = /^\s*([^\s=;]+)\s*(?:=\s*"?([^";]*))?/.exec(part) ?? []
-    if (name !== '' && !preferences.has(name.toLowerCase())) preferences.set(name.toLowerCase(), value.trim())
+    if (name !== '' && !preferences.has(name.toLowerCase())) {
+      preferences.set(name.toLowerCase(), value.trim())
+    }
   }
   return preferences
 }

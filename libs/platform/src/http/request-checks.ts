@@ -36,21 +36,34 @@ export const registerRequestChecks = (
     const { headers } = request.raw
     // Before anything asks for the client's address: Fastify expects plain ones.
     const forwardedFor = headers['x-forwarded-for']
-    if (forwardedFor !== undefined) headers['x-forwarded-for'] = normalizeForwardedFor(String(forwardedFor))
+    if (forwardedFor !== undefined) {
+      headers['x-forwarded-for'] = normalizeForwardedFor(String(forwardedFor))
+    }
     void reply.headers(request.routeOptions.config.headers ?? getSecurityHeaders()).header('x-request-id', request.id)
-    if (request.protocol === 'https') setHstsHeader(request.raw, reply.raw, () => undefined)
+    if (request.protocol === 'https') {
+      setHstsHeader(request.raw, reply.raw, () => undefined)
+    }
     // Fastify's own answer would be no problem, so it is off (`fastifyOptions`).
-    if (isClosing) throw new Problem({ type: 'not-ready', detail: 'The service is stopping.' })
+    if (isClosing) {
+      throw new Problem({ type: 'not-ready', detail: 'The service is stopping.' })
+    }
     checkHost(request)
-    if (request.is404) checkMethod(request, findMethods)
+    if (request.is404) {
+      checkMethod(request, findMethods)
+    }
     checkDoubled(request)
-    if (request.is404) onUnknown.call(fastify, request, reply, done)
-    else done()
+    if (request.is404) {
+      onUnknown.call(fastify, request, reply, done)
+    } else {
+      done()
+    }
   })
   fastify.addHook('onSend', ({ raw: { complete, headers } }, reply, _payload, done) => {
     // The rest of a body that has not come in whole, perhaps without end, would have to be read before the next request.
     const isCut = !complete && (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0)
-    if (isCut || !fastify.server.listening) void reply.header('Connection', 'close')
+    if (isCut || !fastify.server.listening) {
+      void reply.header('Connection', 'close')
+    }
     done()
   })
 }
@@ -67,14 +80,19 @@ const answerForNode = ({ server }: FastifyInstance): void => {
 /** @param name in lower case */
 const countHeaders = (rawHeaders: readonly string[], name: string): number => {
   let count = 0
-  for (let index = 0; index < rawHeaders.length; index += 2)
-    if (rawHeaders[index]!.length === name.length && rawHeaders[index]!.toLowerCase() === name) count += 1
+  for (let index = 0; index < rawHeaders.length; index += 2) {
+    if (rawHeaders[index]!.length === name.length && rawHeaders[index]!.toLowerCase() === name) {
+      count += 1
+    }
+  }
   return count
 }
 
 const checkHost = ({ raw: { rawHeaders, httpVersion } }: FastifyRequest): void => {
   const hosts = countHeaders(rawHeaders, 'host')
-  if (hosts === 1 || (hosts === 0 && httpVersion !== '1.1')) return
+  if (hosts === 1 || (hosts === 0 && httpVersion !== '1.1')) {
+    return
+  }
   throw new Problem({
     type: 'invalid-request',
     detail: 'Send one header Host.',
@@ -90,17 +108,24 @@ const singleHeaders = ['Authorization', 'On-Behalf-Of', 'Idempotency-Key'].map((
 /** Refuses a query parameter that comes twice, and a header that decides who asks, or for what: which of the two would count? */
 const checkDoubled = ({ raw, query }: FastifyRequest): void => {
   const given = query as Readonly<Record<string, unknown>>
-  for (const parameter in given)
-    if (Array.isArray(given[parameter]))
+  for (const parameter in given) {
+    if (Array.isArray(given[parameter])) {
       throw invalidFieldProblem(parameter, 'comes twice', `The query parameter ${parameter} comes twice.`)
-  for (const [key, name] of singleHeaders)
-    if (countHeaders(raw.rawHeaders, key) > 1) throw invalidFieldProblem(name, 'comes twice', `The header ${name} comes twice.`)
+    }
+  }
+  for (const [key, name] of singleHeaders) {
+    if (countHeaders(raw.rawHeaders, key) > 1) {
+      throw invalidFieldProblem(name, 'comes twice', `The header ${name} comes twice.`)
+    }
+  }
 }
 
 /** Answers 405 with `Allow` where an address is known and the method is not. */
 const checkMethod = ({ method, url }: FastifyRequest, findMethods: (path: string) => readonly string[]): void => {
   const allowed = findMethods(url.split('?')[0]!).join(', ')
-  if (allowed === '') return
+  if (allowed === '') {
+    return
+  }
   const detail = `${method} is not possible here; possible: ${allowed}.`
   throw new Problem({ type: 'method-not-allowed', detail, headers: { Allow: allowed } })
 }
@@ -112,10 +137,14 @@ const createMethodFinder = (fastify: FastifyInstance): ((path: string) => readon
   const methods = new Set<HTTPMethod>()
   fastify.addHook('onRoute', ({ method, url }) => {
     // A route for all addresses, such as the answer to preflights, makes none of them known.
-    if (url === '*' || url === '/*') return
+    if (url === '*' || url === '/*') {
+      return
+    }
     for (const one of [method].flat() as HTTPMethod[]) {
       methods.add(one)
-      if (!router.hasRoute(one, url)) router.on(one, url, () => undefined)
+      if (!router.hasRoute(one, url)) {
+        router.on(one, url, () => undefined)
+      }
     }
   })
   return (path) => [...methods].filter((method) => router.find(method, path)).toSorted()

@@ -21,15 +21,21 @@ export const createFairScheduler = (roundMs = usualRoundMs): ((client: string) =
     queue.shift()!()
     // Behind all others.
     waiting.delete(client)
-    if (queue.length > 0) waiting.set(client, queue)
+    if (queue.length > 0) {
+      waiting.set(client, queue)
+    }
   }
   const planRound = (): void => {
     let begun = 0
     let begunAt = 0
     setImmediate(() => {
       begunAt = performance.now()
-      for (; begun < together && waiting.size > 0; begun += 1) beginNext()
-      if (waiting.size > 0) planRound()
+      for (; begun < together && waiting.size > 0; begun += 1) {
+        beginNext()
+      }
+      if (waiting.size > 0) {
+        planRound()
+      }
     })
     // Node calls this in the same round, when they have done all that they do without waiting.
     setImmediate(() => {
@@ -39,10 +45,15 @@ export const createFairScheduler = (roundMs = usualRoundMs): ((client: string) =
   }
   return (client) =>
     new Promise((resolve) => {
-      if (waiting.size === 0) planRound()
+      if (waiting.size === 0) {
+        planRound()
+      }
       const queue = waiting.get(client)
-      if (queue) queue.push(resolve)
-      else waiting.set(client, [resolve])
+      if (queue) {
+        queue.push(resolve)
+      } else {
+        waiting.set(client, [resolve])
+      }
     })
 }
 

@@ -15,21 +15,32 @@ import { Problem } from '../problems/problem.js'
 export class RouteGuard implements CanActivate {
   canActivate(context: ExecutionContext): true {
     const { requester, routeOptions, query, body } = context.switchToHttp().getRequest<AuthenticatedRequest>()
-    if (!requester && routeOptions.config.access !== 'public')
+    if (!requester && routeOptions.config.access !== 'public') {
       throw new Problem({ type: 'forbidden', detail: 'No credential has access to this address.' })
-    if (routeOptions.config.rawBody) return true
+    }
+    if (routeOptions.config.rawBody) {
+      return true
+    }
     const given = [Object.keys(query ?? {}), Object.keys(body ?? {})] as const
-    if (given[0].length + given[1].length === 0) return true
+    if (given[0].length + given[1].length === 0) {
+      return true
+    }
     const declared = Object.keys((Reflect.getMetadata(ROUTE_ARGS_METADATA, context.getClass(), context.getHandler().name) ?? {}) as object)
     const takes = (kind: RouteParamtypes): boolean => declared.some((key) => key.startsWith(`${kind}:`))
-    if (!takes(RouteParamtypes.QUERY)) refuse(given[0], 'is not known here: this call takes no query')
-    if (!takes(RouteParamtypes.BODY)) refuse(given[1], 'is not known here: this call takes no body')
+    if (!takes(RouteParamtypes.QUERY)) {
+      refuse(given[0], 'is not known here: this call takes no query')
+    }
+    if (!takes(RouteParamtypes.BODY)) {
+      refuse(given[1], 'is not known here: this call takes no body')
+    }
     return true
   }
 }
 
 const refuse = (names: readonly string[], message: string): void => {
-  if (names.length === 0) return
+  if (names.length === 0) {
+    return
+  }
   const errors = Object.fromEntries(names.map((name) => [name, [message]]))
   throw new Problem({ type: 'invalid-request', detail: `${names[0]} ${message}.`, errors })
 }

@@ -13,7 +13,9 @@ import { findJsonViolation } from './json-violations.js'
  */
 export const registerStrictJson = (fastify: FastifyInstance): void => {
   fastify.setReplySerializer((answer) => {
-    if (!(answer instanceof SerializedJson)) return JSON.stringify(answer)
+    if (!(answer instanceof SerializedJson)) {
+      return JSON.stringify(answer)
+    }
     const { text } = answer
     // Fastify sends a `Buffer` too, though its types name only text. This one shares the memory of the bytes.
     return typeof text === 'string' ? text : (Buffer.from(text.buffer, text.byteOffset, text.length) as unknown as string)
@@ -38,16 +40,24 @@ interface BodyHeaders {
 }
 
 const readJson = (headers: BodyHeaders, body: Buffer): unknown => {
-  if (body.length === 0) return undefined
-  if (!/^application\/([\w.+-]+\+)?json\s*(;|$)/i.test(headers['content-type'] ?? ''))
+  if (body.length === 0) {
+    return undefined
+  }
+  if (!/^application\/([\w.+-]+\+)?json\s*(;|$)/i.test(headers['content-type'] ?? '')) {
     throw new Problem({ type: 'unsupported-media-type', detail: 'Send Content-Type: application/json.' })
-  if (!/^(identity)?$/i.test(headers['content-encoding'] ?? ''))
+  }
+  if (!/^(identity)?$/i.test(headers['content-encoding'] ?? '')) {
     throw new Problem({ type: 'unsupported-media-type', detail: 'Send the body as it is, without Content-Encoding.' })
+  }
   const text = decode(body)
   const value = parse(text)
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw unusable('body', 'must be a JSON object')
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    throw unusable('body', 'must be a JSON object')
+  }
   const flaw = findJsonViolation(text)
-  if (flaw) throw unusable(flaw.path, flaw.message)
+  if (flaw) {
+    throw unusable(flaw.path, flaw.message)
+  }
   return value
 }
 

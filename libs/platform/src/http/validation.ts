@@ -23,15 +23,25 @@ class StrictValidationPipe extends ValidationPipe {
   override async transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
     const { type, metatype } = metadata
     // Text already, and checked by a pipe of its own.
-    if (type === 'param' && metatype === String) return value
-    if (type !== 'query' || !metatype || !this.toValidate(metadata)) return this.check(value, metadata)
-    if (!this.valid.has(metatype)) this.valid.set(metatype, new LRUCache({ max: maxQueries }))
+    if (type === 'param' && metatype === String) {
+      return value
+    }
+    if (type !== 'query' || !metatype || !this.toValidate(metadata)) {
+      return this.check(value, metadata)
+    }
+    if (!this.valid.has(metatype)) {
+      this.valid.set(metatype, new LRUCache({ max: maxQueries }))
+    }
     const known = this.valid.get(metatype)!
     const text = JSON.stringify(value)
     const before = known.get(text)
-    if (before) return before
+    if (before) {
+      return before
+    }
     const query = Object.freeze((await this.checkQuery(value as object, metadata)) as object)
-    if (text.length <= maxQueryText) known.set(text, query)
+    if (text.length <= maxQueryText) {
+      known.set(text, query)
+    }
     return query
   }
 
@@ -51,7 +61,9 @@ class StrictValidationPipe extends ValidationPipe {
 
   private async check(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
     if (this.toValidate(metadata)) {
-      if (metadata.type === 'body' && value === undefined && isOptional(metadata.metatype)) return super.transform({}, metadata)
+      if (metadata.type === 'body' && value === undefined && isOptional(metadata.metatype)) {
+        return super.transform({}, metadata)
+      }
       // Nest would take a body that is not there for an empty one.
       if (metadata.type === 'body' && (typeof value !== 'object' || value === null)) {
         // The query is checked at the same time: a parameter that is not known is named first.
@@ -60,12 +72,13 @@ class StrictValidationPipe extends ValidationPipe {
       }
       // class-validator takes what every object has by nature (`constructor`, `toString`, …) for known.
       const natural = Object.keys(value ?? {}).filter(isPrototypeKey)
-      if (natural.length > 0)
+      if (natural.length > 0) {
         throw new Problem({
           type: 'invalid-request',
           detail: `${natural[0]} is not known here.`,
           errors: Object.fromEntries(natural.map((name) => [name, [`${name} is not known here`]])),
         })
+      }
     }
     return super.transform(value, metadata)
   }
@@ -94,12 +107,16 @@ type FieldMessages = readonly [field: string, messages: readonly string[]]
 const flatten = ({ property, value, constraints, children = [] }: ValidationError, above: string): readonly FieldMessages[] => {
   const field = above + (property || 'body')
   // A missing field breaks all its rules at once, and none of them says that it is missing.
-  if (property && value === undefined && constraints) return [[field, [`${field} is required`]]]
+  if (property && value === undefined && constraints) {
+    return [[field, [`${field} is required`]]]
+  }
   const below = children.flatMap((child) => flatten(child, `${field}.`))
   const own = Object.values(constraints ?? {}).map((message) =>
     message.replace(/^property (.*) should not exist$/s, '$1 is not known here'),
   )
-  if (own.length === 0) return below.length > 0 ? below : [[field, [`${field} is not valid`]]]
+  if (own.length === 0) {
+    return below.length > 0 ? below : [[field, [`${field} is not valid`]]]
+  }
   return [[field, own], ...below]
 }
 

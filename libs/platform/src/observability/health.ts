@@ -48,7 +48,9 @@ export class HealthController {
       const result = await this.health.check(this.checks.map((check) => () => this.indicate(check)))
       return { ...statesIn(result), ...result }
     } catch (error) {
-      if (!(error instanceof ServiceUnavailableException)) throw error
+      if (!(error instanceof ServiceUnavailableException)) {
+        throw error
+      }
       throw notReady(error.getResponse() as HealthCheckResult)
     }
   }

@@ -74,8 +74,12 @@ export const registerLabeledGauge = <Label extends string>(
       const samples = await withTimeout(patienceMs, read).catch(() => [])
       // An old value would look like a present one.
       declared.reset()
-      if (labelNames.length === 0) declared.remove()
-      for (const { labels, value } of samples) declared.set(labels, value)
+      if (labelNames.length === 0) {
+        declared.remove()
+      }
+      for (const { labels, value } of samples) {
+        declared.set(labels, value)
+      }
     },
   })
 }

@@ -15,7 +15,9 @@ export const createThrottledReporter = (
     const known = reasons.get(reason) ?? { reportedAt: -Infinity, count: 0 }
     reasons.set(reason, known)
     known.count += 1
-    if (now() - known.reportedAt < minuteMs) return
+    if (now() - known.reportedAt < minuteMs) {
+      return
+    }
     report(reason, from, known.count)
     Object.assign(known, { reportedAt: now(), count: 0 })
   }

@@ -15,10 +15,14 @@ export class ProblemFilter implements ExceptionFilter {
     const request = http.getRequest<FastifyRequest>()
     const reply = http.getResponse<FastifyReply>()
     const problem = toProblem(error)
-    if (problem.options.type === 'internal-error')
+    if (problem.options.type === 'internal-error') {
       this.logger.error({ context: 'http', err: error, requestId: request.id, req: describeRequest(request) }, 'unforeseen error')
+    }
     // Too late for an answer of our own: a reader of half a stream must not take it for the whole.
-    if (reply.raw.headersSent) reply.raw.destroy()
-    else sendProblem(reply, problem, toRedactedPath(request.url))
+    if (reply.raw.headersSent) {
+      reply.raw.destroy()
+    } else {
+      sendProblem(reply, problem, toRedactedPath(request.url))
+    }
   }
 }

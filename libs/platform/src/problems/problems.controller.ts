@@ -24,10 +24,14 @@ export class ProblemsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ) {
     const slug = earlierNames[named] ?? named
-    if (!isType(slug)) throw new Problem({ type: 'not-found', detail: 'There is no such type of problem.' })
+    if (!isType(slug)) {
+      throw new Problem({ type: 'not-found', detail: 'There is no such type of problem.' })
+    }
     // The answer may vary by origin already.
     void reply.header('Vary', [reply.getHeader('Vary') ?? [], 'Accept'].flat().join(', '))
-    if (!accept?.includes('text/html')) return describe(slug)
+    if (!accept?.includes('text/html')) {
+      return describe(slug)
+    }
     void reply.header('Content-Type', 'text/html; charset=utf-8')
     return problemPage(slug)
   }

@@ -10,9 +10,15 @@ const defaultRetryAfter = 1
 export const sendProblem = (reply: FastifyReply, problem: Problem, instance: string): FastifyReply => {
   const { retryAfter, headers } = problem.options
   const comeAgain = retryAfter ?? (problem.status === 429 || problem.status === 503 ? defaultRetryAfter : undefined)
-  if (comeAgain !== undefined) reply.header('Retry-After', String(Math.ceil(comeAgain)))
-  if (problem.status === 401) reply.header('WWW-Authenticate', 'Bearer')
-  for (const [name, value] of Object.entries(headers ?? {})) reply.header(name, value)
+  if (comeAgain !== undefined) {
+    reply.header('Retry-After', String(Math.ceil(comeAgain)))
+  }
+  if (problem.status === 401) {
+    reply.header('WWW-Authenticate', 'Bearer')
+  }
+  for (const [name, value] of Object.entries(headers ?? {})) {
+    reply.header(name, value)
+  }
   // A string, so that neither Nest nor Fastify serialises it a second time under another type.
   return reply
     .status(problem.status)

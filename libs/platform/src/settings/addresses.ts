@@ -8,7 +8,9 @@ export const parseIpRanges = (ranges: readonly string[]): BlockList | undefined 
     const version = isIP(address)
     const max = version === 6 ? 128 : 32
     const length = bits === undefined ? max : /^\d{1,3}$/.test(bits) ? Number(bits) : Infinity
-    if (version === 0 || rest.length > 0 || length > max) return undefined
+    if (version === 0 || rest.length > 0 || length > max) {
+      return undefined
+    }
     list.addSubnet(address, length, version === 6 ? 'ipv6' : 'ipv4')
   }
   return list
@@ -24,9 +26,13 @@ const mappedBits = 96
  */
 export const hasMinPrefixLength = (range: string, min: { readonly ipv4: number; readonly ipv6: number }): boolean => {
   const [address = '', length] = range.split('/')
-  if (length === undefined) return true
+  if (length === undefined) {
+    return true
+  }
   const bits = Number(length)
-  if (isIP(address) === 4) return bits >= min.ipv4
+  if (isIP(address) === 4) {
+    return bits >= min.ipv4
+  }
   const inRange = new BlockList()
   inRange.addSubnet(address, bits, 'ipv6')
   const isMapped = new URL(`http://[${address}]`).hostname.startsWith('[::ffff:')

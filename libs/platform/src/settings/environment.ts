@@ -12,8 +12,9 @@ export type Environment = Readonly<Record<string, string | undefined>>
 export const withEnvFile = (env: Environment, file: string): Environment => {
   const text = readText(file)
   const unset = [...text.matchAll(/^[ \t]*(?:export\s+)?([A-Z]+(?:_[A-Z]+)+)\b(?![ \t]*=)/gm)].map(([, name]) => name!)
-  if (unset.length > 0)
+  if (unset.length > 0) {
     throw new SettingsError(unset.map((variable) => ({ variable, message: `is in ${file} without a value: write ${variable}=VALUE` })))
+  }
   return { ...parseEnv(text), ...Object.fromEntries(Object.entries(env).filter(([, value]) => value?.trim())) }
 }
 
@@ -22,7 +23,9 @@ const readText = (file: string): string => {
     return decode(readFileSync(file)).replaceAll(/\r\n?/g, '\n')
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
-    if (code === 'ENOENT') return ''
+    if (code === 'ENOENT') {
+      return ''
+    }
     throw new SettingsError([{ variable: file, message: `cannot be read (${code ?? 'unknown reason'})` }])
   }
 }

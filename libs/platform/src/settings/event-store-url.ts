@@ -10,7 +10,9 @@ export const invalidEventStoreUrlMessage =
 /** Reads where a store is, as `EVENT_STORE_URL` and the command line name it. @returns undefined when it is neither form */
 export const parseEventStoreUrl = (address: string): EventStoreSettings | undefined => {
   const path = /^sqlite:(?!:memory:)(.+)$/.exec(address)?.[1]
-  if (path !== undefined) return { kind: 'sqlite', path }
+  if (path !== undefined) {
+    return { kind: 'sqlite', path }
+  }
   return /^esdb(\+discover)?:\/\/./.test(address) ? { kind: 'eventstoredb', connectionString: address } : undefined
 }
 

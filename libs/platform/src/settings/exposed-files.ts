@@ -12,7 +12,9 @@ const isShared = (folder: string, own: readonly (string | undefined)[]): boolean
 
 /** Lists files of the service that other users can access: its folder, ledger, keys, and derived files. Modes are those of chmod. */
 export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 'dataDir' | 'eventStore' | 'audit'>) => {
-  if (process.platform === 'win32') return []
+  if (process.platform === 'win32') {
+    return []
+  }
   const keptIn = (folder: string, names = kept): string[] =>
     (existsSync(folder) ? readdirSync(folder) : []).filter((name) => names.test(name)).map((name) => join(folder, name))
   const store = eventStore.kind === 'sqlite' ? ['', '-wal', '-shm', '-lock', '-head'].map((suffix) => eventStore.path + suffix) : []
@@ -23,7 +25,9 @@ export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 
   return [...new Set(paths.map((path) => resolve(path)))].flatMap((path) => {
     const found = statSync(path, { throwIfNoEntry: false })
     // A folder like /tmp (sticky) is meant for all.
-    if (!found || !(found.mode & 0o077) || found.mode & 0o1000) return []
+    if (!found || !(found.mode & 0o077) || found.mode & 0o1000) {
+      return []
+    }
     return [{ path, mode: found.mode & 0o777, wanted: found.isDirectory() ? 0o700 : 0o600 }]
   })
 }

@@ -8,14 +8,24 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
  * @param all names what probably needs the same
  */
 const remedyFor = (path: string, code: string, all = resolve(path)): string => {
-  if (code === 'EROFS') return ': its file system is read-only. Mount it for writing, or name another place'
-  if (code === 'EPERM') return ': it is protected from changes (lsattr shows it). Lift that, or name another place'
-  if (code !== 'EACCES') return ''
+  if (code === 'EROFS') {
+    return ': its file system is read-only. Mount it for writing, or name another place'
+  }
+  if (code === 'EPERM') {
+    return ': it is protected from changes (lsattr shows it). Lift that, or name another place'
+  }
+  if (code !== 'EACCES') {
+    return ''
+  }
   let closed = resolve(path)
-  while (!existsSync(closed)) closed = dirname(closed)
+  while (!existsSync(closed)) {
+    closed = dirname(closed)
+  }
   const named = closed === resolve(path) ? all : closed
   const [user, owner] = [process.geteuid?.(), statSync(closed).uid]
-  if (user === owner) return `: its mode forbids it. Run chmod -R u+rwX ${named}`
+  if (user === owner) {
+    return `: its mode forbids it. Run chmod -R u+rwX ${named}`
+  }
   return `: ${closed} belongs to user ${owner}, and the service runs as user ${user}. Run chown -R ${user} ${named}, or name another place`
 }
 
@@ -30,7 +40,9 @@ export const checkFileAccess = (path: string, mode = constants.R_OK | constants.
     return undefined
   } catch (error) {
     const code = codeOf(error)
-    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined
+    if (code === 'ENOENT' || code === 'ENOTDIR') {
+      return undefined
+    }
     return `${path} cannot be ${mode & constants.W_OK ? 'read and written' : 'read'} (${code})${remedyFor(path, code, all)}`
   }
 }
@@ -43,10 +55,16 @@ export const checkFileAccess = (path: string, mode = constants.R_OK | constants.
 export const checkDirectoryWritable = (folder: string): string | undefined => {
   let there = resolve(folder)
   let missing: string | undefined
-  while (!existsSync(there) && dirname(there) !== there) [missing, there] = [there, dirname(there)]
+  while (!existsSync(there) && dirname(there) !== there) {
+    ;[missing, there] = [there, dirname(there)]
+  }
   try {
-    if (!statSync(there).isDirectory()) return `${there} is no folder`
-    if (missing !== undefined && lstatSync(missing, { throwIfNoEntry: false })) return `${missing} is a link that leads nowhere`
+    if (!statSync(there).isDirectory()) {
+      return `${there} is no folder`
+    }
+    if (missing !== undefined && lstatSync(missing, { throwIfNoEntry: false })) {
+      return `${missing} is a link that leads nowhere`
+    }
     rmdirSync(mkdtempSync(join(there, '.room-ledger-')))
     return undefined
   } catch (error) {
@@ -62,7 +80,9 @@ const kept = /^(directory|audit|projections)\.db|^sandbox/
 export const checkDataDirectory = (dataDir: string): string | undefined => {
   const derived = join(dataDir, 'derived')
   const closed = checkDirectoryWritable(dataDir) ?? checkDirectoryWritable(derived)
-  if (closed !== undefined || !existsSync(dataDir)) return closed
+  if (closed !== undefined || !existsSync(dataDir)) {
+    return closed
+  }
   const files = readdirSync(dataDir).filter((name) => kept.test(name))
   const below = existsSync(derived) ? readdirSync(derived) : []
   return [

@@ -12,7 +12,9 @@ const maxAppId = 4_294_967_295
  */
 export const readSandboxMode = ({ text, complain }: SettingsReader): 'allow' | 'beside' | undefined => {
   const value = text('SANDBOX')
-  if (value === undefined || value === 'allow' || value === 'beside') return value
+  if (value === undefined || value === 'allow' || value === 'beside') {
+    return value
+  }
   complain('SANDBOX', 'must be allow, or unset')
   return undefined
 }
@@ -24,30 +26,41 @@ const maxTokenBytes = 128
 export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => {
   const { text, integer, choice, list, ranges, complain } = reader
   const address = readVendorAddress(reader, isSandbox)
-  for (const variable of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY'])
-    if (text(variable) === undefined) complain(variable, 'is required with LIVE_BASE_URL')
+  for (const variable of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY']) {
+    if (text(variable) === undefined) {
+      complain(variable, 'is required with LIVE_BASE_URL')
+    }
+  }
 
   const callbackTokens = list('LIVE_CALLBACK_TOKEN')
   const unsigned = choice('LIVE_CALLBACK_UNSIGNED', '', ['', 'allow'])
-  if (callbackTokens.length === 0 && unsigned !== 'allow')
+  if (callbackTokens.length === 0 && unsigned !== 'allow') {
     complain(
       'LIVE_CALLBACK_TOKEN',
       'is required: switch callback authentication on at the vendor, or set LIVE_CALLBACK_UNSIGNED=allow to take unsigned callbacks',
     )
+  }
   const callbackPathSecret = text('LIVE_CALLBACK_PATH_SECRET')
   const secretKey = text('LIVE_SECRET_KEY') ?? ''
   const refuseWeak = (variable: string, secrets: readonly string[]): void => {
     const weakness = isSandbox ? undefined : secrets.map(findSecretWeakness).find((one) => one !== undefined)
-    if (weakness !== undefined) complain(variable, weakness)
+    if (weakness !== undefined) {
+      complain(variable, weakness)
+    }
   }
   refuseWeak('LIVE_CALLBACK_TOKEN', callbackTokens)
-  if (callbackTokens.some((token) => Buffer.byteLength(token) > maxTokenBytes))
+  if (callbackTokens.some((token) => Buffer.byteLength(token) > maxTokenBytes)) {
     complain('LIVE_CALLBACK_TOKEN', `must have at most ${maxTokenBytes} bytes: the vendor takes no more`)
+  }
   // A sandbox that was started by hand has that key, and is on this machine.
-  if (address && !isLoopback(address) && publishedSecrets.has(secretKey)) refuseWeak('LIVE_SECRET_KEY', [secretKey])
-  if (callbackPathSecret !== undefined && !/^[\w.~=+-]{1,128}$/.test(callbackPathSecret))
+  if (address && !isLoopback(address) && publishedSecrets.has(secretKey)) {
+    refuseWeak('LIVE_SECRET_KEY', [secretKey])
+  }
+  if (callbackPathSecret !== undefined && !/^[\w.~=+-]{1,128}$/.test(callbackPathSecret)) {
     complain('LIVE_CALLBACK_PATH_SECRET', 'must be at most 128 letters, digits or any of . _ ~ = + - (it is part of an address)')
-  else if (callbackPathSecret !== undefined) refuseWeak('LIVE_CALLBACK_PATH_SECRET', [callbackPathSecret])
+  } else if (callbackPathSecret !== undefined) {
+    refuseWeak('LIVE_CALLBACK_PATH_SECRET', [callbackPathSecret])
+  }
 
   return {
     baseUrl: address?.href.replace(/\/+$/, '') ?? '',
@@ -74,11 +87,12 @@ const readForwardUrls = ({ list, complain }: SettingsReader): readonly string[] 
     const { protocol = '', username, password, hash } = URL.parse(url) ?? {}
     return /^https?:$/.test(protocol) && !username && !password && !hash && !/\s/.test(url)
   }
-  if (!urls.every(isUsable) || new Set(urls).size < urls.length)
+  if (!urls.every(isUsable) || new Set(urls).size < urls.length) {
     complain(
       'LIVE_CALLBACK_FORWARD_URL',
       'must be a comma-separated list of different addresses that begin with https:// or http://, without user or #',
     )
+  }
   return urls.filter(isUsable)
 }
 
@@ -86,13 +100,20 @@ const readVendorAddress = ({ env, url, text, complain }: SettingsReader, isSandb
   const address = url('LIVE_BASE_URL')
   if (text('LIVE_BASE_URL') === undefined) {
     const others = listVendorVariables(env).join(', ')
-    if (others === '') complain('LIVE_BASE_URL', 'is required to run the service by itself; `npm start` without it runs a sandbox too')
-    else complain('LIVE_BASE_URL', `is required with ${others}: name the vendor, or unset them all to run a sandbox of it`)
+    if (others === '') {
+      complain('LIVE_BASE_URL', 'is required to run the service by itself; `npm start` without it runs a sandbox too')
+    } else {
+      complain('LIVE_BASE_URL', `is required with ${others}: name the vendor, or unset them all to run a sandbox of it`)
+    }
   }
-  if (!address || isLoopback(address)) return address
-  if (isSandbox && address.protocol === 'https:')
+  if (!address || isLoopback(address)) {
+    return address
+  }
+  if (isSandbox && address.protocol === 'https:') {
     complain('SANDBOX', 'must be unset: LIVE_BASE_URL begins with https://, as the vendor does and no sandbox')
-  if (!isSandbox && address.protocol === 'http:')
+  }
+  if (!isSandbox && address.protocol === 'http:') {
     complain('LIVE_BASE_URL', 'must begin with https://: http:// is for this very machine, or for a sandbox elsewhere with SANDBOX=allow')
+  }
   return address
 }

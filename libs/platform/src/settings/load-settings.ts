@@ -50,7 +50,9 @@ const levels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']
  */
 export const loadSettings = (env: Environment): Settings => {
   const { settings, problems } = readSettings(env)
-  if (problems.length > 0) throw new SettingsError(problems)
+  if (problems.length > 0) {
+    throw new SettingsError(problems)
+  }
   return settings
 }
 

@@ -24,7 +24,11 @@ const minSecretBytes = 16
 
 /** @returns what is wrong with a secret, for behind the name of its variable; undefined when it will do */
 export const findSecretWeakness = (secret: string): string | undefined => {
-  if (publishedSecrets.has(secret)) return 'is printed in the documentation: make one with openssl rand -hex 32'
-  if (Buffer.byteLength(secret) >= minSecretBytes) return undefined
+  if (publishedSecrets.has(secret)) {
+    return 'is printed in the documentation: make one with openssl rand -hex 32'
+  }
+  if (Buffer.byteLength(secret) >= minSecretBytes) {
+    return undefined
+  }
   return `must have at least ${minSecretBytes} bytes: make one with openssl rand -hex 32`
 }

@@ -43,5 +43,7 @@ export const tryListening = async (options: ListenOptions): Promise<NodeJS.Errno
  */
 export const assertFreePort = async (variable: string, host: string, port: number): Promise<void> => {
   const error = port === 0 ? undefined : await tryListening({ host, port })
-  if (error) throw error.code === 'EADDRINUSE' ? new PortInUseError(variable, port) : error
+  if (error) {
+    throw error.code === 'EADDRINUSE' ? new PortInUseError(variable, port) : error
+  }
 }

@@ -23,8 +23,12 @@ export const createSettingsReader = (env: Environment) => {
     (form: RegExp, rule: (min: number, max: number) => string) =>
     (variable: string, fallback: number, min: number, max: number): number => {
       const value = text(variable)
-      if (value === undefined) return fallback
-      if (form.test(value) && Number(value) >= min && Number(value) <= max) return Number(value)
+      if (value === undefined) {
+        return fallback
+      }
+      if (form.test(value) && Number(value) >= min && Number(value) <= max) {
+        return Number(value)
+      }
       complain(variable, rule(min, max))
       return fallback
     }
@@ -33,7 +37,9 @@ export const createSettingsReader = (env: Environment) => {
   const choice = <Value extends string>(variable: string, fallback: Value, values: readonly Value[]): Value => {
     const value = text(variable) ?? fallback
     const chosen = values.find((one) => one === value)
-    if (chosen === undefined) complain(variable, `must be one of ${values.filter((one) => one !== '').join(', ')}`)
+    if (chosen === undefined) {
+      complain(variable, `must be one of ${values.filter((one) => one !== '').join(', ')}`)
+    }
     return chosen ?? fallback
   }
   const list = (variable: string): string[] =>
@@ -43,20 +49,28 @@ export const createSettingsReader = (env: Environment) => {
       .filter((item) => item !== '')
   const url = (variable: string): URL | undefined => {
     const value = text(variable)
-    if (value === undefined) return undefined
+    if (value === undefined) {
+      return undefined
+    }
     const parsed = URL.parse(value)
-    if (parsed && /^https?:$/.test(parsed.protocol) && !parsed.username && !parsed.password && !parsed.search && !parsed.hash) return parsed
+    if (parsed && /^https?:$/.test(parsed.protocol) && !parsed.username && !parsed.password && !parsed.search && !parsed.hash) {
+      return parsed
+    }
     complain(variable, 'must be an address that begins with http:// or https://, without user, query or #')
     return undefined
   }
   /** @param widest fewest bits that a range may fix, for each version */
   const ranges = (variable: string, widest = { ipv4: 0, ipv6: 0 }): BlockList | undefined => {
     const given = list(variable)
-    if (given.length === 0) return undefined
+    if (given.length === 0) {
+      return undefined
+    }
     const read = parseIpRanges(given)
-    if (read === undefined) complain(variable, 'must be a comma-separated list of addresses or ranges such as 10.0.0.0/8 or 2001:db8::/32')
-    else if (!given.every((range) => hasMinPrefixLength(range, widest)))
+    if (read === undefined) {
+      complain(variable, 'must be a comma-separated list of addresses or ranges such as 10.0.0.0/8 or 2001:db8::/32')
+    } else if (!given.every((range) => hasMinPrefixLength(range, widest))) {
       complain(variable, `must not hold ranges wider than /${widest.ipv4} (IPv6: /${widest.ipv6}): name the addresses that are meant`)
+    }
     return read
   }
   return { env, problems, known, complain, text, integer, decimal, choice, list, url, ranges }

@@ -13,8 +13,9 @@ export const oidcClientEnv = { OIDC_CLIENT_ID: 'console', OIDC_CLIENT_SECRET: 't
 /** Takes the secret in one place and not in both (RFC 6749, section 2.3). */
 const isClient = (method: string, form: URLSearchParams, authorization: string | undefined): boolean => {
   const { OIDC_CLIENT_ID: id, OIDC_CLIENT_SECRET: secret } = oidcClientEnv
-  if (method === 'client_secret_post')
+  if (method === 'client_secret_post') {
     return authorization === undefined && form.get('client_id') === id && form.get('client_secret') === secret
+  }
   const [name, word] = Buffer.from(authorization?.replace('Basic ', '') ?? '', 'base64')
     .toString()
     .split(':')
@@ -43,21 +44,27 @@ export const startIssuer = async () => {
   const codes = new Map<string, { asked: URLSearchParams; answer: object }>()
   const server = createServer(async (request, response) => {
     state.asked += 1
-    if (state.away) return void response.writeHead(503).end()
+    if (state.away) {
+      return void response.writeHead(503).end()
+    }
     response.setHeader('Content-Type', 'application/json')
     // Everybody is signed in as ann, without a form.
-    if (request.url?.startsWith('/authorize'))
+    if (request.url?.startsWith('/authorize')) {
       return void response.writeHead(302, { Location: (await signIn(`${url}${request.url}`, await token())).href }).end()
+    }
     if (request.url === '/token') {
       const form = new URLSearchParams(await text(request))
-      if (!isClient(state.taken, form, request.headers.authorization))
+      if (!isClient(state.taken, form, request.headers.authorization)) {
         return void response.writeHead(401, { 'WWW-Authenticate': 'Basic' }).end(JSON.stringify({ error: 'invalid_client' }))
+      }
       const { asked, answer } = codes.get(form.get('code') ?? '') ?? {}
       codes.delete(form.get('code') ?? '')
       const isRight =
         asked?.get('code_challenge') === createHash('sha256').update(form.get('code_verifier')!).digest('base64url') &&
         asked.get('redirect_uri') === form.get('redirect_uri')
-      if (!isRight) return void response.writeHead(400).end(JSON.stringify({ error: 'invalid_grant' }))
+      if (!isRight) {
+        return void response.writeHead(400).end(JSON.stringify({ error: 'invalid_grant' }))
+      }
       return void response.end(JSON.stringify({ token_type: 'Bearer', expires_in: 60, ...answer }))
     }
     const places = {

@@ -16,7 +16,9 @@ const findOwnerGaps = ({ facts: sorted, snapshot: past }: AnomalySearchInput) =>
   const { items, gaps } = readOwnerTrail(sorted.map(toOwnerTrailEntry), {}, past?.from)
   return gaps.flatMap(({ life, expected, found, eventId }) => {
     const place = items.findIndex((item) => item.eventId === eventId && item.link === 'inferred')
-    if (place < 0) return []
+    if (place < 0) {
+      return []
+    }
     const { recordedAt, sinceWithin } = items[place]!
     const before = items[place - 1]!
     const times = { occurredAt: sinceWithin!.by, recordedAt, knownAt: maxTimestamp(recordedAt, before.recordedAt) }
@@ -51,9 +53,15 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
   return placed.flatMap((next) => {
     const { fact, beginsLife: begins, afterDestroy } = next
     const before = end
-    if (begins) end = undefined
-    if (fact.type === 'RoomDestroyed' && !afterDestroy) end = next
-    if (!before || !(begins ? fact.type === 'RoomObserved' : afterDestroy && fact.type !== 'RoomDestroyed')) return []
+    if (begins) {
+      end = undefined
+    }
+    if (fact.type === 'RoomDestroyed' && !afterDestroy) {
+      end = next
+    }
+    if (!before || !(begins ? fact.type === 'RoomObserved' : afterDestroy && fact.type !== 'RoomDestroyed')) {
+      return []
+    }
     const destroyedAt = before.fact.metadata.occurredAt
     const { type, id, metadata } = fact
     return [
@@ -72,7 +80,9 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
 /** Operations that a look at the vendor confirmed, because no callback had until then; `unverified`: what not even the look showed. */
 const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, confirmation }) => {
-    if (confirmation?.source !== 'reconciliation') return []
+    if (confirmation?.source !== 'reconciliation') {
+      return []
+    }
     const { eventId, occurredAt, recordedAt, unverified } = confirmation
     const shown = { occurredAt, recordedAt, knownAt: recordedAt, operationId, operation, requestedBy, ...(unverified && { unverified }) }
     return [{ ...shown, eventIds: [requestEventId, eventId] }]
@@ -84,7 +94,9 @@ const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
  */
 const findNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, cause }) => {
-    if (cause !== acceptedButNotDone) return []
+    if (cause !== acceptedButNotDone) {
+      return []
+    }
     const end =
       calls.find((event) => event.type === 'RequestRejected' && event.data.operationId === operationId) ??
       placed.find(({ fact: { type, metadata } }) => type === 'RoomObserved' && metadata.operationId === operationId)?.fact
@@ -100,7 +112,9 @@ const findImplausibleTimes = ({ placed }: AnomalySearchInput) =>
 
 /** The record begins later than it once did. The first event that is left shows it. */
 const findMissingEvents = ({ placed, calls, firstRevision: missing }: AnomalySearchInput) => {
-  if (missing <= 0) return []
+  if (missing <= 0) {
+    return []
+  }
   const [first] = [...placed.map(({ fact }) => fact), ...calls].toSorted((a, b) => a.revision - b.revision)
   return first ? [{ ...getAnomalyTimes(first), missing, eventIds: [first.id] }] : []
 }

@@ -33,8 +33,12 @@ const findActors = ({ placed, calls, operations, snapshot: past }: AnomalySearch
     const who = getActorKey(actor)
     const isNew = acts && actor.kind !== 'system' && !acted.has(who)
     const namedBefore = actor.kind === 'account' && named.has(actor.id)
-    for (const account of namedIn(event)) named.add(account)
-    if (!isNew) return []
+    for (const account of namedIn(event)) {
+      named.add(account)
+    }
+    if (!isNew) {
+      return []
+    }
     acted.add(who)
     if (firstRecordedAt === undefined) {
       firstRecordedAt = metadata.recordedAt

@@ -8,9 +8,13 @@ describe('the reference of anomalies', () => {
     const call = await readFile('docs/reference/audit-http.md', 'utf8')
     const sections = page.split(/^## /m).slice(1)
     expect(sections.map((section) => section.split('\n')[0])).toEqual([...anomalyKinds])
-    for (const section of sections)
-      for (const part of ['Meaning', 'Possible causes', 'What to do'])
+    for (const section of sections) {
+      for (const part of ['Meaning', 'Possible causes', 'What to do']) {
         expect(section).toMatch(new RegExp(`^\\*\\*${part}\\.\\*\\* \\w`, 'm'))
-    for (const kind of anomalyKinds) expect(call).toContain(`| [\`${kind}\`](anomalies.md#${kind}) |`)
+      }
+    }
+    for (const kind of anomalyKinds) {
+      expect(call).toContain(`| [\`${kind}\`](anomalies.md#${kind}) |`)
+    }
   })
 })

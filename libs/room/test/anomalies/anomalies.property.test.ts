@@ -94,11 +94,15 @@ describe('anomalies of any room', () => {
         const changes = findAnomaliesOfKind('changed-after-destroy', facts)
         const odd = new Set(changes.map(({ eventIds }) => eventIds.at(-1)))
         const told = placeFacts(facts, summarizeFact).filter(({ fact, afterDestroy }) => afterDestroy && fact.type !== 'RoomDestroyed')
-        for (const { fact } of told) expect(odd).toContain(fact.id)
+        for (const { fact } of told) {
+          expect(odd).toContain(fact.id)
+        }
         // What is left out of the room's life is all that these are, but for looks that began another life.
         const without = facts.filter(({ id, type }) => !odd.has(id) || type === 'RoomObserved')
         expect(foldFacts(without).life).toEqual(foldFacts(facts).life)
-        for (const { occurredAt, destroyedAt } of changes) expect(occurredAt >= destroyedAt.slice(0, 19)).toBe(true)
+        for (const { occurredAt, destroyedAt } of changes) {
+          expect(occurredAt >= destroyedAt.slice(0, 19)).toBe(true)
+        }
       }),
       { numRuns: casesOf(300) },
     )

@@ -15,7 +15,9 @@ describe('anomalies of a room that grows', () => {
           const next = evolveRoom(room, events.slice(from, from + atOnce))
           const whole = findRoomAnomalies('r', next, { lateMs })
           const added = findNewAnomalies('r', room, next, { lateMs })
-          if (added) alone += 1
+          if (added) {
+            alone += 1
+          }
           const kept = added ? [...added, ...findRoomAnomalies('r', room, { lateMs })] : whole
           expect(kept.toSorted(byText)).toEqual(whole.toSorted(byText))
           room = next

@@ -46,7 +46,9 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
     const endedAt = endedWithin ? null : (destroy?.time ?? next?.time ?? null)
     const owners: ReferenceBroadcast['owners'] = []
     const put = (account: string | null, since: string | null, until: string | null, nothingMore = false) => {
-      if (!since || !until || since < until || nothingMore) owners.push({ account, since, until, seconds: seconds(since, until) })
+      if (!since || !until || since < until || nothingMore) {
+        owners.push({ account, since, until, seconds: seconds(since, until) })
+      }
     }
     const mine = items.filter((item) => item.life === life)
     mine.forEach((item, i) => {
@@ -56,10 +58,14 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
       const opensRecord = !before && !startedAt && knownSince === first.time && !isPredecessor
       const since = opensRecord ? item.since : knownSince
       const free = before ? (before.until ?? before.untilWithin?.after ?? null) : startedAt
-      if (!opensRecord) put(null, free, since)
+      if (!opensRecord) {
+        put(null, free, since)
+      }
       put(item.to, since, item.until ?? item.untilWithin?.after ?? null, item === mine.at(-1) && item.untilWithin !== undefined)
     })
-    if (mine.length === 0) put(null, startedAt, endedAt)
+    if (mine.length === 0) {
+      put(null, startedAt, endedAt)
+    }
     const causes = steps.filter(({ fact, life: one }) => one === life && fact.type === 'RoomDestroyed').map(({ fact }) => fact)
     const told = causes.find((fact) => fact.type === 'RoomDestroyed' && fact.data.cause !== null)
     const names = own
@@ -90,7 +96,9 @@ const dateIn = (zone: string) => {
   const format = new Intl.DateTimeFormat('en-CA', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
   return (time: number): string => {
     const key = `${zone} ${Math.floor(time / quarter)}`
-    if (!dates.has(key)) dates.set(key, format.format(time))
+    if (!dates.has(key)) {
+      dates.set(key, format.format(time))
+    }
     return dates.get(key)!
   }
 }
@@ -125,25 +133,35 @@ export const referenceTotals = (
       .filter(({ account, since, until }) => since < until || (since === until && account !== null))
     const whole = [{ account: null, since: begun, until: ended }]
     for (const { account, since, until } of (by === 'owner' || owner !== undefined) && stretches.length > 0 ? stretches : whole) {
-      if (owner !== undefined && account !== owner) continue
+      if (owner !== undefined && account !== owner) {
+        continue
+      }
       // A moment counts where it lies; time up to the next quarter of an hour is all of one day.
       for (let time = Math.max(since, from); time < to && (time < until || time === since);) {
         const next = Math.min(until, to, by === 'day' ? (Math.floor(time / quarter) + 1) * quarter : Infinity)
         const sum = sumOf(by === 'owner' ? account : by === 'room' ? row.roomId : dateOf(time))
         sum.ms += next - time
         sum.time.add(name)
-        if (row.uncertain) sum.doubtful.add(name)
-        if (next <= time) break
+        if (row.uncertain) {
+          sum.doubtful.add(name)
+        }
+        if (next <= time) {
+          break
+        }
         time = next
       }
     }
     const end = Date.parse(row.endedAt ?? row.endedWithin?.by ?? '')
-    if (!(end >= from && end < to)) continue
+    if (!(end >= from && end < to)) {
+      continue
+    }
     const owned = Map.groupBy(stretches, ({ account }) => account)
     const longest = [...owned]
       .map(([account, all]) => ({ account, ms: all.reduce((ms, { since, until }) => ms + until - since, 0) }))
       .reduce<{ account: string | null; ms: number }>((most, one) => (one.ms > most.ms ? one : most), { account: null, ms: -1 }).account
-    if (owner === undefined || longest === owner) sumOf(by === 'owner' ? longest : by === 'room' ? row.roomId : dateOf(end)).ended.push(row)
+    if (owner === undefined || longest === owner) {
+      sumOf(by === 'owner' ? longest : by === 'room' ? row.roomId : dateOf(end)).ended.push(row)
+    }
   }
   const total = (ended: ReferenceBroadcast[], name: keyof Statistics) =>
     ended.reduce((sum, { statistics }) => sum + (statistics?.[name] ?? 0), 0)

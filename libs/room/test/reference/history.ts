@@ -39,17 +39,27 @@ export const referenceHistory = (facts: readonly RecordedFact[], at?: string) =>
       const valueBefore = (field: string): unknown => before.findLast(([name]) => name === field)?.[1] ?? null
       const changes: object[] = []
       const change = (field: string, was: unknown, is: unknown): void => {
-        if (JSON.stringify(was) !== JSON.stringify(is)) changes.push({ field, before: was, after: is, applied: true })
+        if (JSON.stringify(was) !== JSON.stringify(is)) {
+          changes.push({ field, before: was, after: is, applied: true })
+        }
       }
       const not = (field: string, is: unknown): void => void changes.push({ field, before: null, after: is, applied: false })
-      for (const [field, value] of told)
-        if (!isAdmin(field))
-          if (isApplied(field)) change(field, valueBefore(field), value)
-          else not(field, value)
+      for (const [field, value] of told) {
+        if (!isAdmin(field)) {
+          if (isApplied(field)) {
+            change(field, valueBefore(field), value)
+          } else {
+            not(field, value)
+          }
+        }
+      }
       const named = told.filter(([field]) => isAdmin(field))
       const applied = named.filter(([field]) => isApplied(field))
-      if (applied.length > 0) change('admins', admins(before), admins([...before, ...applied]))
-      else if (named.length > 0) not('admins', admins(named))
+      if (applied.length > 0) {
+        change('admins', admins(before), admins([...before, ...applied]))
+      } else if (named.length > 0) {
+        not('admins', admins(named))
+      }
       return {
         revision: step.fact.revision,
         eventId: step.fact.id,

@@ -137,10 +137,16 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
     const begins =
       type === 'RoomCreated' ||
       (!nothingThere && (life === 0 || (!open && (type === 'RoomObserved' || isInLostLife([fact, ...following], endedAt)))))
-    if (begins) [life, open, owner] = [life + 1, true, undefined]
+    if (begins) {
+      ;[life, open, owner] = [life + 1, true, undefined]
+    }
     steps.push({ fact, time, life, begins, after: life > 0 && !open && !nothingThere })
-    if (open) owner = getReportedOwner(fact) ?? owner
-    if (type === 'RoomDestroyed' && open) [open, endedAt] = [false, time]
+    if (open) {
+      owner = getReportedOwner(fact) ?? owner
+    }
+    if (type === 'RoomDestroyed' && open) {
+      ;[open, endedAt] = [false, time]
+    }
   }
   let parked: RecordedFact[] = []
   while (todo.length > 0) {
@@ -151,8 +157,9 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
         todo.slice(0, i).every(({ type }) => type === 'OwnerChanged'),
     )
     if (tied.length > 1) {
-      for (const fact of chained(todo.splice(0, tied.length), open ? owner : undefined, todo, open || life === 0))
+      for (const fact of chained(todo.splice(0, tied.length), open ? owner : undefined, todo, open || life === 0)) {
         take(fact, getEffectiveTime(fact), todo)
+      }
       continue
     }
     const fact = todo.shift()!
@@ -161,14 +168,22 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
       continue
     }
     take(fact, getEffectiveTime(fact), todo)
-    if (fact.type !== 'RoomDestroyed') continue
+    if (fact.type !== 'RoomDestroyed') {
+      continue
+    }
     const [first, ...others] = parked
     parked = []
-    if (first) take(first, getEffectiveTime(fact))
+    if (first) {
+      take(first, getEffectiveTime(fact))
+    }
     // The life that the first of them began may end in that second too: the others then wait for that end.
-    for (const other of others)
-      if (waits(other, todo)) parked.push(other)
-      else take(other, getEffectiveTime(fact))
+    for (const other of others) {
+      if (waits(other, todo)) {
+        parked.push(other)
+      } else {
+        take(other, getEffectiveTime(fact))
+      }
+    }
   }
   return steps
 }

@@ -41,30 +41,41 @@ const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | und
   // A callback that tells, shortly after by its own clock, of the change whose result a look has shown: the look's word is then no other change.
   const explained = (index: number): boolean => {
     const { fact, time } = telling[index]!
-    if (!seen(fact) || fact.type === 'RoomDestroyed') return false
+    if (!seen(fact) || fact.type === 'RoomDestroyed') {
+      return false
+    }
     const owner = getReportedOwner(fact)
     const before = telling.slice(0, index).findLast((other) => !dropped.has(other))
-    if (before && getReportedOwner(before.fact) === owner) return false
-    const next = telling.slice(index + 1).find(({ fact: other }) => !(seen(other) && getReportedOwner(other) === owner))
-    if (next?.fact.type !== 'OwnerChanged' || seen(next.fact) || next.fact.data.to !== owner || next.fact.data.from === undefined)
+    if (before && getReportedOwner(before.fact) === owner) {
       return false
+    }
+    const next = telling.slice(index + 1).find(({ fact: other }) => !(seen(other) && getReportedOwner(other) === owner))
+    if (next?.fact.type !== 'OwnerChanged' || seen(next.fact) || next.fact.data.to !== owner || next.fact.data.from === undefined) {
+      return false
+    }
     const fits = before ? next.fact.data.from === getReportedOwner(before.fact) : true
     return fits && Date.parse(next.time) - Date.parse(time) <= minute
   }
   const dropped = new Set<ReferenceStep>()
   telling.forEach((step, index) => {
-    if (!explained(index)) return
+    if (!explained(index)) {
+      return
+    }
     dropped.add(step)
     // Looks that only said it again say nothing more.
     for (const other of telling.slice(index + 1)) {
-      if (!seen(other.fact) || getReportedOwner(other.fact) !== getReportedOwner(step.fact)) break
+      if (!seen(other.fact) || getReportedOwner(other.fact) !== getReportedOwner(step.fact)) {
+        break
+      }
       dropped.add(other)
     }
   })
   const items: ReferenceTrailItem[] = []
   let known: string | null = beginning
   for (const step of telling) {
-    if (dropped.has(step)) continue
+    if (dropped.has(step)) {
+      continue
+    }
     const { fact, time } = step
     const to = getReportedOwner(fact)!
     const last = items.at(-1)
@@ -77,9 +88,14 @@ const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | und
     }
     const from = fact.type === 'OwnerChanged' && !seen(fact) ? fact.data.from : undefined
     const named = from !== undefined && from !== last?.to
-    if (last && (named || seen(fact))) last.untilWithin = bounds
-    else if (last) last.until = time
-    if (named) items.push({ ...base, to: from, since: null, sinceWithin: bounds, until: time, link: 'inferred' })
+    if (last && (named || seen(fact))) {
+      last.untilWithin = bounds
+    } else if (last) {
+      last.until = time
+    }
+    if (named) {
+      items.push({ ...base, to: from, since: null, sinceWithin: bounds, until: time, link: 'inferred' })
+    }
     const link = fact.type === 'RoomDestroyed' ? 'inferred' : !last ? 'first' : named || seen(fact) ? 'gap' : 'continuous'
     items.push(seen(fact) ? { ...base, since: null, sinceWithin: bounds, link } : { ...base, since: time, link })
     known = time
@@ -103,13 +119,19 @@ const seen = ({ type, metadata }: RecordedFact): boolean =>
 const end = (last: ReferenceTrailItem | undefined, steps: readonly ReferenceStep[], own: readonly ReferenceStep[], life: number): void => {
   const destroy = own.find(({ fact }) => fact.type === 'RoomDestroyed')
   const next = steps.find((step) => step.begins && step.life === life + 1)
-  if (!last) return
+  if (!last) {
+    return
+  }
   const lastSeen = destroy && own[own.indexOf(destroy) - 1]
-  if (destroy?.fact.metadata.source === 'reconciliation')
+  if (destroy?.fact.metadata.source === 'reconciliation') {
     last.untilWithin = { after: lastSeen ? getLowerBound(destroy, lastSeen.time) : null, by: destroy.time }
-  else if (destroy || !next || own.at(-1)!.time === next.time) last.until = destroy?.time ?? next?.time ?? null
+  } else if (destroy || !next || own.at(-1)!.time === next.time) {
+    last.until = destroy?.time ?? next?.time ?? null
+  }
   // Its destroy was lost.
-  else last.untilWithin = { after: own.at(-1)!.time, by: next.time }
+  else {
+    last.untilWithin = { after: own.at(-1)!.time, by: next.time }
+  }
 }
 
 /** The trail, and where a change is missing in it; with a moment, as it was then. */
@@ -120,7 +142,9 @@ export const referenceTrail = (facts: readonly RecordedFact[], at?: string): { i
       at === undefined || (since === null ? (sinceWithin!.after ?? '') < at || sinceWithin!.by <= at : since <= at),
   )
   const items = begun.map(({ untilWithin, ...item }): ReferenceTrailItem => {
-    if (at === undefined) return { ...item, ...(untilWithin && { untilWithin }) }
+    if (at === undefined) {
+      return { ...item, ...(untilWithin && { untilWithin }) }
+    }
     const over = untilWithin ? (untilWithin.after ?? '') < at || untilWithin.by <= at : item.until !== null && item.until <= at
     return over ? { ...item, ...(untilWithin && { untilWithin }) } : { ...item, until: null }
   })
@@ -141,12 +165,16 @@ export const referenceOwned = (
   at: string,
 ): { life: number; eventId: string; certain: boolean }[] =>
   buildTrailItems(buildSteps(facts)).flatMap(({ to, life, eventId, since, sinceWithin, until, untilWithin }) => {
-    if (to !== account) return []
+    if (to !== account) {
+      return []
+    }
     const earliest = since ?? sinceWithin!.by
     const perhapsFrom = since ?? sinceWithin!.after ?? ''
     const surelyUntil = until ?? untilWithin?.after ?? (untilWithin ? '' : '~')
     const perhapsUntil = until ?? untilWithin?.by ?? '~'
     const begun = at >= earliest || (since === null && at > perhapsFrom)
-    if (!begun || at >= perhapsUntil) return []
+    if (!begun || at >= perhapsUntil) {
+      return []
+    }
     return [{ life, eventId, certain: at >= earliest && (untilWithin ? at <= surelyUntil : true) }]
   })

@@ -43,8 +43,12 @@ export const referenceRoom = (
   const steps = buildSteps(facts)
   const seen = steps.filter(({ time }) => at === undefined || time <= at)
   const room = roomOf(seen)
-  if (!room) return undefined
-  if (at === undefined) return { room, lacks: [] }
+  if (!room) {
+    return undefined
+  }
+  if (at === undefined) {
+    return { room, lacks: [] }
+  }
   const items = buildTrailItems(steps)
   const lacks = [
     ...lacksOfStatus(steps),
@@ -52,13 +56,20 @@ export const referenceRoom = (
     ...lacksOfUnnamedOwner(items, steps, room),
     ...lacksOfInfo(steps, room.life),
   ].filter((lack) => inside(at, lack))
-  for (const { field } of lacks)
-    if (field === 'status') room.status = null
-    else if (field === 'owner') room.owner = null
-    else room.info[field] = null
+  for (const { field } of lacks) {
+    if (field === 'status') {
+      room.status = null
+    } else if (field === 'owner') {
+      room.owner = null
+    } else {
+      room.info[field] = null
+    }
+  }
   // Where the vendor's clock is ahead, its callback says later than a look that the owner changed: the callback's word counts.
   const begun = items.findLast(({ life, since, sinceWithin }) => life === room.life && (since ?? sinceWithin!.by) <= at)
-  if (!lacks.some(({ field }) => field === 'owner')) room.owner = begun?.to ?? null
+  if (!lacks.some(({ field }) => field === 'owner')) {
+    room.owner = begun?.to ?? null
+  }
   return { room, lacks }
 }
 
@@ -80,24 +91,34 @@ const roomOf = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
         cause: null,
       }
     }
-    if (!room) continue
-    if (after) {
-      if (fact.type === 'RoomDestroyed') room.cause ??= fact.data.cause
+    if (!room) {
       continue
     }
-    if (fact.type === 'RoomObserved' && !fact.data.exists) continue
+    if (after) {
+      if (fact.type === 'RoomDestroyed') {
+        room.cause ??= fact.data.cause
+      }
+      continue
+    }
+    if (fact.type === 'RoomObserved' && !fact.data.exists) {
+      continue
+    }
     room.updatedAt = time
     room.owner = getReportedOwner(fact) ?? room.owner
     Object.assign(room.info, getInfoFromFact(fact))
-    if (fact.type === 'RoomMetadataSet')
+    if (fact.type === 'RoomMetadataSet') {
       room.metadata = Object.fromEntries([...Object.entries(room.metadata), ...Object.entries(fact.data.entries)])
-    if (fact.type === 'RoomMetadataDeleted')
+    }
+    if (fact.type === 'RoomMetadataDeleted') {
       room.metadata = Object.fromEntries(Object.entries(room.metadata).filter(([key]) => !fact.data.keys.includes(key)))
+    }
     if (fact.type === 'RoomAdminsChanged') {
       const { admins, change } = fact.data
       room.admins = [...new Set([...room.admins.filter((one) => !admins.includes(one)), ...(change === 'add' ? admins : [])])].toSorted()
     }
-    if (fact.type === 'RoomDestroyed') Object.assign(room, { status: 'destroyed', destroyedAt: time, cause: fact.data.cause })
+    if (fact.type === 'RoomDestroyed') {
+      Object.assign(room, { status: 'destroyed', destroyedAt: time, cause: fact.data.cause })
+    }
   }
   return room
 }
@@ -111,15 +132,19 @@ const lacksOfStatus = (steps: readonly ReferenceStep[]): ReferenceUncertainty[] 
     const { fact, time, life, begins } = step
     const last = all[index - 1]
     // The destroy of the life before was lost.
-    if (begins && last && last.fact.type !== 'RoomDestroyed' && last.time < time)
+    if (begins && last && last.fact.type !== 'RoomDestroyed' && last.time < time) {
       return [{ field: 'status', candidates: ['active', 'destroyed'], after: last.time, by: time }]
+    }
     const before = steps.slice(
       0,
       steps.findIndex((step) => step.fact === fact),
     )
-    if (begins && fact.type !== 'RoomCreated' && life > 1)
+    if (begins && fact.type !== 'RoomCreated' && life > 1) {
       return [{ field: 'status', candidates: ['destroyed', 'active'], after: findLastAbsence(before), by: time }]
-    if (fact.type !== 'RoomDestroyed' || fact.metadata.source !== 'reconciliation') return []
+    }
+    if (fact.type !== 'RoomDestroyed' || fact.metadata.source !== 'reconciliation') {
+      return []
+    }
     const alive = effective(before).findLast((step) => step.life === life)
     return [{ field: 'status', candidates: ['active', 'destroyed'], after: alive ? getLowerBound(step, alive.time) : null, by: time }]
   })
@@ -129,10 +154,13 @@ export const findLastAbsence = (steps: readonly ReferenceStep[]): string | null 
 
 const lacksOfOwner = (items: readonly ReferenceTrailItem[], steps: readonly ReferenceStep[], room: ReferenceRoom): ReferenceUncertainty[] =>
   items.flatMap((item, i): ReferenceUncertainty[] => {
-    if (!item.sinceWithin) return []
+    if (!item.sinceWithin) {
+      return []
+    }
     const before = items[i - 1]
-    if (item.life === room.life)
+    if (item.life === room.life) {
       return [{ field: 'owner', candidates: [...(before?.life === item.life ? [before.to] : []), item.to], ...item.sinceWithin }]
+    }
     const begin = steps.find(({ begins, life }) => begins && life === item.life)!
     const again = item.life === room.life + 1 && begin.fact.type !== 'RoomCreated' && before?.life !== item.life
     return again && item.to !== room.owner

@@ -13,18 +13,24 @@ export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbR
   const appendOnce = createBatchAppender(connection)
   return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendResult> => {
     const retrying = createRetryPolicy(connection, patience)
-    if (events.length === 0) return checkOnly(reader, stream, expected)
+    if (events.length === 0) {
+      return checkOnly(reader, stream, expected)
+    }
     for (;;) {
       try {
         const { revision, position = await positionAt(reader, stream, revision) } = await appendOnce(stream, events, expected)
         return { ok: true, revision, position, idempotent: 'unknown' }
       } catch (error) {
-        if (error instanceof WrongExpectedVersionError) return { ok: false, expected, actual: await actualOf(error, reader, stream) }
+        if (error instanceof WrongExpectedVersionError) {
+          return { ok: false, expected, actual: await actualOf(error, reader, stream) }
+        }
         await retrying.failed(error)
       }
       // Without a revision to compare from, the server only remembers ids in memory, and forgets them when it restarts.
       const written = typeof expected === 'number' || expected === 'noStream' ? undefined : await findWritten(reader, stream, events)
-      if (written) return { ok: true, revision: written.revision, position: written.position, idempotent: true }
+      if (written) {
+        return { ok: true, revision: written.revision, position: written.position, idempotent: true }
+      }
     }
   }
 }
@@ -36,7 +42,9 @@ const lastOf = async (reader: EsdbReader, stream: string): Promise<RecordedEvent
 
 const checkOnly = async (reader: EsdbReader, stream: string, expected: ExpectedRevision): Promise<AppendResult> => {
   const { revision, position } = (await lastOf(reader, stream)) ?? { revision: -1, position: -1n }
-  if (checkAppend(expected, revision, []).kind === 'conflict') return { ok: false, expected, actual: revision }
+  if (checkAppend(expected, revision, []).kind === 'conflict') {
+    return { ok: false, expected, actual: revision }
+  }
   return { ok: true, revision, position, idempotent: false }
 }
 
@@ -47,13 +55,19 @@ const positionAt = async (reader: EsdbReader, stream: string, revision: number):
 }
 
 const actualOf = async ({ actualVersion }: WrongExpectedVersionError, reader: EsdbReader, stream: string): Promise<number> => {
-  if (actualVersion === 'no_stream') return -1
+  if (actualVersion === 'no_stream') {
+    return -1
+  }
   return typeof actualVersion === 'bigint' ? Number(actualVersion) : ((await lastOf(reader, stream))?.revision ?? -1)
 }
 
 /** @returns the last of `events` as it stands in the stream */
 const findWritten = async (reader: EsdbReader, stream: string, events: readonly EventToAppend[]): Promise<RecordedEvent | undefined> => {
   const { id } = events.at(-1)!
-  for await (const event of reader.stream(stream, { direction: 'backwards' })) if (event.id === id) return event
+  for await (const event of reader.stream(stream, { direction: 'backwards' })) {
+    if (event.id === id) {
+      return event
+    }
+  }
   return undefined
 }

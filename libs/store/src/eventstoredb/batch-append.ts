@@ -34,8 +34,12 @@ const toMessage = ({ id, type, data, metadata }: EventToAppend) => {
 const toOptions = (stream: string, expected: ExpectedRevision) => {
   const identifier = new shared.StreamIdentifier().setStreamName(Buffer.from(stream))
   const options = new BatchAppendReq.Options().setStreamIdentifier(identifier)
-  if (expected === 'any') return options.setAny(new shared.Empty())
-  if (expected === 'noStream') return options.setNoStream(new shared.Empty())
+  if (expected === 'any') {
+    return options.setAny(new shared.Empty())
+  }
+  if (expected === 'noStream') {
+    return options.setNoStream(new shared.Empty())
+  }
   return expected === 'exists' ? options.setStreamExists(new shared.Empty()) : options.setStreamPosition(String(expected))
 }
 
@@ -87,7 +91,9 @@ export const createBatchAppender = (connection: EsdbConnection) => {
       answer.reject(new CallStalled('no answer in time'))
     }, patience)
     pending.set(correlationId, answer)
-    for (const request of appendRequests(correlationId, stream, events, expected)) call.write(request)
+    for (const request of appendRequests(correlationId, stream, events, expected)) {
+      call.write(request)
+    }
     return answer.promise.finally(() => {
       clearTimeout(timer)
       pending.delete(correlationId)
@@ -105,12 +111,16 @@ const leaveServer = (call: Call, why: string): void => {
 const followAnswers = (call: Call): Pending => {
   const pending: Pending = new Map()
   const failAll = (error: Error) => {
-    for (const { reject } of pending.values()) reject(error)
+    for (const { reject } of pending.values()) {
+      reject(error)
+    }
   }
   call.on('data', (answer: Answer) => {
     const error = answer.getError()
     // "Server Is Not Ready" and the like: the node's word about itself, which ends every other kind of call.
-    if (error?.getDetails()?.getTypeName() === 'google.protobuf.Empty') return leaveServer(call, error.getMessage())
+    if (error?.getDetails()?.getTypeName() === 'google.protobuf.Empty') {
+      return leaveServer(call, error.getMessage())
+    }
     const waiting = pending.get(answer.getCorrelationId()?.getString() ?? '')
     if (error) {
       const stream = Buffer.from(answer.getStreamIdentifier()?.getStreamName_asU8() ?? []).toString('utf8')

@@ -29,7 +29,9 @@ export const createCategoryReader = (connection: EsdbConnection, patience: numbe
       const open = () => connection.client.readStream(`$ce-${category}`, range)
       for await (const resolved of iterateCall<ResolvedEvent>(open, connection.closing, silence)) {
         const event = toRecordedEvent(resolved)
-        if (event && resolved.link && (!types || types.has(event.type))) return { event, link: Number(resolved.link.revision) }
+        if (event && resolved.link && (!types || types.has(event.type))) {
+          return { event, link: Number(resolved.link.revision) }
+        }
       }
       return undefined
     })
@@ -65,8 +67,12 @@ export const createCategoryReader = (connection: EsdbConnection, patience: numbe
     last: async (categories: readonly string[]): Promise<RecordedEvent | undefined | 'unknown'> => {
       const recent = await readRecent()
       const found = recent.find(({ stream }) => categories.some((category) => stream.startsWith(`${category}-`)))
-      if (found || recent.length < recentEvents) return found
-      if (!(await isLinked(recent.at(-1)!))) return 'unknown'
+      if (found || recent.length < recentEvents) {
+        return found
+      }
+      if (!(await isLinked(recent.at(-1)!))) {
+        return 'unknown'
+      }
       const linked = await Promise.all(categories.map((category) => lastLinked(category)))
       return linked.flatMap((one) => (one ? [one.event] : [])).toSorted((a, b) => (a.position > b.position ? -1 : 1))[0]
     },

@@ -29,15 +29,27 @@ const deniedCodes = new Set([7, 16])
  * an `UnknownError` of code 13.
  */
 export const classifyClientError = (error: unknown): ClientErrorKind => {
-  if (!(error instanceof Error) || error instanceof TypeError || error instanceof RangeError) return 'defect'
+  if (!(error instanceof Error) || error instanceof TypeError || error instanceof RangeError) {
+    return 'defect'
+  }
   // It is what the port promises: there was no more patience.
-  if (error instanceof StoreUnavailable) return 'defect'
+  if (error instanceof StoreUnavailable) {
+    return 'defect'
+  }
   const byType = isCommandError(error) ? faultOfType.get(error.type) : undefined
-  if (byType) return byType
+  if (byType) {
+    return byType
+  }
   const code: unknown = 'code' in error ? error.code : undefined
-  if (typeof code === 'number') return deniedCodes.has(code) ? 'denied' : awayCodes.has(code) ? 'away' : 'defect'
-  if (typeof code === 'string' && code.startsWith('ERR_STREAM')) return 'away'
-  if (isCommandError(error)) return error.type === ErrorType.UNKNOWN ? 'away' : 'defect'
+  if (typeof code === 'number') {
+    return deniedCodes.has(code) ? 'denied' : awayCodes.has(code) ? 'away' : 'defect'
+  }
+  if (typeof code === 'string' && code.startsWith('ERR_STREAM')) {
+    return 'away'
+  }
+  if (isCommandError(error)) {
+    return error.type === ErrorType.UNKNOWN ? 'away' : 'defect'
+  }
   // Neither: the discovery of a cluster failed, or the channel was shut. The client remembers such a failure for good.
   return 'stuck'
 }
@@ -78,9 +90,14 @@ const unreachable = (error: unknown): string =>
  */
 const misfit = (error: unknown): string | undefined => {
   const words = error instanceof Error ? error.message : ''
-  if (/certificate/i.test(words)) return 'Its certificate is not trusted: name the authority with tlsCAFile in the connection string'
-  if (/wrong version number/i.test(words))
+  if (/certificate/i.test(words)) {
+    return 'Its certificate is not trusted: name the authority with tlsCAFile in the connection string'
+  }
+  if (/wrong version number/i.test(words)) {
     return 'It does not speak TLS: a server that is started insecure needs tls=false in the connection string'
-  if (/name resolution failed/i.test(words)) return 'The host name is not known: check it in the connection string'
+  }
+  if (/name resolution failed/i.test(words)) {
+    return 'The host name is not known: check it in the connection string'
+  }
   return undefined
 }

@@ -28,7 +28,9 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger) =>
     closing: closing.signal,
     /** Puts a new client in the place of one that is stuck. */
     renew: (): void => {
-      if (closing.signal.aborted || performance.now() - madeAt < renewAtMostEvery) return
+      if (closing.signal.aborted || performance.now() - madeAt < renewAtMostEvery) {
+        return
+      }
       // The old one is left to its calls, which end by themselves: disposing of it would leave them waiting for ever.
       client = openClient(connectionString)
       madeAt = performance.now()
@@ -64,11 +66,17 @@ const openClient = (connectionString: string, logger?: Logger): EventStoreDBClie
   const refuse = (why: string): never => {
     throw new InvalidConnectionString(`EventStoreDB connection string: ${why}. Like esdb://user:password@host:2113?tls=true`)
   }
-  if (!/^esdb(\+discover)?:\/\//.test(connectionString)) refuse('it must begin with esdb:// or esdb+discover://')
+  if (!/^esdb(\+discover)?:\/\//.test(connectionString)) {
+    refuse('it must begin with esdb:// or esdb+discover://')
+  }
   // Parsed, warned about and ignored by the client: an operator who sets it believes something that is not so.
-  if (/tlsVerifyCert=false/i.test(connectionString)) refuse('tlsVerifyCert=false has no effect; name the authority with tlsCAFile')
+  if (/tlsVerifyCert=false/i.test(connectionString)) {
+    refuse('tlsVerifyCert=false has no effect; name the authority with tlsCAFile')
+  }
   // Would report conflicts with a wrong revision.
-  if (/throwOnAppendFailure=false/i.test(connectionString)) refuse('throwOnAppendFailure=false is not supported')
+  if (/throwOnAppendFailure=false/i.test(connectionString)) {
+    refuse('throwOnAppendFailure=false is not supported')
+  }
   try {
     return withoutQuotes(connectionString, logger, () => EventStoreDBClient.connectionString(connectionString))
   } catch (error) {

@@ -39,9 +39,15 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs: patience,
     const before = newest
     const result = await appendToServer(stream, events, expected)
     // Any answer shows that the server's writer works. Without events it is a read.
-    if (events.length > 0) writtenAt = performance.now()
-    if (!result.ok || result.idempotent !== 'unknown') return result
-    if (result.position > newest) newest = result.position
+    if (events.length > 0) {
+      writtenAt = performance.now()
+    }
+    if (!result.ok || result.idempotent !== 'unknown') {
+      return result
+    }
+    if (result.position > newest) {
+      newest = result.position
+    }
     return result.position <= before ? { ...result, idempotent: true } : result
   }
 
@@ -50,7 +56,9 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs: patience,
     alwaysDeduplicates: false,
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)
-      if (underWay.size >= maxUnderWay) throw new StoreUnavailable('EventStoreDB store: more waits to be written than the server takes')
+      if (underWay.size >= maxUnderWay) {
+        throw new StoreUnavailable('EventStoreDB store: more waits to be written than the server takes')
+      }
       const result = append(stream, events, expected)
       underWay.add(result)
       return result.finally(() => underWay.delete(result))
@@ -65,11 +73,17 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs: patience,
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),
     assertWritable: async () => {
-      if (closing.aborted) throw createStoreClosedError()
-      if (performance.now() - writtenAt > provenForMs) await append('writeCheck', [writeCheck], 'noStream')
+      if (closing.aborted) {
+        throw createStoreClosedError()
+      }
+      if (performance.now() - writtenAt > provenForMs) {
+        await append('writeCheck', [writeCheck], 'noStream')
+      }
     },
     close: async () => {
-      if (closing.aborted) return
+      if (closing.aborted) {
+        return
+      }
       await Promise.allSettled(underWay)
       await connection.close()
     },

@@ -53,18 +53,28 @@ const searchWindow = 500
 const requestOf = ({ direction, from, limit, prefixes = [], pattern = '^[^$]' }: LogRange): Request => {
   const { Options } = streams.ReadReq
   const all = new Options.AllOptions()
-  if (from !== undefined) all.setPosition(new Options.Position().setCommitPosition(String(from)).setPreparePosition(String(from)))
-  else if (direction === 'forwards') all.setStart(new shared.Empty())
-  else all.setEnd(new shared.Empty())
+  if (from !== undefined) {
+    all.setPosition(new Options.Position().setCommitPosition(String(from)).setPreparePosition(String(from)))
+  } else if (direction === 'forwards') {
+    all.setStart(new shared.Empty())
+  } else {
+    all.setEnd(new shared.Empty())
+  }
 
   const expression = new Options.FilterOptions.Expression()
-  if (prefixes.length > 0 && !prefixes.includes('')) expression.setPrefixList([...prefixes])
-  else expression.setRegex(pattern)
+  if (prefixes.length > 0 && !prefixes.includes('')) {
+    expression.setPrefixList([...prefixes])
+  } else {
+    expression.setRegex(pattern)
+  }
   const filter = new Options.FilterOptions().setStreamIdentifier(expression).setMax(searchWindow).setCheckpointintervalmultiplier(1)
 
   const uuid = new Options.UUIDOption().setString(new shared.Empty())
   const options = new Options().setAll(all).setUuidOption(uuid).setFilter(filter)
-  if (limit === 'live') options.setSubscription(new Options.SubscriptionOptions())
-  else options.setReadDirection(direction === 'forwards' ? 0 : 1).setCount(String(limit))
+  if (limit === 'live') {
+    options.setSubscription(new Options.SubscriptionOptions())
+  } else {
+    options.setReadDirection(direction === 'forwards' ? 0 : 1).setCount(String(limit))
+  }
   return new streams.ReadReq().setOptions(options)
 }

@@ -28,7 +28,9 @@ export async function* iterateCall<T>(open: () => CancelableCall, ended: AbortSi
   const flowOff = () => source?.unpipe().resume()
   call.on('pipe', (from: Readable) => {
     source = from
-    if (over) flowOff()
+    if (over) {
+      flowOff()
+    }
   })
   // A failure after the iteration has ended would otherwise end the process.
   call.on('error', () => undefined)
@@ -49,7 +51,9 @@ export async function* iterateCall<T>(open: () => CancelableCall, ended: AbortSi
     leave()
   }
   ended.addEventListener('abort', end)
-  if (ended.aborted) end()
+  if (ended.aborted) {
+    end()
+  }
   try {
     for await (const item of call as AsyncIterable<T>) {
       held = true
@@ -58,7 +62,9 @@ export async function* iterateCall<T>(open: () => CancelableCall, ended: AbortSi
       quiet = 0
     }
   } catch (error) {
-    if (classifyClientError(error) !== 'missing') throw error
+    if (classifyClientError(error) !== 'missing') {
+      throw error
+    }
   } finally {
     leave()
   }

@@ -53,12 +53,16 @@ export const createLogFollower = (
 
   /** A server that was away may come back with an older copy of its files. */
   const checkLog = async (): Promise<void> => {
-    if (!mark) return
+    if (!mark) {
+      return
+    }
     const { stream, revision, id, position } = mark
     const [found] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
     const isTruncated = reader.isDeleted(stream) || (found !== undefined && found.revision > revision)
     const isThere = found?.id === id && found.position === position
-    if (isThere || (isTruncated && (await reader.head()) >= position)) return
+    if (isThere || (isTruncated && (await reader.head()) >= position)) {
+      return
+    }
     mark = undefined
     end = undefined
     replaced += 1
@@ -82,7 +86,9 @@ export const createLogFollower = (
     // Else the next reading may be far off, and what stands behind these events in other streams would count as not looked at.
     const keepsUp = isPolling && after === end
     const caughtUp = events.length === 0 || (keepsUp && events.length < maxEventsPerBatch)
-    if (caughtUp || keepsUp) end = position
+    if (caughtUp || keepsUp) {
+      end = position
+    }
     return { events, position, caughtUp, deleted: [...deleted] }
   }
 
@@ -95,20 +101,26 @@ export const createLogFollower = (
         let isListening = false
         for await (const _ of iterateCall<true>(() => listen(connection.client), closing, silence)) {
           pauses.reset()
-          if (isListening) break
+          if (isListening) {
+            break
+          }
           await checkLog()
           // Earlier events were not reported.
           isListening = true
           growth.notify()
         }
       } catch (error) {
-        if (classifyClientError(error) === 'stuck') connection.renew()
+        if (classifyClientError(error) === 'stuck') {
+          connection.renew()
+        }
         await pauses.next()
       }
       isPolling = true
       const gathering = new Backoff({ initialMs: gatherMs.first, maxMs: gatherMs.max })
       do {
-        if (taken < many || !canAllWait) gathering.reset()
+        if (taken < many || !canAllWait) {
+          gathering.reset()
+        }
         taken = 0
         growth.notify()
         await pause(gathering.next(), closing)
@@ -122,19 +134,25 @@ export const createLogFollower = (
   /** @param ended ends it at once, whatever it is doing */
   const follow = ({ after, prefixes: wanted = [''], canWait = false }: FollowOptions, ended: AbortSignal): AsyncGenerator<LogBatch> => {
     canAllWait &&= canWait
-    for (const prefix of wanted) prefixes.add(prefix)
+    for (const prefix of wanted) {
+      prefixes.add(prefix)
+    }
     readings.forget()
     const begunAt = replaced
     const read = async (position: bigint): Promise<LogBatch> => {
       while (!ended.aborted) {
-        if (replaced !== begunAt) throw new LogReplaced()
+        if (replaced !== begunAt) {
+          throw new LogReplaced()
+        }
         try {
           const batch = await readings.read(position)
           const isWanted = (stream: string) => wanted.some((prefix) => stream.startsWith(prefix))
           return { ...batch, events: batch.events.filter(({ stream }) => isWanted(stream)), deleted: batch.deleted?.filter(isWanted) ?? [] }
         } catch (error) {
           // The reader has been patient already.
-          if (!ended.aborted && !(error instanceof StoreUnavailable)) throw error
+          if (!ended.aborted && !(error instanceof StoreUnavailable)) {
+            throw error
+          }
           await pauseFor(patienceBetween, ended)
         }
       }

@@ -45,7 +45,7 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   }
   let head: bigint | undefined
   let saidAt = -Infinity
-  while (head === undefined)
+  while (head === undefined) {
     try {
       head = await createEsdbReader(connection, Math.min(patience, openingPatience)).head()
     } catch (error) {
@@ -59,6 +59,7 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
         saidAt = performance.now()
       }
     }
+  }
   const reader = createEsdbReader(connection, patience)
   const { store, rewritten } = await createRewritableStore(createEsdbEventStore({ connection, reader, retryForMs: patience, head })).catch(
     async (error: unknown) => {

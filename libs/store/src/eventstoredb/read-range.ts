@@ -23,6 +23,8 @@ export const readLogRange = async (
       Array.fromAsync(iterateCall<ResolvedEvent>(open, connection.closing, silence), toRecordedEvent),
     )
     const events = read.filter((event) => event !== undefined)
-    if (events.length >= range.limit || read.length < limit) return events.slice(0, range.limit)
+    if (events.length >= range.limit || read.length < limit) {
+      return events.slice(0, range.limit)
+    }
   }
 }

@@ -34,15 +34,23 @@ export const createEsdbReader = (connection: EsdbConnection, patience: number) =
       try {
         for await (const resolved of iterateCall<ResolvedEvent>(open, closing, silence)) {
           const event = toRecordedEvent(resolved)
-          if (isTombstone(resolved)) deleted(resolved.event!.streamId, resolved.event!.position?.commit)
-          if (!event || !isWanted(event)) continue
+          if (isTombstone(resolved)) {
+            deleted(resolved.event!.streamId, resolved.event!.position?.commit)
+          }
+          if (!event || !isWanted(event)) {
+            continue
+          }
           retrying.progressed()
           yield event
         }
-        if (closing.aborted) throw createStoreClosedError()
+        if (closing.aborted) {
+          throw createStoreClosedError()
+        }
         return
       } catch (error) {
-        if (classifyClientError(error) === 'deleted') return deleted((error as StreamDeletedError).streamName)
+        if (classifyClientError(error) === 'deleted') {
+          return deleted((error as StreamDeletedError).streamName)
+        }
         await retrying.failed(error)
       }
     }
@@ -91,18 +99,24 @@ export const createEsdbReader = (connection: EsdbConnection, patience: number) =
     let mayGoOn = true
     const marked = (stream: string, markedAt = position): void => {
       deleted?.(stream)
-      if (markedAt <= position) return
+      if (markedAt <= position) {
+        return
+      }
       position = markedAt
       mayGoOn = true
     }
     while (mayGoOn) {
       mayGoOn = false
       for await (const event of resumed(open, isDone, marked, (event) => event.position > position)) {
-        if (last !== undefined && event.position > last) return
+        if (last !== undefined && event.position > last) {
+          return
+        }
         position = event.position
         left -= 1
         yield event
-        if (left === 0) return
+        if (left === 0) {
+          return
+        }
       }
     }
   }

@@ -10,7 +10,9 @@ export const isTombstone = ({ event }: ResolvedEvent): boolean => event?.type ==
 /** @returns undefined where the event is the server's own, or a link whose target is gone */
 export const toRecordedEvent = (resolved: ResolvedEvent): RecordedEvent | undefined => {
   const { event } = resolved
-  if (!event || isSystemStream(event.streamId) || isTombstone(resolved)) return undefined
+  if (!event || isSystemStream(event.streamId) || isTombstone(resolved)) {
+    return undefined
+  }
   return {
     id: event.id,
     type: event.type,

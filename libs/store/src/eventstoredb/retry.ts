@@ -25,19 +25,31 @@ export const createStoreClosedError = (): StoreUnavailable => new StoreUnavailab
  * @throws StoreUnavailable the store was closed
  */
 export const createRetryPolicy = ({ closing, renew }: EsdbConnection, patience: number, passes = isTransient) => {
-  if (closing.aborted) throw createStoreClosedError()
+  if (closing.aborted) {
+    throw createStoreClosedError()
+  }
   const pauses = createJitteredBackoff(closing)
   let since = performance.now()
   return {
     /** Waits and returns when there is patience left for another try. @throws what the port promises, otherwise */
     failed: async (error: unknown): Promise<void> => {
-      if (closing.aborted) throw createStoreClosedError()
-      if (classifyClientError(error) === 'stuck') renew()
-      if (!passes(error) || performance.now() - since > patience) throw translateClientError(error)
+      if (closing.aborted) {
+        throw createStoreClosedError()
+      }
+      if (classifyClientError(error) === 'stuck') {
+        renew()
+      }
+      if (!passes(error) || performance.now() - since > patience) {
+        throw translateClientError(error)
+      }
       // The answer names the leader, who was just elected: there is nothing to wait for.
-      if (error instanceof NotLeaderError) pauses.reset()
+      if (error instanceof NotLeaderError) {
+        pauses.reset()
+      }
       await pauses.next()
-      if (closing.aborted) throw createStoreClosedError()
+      if (closing.aborted) {
+        throw createStoreClosedError()
+      }
     },
     /** Something came through: patience starts again. */
     progressed: (): void => {

@@ -23,7 +23,9 @@ export const createSharedLogReads = (read: (after: bigint) => Promise<LogBatch>,
   return {
     read: (after: bigint): Promise<LogBatch> => {
       const held = readings.get(after)
-      if (held && (held.isFull || held.begun === growth.count)) return held.batch
+      if (held && (held.isFull || held.begun === growth.count)) {
+        return held.batch
+      }
       const reading: Reading = { batch: read(after), begun: growth.count }
       readings.set(after, reading)
       newest = reading.batch.then(

@@ -50,7 +50,9 @@ const boundedRuns = () => {
       script.runInContext(context, limit)
       usedMs = 0
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
+        throw error
+      }
       const { user, system } = process.threadCpuUsage(begun)
       usedMs += (user + system) / 1_000
       throw usedMs < limit.timeout / 2 ? new Starved() : error
@@ -75,12 +77,16 @@ export const compileProjection = (definition: ProjectionDefinition, runBounded =
 
   const when = (given: Readonly<Record<string, Handler>>): void => {
     for (const [type, handler] of Object.entries(given)) {
-      if (type.startsWith('$')) throw new Error(`${type} is not supported`)
+      if (type.startsWith('$')) {
+        throw new Error(`${type} is not supported`)
+      }
       handlers.set(type, handler)
     }
   }
   realm['fromCategory'] = (...names: readonly string[]) => {
-    if (names.length !== 1 || category !== '') throw new Error('a projection reads one category')
+    if (names.length !== 1 || category !== '') {
+      throw new Error('a projection reads one category')
+    }
     category = names[0]!
     return { when }
   }
@@ -89,9 +95,13 @@ export const compileProjection = (definition: ProjectionDefinition, runBounded =
   }
   try {
     runBounded(new vm.Script(source, { filename: `${name}.js` }), context)
-    if (handlers.size === 0) throw new Error('it has no handlers: it must call fromCategory().when()')
+    if (handlers.size === 0) {
+      throw new Error('it has no handlers: it must call fromCategory().when()')
+    }
   } catch (error) {
-    if (error instanceof Starved) return compileProjection(definition, runBounded)
+    if (error instanceof Starved) {
+      return compileProjection(definition, runBounded)
+    }
     throw new ProjectionFault(`projection ${name}: ${String(error)}`)
   }
 
@@ -110,9 +120,13 @@ export const compileProjection = (definition: ProjectionDefinition, runBounded =
         }
       }
       try {
-        while (next < events.length) runBounded(callRun, context)
+        while (next < events.length) {
+          runBounded(callRun, context)
+        }
       } catch (error) {
-        if (error instanceof Starved) throw error
+        if (error instanceof Starved) {
+          throw error
+        }
         throw new ProjectionFault(`${String(error)} (event ${current?.revision}@${current?.stream}, ${current?.type})`)
       }
       return emitted

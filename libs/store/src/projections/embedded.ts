@@ -34,15 +34,21 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
   /** Counts the rebuilds. Output that was read before a rebuild may contain erased data, and is not cached. */
   let generation = 0
   const assertKnown = (name: string): void => {
-    if (!definitions.some((one) => one.name === name)) throw new Error(`no projection is called ${name}`)
+    if (!definitions.some((one) => one.name === name)) {
+      throw new Error(`no projection is called ${name}`)
+    }
   }
 
   /** @param stream what the entries are emitted to: `roomHistory-{roomId}` of the projection `room-history` */
   const projectionOf = (stream: string) => {
     const [category, room] = [stream.slice(0, stream.indexOf('-')), stream.slice(stream.indexOf('-'))]
     const definition = definitions.find(({ name }) => name.replace(/-./g, ([, letter]) => letter!.toUpperCase()) === category)
-    if (!definition) return undefined
-    if (!compiled.has(definition.name)) compiled.set(definition.name, compileProjection(definition))
+    if (!definition) {
+      return undefined
+    }
+    if (!compiled.has(definition.name)) {
+      compiled.set(definition.name, compileProjection(definition))
+    }
     const { category: source, types, run } = compiled.get(definition.name)!
     return {
       source: source + room,
@@ -56,7 +62,9 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
 
   const entriesOf = async (stream: string): Promise<readonly EmittedEvent[]> => {
     const projection = projectionOf(stream)
-    if (!projection) return []
+    if (!projection) {
+      return []
+    }
     const { source, handle } = projection
     const generationAtStart = generation
     const held = outputs.get(stream) ?? { revision: -1, entries: [], characters: 0 }
@@ -66,9 +74,13 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
     for await (const event of store.readStream(source, { from: revision + 1 })) {
       revision = event.revision
       gathered.push(event)
-      if (gathered.length === eventsAtOnce) emitted.push(...handle(gathered.splice(0)))
+      if (gathered.length === eventsAtOnce) {
+        emitted.push(...handle(gathered.splice(0)))
+      }
     }
-    if (revision === held.revision) return held.entries
+    if (revision === held.revision) {
+      return held.entries
+    }
     emitted.push(...handle(gathered))
     const entries = [...held.entries, ...emitted.map((emission, index) => toEntry(emission, held.entries.length + index))]
     const characters = emitted.reduce((sum, { data }) => sum + data.length, held.characters)
@@ -117,7 +129,9 @@ const runWithRetries = (run: CompiledProjection['run'], events: readonly Recorde
   try {
     return run(events)
   } catch (error) {
-    if (error instanceof ProjectionFault || tries === 0) throw error
+    if (error instanceof ProjectionFault || tries === 0) {
+      throw error
+    }
     return runWithRetries(run, events, tries - 1)
   }
 }

@@ -12,7 +12,9 @@ export const writeCleanShutdownMarker = (file: string): void => {
     const earlier = Math.floor(Date.now() / 1000) - 10
     utimesSync(file, earlier, earlier)
     const text = describeFile(file)
-    if (text !== undefined) writeFileSync(markOf(file), text)
+    if (text !== undefined) {
+      writeFileSync(markOf(file), text)
+    }
   } catch {
     rmSync(markOf(file), { force: true })
   }
@@ -41,6 +43,8 @@ const form = /^\d+ \d{19}\n$/
 const describeFile = (file: string): string | undefined => {
   const found = statSync(file, { bigint: true, throwIfNoEntry: false })
   // A write-ahead log that was not taken over yet belongs to the file too.
-  if (!found?.size || statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) return undefined
+  if (!found?.size || statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) {
+    return undefined
+  }
   return `${found.size} ${found.mtimeNs}\n`
 }

@@ -9,7 +9,9 @@ export const inTransaction = <Result>(db: DatabaseSync, work: () => Result): Res
     return result
   } catch (error) {
     // SQLite may have rolled back by itself, as it does when the disk is full.
-    if (db.isTransaction) db.exec('ROLLBACK')
+    if (db.isTransaction) {
+      db.exec('ROLLBACK')
+    }
     throw error
   }
 }

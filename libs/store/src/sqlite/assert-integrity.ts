@@ -32,13 +32,16 @@ interface GoesOn extends BackgroundIntegrityCheck {
  */
 export const assertStoreIntegrity = async (path: string, format: number, patience = usualPatience): Promise<GoesOn | undefined> => {
   const head = readHeadFile(path)
-  if (head === 'damaged')
+  if (head === 'damaged') {
     throw createDamagedFileError(
       getHeadFilePath(path),
       `it does not say how far ${path} has to reach. If that is known to be whole, delete this one`,
     )
+  }
   const flaw = flawInReach(path, format, head)
-  if (flaw) throw createDamagedFileError(path, flaw)
+  if (flaw) {
+    throw createDamagedFileError(path, flaw)
+  }
 
   const inspection = { path, unchecked: format < storeFormatVersion }
   if (consumeCleanShutdownMarker(path) === 'intact') {
@@ -48,7 +51,9 @@ export const assertStoreIntegrity = async (path: string, format: number, patienc
   }
   if (inspection.unchecked || sizeOf(path) + sizeOf(`${path}-wal`) <= patience.maxInlineBytes) {
     const found = checkIntegrity(inspection)
-    if (found !== undefined) throw createDamagedFileError(path, found)
+    if (found !== undefined) {
+      throw createDamagedFileError(path, found)
+    }
     return undefined
   }
   const aside = checkIntegrityInWorker(inspection)
@@ -60,7 +65,9 @@ export const assertStoreIntegrity = async (path: string, format: number, patienc
     aside.stayBehind()
     return { ...aside, isTrusted: false }
   }
-  if (found !== undefined) throw createDamagedFileError(path, found)
+  if (found !== undefined) {
+    throw createDamagedFileError(path, found)
+  }
   return undefined
 }
 
@@ -68,12 +75,16 @@ const flawInReach = (path: string, format: number, head: AcknowledgedHead | 'abs
   try {
     using db = new DatabaseSync(path, { readOnly: true })
     const sql = db.prepare("SELECT sql FROM sqlite_schema WHERE name = 'events'").get()?.['sql']
-    if (!matchesSchema(String(sql), format))
+    if (!matchesSchema(String(sql), format)) {
       return sql === undefined ? 'its table of events is missing' : 'its table of events is not as it was made'
-    if (typeof head === 'string' || head.position === 0) return undefined
+    }
+    if (typeof head === 'string' || head.position === 0) {
+      return undefined
+    }
     const last = Number(db.prepare('SELECT max(position) AS last FROM events').get()?.['last'] ?? 0)
-    if (last < head.position)
+    if (last < head.position) {
       return `it ends at position ${last}, but events up to ${head.position} were acknowledged (${getHeadFilePath(path)})`
+    }
     const found = db.prepare('SELECT checksum FROM events WHERE position = ?').get(head.position)?.['checksum']
     return found === head.checksum
       ? undefined

@@ -25,7 +25,9 @@ export const createCompactedCopy = async (from: string, to: string, signal: Abor
   child.stderr.setEncoding('utf8').on('data', (text: string) => (said += text))
   try {
     const [code] = await once(child, 'close')
-    if (code !== 0 && !signal.aborted) throw new Error(/Error: .*/.exec(said)?.[0] ?? `the copy ended with ${code}`)
+    if (code !== 0 && !signal.aborted) {
+      throw new Error(/Error: .*/.exec(said)?.[0] ?? `the copy ended with ${code}`)
+    }
   } finally {
     signal.removeEventListener('abort', end)
   }
@@ -48,4 +50,6 @@ const copy = (from: string, to: string): void => {
 }
 
 const [, , asked, from, to] = process.argv
-if (asked === task && from && to) copy(from, to)
+if (asked === task && from && to) {
+  copy(from, to)
+}

@@ -20,7 +20,9 @@ export const createStoreFile = (path: string): void => {
     throw createDamagedFileError(path, `there is nothing in it, but ${getHeadFilePath(path)} counts ${acknowledged}. ${remedy}`)
   }
   const draft = `${path}-new`
-  for (const leftover of [draft, `${draft}-journal`]) rmSync(leftover, { force: true })
+  for (const leftover of [draft, `${draft}-journal`]) {
+    rmSync(leftover, { force: true })
+  }
   {
     using db = new DatabaseSync(draft)
     db.exec(
@@ -33,7 +35,9 @@ export const createStoreFile = (path: string): void => {
 
 /** The new name itself must survive a power cut. Windows neither needs nor knows it. */
 export const syncDirectory = (path: string): void => {
-  if (process.platform === 'win32') return
+  if (process.platform === 'win32') {
+    return
+  }
   const directory = openSync(path, 'r')
   try {
     fsyncSync(directory)
@@ -56,7 +60,10 @@ export const upgradeStoreFile = (db: DatabaseSync): void =>
     )
     const set = db.prepare('UPDATE events SET checksum = ? WHERE position = ?')
     let rows: EventRow[]
-    for (let last = 0; (rows = slice.all(last) as unknown as EventRow[]).length > 0; last = rows.at(-1)!.position)
-      for (const row of rows) set.run(computeRowChecksum(row), row.position)
+    for (let last = 0; (rows = slice.all(last) as unknown as EventRow[]).length > 0; last = rows.at(-1)!.position) {
+      for (const row of rows) {
+        set.run(computeRowChecksum(row), row.position)
+      }
+    }
     db.exec(`PRAGMA user_version = ${storeFormatVersion}`)
   })

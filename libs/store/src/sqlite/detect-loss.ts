@@ -28,7 +28,9 @@ const toText = ({ position, checksum }: AcknowledgedHead): string => {
 
 /** @returns `absent` beside a file that was copied alone, or comes from a release that wrote none */
 export const readHeadFile = (path: string): AcknowledgedHead | 'absent' | 'damaged' => {
-  if (!existsSync(getHeadFilePath(path))) return 'absent'
+  if (!existsSync(getHeadFilePath(path))) {
+    return 'absent'
+  }
   const text = readFileSync(getHeadFilePath(path), 'latin1')
   const [position, checksum] = text.split(' ').map(Number)
   const head = { position: position ?? Number.NaN, checksum: checksum ?? Number.NaN }
@@ -78,7 +80,9 @@ export const createFileIdentityCheck = (path: string, wal: string, logger: Logge
   let lookedAt = performance.now()
   let isReported = false
   return () => {
-    if (performance.now() - lookedAt < lookEveryMs) return
+    if (performance.now() - lookedAt < lookEveryMs) {
+      return
+    }
     const lost = opened.find(({ name, identity }) => identityOf(name) !== identity)
     if (!lost) {
       // Only a good look counts: a lost file is refused each time, and one that was put back is used at once.

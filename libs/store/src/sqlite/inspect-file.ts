@@ -13,19 +13,26 @@ import { sqliteApplicationId, storeFormatVersion } from './schema.js'
 export const readStoreFormat = (path: string): 'absent' | number => {
   const size = sizeOf(path)
   const walSize = sizeOf(`${path}-wal`)
-  if (!size && !walSize) return 'absent'
+  if (!size && !walSize) {
+    return 'absent'
+  }
   // Opened, SQLite would delete the log beside it.
-  if (!size) throw createDamagedFileError(path, 'it is empty, but its write-ahead log is not')
+  if (!size) {
+    throw createDamagedFileError(path, 'it is empty, but its write-ahead log is not')
+  }
   const { application, format } = walSize ? identityThroughSqlite(path) : identityInHeader(path)
-  if (application !== sqliteApplicationId)
+  if (application !== sqliteApplicationId) {
     throw new UnusableStoreFile('notOurs', `${path} is a SQLite database, but not one of Room Ledger`)
+  }
   if (format > storeFormatVersion) {
     throw new UnusableStoreFile(
       'newerFormat',
       `${path} was written by a newer release (format ${format}; this one reads up to ${storeFormatVersion}). Run that release or a later one`,
     )
   }
-  if (format < 1) throw createDamagedFileError(path, `its header names format ${format}`)
+  if (format < 1) {
+    throw createDamagedFileError(path, `its header names format ${format}`)
+  }
   return format
 }
 
@@ -40,7 +47,9 @@ export const isSqliteEventStore = (path: string): boolean => {
 
 const sizeOf = (path: string): number | undefined => {
   const found = statSync(path, { throwIfNoEntry: false })
-  if (found && !found.isFile()) throw new UnusableStoreFile('notADatabase', `${path} is not a file`)
+  if (found && !found.isFile()) {
+    throw new UnusableStoreFile('notADatabase', `${path} is not a file`)
+  }
   return found?.size
 }
 
@@ -53,7 +62,9 @@ const identityInHeader = (path: string) => {
   } finally {
     closeSync(file)
   }
-  if (header.toString('latin1', 0, 16) !== 'SQLite format 3\0') throw notADatabase(path)
+  if (header.toString('latin1', 0, 16) !== 'SQLite format 3\0') {
+    throw notADatabase(path)
+  }
   return { application: header.readInt32BE(68), format: header.readInt32BE(60) }
 }
 
@@ -64,7 +75,9 @@ const identityThroughSqlite = (path: string) => {
     const pragma = (name: string) => Number(db.prepare(`PRAGMA ${name}`).get()?.[name])
     return { application: pragma('application_id'), format: pragma('user_version') }
   } catch (error) {
-    if (getSqliteResultCode(error) === 26) throw notADatabase(path, error)
+    if (getSqliteResultCode(error) === 26) {
+      throw notADatabase(path, error)
+    }
     throw error
   }
 }

@@ -37,7 +37,9 @@ export const openStoreFile = async (path: string, patience?: IntegrityCheckLimit
     return await openLocked(resolve(path), patience)
   } catch (error) {
     const isOfSystem = error instanceof Error && (isSqliteError(error) || 'syscall' in error)
-    if (!isOfSystem || error instanceof UnusableStoreFile) throw error
+    if (!isOfSystem || error instanceof UnusableStoreFile) {
+      throw error
+    }
     throw new UnusableStoreFile('inaccessible', `${path} cannot be opened: ${error.message}`, { cause: error })
   }
 }
@@ -50,9 +52,13 @@ const openLocked = async (named: string, patience: IntegrityCheckLimits | undefi
   opening.use(lockStore(path))
   // Once more: another process may have made the file before this one had the lock.
   const format = readStoreFormat(path)
-  if (format === 'absent') createStoreFile(path)
+  if (format === 'absent') {
+    createStoreFile(path)
+  }
   // Of a copy that was not finished.
-  else rmSync(`${path}-new`, { force: true })
+  else {
+    rmSync(`${path}-new`, { force: true })
+  }
   const inspecting = format === 'absent' ? undefined : await assertStoreIntegrity(path, format, patience)
   opening.defer(() => void inspecting?.end())
   let isChecked = inspecting?.isTrusted ?? true
@@ -64,11 +70,15 @@ const openLocked = async (named: string, patience: IntegrityCheckLimits | undefi
   let isClosedWell = false
   opening.defer(() => {
     // Another file may stand there now.
-    if (isClosedWell && statSync(path, { throwIfNoEntry: false })?.ino === ino) writeCleanShutdownMarker(path)
+    if (isClosedWell && statSync(path, { throwIfNoEntry: false })?.ino === ino) {
+      writeCleanShutdownMarker(path)
+    }
   })
   let db = openDatabase(path)
   opening.defer(() => db.close())
-  if (format !== 'absent' && format < storeFormatVersion) upgradeStoreFile(db)
+  if (format !== 'absent' && format < storeFormatVersion) {
+    upgradeStoreFile(db)
+  }
   const head = opening.adopt(openHeadFile(path, headOf(db)), (file) => file.close())
   const opened = opening.move()
   return {
@@ -78,15 +88,21 @@ const openLocked = async (named: string, patience: IntegrityCheckLimits | undefi
     head,
     path,
     replaceWith: (copy) => {
-      if (inspecting?.isRunning()) return false
+      if (inspecting?.isRunning()) {
+        return false
+      }
       addNewest(db, copy)
       // Only an empty one has nothing to say of the file that comes.
-      if (db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) return false
+      if (db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {
+        return false
+      }
       using _ = acquireFileSwapLock()
       db.close()
       try {
         renameSync(copy, path)
-        for (const suffix of ['-wal', '-shm']) rmSync(path + suffix, { force: true })
+        for (const suffix of ['-wal', '-shm']) {
+          rmSync(path + suffix, { force: true })
+        }
         syncDirectory(dirname(path))
       } finally {
         db = openDatabase(path)
@@ -100,7 +116,9 @@ const openLocked = async (named: string, patience: IntegrityCheckLimits | undefi
     close: async (isSound) => {
       isClosedWell = isSound && isChecked
       // As long as somebody reads the file, SQLite leaves its write-ahead log.
-      if (isClosedWell) await inspecting?.end()
+      if (isClosedWell) {
+        await inspecting?.end()
+      }
       opened.dispose()
     },
   }
@@ -110,7 +128,9 @@ const lockStore = (path: string): Disposable => {
   try {
     return lockSqliteFile(path)
   } catch (error) {
-    if (!isSqliteBusyError(error)) throw error
+    if (!isSqliteBusyError(error)) {
+      throw error
+    }
     const remedy = 'one service at a time keeps a SQLite store. Stop the service first, or name another file'
     throw new UnusableStoreFile('inUse', `${path} is in use by another process: ${remedy}`, { cause: error })
   }

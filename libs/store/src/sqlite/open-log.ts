@@ -43,7 +43,9 @@ export const openSqliteEventLog = (path: string): EventLog => {
   })
   const damaged = ({ message }: Error): void => commits.postMessage(message)
   const assertOpen = () => {
-    if (closing.signal.aborted) throw new StoreUnavailable('SQLite store: it was closed')
+    if (closing.signal.aborted) {
+      throw new StoreUnavailable('SQLite store: it was closed')
+    }
   }
   return {
     ...createPagedEventLog(
@@ -52,7 +54,9 @@ export const openSqliteEventLog = (path: string): EventLog => {
       closing.signal,
     ),
     close: async () => {
-      if (closing.signal.aborted) return
+      if (closing.signal.aborted) {
+        return
+      }
       closing.abort()
       commits.close()
       opened.db.close()
@@ -65,10 +69,14 @@ const sharePages = (reader: SqliteLogReader): SqliteLogReader => {
   const held = new Map<number, LogPage>()
   const pageAfter = (after: number, end: number): LogPage => {
     const known = held.get(after)
-    if (known) return known
+    if (known) {
+      return known
+    }
     const page = reader.logPage(after, end, undefined, Number.MAX_SAFE_INTEGER)
     held.set(after, page)
-    if (held.size > pagesHeld) held.delete(held.keys().next().value!)
+    if (held.size > pagesHeld) {
+      held.delete(held.keys().next().value!)
+    }
     return page
   }
   return {

@@ -76,7 +76,9 @@ const logStatements = (db: DatabaseSync): ((prefixes: number | undefined) => Sta
   const prepared = new Map<number | undefined, StatementSync>()
   return (prefixes) => {
     const known = prepared.get(prefixes)
-    if (known) return known
+    if (known) {
+      return known
+    }
     const wanted = prefixes === undefined ? 'true' : anyOf(prefixes)
     const statement = selectEvents(db, `position > ? AND position <= ? AND (${wanted})`, 'position')
     prepared.set(prefixes, statement)
@@ -103,18 +105,23 @@ const takePage = (rows: Iterable<unknown>, follows: (event: RecordedEvent, befor
   let characters = 0
   for (const [position, stream, revision, id, type, data, metadata, checksum] of rows as Iterable<Row>) {
     const event = toEvent({ position, stream, revision, id, type, data, metadata }, checksum)
-    if (!follows(event, events.at(-1))) throw new StoreCorrupted(`SQLite store: events are missing before position ${event.position}`)
+    if (!follows(event, events.at(-1))) {
+      throw new StoreCorrupted(`SQLite store: events are missing before position ${event.position}`)
+    }
     events.push(event)
     characters += data.length + metadata.length
-    if (characters > charactersAPage) return { events, more: true }
+    if (characters > charactersAPage) {
+      return { events, more: true }
+    }
   }
   return { events, more: events.length === rowsAPage }
 }
 
 const toEvent = (row: EventRow, checksum: number): RecordedEvent => {
   const { id, type, stream, revision, position, data, metadata } = row
-  if (computeRowChecksum(row) !== checksum)
+  if (computeRowChecksum(row) !== checksum) {
     throw new StoreCorrupted(`SQLite store: the event at position ${position} is not as it was written`)
+  }
   return {
     id,
     type,
@@ -139,7 +146,9 @@ export const guardLogReader = (
       try {
         return read(reader(), ...args)
       } catch (error) {
-        if (error instanceof StoreCorrupted) damaged(error)
+        if (error instanceof StoreCorrupted) {
+          damaged(error)
+        }
         throw translateSqliteError(error)
       }
     }

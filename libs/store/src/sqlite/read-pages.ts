@@ -33,7 +33,9 @@ async function* readStreamPages(reader: SqliteLogReader, stream: string, options
   while (left > 0) {
     const { events, more } = reader.streamPage(stream, direction, next, left)
     yield* events
-    if (!more) return
+    if (!more) {
+      return
+    }
     left -= events.length
     next = events.at(-1)!.revision + step
     await nextRound()
@@ -50,6 +52,8 @@ async function* readLogPages(reader: SqliteLogReader, options: ReadAllOptions): 
     yield* page.events
     left -= page.events.length
     position = page.position
-    if (left > 0 && position < end) await nextRound()
+    if (left > 0 && position < end) {
+      await nextRound()
+    }
   }
 }

@@ -43,7 +43,9 @@ const outOfReach = new Set([3, 5, 6, 7, 14, 23])
 /** What an error in reading says is wrong with the file. @throws the error, when the file could only not be reached */
 export const describeCorruption = (error: unknown): string => {
   const { errcode = 0, message } = error as Error & { readonly errcode?: number }
-  if (outOfReach.has(errcode & 0xff)) throw error
+  if (outOfReach.has(errcode & 0xff)) {
+    throw error
+  }
   return message
 }
 
@@ -55,11 +57,17 @@ const flawInRows = (db: DatabaseSync, unchecked: boolean): string | undefined =>
     const before = last
     for (const row of slice.iterate(last)) {
       const stored = row as unknown as EventRow & { readonly proof: number }
-      if (stored.position !== last + 1) return `the event at position ${last + 1} is missing`
+      if (stored.position !== last + 1) {
+        return `the event at position ${last + 1} is missing`
+      }
       last = stored.position
-      if (stored.proof !== (unchecked ? 1 : computeRowChecksum(stored))) return `the event at position ${last} is not as it was written`
+      if (stored.proof !== (unchecked ? 1 : computeRowChecksum(stored))) {
+        return `the event at position ${last} is not as it was written`
+      }
     }
-    if (last === before) return undefined
+    if (last === before) {
+      return undefined
+    }
   }
 }
 
@@ -74,7 +82,9 @@ export const checkIntegrityInWorker = (inspection: IntegrityCheckOptions, afterM
     worker = new Worker(new URL(import.meta.url), { workerData: { inspection } })
     worker.once('message', resolve).once('error', reject)
     worker.once('exit', () => resolve(undefined))
-    if (!timer.hasRef()) worker.unref()
+    if (!timer.hasRef()) {
+      worker.unref()
+    }
   }, afterMs)
   return {
     flaw,
@@ -90,4 +100,6 @@ export const checkIntegrityInWorker = (inspection: IntegrityCheckOptions, afterM
 }
 
 const given = workerData as { readonly inspection?: IntegrityCheckOptions } | null
-if (!isMainThread && given?.inspection) parentPort?.postMessage(checkIntegrity(given.inspection))
+if (!isMainThread && given?.inspection) {
+  parentPort?.postMessage(checkIntegrity(given.inspection))
+}

@@ -83,7 +83,9 @@ export const createSqliteEventStore = (
   const group = createGroupCommit((appends) => {
     opened.assertInPlace()
     const { results, last } = opened.writer.write(appends)
-    for (const { stream } of appends) revisions.delete(stream)
+    for (const { stream } of appends) {
+      revisions.delete(stream)
+    }
     if (last) {
       head.write(last)
       writtenAt = performance.now()
@@ -101,7 +103,9 @@ export const createSqliteEventStore = (
   }
   commits.addEventListener('message', (event) => {
     const { data: found } = event as unknown as { readonly data: string | null }
-    if (found !== null) damaged(new StoreUnavailable(found))
+    if (found !== null) {
+      damaged(new StoreUnavailable(found))
+    }
   })
   flaw.then(
     (found) =>
@@ -109,8 +113,12 @@ export const createSqliteEventStore = (
     (err: unknown) => logger?.error({ file: path, err }, 'Could not check the SQLite store for damage'),
   )
   const assertOpen = () => {
-    if (closing.signal.aborted) throw new StoreUnavailable('SQLite store: it was closed')
-    if (damage) throw damage
+    if (closing.signal.aborted) {
+      throw new StoreUnavailable('SQLite store: it was closed')
+    }
+    if (damage) {
+      throw damage
+    }
   }
   const reader = guardLogReader(() => opened.reader, assertOpen, damaged)
 
@@ -129,7 +137,9 @@ export const createSqliteEventStore = (
       mutex.runExclusive('rewrite', async () => {
         const events = changes.map(({ after: now }) => now)
         const head = BigInt(reader.head())
-        if (events.some(({ position }) => position === head)) throw new TypeError('the last event of the log cannot be rewritten')
+        if (events.some(({ position }) => position === head)) {
+          throw new TypeError('the last event of the log cannot be rewritten')
+        }
         let some: RecordedEvent[] = []
         const write = async (): Promise<void> => {
           assertOpen()
@@ -147,9 +157,13 @@ export const createSqliteEventStore = (
         }
         for (const ofStream of Map.groupBy(events, ({ stream }) => stream).values()) {
           some = some.concat(ofStream)
-          if (some.length >= rewrittenAtOnce) await write()
+          if (some.length >= rewrittenAtOnce) {
+            await write()
+          }
         }
-        if (some.length > 0) await write()
+        if (some.length > 0) {
+          await write()
+        }
         return true
       }),
     rewriteVersion: () => rewriteVersion,
@@ -162,7 +176,9 @@ export const createSqliteEventStore = (
           do {
             assertOpen()
             opened.assertInPlace()
-            if (file.replaceWith(copy)) break
+            if (file.replaceWith(copy)) {
+              break
+            }
           } while (await pause(tryAgainMs, true))
           opened = open()
           commits.postMessage(eventsRewrittenMessage)
@@ -176,7 +192,9 @@ export const createSqliteEventStore = (
       assertOpen()
       opened.assertInPlace()
       await assertDiskHasSpace(path)
-      if (closing.signal.aborted || performance.now() - writtenAt < provenForMs) return
+      if (closing.signal.aborted || performance.now() - writtenAt < provenForMs) {
+        return
+      }
       try {
         opened.writer.tryWrite()
       } catch (error) {
@@ -184,7 +202,9 @@ export const createSqliteEventStore = (
       }
     },
     close: async () => {
-      if (closing.signal.aborted) return
+      if (closing.signal.aborted) {
+        return
+      }
       group.flush()
       closing.abort()
       commits.close()

@@ -72,7 +72,9 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
       const head = Number(last?.['revision'] ?? -1)
       const known = rows.map(({ id }) => (head < 0 ? undefined : (revisionOf.get(stream, id)?.['revision'] as number | undefined)))
       const check = checkAppend(expected, head, known)
-      if (check.kind === 'conflict') return { ok: false, expected, actual: head }
+      if (check.kind === 'conflict') {
+        return { ok: false, expected, actual: head }
+      }
       if (check.kind === 'idempotent') {
         const position = BigInt(Number(positionOf.get(stream, check.revision)!['position']))
         return { ok: true, revision: check.revision, position, idempotent: true }
@@ -133,12 +135,21 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
 
   const settle = (group: readonly Waiting[]): void => {
     try {
-      for (const [index, result] of write(group.map(({ append }) => append)).entries()) group[index]!.resolve(result)
+      for (const [index, result] of write(group.map(({ append }) => append)).entries()) {
+        group[index]!.resolve(result)
+      }
     } catch (error) {
       const known = translateSqliteError(error)
       // Trouble with the disk is everyone's. Otherwise one of them is at fault, and the others must not pay for it.
-      if (known instanceof StoreUnavailable || group.length === 1) for (const { reject } of group) reject(known)
-      else for (const one of group) settle([one])
+      if (known instanceof StoreUnavailable || group.length === 1) {
+        for (const { reject } of group) {
+          reject(known)
+        }
+      } else {
+        for (const one of group) {
+          settle([one])
+        }
+      }
     }
   }
 
@@ -151,22 +162,31 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
       characters -= queue[count]!.append.characters
     }
     const group = queue.splice(0, count)
-    if (queue.length > 0) setImmediate(commitNext)
-    if (group.length > 0) settle(group)
+    if (queue.length > 0) {
+      setImmediate(commitNext)
+    }
+    if (group.length > 0) {
+      settle(group)
+    }
   }
 
   return {
     append: (append) => {
-      if (queue.length >= queueLimit.appends || (queue.length > 0 && characters + append.characters > queueLimit.characters))
+      if (queue.length >= queueLimit.appends || (queue.length > 0 && characters + append.characters > queueLimit.characters)) {
         return Promise.reject(new StoreUnavailable('SQLite store: more waits to be written than the disk takes'))
+      }
       const { promise, resolve, reject } = Promise.withResolvers<AppendResult>()
-      if (queue.length === 0) setImmediate(commitNext)
+      if (queue.length === 0) {
+        setImmediate(commitNext)
+      }
       characters += append.characters
       queue.push({ append, resolve, reject })
       return promise
     },
     flush: () => {
-      while (queue.length > 0) commitNext()
+      while (queue.length > 0) {
+        commitNext()
+      }
     },
   }
 }

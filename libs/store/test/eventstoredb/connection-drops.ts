@@ -24,7 +24,9 @@ const cuttableLine = async (url: string) => {
   return {
     url: server.href.replace(/^http:/, 'esdb:'),
     cut: () => {
-      for (const line of lines) line.destroy()
+      for (const line of lines) {
+        line.destroy()
+      }
     },
     close: () => void relay.close(),
   }
@@ -32,8 +34,9 @@ const cuttableLine = async (url: string) => {
 
 /** Each writer has a stream of its own, so that any doubled or lost event shows in its numbers. */
 const write = async (store: EventStore, stream: string, count: number, expectRevisions: boolean) => {
-  for (let n = 0; n < count; n += 1)
+  for (let n = 0; n < count; n += 1) {
     await appendOk(store, stream, [numberedEvent(n)], expectRevisions ? (n === 0 ? 'noStream' : n - 1) : 'any')
+  }
 }
 
 /** What an interrupted line must not do, whatever server is at its other end. */
@@ -47,8 +50,12 @@ export const describeConnectionDrops = (server: { readonly url: string }): void 
       const seen: unknown[] = []
       const follow = async () => {
         for await (const item of flattenBatches(store.follow({ prefixes }))) {
-          if (!isCaughtUp(item)) seen.push(item)
-          if (seen.length === 600) return
+          if (!isCaughtUp(item)) {
+            seen.push(item)
+          }
+          if (seen.length === 600) {
+            return
+          }
         }
       }
       const following = follow()

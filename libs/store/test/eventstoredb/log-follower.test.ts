@@ -77,7 +77,9 @@ it('given events just before the server listens, one of them in a stream that no
   streams.push('room-1', 'checkpoints')
   confirm()
   let position = -1n
-  while (position < 1n) ({ position } = await next())
+  while (position < 1n) {
+    ;({ position } = await next())
+  }
   expect(position).toBe(1n)
 })
 

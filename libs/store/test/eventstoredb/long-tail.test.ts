@@ -26,7 +26,9 @@ describe('a log that ends with very many events that are none of a room', () => 
     // Links stand among the events, as a server writes them that is not in a hurry.
     for (let count = 100; count <= tail; count += 100) {
       await append('emitted-a', 100)
-      while (double.log.stream('$ce-emitted').length < count) await delay(1)
+      while (double.log.stream('$ce-emitted').length < count) {
+        await delay(1)
+      }
     }
   })
   afterAll(async () => {

@@ -46,8 +46,12 @@ const write = async (store: EventStore, stream: string, count: number, how: 'rev
 const follow = async (store: EventStore, prefix: string, count: number): Promise<RecordedEvent[]> => {
   const seen: RecordedEvent[] = []
   for await (const item of flattenBatches(store.follow({ prefixes: [prefix] }))) {
-    if (!isCaughtUp(item)) seen.push(item)
-    if (seen.length === count) break
+    if (!isCaughtUp(item)) {
+      seen.push(item)
+    }
+    if (seen.length === count) {
+      break
+    }
   }
   return seen
 }
@@ -76,8 +80,12 @@ const meddling = fc.record({
 })
 
 const perform = async (double: Double, action: string): Promise<void> => {
-  if (action === 'cut') double.cutConnections()
-  if (action === 'drop') double.dropSubscriptions()
+  if (action === 'cut') {
+    double.cutConnections()
+  }
+  if (action === 'drop') {
+    double.dropSubscriptions()
+  }
   if (action === 'restart' || action === 'graceful') {
     await double.stop({ graceful: action === 'graceful' })
     await double.start()
@@ -93,7 +101,9 @@ describe('whatever a server does', () => {
       fc.asyncProperty(meddling, async ({ actions, ...plan }) => {
         double.faults.random(plan)
         await holds(store, createUniqueCategory(), 3, 8, async () => {
-          for (const action of actions) await perform(double, action)
+          for (const action of actions) {
+            await perform(double, action)
+          }
         })
         double.faults.clear()
       }),

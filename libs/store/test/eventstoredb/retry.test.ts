@@ -149,9 +149,14 @@ describe('a follower that meets trouble', () => {
     const caughtUp = Promise.withResolvers<void>()
     const following = (async () => {
       for await (const item of flattenBatches(store.follow())) {
-        if ('caughtUp' in item) caughtUp.resolve()
-        else seen.push(item.data['n'])
-        if (seen.length === 4) return
+        if ('caughtUp' in item) {
+          caughtUp.resolve()
+        } else {
+          seen.push(item.data['n'])
+        }
+        if (seen.length === 4) {
+          return
+        }
       }
     })()
     await caughtUp.promise
@@ -188,7 +193,9 @@ describe('a cluster', () => {
     const cluster = await startCluster(3)
     const store = await openEsdbEventStore({ connectionString: cluster.url })
     const write = async (stream: string) => {
-      for (let n = 0; n < 40; n += 1) await appendOk(store, stream, [numberedEvent(n)], n === 0 ? 'noStream' : n - 1)
+      for (let n = 0; n < 40; n += 1) {
+        await appendOk(store, stream, [numberedEvent(n)], n === 0 ? 'noStream' : n - 1)
+      }
     }
     const writing = Promise.all(['room-1', 'room-2', 'room-3'].map(write))
     await expect.poll(() => cluster.members[0]!.log.stream('room-1').length).toBeGreaterThan(3)

@@ -65,11 +65,12 @@ describe('events that are rewritten at EventStoreDB', () => {
     await forget(store, 'room-ann')
     expect(await store.append('room-nobody', [numberedEvent(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
     const retried = numberedEvent(4)
-    for (const expected of [3, 3, 'exists'] as const)
+    for (const expected of [3, 3, 'exists'] as const) {
       expect(await store.append('room-nobody', [expected === 3 ? retried : numberedEvent(5)], expected)).toMatchObject({
         ok: true,
         revision: expected === 3 ? 4 : 5,
       })
+    }
     expect(await store.append('room-ann', [numberedEvent(0)], 'exists')).toEqual({ ok: false, expected: 'exists', actual: -1 })
     expect(await store.append('room-ann', [numberedEvent(10)], 'noStream')).toMatchObject({ ok: true, revision: 0 })
     expect(await store.append('room-ann', [numberedEvent(11)], 0)).toMatchObject({ ok: true, revision: 1 })
@@ -102,7 +103,9 @@ describe('events that are rewritten at EventStoreDB', () => {
       const found: LogBatch[] = []
       for await (const batch of other.follow({ after, prefixes: ['room-'] })) {
         found.push(batch)
-        if (batch.position >= upTo) return found
+        if (batch.position >= upTo) {
+          return found
+        }
       }
       return found
     }

@@ -12,18 +12,28 @@ const lineTo = async (port: number) => {
     const far = connect(port, '127.0.0.1')
     const pair = [near, far] as const
     pairs.add(pair)
-    for (const end of pair) end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), pairs.delete(pair)))
+    for (const end of pair) {
+      end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), pairs.delete(pair)))
+    }
     near.pipe(far).pipe(near)
   })
   await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => {
-    for (const pair of pairs) for (const end of pair) end.destroy()
+    for (const pair of pairs) {
+      for (const end of pair) {
+        end.destroy()
+      }
+    }
     relay.close()
   })
   return {
     port: (relay.address() as AddressInfo).port,
     fallSilent: () => {
-      for (const pair of pairs) for (const end of pair) end.unpipe().resume()
+      for (const pair of pairs) {
+        for (const end of pair) {
+          end.unpipe().resume()
+        }
+      }
     },
   }
 }
@@ -35,8 +45,12 @@ it('defect 7: given a line that falls silent without being cut, then writers and
   const seen: unknown[] = []
   const following = (async () => {
     for await (const item of flattenBatches(store.follow())) {
-      if (!isCaughtUp(item)) seen.push(item.data['n'])
-      if (seen.length === 3) return
+      if (!isCaughtUp(item)) {
+        seen.push(item.data['n'])
+      }
+      if (seen.length === 3) {
+        return
+      }
     }
   })()
   await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')

@@ -7,7 +7,9 @@ import { openEsdbEventStore, type EsdbEventStoreOptions } from '../../src/events
 export const useEsdbDoubles = () => {
   const open: { close(): Promise<void> }[] = []
   afterEach(async () => {
-    for (const each of open.splice(0).toReversed()) await each.close()
+    for (const each of open.splice(0).toReversed()) {
+      await each.close()
+    }
   })
   return {
     async start(options?: DoubleOptions): Promise<Double> {

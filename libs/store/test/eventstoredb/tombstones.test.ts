@@ -17,7 +17,9 @@ describe.each(esdbTestServers)('streams that were deleted for good on $name', (e
     const { position } = await appendOk(store, `${prefix}kept`, [numberedEvent(0)])
     const admin = EventStoreDBClient.connectionString(server.url)
     onTestFinished(() => admin.dispose())
-    for (let n = 0; n < count; n += 1) await admin.tombstoneStream(`${prefix}${n}`, { expectedRevision: ANY })
+    for (let n = 0; n < count; n += 1) {
+      await admin.tombstoneStream(`${prefix}${n}`, { expectedRevision: ANY })
+    }
     return { store, prefix, position }
   }
 
@@ -44,8 +46,12 @@ describe.each(esdbTestServers)('streams that were deleted for good on $name', (e
     const gone = new Set<string>()
     for await (const { events, deleted = [], caughtUp } of store.follow({ after: position, prefixes: [prefix] })) {
       numbers.push(...getEventNumbers(events))
-      for (const stream of deleted) gone.add(stream)
-      if (caughtUp) break
+      for (const stream of deleted) {
+        gone.add(stream)
+      }
+      if (caughtUp) {
+        break
+      }
     }
     expect({ numbers, gone: gone.size }).toEqual({ numbers: [1], gone: count })
   })

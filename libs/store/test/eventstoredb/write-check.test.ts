@@ -15,7 +15,9 @@ describe('the question whether the server can be written', () => {
       expect(await store.head()).toBeTypeOf('bigint')
       await expect(store.assertWritable()).rejects.toThrow(StoreUnavailable)
       double.faults.clear()
-      for (let times = 0; times < 3; times += 1) await store.assertWritable()
+      for (let times = 0; times < 3; times += 1) {
+        await store.assertWritable()
+      }
       expect(double.log.stream('writeCheck')).toHaveLength(1)
     },
   )

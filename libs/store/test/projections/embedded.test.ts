@@ -30,9 +30,11 @@ beforeEach(() => {
 })
 
 const happen = async (count: number, stream = 'room-1', metadata: JsonObject = {}): Promise<void> => {
-  for (let n = 0; n < count; n += 1)
-    for (const type of ['Happened', 'Unheard'])
+  for (let n = 0; n < count; n += 1) {
+    for (const type of ['Happened', 'Unheard']) {
       await store.append(stream, [{ id: `${stream} ${type} ${crypto.randomUUID()}`, type, data: {}, metadata }], 'any')
+    }
+  }
 }
 const entries = (projections: Projections, stream = 'roomCount-1', options?: ReadEmittedOptions) =>
   Array.fromAsync(projections.readEmitted(stream, options))
@@ -75,7 +77,9 @@ describe('projections that run when they are asked', () => {
     await happen(1)
     expect(await revisions(projections)).toEqual([0])
     await happen(1)
-    for (let tries = 0; tries < 2; tries += 1) await expect(entries(projections)).rejects.toThrow(/cannot count that.*2@room-1/)
+    for (let tries = 0; tries < 2; tries += 1) {
+      await expect(entries(projections)).rejects.toThrow(/cannot count that.*2@room-1/)
+    }
   })
 
   it('given a rebuild or a status, then a name that is not known is refused, and all is as new as the log', async () => {
@@ -84,7 +88,9 @@ describe('projections that run when they are asked', () => {
     await entries(projections)
     await projections.rebuild('room-count')
     expect(await revisions(projections)).toEqual([0, 1])
-    for (const ask of [projections.rebuild, projections.enable]) await expect(ask('nobody')).rejects.toThrow('nobody')
+    for (const ask of [projections.rebuild, projections.enable]) {
+      await expect(ask('nobody')).rejects.toThrow('nobody')
+    }
     const head = await store.head()
     expect(await projections.status()).toMatchObject([
       { name: 'room-count', status: 'Running', position: head, head, caughtUp: true, version: 3 },

@@ -32,7 +32,9 @@ export const createProjectionRunner = (source: string, name = 'p') => {
     emitted,
     feed: (...events: readonly ProjectionInputEvent[]): void => {
       const wanted = events.map(record).filter((event) => types.has(event.type))
-      for (const { stream, type, data } of run(wanted)) emitted.push({ stream, type, data: JSON.parse(data) as Json })
+      for (const { stream, type, data } of run(wanted)) {
+        emitted.push({ stream, type, data: JSON.parse(data) as Json })
+      }
     },
     restart: (): void => void ({ run, types } = compile()),
   }

@@ -42,15 +42,30 @@ const beyond = (source: string): string[] => {
     'groupBy',
   ])
   const visit = (node: ts.Node): void => {
-    if (ts.isClassLike(node)) found.push('class')
-    if (ts.isNewExpression(node) && node.expression.getText() !== 'Error') found.push(`new ${node.expression.getText()}`)
-    if (ts.isRegularExpressionLiteral(node) && /\(\?<|\\p\{|\/[a-z]*[sdvy][a-z]*$/.test(node.text)) found.push(node.text)
-    if (ts.isPropertyAccessExpression(node) && missing.has(node.name.text)) found.push(node.name.text)
-    if (ts.isPrivateIdentifier(node) || ts.isAwaitExpression(node) || ts.isYieldExpression(node)) found.push(ts.SyntaxKind[node.kind])
-    if (ts.isBinaryExpression(node) && /^(\?\?|\|\||&&)=$/.test(node.operatorToken.getText())) found.push(node.operatorToken.getText())
-    if (ts.isIdentifier(node) && ['Date', 'Promise', 'Intl', 'Symbol', 'Proxy', 'WeakRef', 'eval'].includes(node.text))
+    if (ts.isClassLike(node)) {
+      found.push('class')
+    }
+    if (ts.isNewExpression(node) && node.expression.getText() !== 'Error') {
+      found.push(`new ${node.expression.getText()}`)
+    }
+    if (ts.isRegularExpressionLiteral(node) && /\(\?<|\\p\{|\/[a-z]*[sdvy][a-z]*$/.test(node.text)) {
       found.push(node.text)
-    if (ts.isCallExpression(node) && node.getText().startsWith('Math.random')) found.push('Math.random')
+    }
+    if (ts.isPropertyAccessExpression(node) && missing.has(node.name.text)) {
+      found.push(node.name.text)
+    }
+    if (ts.isPrivateIdentifier(node) || ts.isAwaitExpression(node) || ts.isYieldExpression(node)) {
+      found.push(ts.SyntaxKind[node.kind])
+    }
+    if (ts.isBinaryExpression(node) && /^(\?\?|\|\||&&)=$/.test(node.operatorToken.getText())) {
+      found.push(node.operatorToken.getText())
+    }
+    if (ts.isIdentifier(node) && ['Date', 'Promise', 'Intl', 'Symbol', 'Proxy', 'WeakRef', 'eval'].includes(node.text)) {
+      found.push(node.text)
+    }
+    if (ts.isCallExpression(node) && node.getText().startsWith('Math.random')) {
+      found.push('Math.random')
+    }
     ts.forEachChild(node, visit)
   }
   visit(ts.createSourceFile('p.js', source, ts.ScriptTarget.Latest, true))

@@ -44,7 +44,9 @@ describe('the mark of a clean shutdown', () => {
   it('given a file that was copied with its times, then it is intact', () => {
     writeCleanShutdownMarker(file)
     const copy = join(folder, 'copy.db')
-    for (const suffix of ['', '-seal']) cpSync(file + suffix, copy + suffix, { preserveTimestamps: true })
+    for (const suffix of ['', '-seal']) {
+      cpSync(file + suffix, copy + suffix, { preserveTimestamps: true })
+    }
     expect(consumeCleanShutdownMarker(copy)).toBe('intact')
   })
 

@@ -12,7 +12,9 @@ const write = async (writer: number): Promise<never> => {
       metadata: { writer },
     }))
     const result = await store.append(`crash-${process.pid}-${writer}`, events, revision < 0 ? 'noStream' : revision)
-    if (!result.ok) throw new Error(`writer ${writer} is alone on its stream and met ${result.actual}`)
+    if (!result.ok) {
+      throw new Error(`writer ${writer} is alone on its stream and met ${result.actual}`)
+    }
     revision = result.revision
     process.stdout.write(events.map(({ id }) => `${id}\n`).join(''))
   }

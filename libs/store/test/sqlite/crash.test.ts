@@ -27,7 +27,9 @@ const startAppending = async (path: string) => {
   return async (): Promise<readonly string[]> => {
     child.kill('SIGKILL')
     const [, signal] = await ended
-    if (signal !== 'SIGKILL') throw new Error(`the child ended by itself: ${complaints}`)
+    if (signal !== 'SIGKILL') {
+      throw new Error(`the child ended by itself: ${complaints}`)
+    }
     // The last line may be cut off.
     return printed.split('\n').slice(0, -1)
   }

@@ -45,12 +45,13 @@ describe('a damaged file', () => {
     const path = await createFilledStore()
     hurt(path)
     const before = contents(path)
-    for (const _ of [1, 2])
+    for (const _ of [1, 2]) {
       await expect(openSqliteEventStore(path)).rejects.toMatchObject({
         name: 'StoreFileRefused',
         reason: 'damaged',
         message: expect.stringMatching(new RegExp(`${path}.*${says.source}.*backup`)),
       })
+    }
     expect(contents(path)).toEqual(before)
   })
 
@@ -60,7 +61,9 @@ describe('a damaged file', () => {
     onTestFinished(() => store.close())
     await appendOk(store, 'room-1', numberedEvents(20))
     const copy = `${path}-copy.db`
-    for (const suffix of ['', '-wal', '-head']) copyFileSync(path + suffix, copy + suffix)
+    for (const suffix of ['', '-wal', '-head']) {
+      copyFileSync(path + suffix, copy + suffix)
+    }
     const log = readFileSync(`${copy}-wal`)
     log[log.length - 100]! ^= 4
     writeFileSync(`${copy}-wal`, log)
@@ -110,7 +113,9 @@ describe('a file that was closed in good order', () => {
   it('is looked through at once when another file has taken its place', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     alter(other, `UPDATE events SET type = 'Other' WHERE position = 8`)
-    for (const suffix of ['', '-head']) copyFileSync(other + suffix, path + suffix)
+    for (const suffix of ['', '-head']) {
+      copyFileSync(other + suffix, path + suffix)
+    }
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason: 'damaged' })
   })
 })

@@ -16,7 +16,9 @@ const openForTest = async (makeLink = false) => {
   const directory = createDirectoryForTest()
   const path = join(directory, 'store.db')
   const link = join(directory, 'link.db')
-  if (makeLink) symlinkSync(path, link)
+  if (makeLink) {
+    symlinkSync(path, link)
+  }
   const logged: string[] = []
   const store = await openSqliteEventStore({ path: makeLink ? link : path, logger: collectMessages(logged) })
   onTestFinished(() => store.close())
@@ -47,8 +49,9 @@ describe('a file that is lost while it is open', () => {
       store.append('room-1', [numberedEvent(3)], 0),
       store.assertWritable(),
     ]
-    for (const outcome of await Promise.allSettled(attempts))
+    for (const outcome of await Promise.allSettled(attempts)) {
       expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
+    }
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual([1])
     expect(logged).toEqual([expect.stringMatching(says)])
   })
@@ -67,7 +70,9 @@ describe('a file that is lost while it is open', () => {
     'given one that is deleted with all beside it, when it is copied out of the process as documented, then nothing is missing',
     async () => {
       const { directory, path, store } = await openForTest()
-      for (const end of ['', '-wal', '-shm', '-head', '-lock']) rmSync(`${path}${end}`)
+      for (const end of ['', '-wal', '-shm', '-head', '-lock']) {
+        rmSync(`${path}${end}`)
+      }
       const page = readFileSync('docs/how-to/repair-a-damaged-store.md', 'utf8')
       const commands = /```sh\n( *mkdir rescued.*?)```/s.exec(page)![1]!
       execFileSync('sh', ['-c', commands.replace('PID', String(process.pid)).replaceAll('room-ledger.db', 'store.db')], { cwd: directory })

@@ -58,7 +58,9 @@ describe('the file', () => {
     onTestFinished(() => again.close())
     await appendOk(again, 'room-3', [numberedEvent()])
     const positions: bigint[] = []
-    for await (const { position } of again.readAll()) positions.push(position)
+    for await (const { position } of again.readAll()) {
+      positions.push(position)
+    }
     expect(positions).toEqual([1n, 2n, 3n, 4n, 5n, 6n])
   })
 

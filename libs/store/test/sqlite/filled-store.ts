@@ -9,7 +9,9 @@ const streams = ['room-1', 'room-2'] as const
 export const createFilledStore = async (options: Partial<SqliteEventStoreOptions> = {}) => {
   const path = join(createDirectoryForTest(), 'store.db')
   const store = await openSqliteEventStore({ path, ...options })
-  for (const stream of streams) await appendOk(store, stream, numberedEvents(20))
+  for (const stream of streams) {
+    await appendOk(store, stream, numberedEvents(20))
+  }
   await store.close()
   return path
 }

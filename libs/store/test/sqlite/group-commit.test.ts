@@ -111,9 +111,13 @@ describe('when the disk is full', () => {
     const seen: unknown[] = []
     const following = (async () => {
       for await (const item of flattenBatches(store.follow())) {
-        if ('caughtUp' in item) continue
+        if ('caughtUp' in item) {
+          continue
+        }
         seen.push(item.data['n'])
-        if (seen.length === 2) return
+        if (seen.length === 2) {
+          return
+        }
       }
     })()
     await expect(store.append('room-1', [large(1)], 'any')).rejects.toThrow(StoreUnavailable)

@@ -22,8 +22,9 @@ describe('a file that other threads open while it is replaced', () => {
     const searched = vi.fn<(flaw: string | undefined) => void>()
     void file.corruption.then(searched)
     // The timer that begins the search is older than this one, and fires first.
-    do await pause(0)
-    while (!file.replaceWith(copy))
+    do {
+      await pause(0)
+    } while (!file.replaceWith(copy))
     expect(searched).toHaveBeenCalledWith(undefined)
   })
 

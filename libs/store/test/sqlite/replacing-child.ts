@@ -15,7 +15,9 @@ if (isMainThread) {
   for (let replaced = 0; replaced < 300; await turn()) {
     rmSync(copy, { force: true })
     file.db.prepare('VACUUM INTO ?').run(copy)
-    if (file.replaceWith(copy)) replaced += 1
+    if (file.replaceWith(copy)) {
+      replaced += 1
+    }
   }
   await reader.terminate()
   await file.close(true)

@@ -24,7 +24,7 @@ const without = (before: RecordedEvent): EventReplacement => ({
 })
 
 const fill = async (store: EventStore, rooms: number, each: number): Promise<readonly RecordedEvent[]> => {
-  for (let n = 0; n < each; n += 1)
+  for (let n = 0; n < each; n += 1) {
     await Promise.all(
       Array.from({ length: rooms }, (_, room) =>
         store.append(
@@ -34,6 +34,7 @@ const fill = async (store: EventStore, rooms: number, each: number): Promise<rea
         ),
       ),
     )
+  }
   await appendOk(store, 'end', [numberedEvent(0)])
   return (await collect(store.readAll())).filter(({ stream }) => stream.includes(name))
 }
@@ -83,7 +84,9 @@ describe('a store that is compacted', () => {
     const ending = new AbortController()
     const followed: bigint[] = []
     const following = (async () => {
-      for await (const { events } of beside.follow({ signal: ending.signal })) followed.push(...events.map(({ position }) => position))
+      for await (const { events } of beside.follow({ signal: ending.signal })) {
+        followed.push(...events.map(({ position }) => position))
+      }
     })()
     await store.rewrite!(named.map(without))
     await store.rewrite!((await collect(store.readAll())).filter(({ data }) => data['who'] === name).map(without))

@@ -21,8 +21,9 @@ export interface Handles {
  */
 export const checkDefinition = (definition: ProjectionDefinition): Handles => {
   const { source, any, handlers } = define(definition)
-  if (source.kind === 'categories' && source.names.length === 1)
+  if (source.kind === 'categories' && source.names.length === 1) {
     return { category: source.names[0]!, types: any ? undefined : new Set(handlers.keys()) }
+  }
   throw new ProjectionFault(`projection ${definition.name}: a deployed one must read from one category`)
 }
 

@@ -47,7 +47,9 @@ export const createDefinitionPhase = (): DefinitionPhase => {
   let outputState = false
 
   const from = (step: Step, next: QuerySource): Chain => {
-    if (source) throw new ProjectionFault('a projection has one source; from… was called twice')
+    if (source) {
+      throw new ProjectionFault('a projection has one source; from… was called twice')
+    }
     source = next
     return chain(step)
   }
@@ -67,8 +69,12 @@ export const createDefinitionPhase = (): DefinitionPhase => {
       return chain('partitionBy')
     },
     when: (handlers) => {
-      if (typeof handlers !== 'object' || handlers === null) throw new ProjectionFault('when() takes an object of handlers')
-      for (const [name, handler] of Object.entries(handlers)) table.add(name, asFunction(`when: ${name}`, handler))
+      if (typeof handlers !== 'object' || handlers === null) {
+        throw new ProjectionFault('when() takes an object of handlers')
+      }
+      for (const [name, handler] of Object.entries(handlers)) {
+        table.add(name, asFunction(`when: ${name}`, handler))
+      }
       defined = true
       return chain('when')
     },
@@ -93,7 +99,9 @@ export const createDefinitionPhase = (): DefinitionPhase => {
     options: (options) => refuseOptions(options),
     on_event: (...args) => {
       const [name, handler] = args
-      if (args.length !== 2 || typeof name !== 'string') throw new ProjectionFault('on_event() takes an event type and a handler')
+      if (args.length !== 2 || typeof name !== 'string') {
+        throw new ProjectionFault('on_event() takes an event type and a handler')
+      }
       table.add(name, asFunction('on_event', handler))
       defined = true
     },
@@ -111,30 +119,39 @@ export const createDefinitionPhase = (): DefinitionPhase => {
   return {
     globals,
     finish: () => {
-      if (!source) throw new ProjectionFault('the text names no source: it must call fromAll, fromCategory, fromStream or fromStreams')
-      if (!defined) throw new ProjectionFault('a projection without when() is not supported by this engine')
+      if (!source) {
+        throw new ProjectionFault('the text names no source: it must call fromAll, fromCategory, fromStream or fromStreams')
+      }
+      if (!defined) {
+        throw new ProjectionFault('a projection without when() is not supported by this engine')
+      }
       return { source, partitioning, outputState, transforms, ...table.finish(partitioning.kind === 'stream') }
     },
   }
 }
 
 const asFunction = (where: string, value: unknown): ProjectionFunction => {
-  if (typeof value !== 'function') throw new ProjectionFault(`${where}: a function was expected`)
+  if (typeof value !== 'function') {
+    throw new ProjectionFault(`${where}: a function was expected`)
+  }
   return value as ProjectionFunction
 }
 
 const listOf = (names: unknown[]): unknown[] => (names.length === 1 && Array.isArray(names[0]) ? (names[0] as unknown[]) : names)
 
 const nonEmpty = (where: string, names: unknown[]): string[] => {
-  if (names.length === 0 || names.some((name) => typeof name !== 'string' || name.trim() === ''))
+  if (names.length === 0 || names.some((name) => typeof name !== 'string' || name.trim() === '')) {
     throw new ProjectionFault(`${where}() takes one or more names`)
+  }
   return names as string[]
 }
 
 const streamNames = (names: unknown[]): string[] => {
   const streams = nonEmpty('fromStream', names)
   const system = streams.find((name) => name.startsWith('$'))
-  if (system !== undefined) throw new ProjectionFault(`this engine has no system streams: ${system}`)
+  if (system !== undefined) {
+    throw new ProjectionFault(`this engine has no system streams: ${system}`)
+  }
   return streams
 }
 
@@ -148,10 +165,16 @@ const inert: Record<string, unknown> = {
 }
 
 const refuseOptions = (options: unknown): void => {
-  if (typeof options !== 'object' || options === null) return
+  if (typeof options !== 'object' || options === null) {
+    return
+  }
   for (const [name, value] of Object.entries(options)) {
     const key = name.toLowerCase()
-    if (!Object.hasOwn(inert, key)) throw new ProjectionFault(`Unrecognized option: ${name}`)
-    if (value !== inert[key]) throw new ProjectionFault(`option ${name} is not supported by this engine`)
+    if (!Object.hasOwn(inert, key)) {
+      throw new ProjectionFault(`Unrecognized option: ${name}`)
+    }
+    if (value !== inert[key]) {
+      throw new ProjectionFault(`option ${name} is not supported by this engine`)
+    }
   }
 }

@@ -34,7 +34,9 @@ export const createEventObject = (event: RecordedEvent, category: string | null,
       return metadata()
     },
   }
-  for (const name of ['created', 'linkMetadataRaw', 'linkMetadata']) Object.defineProperty(object, name, { get: () => absent(name) })
+  for (const name of ['created', 'linkMetadataRaw', 'linkMetadata']) {
+    Object.defineProperty(object, name, { get: () => absent(name) })
+  }
   return Object.freeze(object)
 }
 

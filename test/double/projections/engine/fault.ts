@@ -5,7 +5,9 @@ export class ProjectionFault extends Error {
 
 /** The text of whatever a projection threw: its errors come from another realm, so `instanceof Error` does not hold. */
 export const messageOf = (thrown: unknown): string => {
-  if (typeof thrown !== 'object' || thrown === null) return String(thrown)
+  if (typeof thrown !== 'object' || thrown === null) {
+    return String(thrown)
+  }
   const { name, message } = thrown as { name?: unknown; message?: unknown }
   return typeof message === 'string' ? (typeof name === 'string' && name !== 'Error' ? `${name}: ${message}` : message) : String(thrown)
 }

@@ -28,18 +28,26 @@ export const createHandlerTable = () => {
       case '$initShared':
         throw new ProjectionFault('$initShared (shared state) is not supported by this engine')
       default:
-        if (handlers.has(name)) throw new ProjectionFault(`two handlers for ${name}`)
+        if (handlers.has(name)) {
+          throw new ProjectionFault(`two handlers for ${name}`)
+        }
         handlers.set(name, handler)
     }
   }
 
   const finish = (foreachStream: boolean): Handlers => {
     // EventStoreDB would run on every event then, and make its text the state.
-    if (!any && handlers.size === 0) throw new ProjectionFault('when() has no handler for any event')
+    if (!any && handlers.size === 0) {
+      throw new ProjectionFault('when() has no handler for any event')
+    }
     // EventStoreDB drops the $any silently or refuses to start, depending on the order they are written in.
-    if (any && handlers.size > 0) throw new ProjectionFault('$any cannot stand beside named handlers')
+    if (any && handlers.size > 0) {
+      throw new ProjectionFault('$any cannot stand beside named handlers')
+    }
     // The log that feeds it loses no stream, so an accepted $deleted never has anything to do.
-    if (deleted && !foreachStream) throw new ProjectionFault('$deleted needs foreachStream()')
+    if (deleted && !foreachStream) {
+      throw new ProjectionFault('$deleted needs foreachStream()')
+    }
     return { handlers, any, init, created }
   }
 

@@ -59,8 +59,12 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
 
   const partitionOf = (event: RecordedEvent, category: string | null): string | null => {
     const { partitioning } = query
-    if (partitioning.kind === 'none') return ''
-    if (partitioning.kind === 'stream') return event.stream.startsWith('$$') ? event.stream.slice(2) : event.stream
+    if (partitioning.kind === 'none') {
+      return ''
+    }
+    if (partitioning.kind === 'stream') {
+      return event.stream.startsWith('$$') ? event.stream.slice(2) : event.stream
+    }
     return partitionName(partitioning.call(createEventObject(event, category, '', realm.parse)))
   }
 
@@ -68,7 +72,9 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
 
   /** Makes `current` the partition of the event. Gives what that itself emitted. */
   const enter = (partition: string, event: RecordedEvent): ResultEmission[] => {
-    if (current?.partition === partition) return []
+    if (current?.partition === partition) {
+      return []
+    }
     const known = stored(partition)
     if (known && known.state !== null) {
       current = { partition, state: realm.parse(known.state) }
@@ -76,9 +82,13 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
     }
     const state = query.init ? query.init() : realm.parse('{}')
     // EventStoreDB fails there, since it knows no place in the log yet.
-    if (emitter.take().length > 0) throw new ProjectionFault('$init must not emit; $created may')
+    if (emitter.take().length > 0) {
+      throw new ProjectionFault('$init must not emit; $created may')
+    }
     current = { partition, state }
-    for (const created of query.created) created(state, createEventObject(event, '', partition, realm.parse))
+    for (const created of query.created) {
+      created(state, createEventObject(event, '', partition, realm.parse))
+    }
     const announced = !known && partition !== '' && query.outputState ? [partitionEmission(definition.name, partition)] : []
     return [...announced, ...emitter.take()]
   }
@@ -86,17 +96,23 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
   const handle = (event: RecordedEvent): ResultEmission[] => {
     const category = query.source.kind === 'categories' && query.source.names.length === 1 ? query.source.names[0]! : null
     const partition = partitionOf(event, category)
-    if (partition === null) return []
+    if (partition === null) {
+      return []
+    }
     const emissions = enter(partition, event)
     const handler = query.handlers.get(event.type) ?? query.any!
     const returned = handler(current!.state, createEventObject(event, category, partition, realm.parse))
-    if (returned !== undefined) current!.state = returned
+    if (returned !== undefined) {
+      current!.state = returned
+    }
     emissions.push(...emitter.take())
 
     const before = stored(partition)
     const state = stateToJson(current!.state)
     const result = query.outputState ? resultOf(query, current!.state) : null
-    if (result !== (before?.result ?? null)) emissions.push(...resultEmissions(definition.name, partition, result))
+    if (result !== (before?.result ?? null)) {
+      emissions.push(...resultEmissions(definition.name, partition, result))
+    }
     if (!before || before.state !== state || before.result !== result) {
       dirty.set(partition, { state, result })
       hot.set(partition, { state, result })
@@ -111,13 +127,19 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
     const run = (): void => {
       for (cause of wanted) {
         const emissions = handle(cause)
-        if (emissions.length > 0) emitted.push({ cause, emissions })
+        if (emissions.length > 0) {
+          emitted.push({ cause, emissions })
+        }
       }
     }
     try {
-      if (wanted.length > 0) realm.run(run, limit)
+      if (wanted.length > 0) {
+        realm.run(run, limit)
+      }
     } catch (thrown) {
-      if (thrown instanceof RealmTimeout && (thrown.stalled || wanted.length > 1)) throw thrown
+      if (thrown instanceof RealmTimeout && (thrown.stalled || wanted.length > 1)) {
+        throw thrown
+      }
       throw new ProjectionFault(`${messageOf(thrown)} (event ${cause?.revision}@${cause?.stream}, ${cause?.type})`)
     }
     const partitions = dirty
@@ -136,7 +158,9 @@ const compile = (definition: ProjectionDefinition, runGlobals: Record<string, un
       Object.assign(realm.globals, phase.globals, { log: runGlobals['log'] })
       realm.runScript(definition.source, `${definition.name}.js`, limit)
       const query = phase.finish()
-      for (const name of Object.keys(phase.globals)) delete realm.globals[name]
+      for (const name of Object.keys(phase.globals)) {
+        delete realm.globals[name]
+      }
       Object.assign(realm.globals, runGlobals)
       return { realm, query }
     })

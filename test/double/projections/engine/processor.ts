@@ -18,7 +18,9 @@ export const createProcessor = (begin: () => Interpreter, keep: (events: readonl
     let spent = true
     for (const event of events) {
       const outcome = patiently(handlerLimitMs, (limit) => {
-        if (spent) interpreter = begin()
+        if (spent) {
+          interpreter = begin()
+        }
         spent = true
         const processed = interpreter.process([event], limit)
         spent = false
@@ -35,7 +37,9 @@ export const createProcessor = (begin: () => Interpreter, keep: (events: readonl
       try {
         outcome = interpreter.process(events)
       } catch (thrown) {
-        if (!(thrown instanceof RealmTimeout)) throw thrown
+        if (!(thrown instanceof RealmTimeout)) {
+          throw thrown
+        }
         oneByOne(events)
         return
       }

@@ -36,8 +36,14 @@ export const prefixesOf = (source: QuerySource): readonly string[] | undefined =
 
 /** Whether an event of this stream and type reaches a handler. System streams (`$…`) never do. */
 export const wants = (query: Query, stream: string, type: string): boolean => {
-  if (stream.startsWith('$')) return false
-  if (query.source.kind === 'streams' && !query.source.names.includes(stream)) return false
-  if (query.source.kind === 'categories' && !query.source.names.includes(categoryOf(stream) ?? '')) return false
+  if (stream.startsWith('$')) {
+    return false
+  }
+  if (query.source.kind === 'streams' && !query.source.names.includes(stream)) {
+    return false
+  }
+  if (query.source.kind === 'categories' && !query.source.names.includes(categoryOf(stream) ?? '')) {
+    return false
+  }
   return query.any !== undefined || query.handlers.has(type)
 }

@@ -35,7 +35,9 @@ export const patiently = <T>(cpuMs: number, attempt: (limit: Limit) => T): T => 
     try {
       return attempt({ cpuMs, wallMs })
     } catch (thrown) {
-      if (!(thrown instanceof RealmTimeout && thrown.stalled)) throw thrown
+      if (!(thrown instanceof RealmTimeout && thrown.stalled)) {
+        throw thrown
+      }
     }
   }
 }
@@ -49,7 +51,9 @@ const unknownToProjections = ['console', 'WebAssembly', 'SharedArrayBuffer', 'At
 export const createRealm = (): Realm => {
   const context = vm.createContext(vm.constants.DONT_CONTEXTIFY, { codeGeneration: { strings: false, wasm: false } })
   const globals = vm.runInContext('globalThis', context) as Record<string | symbol, unknown>
-  for (const name of unknownToProjections) delete globals[name]
+  for (const name of unknownToProjections) {
+    delete globals[name]
+  }
   const parse = vm.runInContext('JSON.parse', context) as Realm['parse']
 
   return {
@@ -79,7 +83,9 @@ const within = (limit: Limit, run: () => void): void => {
   try {
     run()
   } catch (thrown) {
-    if (!isTimeout(thrown)) throw thrown
+    if (!isTimeout(thrown)) {
+      throw thrown
+    }
     const { user, system } = process.threadCpuUsage(before)
     throw new RealmTimeout(limit, (user + system) / 1000)
   }

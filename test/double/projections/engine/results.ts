@@ -13,9 +13,14 @@ export interface ResultEmission extends Emission {
 export const resultOf = (query: Query, state: unknown): string | null => {
   let result = state
   for (const { kind, call } of query.transforms) {
-    if (result === null || result === undefined) return null
-    if (kind === 'transform') result = call(result)
-    else if (call(result) !== true) return null
+    if (result === null || result === undefined) {
+      return null
+    }
+    if (kind === 'transform') {
+      result = call(result)
+    } else if (call(result) !== true) {
+      return null
+    }
   }
   return result === null || result === undefined ? null : toJson('result', result)
 }

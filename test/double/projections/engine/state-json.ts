@@ -12,13 +12,19 @@ export const toJson = (what: string, value: unknown): string => {
     throw new ProjectionFault(`${what} holds ${found}${key === '' ? '' : ` at ${key}`}`)
   }
   return JSON.stringify(value, function (this: Record<string, unknown>, key: string, part: unknown) {
-    if (!key.isWellFormed()) refuse('half a surrogate pair', key)
+    if (!key.isWellFormed()) {
+      refuse('half a surrogate pair', key)
+    }
     switch (typeof part) {
       case 'number':
-        if (!Number.isFinite(part)) refuse(String(part), key)
+        if (!Number.isFinite(part)) {
+          refuse(String(part), key)
+        }
         return part === 0 && Object.is(part, -0) ? minusZero : part
       case 'string':
-        if (typeof this[key] === 'string') return part.toWellFormed()
+        if (typeof this[key] === 'string') {
+          return part.toWellFormed()
+        }
         break
       case 'bigint':
         return part.toString()
@@ -38,7 +44,9 @@ const minusZero = rawJSON('-0')
 
 /** Neither a list nor a plain object: JSON.stringify does not treat all of these by their own properties. */
 const isSpecial = (value: object): boolean => {
-  if (Array.isArray(value)) return false
+  if (Array.isArray(value)) {
+    return false
+  }
   const prototype: unknown = Object.getPrototypeOf(value)
   return (prototype !== null && Object.getPrototypeOf(prototype) !== null) || 'toJSON' in value
 }
@@ -51,7 +59,11 @@ const ownProperties = (value: object): object => {
 
 /** The text of a state; `null` for the null state, which EventStoreDB does not keep. */
 export const stateToJson = (state: unknown): string | null => {
-  if (state === null || state === undefined) return null
-  if (typeof state === 'string') throw new ProjectionFault('a state that is a bare string does not survive: use an object')
+  if (state === null || state === undefined) {
+    return null
+  }
+  if (typeof state === 'string') {
+    throw new ProjectionFault('a state that is a bare string does not survive: use an object')
+  }
   return toJson('state', state)
 }

@@ -111,7 +111,9 @@ const queryOf = ({ pick, chance, below }: Chooser, junk: readonly string[], comm
     ['RequestTime', time],
     ['Sign', signCallback(token, time)],
   ]
-  if (chance(0.85)) return encode(pairs)
+  if (chance(0.85)) {
+    return encode(pairs)
+  }
   const at = below(pairs.length)
   const [name, value] = pairs[at]!
   switch (below(6)) {

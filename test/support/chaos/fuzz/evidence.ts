@@ -18,24 +18,35 @@ export const createEvidence = (secrets: readonly string[]) => {
 
   const fault = (request: RawRequest, what: string): void => {
     const body = request.body?.subarray(0, 300).toString('latin1') ?? ''
-    if (faults.length < 50)
+    if (faults.length < 50) {
       faults.push(`${what}: ${request.method} ${request.path.slice(0, 300)} ${JSON.stringify(request.headers).slice(0, 300)} ${body}`)
+    }
   }
 
   const takeAnswer = (request: RawRequest, { status, headers, body }: RawAnswer): void => {
-    if (secrets.some((secret) => body.includes(secret))) fault(request, 'an answer holds a secret')
-    if (/\bat .{0,80}\.[jt]s:\d+|node_modules/.test(body)) fault(request, 'an answer holds a stack trace')
+    if (secrets.some((secret) => body.includes(secret))) {
+      fault(request, 'an answer holds a secret')
+    }
+    if (/\bat .{0,80}\.[jt]s:\d+|node_modules/.test(body)) {
+      fault(request, 'an answer holds a stack trace')
+    }
     const isHead = request.method === 'HEAD'
     const json = isHead || !/json/.test(headers.get('content-type') ?? '') ? undefined : parse(body)
     if (status >= 400 && !isHead) {
       const type = String(json?.['type'])
       const known = Object.entries(problemTypes).find(([slug]) => type === `/problems/${slug}`)?.[1]
       const isReadiness = request.path.startsWith('/health/') && status === 503
-      if (!isReadiness && (!known || known.status !== status || !headers.get('content-type')?.startsWith('application/problem+json')))
+      if (!isReadiness && (!known || known.status !== status || !headers.get('content-type')?.startsWith('application/problem+json'))) {
         fault(request, `${status} is no problem of ours: ${body.slice(0, 300)}`)
-      else if (type === '/problems/internal-error') fault(request, `500: ${body.slice(0, 300)}`)
-      if ((status === 503 || status === 429) && !headers.has('retry-after')) fault(request, `${status} without Retry-After`)
-    } else if (status >= 500) fault(request, `${status} to a HEAD`)
+      } else if (type === '/problems/internal-error') {
+        fault(request, `500: ${body.slice(0, 300)}`)
+      }
+      if ((status === 503 || status === 429) && !headers.has('retry-after')) {
+        fault(request, `${status} without Retry-After`)
+      }
+    } else if (status >= 500) {
+      fault(request, `${status} to a HEAD`)
+    }
     if (isCallback(request)) {
       if (status === 200 && request.method === 'POST') {
         const id = sha256(request.body ?? '')
@@ -43,8 +54,11 @@ export const createEvidence = (secrets: readonly string[]) => {
       }
       return
     }
-    if (typeof json?.['operationId'] === 'string') operations.add(json['operationId'])
-    else if (request.headers.some(([name]) => name === 'Idempotency-Key')) keysWithoutOperation += 1
+    if (typeof json?.['operationId'] === 'string') {
+      operations.add(json['operationId'])
+    } else if (request.headers.some(([name]) => name === 'Idempotency-Key')) {
+      keysWithoutOperation += 1
+    }
   }
 
   return {
@@ -52,8 +66,11 @@ export const createEvidence = (secrets: readonly string[]) => {
       const kind = isCallback(request) ? 'callbacks' : 'api'
       const name = `${kind} ${typeof answer === 'string' ? answer : answer.status}`
       statuses.set(name, (statuses.get(name) ?? 0) + 1)
-      if (typeof answer !== 'string') takeAnswer(request, answer)
-      else if (answer === 'late' || !request.ends) fault(request, `no answer (${answer})`)
+      if (typeof answer !== 'string') {
+        takeAnswer(request, answer)
+      } else if (answer === 'late' || !request.ends) {
+        fault(request, `no answer (${answer})`)
+      }
     },
 
     violations: (log: readonly RecordedEvent[], fromVendor: readonly Exchange[]): string[] => {
@@ -63,23 +80,39 @@ export const createEvidence = (secrets: readonly string[]) => {
       const strangers = { claims: 0 }
       for (const { id, stream, type, data, metadata } of log) {
         // What the service tells of its own: who looked, what it signed, how far consumers are, whose it is, whether it may write and believe.
-        if (/^(audit|feedConsumer|(drift|ledger|writeCheck)$)/.test(stream)) continue
+        if (/^(audit|feedConsumer|(drift|ledger|writeCheck)$)/.test(stream)) {
+          continue
+        }
         const body = metadata['callback'] as { readonly body: string; readonly command: string } | undefined
         if (body) {
           const sha = sha256(body.body)
-          if (!told.has(sha)) wrong.push(`event ${id} (${type}) is a callback that was not acknowledged: ${body.body.slice(0, 300)}`)
+          if (!told.has(sha)) {
+            wrong.push(`event ${id} (${type}) is a callback that was not acknowledged: ${body.body.slice(0, 300)}`)
+          }
           // The same body under another command is another callback.
           const place = `${stream} ${body.command} ${sha}`
-          if (stored.has(place)) wrong.push(`a callback stands twice in ${stream}: ${body.body.slice(0, 300)}`)
+          if (stored.has(place)) {
+            wrong.push(`a callback stands twice in ${stream}: ${body.body.slice(0, 300)}`)
+          }
           stored.add(place).add(sha)
-        } else if (type === 'IdempotencyKeyClaimed') strangers.claims += operations.has(String(data['operationId'])) ? 0 : 1
-        else if (type.endsWith('Requested') || /^Request(Accepted|Rejected|Unresolved)$/.test(type)) {
-          if (!operations.has(String(data['operationId']))) wrong.push(`nobody was told of the operation of event ${id} (${type})`)
-        } else if (metadata['source'] !== 'reconciliation') wrong.push(`event ${id} in ${stream} (${type}) is nobody's`)
+        } else if (type === 'IdempotencyKeyClaimed') {
+          strangers.claims += operations.has(String(data['operationId'])) ? 0 : 1
+        } else if (type.endsWith('Requested') || /^Request(Accepted|Rejected|Unresolved)$/.test(type)) {
+          if (!operations.has(String(data['operationId']))) {
+            wrong.push(`nobody was told of the operation of event ${id} (${type})`)
+          }
+        } else if (metadata['source'] !== 'reconciliation') {
+          wrong.push(`event ${id} in ${stream} (${type}) is nobody's`)
+        }
       }
-      for (const [sha, placed] of acknowledged)
-        if (placed && !stored.has(sha)) wrong.push(`a callback with the SHA-256 ${sha} was acknowledged and is not in the log`)
-      if (strangers.claims > keysWithoutOperation) wrong.push(`${strangers.claims} keys are claimed, of which nobody was told`)
+      for (const [sha, placed] of acknowledged) {
+        if (placed && !stored.has(sha)) {
+          wrong.push(`a callback with the SHA-256 ${sha} was acknowledged and is not in the log`)
+        }
+      }
+      if (strangers.claims > keysWithoutOperation) {
+        wrong.push(`${strangers.claims} keys are claimed, of which nobody was told`)
+      }
       return wrong.slice(0, 60)
     },
 

@@ -109,17 +109,25 @@ export const mutate = (choose: Chooser, junk: readonly string[], value: object):
   const members = Object.entries(value).map(
     ([name, inner]) => [JSON.stringify(name), JSON.stringify(inner) ?? 'null', inner as unknown] as [string, string, unknown],
   )
-  if (members.length === 0) return '{}'
+  if (members.length === 0) {
+    return '{}'
+  }
   for (let times = chance(0.7) ? 1 : 3; times > 0; times -= 1) {
     const at = below(members.length)
     const [name, , inner] = members[at] ?? ['"x"', '', undefined]
     const within = typeof inner === 'object' && inner !== null && !Array.isArray(inner)
-    if (within && chance(0.6)) members[at] = [name, mutate(choose, junk, inner), undefined]
-    else if (chance(0.15)) members.splice(at, 1)
-    else if (chance(0.1))
+    if (within && chance(0.6)) {
+      members[at] = [name, mutate(choose, junk, inner), undefined]
+    } else if (chance(0.15)) {
+      members.splice(at, 1)
+    } else if (chance(0.1)) {
       members.push([chance(0.5) ? name : JSON.stringify(pick(['extra', '__proto__', 'constructor', ''])), pick(junk), undefined])
-    else members[at] = [name, chance(0.2) ? String(pick(edgeIntegers)) : pick(junk), undefined]
-    if (members.length === 0) break
+    } else {
+      members[at] = [name, chance(0.2) ? String(pick(edgeIntegers)) : pick(junk), undefined]
+    }
+    if (members.length === 0) {
+      break
+    }
   }
   return `{${members.map(([name, text]) => `${name}:${text}`).join(',')}}`
 }

@@ -29,12 +29,16 @@ export const createRawClient = (host: string, port: number) => {
   let changed: () => void = () => undefined
 
   const open = (): Socket => {
-    if (socket && !socket.destroyed && socket.writable && !socket.readableEnded) return socket
+    if (socket && !socket.destroyed && socket.writable && !socket.readableEnded) {
+      return socket
+    }
     socket?.destroy()
     received = Buffer.alloc(0)
     const opened = connect({ host, port })
     opened.on('data', (chunk) => {
-      if (opened !== socket) return
+      if (opened !== socket) {
+        return
+      }
       received = Buffer.concat([received, chunk])
       changed()
     })
@@ -47,11 +51,15 @@ export const createRawClient = (host: string, port: number) => {
   const answerTo = (method: string): { answer: RawAnswer; length: number } | undefined => {
     for (let from = 0; ;) {
       const end = received.indexOf('\r\n\r\n', from)
-      if (end < 0) return undefined
+      if (end < 0) {
+        return undefined
+      }
       const [line = '', ...lines] = received.subarray(from, end).toString('latin1').split('\r\n')
       const status = Number(/^HTTP\/1\.1 (\d{3}) /.exec(line)?.[1])
       from = end + 4
-      if (status >= 100 && status < 200) continue
+      if (status >= 100 && status < 200) {
+        continue
+      }
       const headers = new Map(
         lines.map((text) => [text.slice(0, text.indexOf(':')).toLowerCase(), text.slice(text.indexOf(':') + 1).trim()]),
       )
@@ -76,10 +84,14 @@ export const createRawClient = (host: string, port: number) => {
         const found = answerTo(method)
         if (found) {
           received = received.subarray(found.length)
-          if (ends || found.answer.headers.get('connection') === 'close') line.destroy()
+          if (ends || found.answer.headers.get('connection') === 'close') {
+            line.destroy()
+          }
           return found.answer
         }
-        if (line.destroyed || line.readableEnded) return 'cut'
+        if (line.destroyed || line.readableEnded) {
+          return 'cut'
+        }
         const left = deadline - performance.now()
         if (left <= 0) {
           line.destroy()
@@ -99,7 +111,9 @@ export const createRawClient = (host: string, port: number) => {
 }
 
 const bodyOf = (rest: Buffer, headers: ReadonlyMap<string, string>, none: boolean): { text: string; length: number } | undefined => {
-  if (none) return { text: '', length: 0 }
+  if (none) {
+    return { text: '', length: 0 }
+  }
   if (headers.get('transfer-encoding') !== 'chunked') {
     const length = Number(headers.get('content-length') ?? 0)
     return rest.length < length ? undefined : { text: rest.subarray(0, length).toString(), length }
@@ -107,11 +121,17 @@ const bodyOf = (rest: Buffer, headers: ReadonlyMap<string, string>, none: boolea
   const parts: Buffer[] = []
   for (let at = 0; ;) {
     const end = rest.indexOf('\r\n', at)
-    if (end < 0) return undefined
+    if (end < 0) {
+      return undefined
+    }
     const size = Number.parseInt(rest.subarray(at, end).toString('latin1'), 16)
-    if (rest.length < end + 2 + size + 2) return undefined
+    if (rest.length < end + 2 + size + 2) {
+      return undefined
+    }
     parts.push(rest.subarray(end + 2, end + 2 + size))
     at = end + 2 + size + 2
-    if (size === 0) return { text: Buffer.concat(parts).toString(), length: at }
+    if (size === 0) {
+      return { text: Buffer.concat(parts).toString(), length: at }
+    }
   }
 }

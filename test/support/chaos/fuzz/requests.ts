@@ -124,7 +124,9 @@ const described = Object.entries(paths).flatMap(([pattern, operations]) =>
   Object.entries(operations).flatMap(([name, { tags, requestBody }]): Route[] => {
     const [method, path] = [name.toUpperCase(), pattern.replaceAll(/\{\w+\}/g, '{roomId}')]
     const isListed = listed.some((route) => route[0] === method && route[1] === path)
-    if (isListed || !tags?.some((tag) => tag === 'commands' || tag === 'queries')) return []
+    if (isListed || !tags?.some((tag) => tag === 'commands' || tag === 'queries')) {
+      return []
+    }
     const example = requestBody?.content['application/json']?.example
     return [[method, path, example && (() => example), method === 'GET' ? page : []]]
   }),
@@ -258,14 +260,20 @@ const pathOf = ({ chance, pick }: Chooser, path: string): string =>
 
 const queryOf = ({ chance, pick, below }: Chooser, junk: readonly string[], queries: readonly string[]): string => {
   const dice = chance(0.5) ? 0 : below(10)
-  if (dice < 4) return ''
-  if (dice < 8 && queries.length > 0) return `?${pick(queries)}${chance(0.3) ? `&${pick(queries)}` : ''}`
+  if (dice < 4) {
+    return ''
+  }
+  if (dice < 8 && queries.length > 0) {
+    return `?${pick(queries)}${chance(0.3) ? `&${pick(queries)}` : ''}`
+  }
   return `?${pick(['limit', 'q', '__proto__', 'constructor', 'limit[]', 'limit[a]', ''])}=${encodeURIComponent(pick(junk).toWellFormed())}`
 }
 
 const bodyOf = (choose: Chooser, junk: readonly string[], valid: object | undefined): Buffer | undefined => {
   const { chance, pick } = choose
-  if (!valid) return chance(0.05) ? Buffer.from(pick(junk)) : undefined
+  if (!valid) {
+    return chance(0.05) ? Buffer.from(pick(junk)) : undefined
+  }
   const text = chance(0.2) ? JSON.stringify(valid) : mutate(choose, junk, valid)
   return chance(0.3) ? spoil(choose, text) : Buffer.from(text)
 }

@@ -35,7 +35,9 @@ const collectGarbage = (inspector: string): Promise<void> =>
     line.addEventListener('error', () => reject(new Error(`no answer from ${inspector}`)))
     line.addEventListener('message', ({ data }) => {
       const { id } = JSON.parse(String(data)) as { id?: number }
-      if (id === 1) return ask(2)
+      if (id === 1) {
+        return ask(2)
+      }
       line.close()
       resolve()
     })

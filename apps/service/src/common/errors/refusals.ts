@@ -161,7 +161,9 @@ const problems: {
 
   'no-checkpoint': ({ kind, reason }) => {
     const detail = `No checkpoint is signed: ${reason}.`
-    if (kind === 'inconsistent') return { type: 'ledger-inconsistent', detail }
+    if (kind === 'inconsistent') {
+      return { type: 'ledger-inconsistent', detail }
+    }
     return { type: kind === 'behind' ? 'not-caught-up' : 'not-ready', detail, retryAfter: 5 }
   },
   'tree-behind': () => ({ type: 'not-caught-up', detail: 'The tree has not read the whole log yet. Try again.', retryAfter: 5 }),
@@ -179,7 +181,9 @@ const problems: {
  * @throws Problem that corresponds to the refusal.
  */
 export const unwrapOrThrow = <Result>(result: Result): Exclude<Result, { readonly refused: string }> => {
-  if (!isRefusal(result)) return result as Exclude<Result, { readonly refused: string }>
+  if (!isRefusal(result)) {
+    return result as Exclude<Result, { readonly refused: string }>
+  }
   const refusal = result as ApiRefusal
   const problem = (problems[refusal.refused] as (refusal: ApiRefusal) => ProblemOptions | Problem)(refusal)
   throw problem instanceof Problem ? problem : new Problem(problem)

@@ -37,8 +37,12 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
     const options = { kind: SpanKind.SERVER, startTime, attributes }
     const name = `${request.method} ${request.routeOptions.url}`
     const caller = propagator.extract(ROOT_CONTEXT, request.headers, defaultTextMapGetter)
-    if (!operation || !isCause) return tracer.startSpan(name, { ...options, links: operation ? [{ context: operation }] : [] }, caller)
-    if (!trace.getSpanContext(caller)) return startRoot(operation, name, options)
+    if (!operation || !isCause) {
+      return tracer.startSpan(name, { ...options, links: operation ? [{ context: operation }] : [] }, caller)
+    }
+    if (!trace.getSpanContext(caller)) {
+      return startRoot(operation, name, options)
+    }
     const span = tracer.startSpan(name, options, caller)
     // Callbacks cannot know the caller's trace: they find the way to it here.
     startRoot(operation, 'operation', { startTime, links: [{ context: span.spanContext() }] }).end()
@@ -58,10 +62,14 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
         ...(outcome !== 'ok' && { 'error.type': outcome }),
       }
       const call = tracer.startSpan(`POST ${path}`, { kind: SpanKind.CLIENT, startTime: endedAt - tookMs, attributes }, within)
-      if (outcome !== 'ok') call.setStatus({ code: SpanStatusCode.ERROR })
+      if (outcome !== 'ok') {
+        call.setStatus({ code: SpanStatusCode.ERROR })
+      }
       call.end(endedAt)
     }
-    if (reply.statusCode >= 500) span.setStatus({ code: SpanStatusCode.ERROR })
+    if (reply.statusCode >= 500) {
+      span.setStatus({ code: SpanStatusCode.ERROR })
+    }
     span.end(endTime)
   }
 
@@ -70,7 +78,9 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
     traceRequests: (fastify: FastifyInstance): void => {
       // Not earlier: reading a body loses the context.
       fastify.addHook('preValidation', (request, reply, done) => {
-        if (request.is404 || /^(GET|HEAD|OPTIONS)$/.test(request.method)) return done()
+        if (request.is404 || /^(GET|HEAD|OPTIONS)$/.test(request.method)) {
+          return done()
+        }
         const work: InWork = { calls: [] }
         reply.raw.once('close', () => {
           work.hasEnded = true
@@ -83,12 +93,16 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
     recordVendorCall: (...answered: Answered): void => {
       const work = requests.getStore()
       // Work that a request has started may go on for good.
-      if (work && !work.hasEnded) work.calls.push([Date.now(), ...answered])
+      if (work && !work.hasEnded) {
+        work.calls.push([Date.now(), ...answered])
+      }
     },
     /** Notes, while a callback is in work, which operation caused it. */
     linkToOperation: (operationId: string): void => {
       const work = requests.getStore()
-      if (work) work.causedBy = operationId
+      if (work) {
+        work.causedBy = operationId
+      }
     },
     close,
   }

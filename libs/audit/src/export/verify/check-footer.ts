@@ -17,21 +17,41 @@ export const checkExportFooter = (
     findings.add('truncated', { code: 'cut-off', values: { line: lastLine } })
     return undefined
   }
-  if (end.events !== events) findings.addLine('contradiction', lastLine, 'other-number', { said: end.events, events })
-  if (end.seal === undefined && !allowUnsealed) findings.addLine('unsealed', lastLine, head?.sealed ? 'seal-lost' : 'seal-missing')
+  if (end.events !== events) {
+    findings.addLine('contradiction', lastLine, 'other-number', { said: end.events, events })
+  }
+  if (end.seal === undefined && !allowUnsealed) {
+    findings.addLine('unsealed', lastLine, head?.sealed ? 'seal-lost' : 'seal-missing')
+  }
   const { checkpoint, flaw } = verifyTrustedCheckpoint(end.checkpoint, trust, { code: 'checkpoint-in-line', values: { line: lastLine } })
-  if (flaw) findings.add(flaw.kind, flaw.sentence, { line: lastLine })
-  if (!checkpoint) return undefined
-  for (const name of ['size', 'origin'] as const)
-    if (head?.[name] !== undefined && head[name] !== checkpoint[name])
+  if (flaw) {
+    findings.add(flaw.kind, flaw.sentence, { line: lastLine })
+  }
+  if (!checkpoint) {
+    return undefined
+  }
+  for (const name of ['size', 'origin'] as const) {
+    if (head?.[name] !== undefined && head[name] !== checkpoint[name]) {
       findings.addLine('contradiction', 1, `other-${name}`, { last: lastLine })
-  if (!head?.filtered && !areBytesEqual(read.root, checkpoint.root)) findings.add('root', { code: 'other-root' })
+    }
+  }
+  if (!head?.filtered && !areBytesEqual(read.root, checkpoint.root)) {
+    findings.add('root', { code: 'other-root' })
+  }
   // No proof can be read with the wrong size, for which the first line is named.
   const wrong = head?.filtered && head.size === checkpoint.size && read.proofs.firstNotUnder(checkpoint.root)
-  if (wrong && !findings.hasLine(wrong.line)) findings.addLine('proof', wrong.line, 'proof-altered', {}, wrong.eventId)
+  if (wrong && !findings.hasLine(wrong.line)) {
+    findings.addLine('proof', wrong.line, 'proof-altered', {}, wrong.eventId)
+  }
   const isAsSealed = checkSeal(findings, { ...read, end }, checkpoint, trust(checkpoint.origin))
-  for (const line of read.erasures.withoutRecord()) if (!findings.hasLine(line)) findings.addLine('altered', line, 'emptied')
-  if (!isAsSealed && findings.count() === 0) findings.add('altered', { code: 'not-as-sealed' })
+  for (const line of read.erasures.withoutRecord()) {
+    if (!findings.hasLine(line)) {
+      findings.addLine('altered', line, 'emptied')
+    }
+  }
+  if (!isAsSealed && findings.count() === 0) {
+    findings.add('altered', { code: 'not-as-sealed' })
+  }
   return checkpoint
 }
 
@@ -57,12 +77,16 @@ const checkSeal = (
   const difference = end.leaves === undefined || !listed ? undefined : findFirstLeafDifference(listed, hints)
   const isProved = !head?.filtered && areBytesEqual(root, checkpoint.root)
   const isListAltered = !listed || (seal?.ok ? !seal.body.endsWith(formatLeavesLine(listed)) : difference !== undefined && isProved)
-  if (isListAltered) findings.addLine('altered', lastLine, 'list-altered')
-  else if (difference) {
+  if (isListAltered) {
+    findings.addLine('altered', lastLine, 'list-altered')
+  } else if (difference) {
     const { kind, place } = difference
     const line = lastLine - events + place
-    if (kind === 'removed') findings.add(kind, { code: 'event-removed', values: { line, number: place + 1 } }, { line })
-    else if (kind !== 'altered' || !findings.hasLine(line)) findings.addLine(kind, line, `event-${kind}`)
+    if (kind === 'removed') {
+      findings.add(kind, { code: 'event-removed', values: { line, number: place + 1 } }, { line })
+    } else if (kind !== 'altered' || !findings.hasLine(line)) {
+      findings.addLine(kind, line, `event-${kind}`)
+    }
   }
   return !seal?.ok || seal.body === formatSealBody(checkpoint, events, lines, hints)
 }

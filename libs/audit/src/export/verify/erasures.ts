@@ -16,11 +16,15 @@ export const createErasureTracker = () => {
     addErased: (line: number, hash: Uint8Array): void => lines.add(hash, line),
     addRecord: (content: ExportRow['content']): void => {
       const record = parseErasureRecord(content)
-      if (!record) return
+      if (!record) {
+        return
+      }
       const hashes = record.remains.map((hash) => decodeStrictBase64(String(hash)))
       const count = hashes.filter((hash) => hash?.length === hashSize && lines.settle(hash)).length
       const day = String(content.metadata['recordedAt']).slice(0, 10)
-      if (count > 0) days.set(day, (days.get(day) ?? 0) + count)
+      if (count > 0) {
+        days.set(day, (days.get(day) ?? 0) + count)
+      }
     },
     /** Lines of erased events that no record names, in order. */
     withoutRecord: () => lines.unsettled(),
@@ -55,11 +59,17 @@ export const createErasedLineTable = () => {
   /** The slot of the hash that begins at `from`, or the free slot for it. */
   const placeOf = (hash: Uint32Array, from = 0): number => {
     const isAt = (place: number): boolean => {
-      for (let word = 0; word < words; word += 1) if (hashes[place * words + word] !== hash[from + word]) return false
+      for (let word = 0; word < words; word += 1) {
+        if (hashes[place * words + word] !== hash[from + word]) {
+          return false
+        }
+      }
       return true
     }
     let place = hash[from]! % lines.length
-    while (lines[place] !== 0 && !isAt(place)) place = (place + 1) % lines.length
+    while (lines[place] !== 0 && !isAt(place)) {
+      place = (place + 1) % lines.length
+    }
     return place
   }
   const put = (line: number, hash: Uint32Array, from = 0): void => {
@@ -74,14 +84,20 @@ export const createErasedLineTable = () => {
         const [oldLines, oldHashes] = [lines, hashes]
         lines = new Int32Array(Math.ceil(oldLines.length * 1.5))
         hashes = new Uint32Array(lines.length * words)
-        for (let place = 0; place < oldLines.length; place += 1) if (oldLines[place] !== 0) put(oldLines[place]!, oldHashes, place * words)
+        for (let place = 0; place < oldLines.length; place += 1) {
+          if (oldLines[place] !== 0) {
+            put(oldLines[place]!, oldHashes, place * words)
+          }
+        }
       }
       put(line, wordsOf(hash))
     },
     /** @returns whether it is the hash of an event that was added, and no record was found before */
     settle: (hash: Uint8Array): boolean => {
       const place = placeOf(wordsOf(hash))
-      if (lines[place]! <= 0) return false
+      if (lines[place]! <= 0) {
+        return false
+      }
       lines[place]! *= -1
       return true
     },

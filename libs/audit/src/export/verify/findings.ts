@@ -39,7 +39,9 @@ export const createFindingCollector = () => {
   let count = 0
   const add = (kind: ExportFindingKind, sentence: VerifierMessage, place: Pick<ExportFinding, 'line' | 'eventId'> = {}): void => {
     count += 1
-    if (kept.length < maxFindings) kept.push({ kind, ...place, sentence, message: formatVerifierMessage(sentence) })
+    if (kept.length < maxFindings) {
+      kept.push({ kind, ...place, sentence, message: formatVerifierMessage(sentence) })
+    }
   }
   return {
     add,

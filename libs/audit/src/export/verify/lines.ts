@@ -19,7 +19,9 @@ export async function* readExportLines(pieces: AsyncIterable<Uint8Array>): Async
   let isBegun = false
   for await (const line of splitLines(withLineFeeds(transcodeToUtf8(pieces)))) {
     if (line.bytes.every((byte) => byte === space || byte === tab)) {
-      if (blank.length < maxBlank) blank.push(line)
+      if (blank.length < maxBlank) {
+        blank.push(line)
+      }
       continue
     }
     yield* blank
@@ -27,7 +29,9 @@ export async function* readExportLines(pieces: AsyncIterable<Uint8Array>): Async
     isBegun = true
     yield line
   }
-  if (!isBegun) yield* blank
+  if (!isBegun) {
+    yield* blank
+  }
 }
 
 const [tab, lineFeed, carriageReturn, space] = [0x09, 0x0a, 0x0d, 0x20]
@@ -43,16 +47,26 @@ export async function* transcodeToUtf8(pieces: AsyncIterable<Uint8Array>): Async
     if (beginning) {
       bytes = joinBytes([beginning, bytes])
       beginning = bytes.length < 3 ? bytes : undefined
-      if (beginning) continue
+      if (beginning) {
+        continue
+      }
       const [first, second, third] = bytes
-      if (first === 0xff && second === 0xfe) decoder = new TextDecoder('utf-16le')
-      else if (first === 0xfe && second === 0xff) decoder = new TextDecoder('utf-16be')
-      else if (first === 0xef && second === 0xbb && third === 0xbf) bytes = bytes.subarray(3)
+      if (first === 0xff && second === 0xfe) {
+        decoder = new TextDecoder('utf-16le')
+      } else if (first === 0xfe && second === 0xff) {
+        decoder = new TextDecoder('utf-16be')
+      } else if (first === 0xef && second === 0xbb && third === 0xbf) {
+        bytes = bytes.subarray(3)
+      }
     }
     yield decoder ? encodeUtf8(decoder.decode(bytes, { stream: true })) : bytes
   }
-  if (beginning) yield beginning
-  if (decoder) yield encodeUtf8(decoder.decode())
+  if (beginning) {
+    yield beginning
+  }
+  if (decoder) {
+    yield encodeUtf8(decoder.decode())
+  }
 }
 
 /** With a line feed for each carriage return, or several, and the line feed behind them. JSON holds none but at the end of a line. */
@@ -67,7 +81,9 @@ async function* withLineFeeds(pieces: AsyncIterable<Bytes>): AsyncGenerator<Byte
     let length = 0
     for (const byte of piece) {
       const isEnd = byte === carriageReturn || byte === lineFeed
-      if (!isEnd || !isAfterReturn) bytes[length++] = isEnd ? lineFeed : byte
+      if (!isEnd || !isAfterReturn) {
+        bytes[length++] = isEnd ? lineFeed : byte
+      }
       isAfterReturn = byte === carriageReturn
     }
     yield asBytes(bytes.subarray(0, length))
@@ -88,9 +104,15 @@ export async function* splitLines(pieces: AsyncIterable<Uint8Array>): AsyncGener
       length = 0
     }
     // The source may use the memory of a piece again.
-    if (from < bytes.length) begun.push(joinBytes([bytes.subarray(from)]))
+    if (from < bytes.length) {
+      begun.push(joinBytes([bytes.subarray(from)]))
+    }
     length += bytes.length - from
-    if (length > maxLine) break
+    if (length > maxLine) {
+      break
+    }
   }
-  if (length > 0) yield { bytes: joinBytes(begun), ended: false }
+  if (length > 0) {
+    yield { bytes: joinBytes(begun), ended: false }
+  }
 }

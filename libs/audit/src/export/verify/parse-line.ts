@@ -19,16 +19,22 @@ export type ParsedExportLine =
 export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
   const text = decodeUtf8(bytes) ?? ''
   const fields = tryParseJson(text)
-  if (!isObject(fields)) return { is: 'unreadable', why: { code: 'is-no-json' } }
+  if (!isObject(fields)) {
+    return { is: 'unreadable', why: { code: 'is-no-json' } }
+  }
   const is = 'roomLedgerExport' in fields ? 'head' : 'checkpoint' in fields ? 'end' : 'row'
   const invalid = invalidFieldOf(fields, { head: headFields, row: rowFields, end: endFields }[is])
-  if (invalid !== undefined) return { is: 'unreadable', why: { code: 'is-invalid', values: { field: JSON.stringify(invalid) } } }
+  if (invalid !== undefined) {
+    return { is: 'unreadable', why: { code: 'is-invalid', values: { field: JSON.stringify(invalid) } } }
+  }
   if (is === 'row') {
     const row = fields as unknown as ExportRow
     const written = toMerkleLeaf({ ...row.content, metadata: { ...row.content.metadata, ...(row.salt && { salt: row.salt }) } })
     return { is, row, content: written.content, flaw: flawOf(row, written, text) }
   }
-  if (!isRewritten(fields, text)) return { is: 'unreadable', why: { code: 'is-unusual' } }
+  if (!isRewritten(fields, text)) {
+    return { is: 'unreadable', why: { code: 'is-unusual' } }
+  }
   return is === 'head' ? { is, head: fields as unknown as ExportHeader } : { is, end: fields as unknown as ExportFooter }
 }
 
@@ -43,9 +49,13 @@ export const looksLikeExportLine = (bytes: Uint8Array): boolean => {
 /** @param written what the ledger writes for the content and salt of this row */
 const flawOf = (row: ExportRow, written: MerkleLeaf, text: string): VerifierMessageCode | undefined => {
   const { leaf, salt, erasure, content, index, proof } = row
-  if (text === formatExportRow({ ...written, index, proof })) return undefined
+  if (text === formatExportRow({ ...written, index, proof })) {
+    return undefined
+  }
   const saltWritten = written.erasure === undefined ? written.salt : undefined
-  if (written.leaf !== leaf || written.erasure !== erasure || saltWritten !== salt) return 'content-altered'
+  if (written.leaf !== leaf || written.erasure !== erasure || saltWritten !== salt) {
+    return 'content-altered'
+  }
   return written.content === toCanonicalJson(content) && isRewritten(row, text) ? undefined : 'spelling-altered'
 }
 

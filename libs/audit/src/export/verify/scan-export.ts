@@ -40,21 +40,34 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     if (lastLine === 1) {
       head = headOf(line, findings)
       checkRow = createRowCheck(head)
-      if (line.is !== 'row') continue
+      if (line.is !== 'row') {
+        continue
+      }
     }
     if (line.is === 'row') {
       const { row } = line
       const flaw = checkRow(row)
-      if (line.flaw !== undefined) findings.addLine('altered', lastLine, line.flaw, {}, row.content.id)
-      else if (flaw) findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id)
-      if (head?.filtered) proofs.follow(lastLine, row, head.size!)
-      if (row.erasure !== undefined) erasures.addErased(lastLine, sha256(line.content))
+      if (line.flaw !== undefined) {
+        findings.addLine('altered', lastLine, line.flaw, {}, row.content.id)
+      } else if (flaw) {
+        findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id)
+      }
+      if (head?.filtered) {
+        proofs.follow(lastLine, row, head.size!)
+      }
+      if (row.erasure !== undefined) {
+        erasures.addErased(lastLine, sha256(line.content))
+      }
       erasures.addRecord(row.content)
-    } else findings.addLine('altered', lastLine, 'no-event', { why: line.is === 'head' ? { code: 'is-first-line' } : line.why })
+    } else {
+      findings.addLine('altered', lastLine, 'no-event', { why: line.is === 'head' ? { code: 'is-first-line' } : line.why })
+    }
     const leafHash = line.is === 'row' ? hashLeaf(line.row.leaf) : noLeaf
     hints.add(leafHash)
     tree.append(leafHash)
-    if (tree.size() === olderSize) olderRoot = tree.root()
+    if (tree.size() === olderSize) {
+      olderRoot = tree.root()
+    }
   }
   return {
     /** Undefined when the first line is missing or was altered. */
@@ -75,14 +88,23 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
 }
 
 const headOf = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: FindingCollector): ExportHeader | undefined => {
-  if (line.is === 'row') findings.addLine('removed', 1, 'first-line-removed')
-  if (line.is === 'unreadable') findings.addLine('altered', 1, 'no-first-line', { why: line.why })
-  if (line.is !== 'head') return undefined
+  if (line.is === 'row') {
+    findings.addLine('removed', 1, 'first-line-removed')
+  }
+  if (line.is === 'unreadable') {
+    findings.addLine('altered', 1, 'no-first-line', { why: line.why })
+  }
+  if (line.is !== 'head') {
+    return undefined
+  }
   const { roomLedgerExport: version, filtered, filter, size } = line.head
   // No proof can be read without the size of the tree.
-  if (filtered !== hasExportFilter(filter) || (filtered && size === undefined)) findings.addLine('contradiction', 1, 'first-line-altered')
-  if (!supportedExportVersions.includes(version))
+  if (filtered !== hasExportFilter(filter) || (filtered && size === undefined)) {
+    findings.addLine('contradiction', 1, 'first-line-altered')
+  }
+  if (!supportedExportVersions.includes(version)) {
     findings.addLine('not-an-export', 1, 'other-version', { version, readable: supportedExportVersions.join(', ') })
+  }
   return line.head
 }
 
@@ -102,7 +124,9 @@ const createProofs = () => {
       const nodes = proof.map((node) => decodeStrictBase64(node) ?? asBytes(new Uint8Array()))
       const proven = { line, eventId: content.id, root: computeRootFromProof(index, size, hashLeaf(leaf), nodes) }
       first ??= proven
-      if (!proven.root || !first.root || !areBytesEqual(first.root, proven.root)) other ??= proven
+      if (!proven.root || !first.root || !areBytesEqual(first.root, proven.root)) {
+        other ??= proven
+      }
     },
     /** The first event that is not proved to be under this root; undefined when all are. */
     firstNotUnder: (root: Uint8Array) => (first?.root && areBytesEqual(first.root, root) ? other : first),
@@ -129,13 +153,20 @@ const createRowCheck = (head: ExportHeader | undefined): ((row: ExportRow) => Fl
   return ({ content, index, proof }) => {
     const { stream, revision } = content
     const expected = hasWholeStreams ? (nextRevisions.get(stream) ?? 0) : revision
-    if (hasWholeStreams) nextRevisions.set(stream, revision + 1)
+    if (hasWholeStreams) {
+      nextRevisions.set(stream, revision + 1)
+    }
     const flaw =
       revision === expected ? undefined : ({ kind: 'revision', code: 'other-revision', values: { revision, stream, expected } } as const)
-    if (!head) return flaw
-    if ((index !== undefined) !== head.filtered || (proof !== undefined) !== head.filtered)
+    if (!head) {
+      return flaw
+    }
+    if ((index !== undefined) !== head.filtered || (proof !== undefined) !== head.filtered) {
       return { kind: 'altered', code: head.filtered ? 'proof-missing' : 'proof-added' }
-    if (!selection.takes(content)) return { kind: 'filter', code: 'other-filter' }
+    }
+    if (!selection.takes(content)) {
+      return { kind: 'filter', code: 'other-filter' }
+    }
     const isMoved = index !== undefined && index <= lastIndex
     lastIndex = index ?? lastIndex
     return isMoved ? { kind: 'moved', code: 'place-altered' } : flaw

@@ -16,7 +16,9 @@ export const createTrustedKeyLookup = (key: string, statements: readonly string[
   const isNameless = name === undefined && key.trim().startsWith('-----BEGIN')
   // The check of the key itself does not depend on a name.
   const read = parseNoteVerifier(key, isNameless ? 'any' : name)
-  if (!read.ok) return read
+  if (!read.ok) {
+    return read
+  }
   const trust: TrustedKeyLookup = (origin) => {
     const first = isNameless ? parseNoteVerifier(key, origin) : read
     return first.ok ? collectTrustedKeys(first.verifier, statements).map(({ verifier }) => verifier) : []
@@ -28,7 +30,9 @@ export const createTrustedKeyLookup = (key: string, statements: readonly string[
 export const parseRotationStatements = (answer: string): readonly string[] | undefined => {
   const parsed = tryParseJson(answer)
   const items: unknown = isObject(parsed) ? parsed['items'] : undefined
-  if (!Array.isArray(items) || !items.every(isObject)) return undefined
+  if (!Array.isArray(items) || !items.every(isObject)) {
+    return undefined
+  }
   return items.map(({ statement }) => statement).filter((statement) => typeof statement === 'string')
 }
 
@@ -43,13 +47,21 @@ export const verifyTrustedCheckpoint = (note: string, trust: TrustedKeyLookup, w
     checkpoint,
     flaw: { kind, sentence: { code, values: { ...values, what } } },
   })
-  if (!checkpoint) return flawed('key', 'no-checkpoint')
+  if (!checkpoint) {
+    return flawed('key', 'no-checkpoint')
+  }
   const { origin } = checkpoint
   const trusted = trust(origin)
   const own = trusted.filter(({ name }) => name === origin)
-  if (own.length === 0) return flawed('origin', 'other-ledger', { origin, given: trusted[0]?.name ?? '?' })
+  if (own.length === 0) {
+    return flawed('origin', 'other-ledger', { origin, given: trusted[0]?.name ?? '?' })
+  }
   const opened = verifyCheckpoint(note, own)
-  if (opened.ok) return { checkpoint, flaw: undefined }
-  if (opened.problem !== 'no-known-key') return flawed('key', 'signature-altered')
+  if (opened.ok) {
+    return { checkpoint, flaw: undefined }
+  }
+  if (opened.problem !== 'no-known-key') {
+    return flawed('key', 'signature-altered')
+  }
   return flawed('key', 'other-key', { keys: own.map(({ keyId }) => keyId).join(', ') })
 }

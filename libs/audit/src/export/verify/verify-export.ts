@@ -29,12 +29,16 @@ export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, allowUnsealed = false }: VerifyExportOptions) => {
   const findings = createFindingCollector()
   const opened = old === undefined ? undefined : verifyTrustedCheckpoint(asWritten(old), trust, { code: 'older-checkpoint' })
-  if (opened?.flaw) findings.add(opened.flaw.kind, opened.flaw.sentence)
+  if (opened?.flaw) {
+    findings.add(opened.flaw.kind, opened.flaw.sentence)
+  }
   const older = opened?.flaw ? undefined : opened?.checkpoint
 
   const read = await scanExport(lines, findings, older?.size)
   const checkpoint = checkExportFooter(findings, read, trust, allowUnsealed)
-  if (checkpoint && older) checkContinuation(findings, read, checkpoint, older)
+  if (checkpoint && older) {
+    checkContinuation(findings, read, checkpoint, older)
+  }
   return {
     ok: findings.count() === 0,
     /** False for a file that has nothing of an export in it: then there was nothing to verify. */
@@ -52,25 +56,39 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
 
 const checkContinuation = (findings: FindingCollector, { head, olderRoot }: ScannedExport, now: Checkpoint, older: Checkpoint): void => {
   const { origin, size, root } = older
-  if (now.origin !== origin) return findings.add('origin', { code: 'older-of-another', values: { origin } })
-  if (now.size < size) return findings.add('inconsistent', { code: 'events-lost', values: { older: size, size: now.size } })
+  if (now.origin !== origin) {
+    return findings.add('origin', { code: 'older-of-another', values: { origin } })
+  }
+  if (now.size < size) {
+    return findings.add('inconsistent', { code: 'events-lost', values: { older: size, size: now.size } })
+  }
   // A filtered export does not show what the tree was before.
   const found = now.size === size ? now.root : head?.filtered ? root : olderRoot
-  if (!found || !areBytesEqual(found, root)) findings.add('inconsistent', { code: 'events-rewritten', values: { older: size } })
+  if (!found || !areBytesEqual(found, root)) {
+    findings.add('inconsistent', { code: 'events-rewritten', values: { older: size } })
+  }
 }
 
 /** Notes on the scope of a good verdict. */
 const notesOn = ({ head, end, events }: ScannedExport, older: Checkpoint | undefined): VerifierMessage[] => {
   const isSealed = end?.seal !== undefined
   const notes: VerifierMessage[] = isSealed ? [] : [{ code: head?.filtered ? 'unsealed-filtered' : 'unsealed' }]
-  if (!head?.filtered) return older ? [...notes, { code: 'continues', values: { older: older.size } }] : notes
+  if (!head?.filtered) {
+    return older ? [...notes, { code: 'continues', values: { older: older.size } }] : notes
+  }
   notes.push({ code: 'filtered' })
-  if (selectsWholeRoom(head.filter) && events > 0) notes.push({ code: 'whole-room', values: { last: events - 1 } })
+  if (selectsWholeRoom(head.filter) && events > 0) {
+    notes.push({ code: 'whole-room', values: { last: events - 1 } })
+  }
   if (isSealed) {
     notes.push({ code: 'sealed' })
-    for (const note of head.notes ?? []) notes.push({ code: 'of-this-room', values: { note } })
+    for (const note of head.notes ?? []) {
+      notes.push({ code: 'of-this-room', values: { note } })
+    }
   }
-  if (older) notes.push({ code: 'continuation-open' })
+  if (older) {
+    notes.push({ code: 'continuation-open' })
+  }
   return notes
 }
 
@@ -85,13 +103,14 @@ export const describeVerdict = ({
   checkpoint,
   notes,
 }: ExportVerdict): readonly VerifierMessage[] => {
-  if (ok && checkpoint)
+  if (ok && checkpoint) {
     return [
       { code: filtered ? 'verified-filtered' : 'verified', values: { events, origin: checkpoint.origin, size: checkpoint.size } },
       { code: 'root', values: { root: toBase64(checkpoint.root) } },
       ...(filtered ? [{ code: 'filter', values: { filter: JSON.stringify(filter) } } as const] : []),
       ...notes,
     ]
+  }
   return [
     { code: count === 1 ? 'one-wrong' : 'not-verified', values: { count } },
     ...findings.map(({ sentence }) => sentence),

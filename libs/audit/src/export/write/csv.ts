@@ -39,7 +39,9 @@ export async function* writeCsv(source: ExportSource, request: ExportRequest, bo
   const notes = Map.groupBy(request.notes ?? [], ({ eventId }) => eventId)
   for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, false)) {
     const texts = notes.get(event.id)?.map(({ text }) => text) ?? []
-    if (leaf.erasure !== undefined) texts.push(`Erased by the erasure ${leaf.erasure}.`)
+    if (leaf.erasure !== undefined) {
+      texts.push(`Erased by the erasure ${leaf.erasure}.`)
+    }
     const roomId = event.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(event.stream) : undefined
     const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }
     yield formatCsvRow(

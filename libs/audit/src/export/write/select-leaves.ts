@@ -52,28 +52,46 @@ export async function* selectLeaves({ store, log }: ExportSource, { filter, chec
   let looked = 0
   let last: RecordedEvent | undefined
   for await (const event of readAfter()) {
-    if (stream === undefined && !isStreamCovered(log.streams, event.stream)) continue
+    if (stream === undefined && !isStreamCovered(log.streams, event.stream)) {
+      continue
+    }
     const index = stream === undefined ? looked : log.indexOf(event.id)
     // While an erasure is under way, the tree does not know the new ids.
-    if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) throw new ErasedAfterCheckpoint()
+    if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) {
+      throw new ErasedAfterCheckpoint()
+    }
     // Any other that it does not have yet is behind any checkpoint.
-    if (index === undefined || index >= size) break
+    if (index === undefined || index >= size) {
+      break
+    }
     last = event
     if (isProof ? selection.takes(event) : matchesExportFilter(filter, event)) {
       const leaf = toMerkleLeaf(event)
       const leafHash = hashLeaf(leaf.leaf)
-      if (!leafHash.equals(log.leafHash(index)))
+      if (!leafHash.equals(log.leafHash(index))) {
         throw new LedgerAltered(`event ${event.id} is not what was put into the tree at place ${index}`)
+      }
       yield { index, event, leaf, leafHash }
     }
     looked += 1
-    if (looked % eventsPerTurn === 0) await pause()
+    if (looked % eventsPerTurn === 0) {
+      await pause()
+    }
   }
   if (selection.hasErased()) {
-    for await (const event of readAfter(last)) if (selection.isNeeded(event)) throw new ErasedAfterCheckpoint()
+    for await (const event of readAfter(last)) {
+      if (selection.isNeeded(event)) {
+        throw new ErasedAfterCheckpoint()
+      }
+    }
     // An erasure is noted in this stream before any event is emptied; its records follow.
-    for await (const { data } of store.readStream('erasing'))
-      if (selection.lacksRecordOf(data['erasureId'])) throw new ErasedAfterCheckpoint()
+    for await (const { data } of store.readStream('erasing')) {
+      if (selection.lacksRecordOf(data['erasureId'])) {
+        throw new ErasedAfterCheckpoint()
+      }
+    }
   }
-  if (!hasExportFilter(filter) && looked !== size) throw new LedgerAltered(`the log has ${looked} events where the tree has ${size}`)
+  if (!hasExportFilter(filter) && looked !== size) {
+    throw new LedgerAltered(`the log has ${looked} events where the tree has ${size}`)
+  }
 }

@@ -37,16 +37,23 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   }
   const first = finished(JSON.stringify(head))
   let isAfter = after === undefined
-  if (isAfter) yield first
+  if (isAfter) {
+    yield first
+  }
   // Leaves that the reader already has are written again: the last line covers all of them.
   for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, true)) {
     const proof = head.filtered && { index, proof: source.log.inclusion(index, size).map((node) => node.toString('base64')) }
     const line = finished(formatExportRow({ ...leaf, ...proof }))
     hints.add(leafHash)
-    if (isAfter) yield line
-    else isAfter = event.id === after
+    if (isAfter) {
+      yield line
+    } else {
+      isAfter = event.id === after
+    }
   }
-  if (!isAfter) throw new ResumePointNotFound('the event to continue after is not in this export')
+  if (!isAfter) {
+    throw new ResumePointNotFound('the event to continue after is not in this export')
+  }
 
   const events = hints.count()
   const end: ExportFooter = {

@@ -79,7 +79,9 @@ export const withErasure = (
 ): RecordedEvent[] => {
   const erasureId = buildNumberedEvent(-n, '', 0).id
   const left = events.map((event, index): RecordedEvent => {
-    if (!isErased(event)) return event
+    if (!isErased(event)) {
+      return event
+    }
     const data = { roomId: event.stream.slice(5), from: `erased:${n}`, to: `erased:${n}` }
     return { ...redactEvent(event, erasureId, data), id: buildNumberedEvent(-1000 * n - index, '', 0).id }
   })
@@ -93,13 +95,14 @@ export const withErasure = (
     left.filter((event, index) => event !== events[index]),
     ({ stream }) => (stream.startsWith('room-') ? stream : 'erasures'),
   )
-  for (const [stream, erased] of ofStreams)
+  for (const [stream, erased] of ofStreams) {
     append(
       stream,
       'SubjectErased',
       { erasureId },
       { remains: erased.map((event) => hash('sha256', toMerkleLeaf(event).content, 'base64')) },
     )
+  }
   return after
 }
 
@@ -118,7 +121,9 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
   const readNode = (place: number): Buffer => nodes[place]!
   const tree = createIncrementalTree()
   const hashes = events.map((event) => hashLeaf(toMerkleLeaf(event).leaf))
-  for (const leafHash of hashes) nodes.push(...tree.append(leafHash))
+  for (const leafHash of hashes) {
+    nodes.push(...tree.append(leafHash))
+  }
   const places = new Map(events.map(({ id }, index) => [id, index]))
   const store: Pick<EventStore, 'readAll' | 'readStream'> = {
     readAll: async function* ({ after = -1n } = {}) {
@@ -155,12 +160,16 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
 
 export const trustSigner = (signer: NoteSigner, statements: readonly string[] = []): TrustedKeyLookup => {
   const read = createTrustedKeyLookup(getVerifierString(signer), statements)
-  if (!read.ok) throw new Error(read.why)
+  if (!read.ok) {
+    throw new Error(read.why)
+  }
   return read.trust
 }
 
 /** In pieces of odd sizes, as a file or a connection may give them. */
 export async function* toChunks(text: string | Buffer, size = 1000): AsyncGenerator<Buffer> {
   const bytes = Buffer.from(text as string)
-  for (let from = 0; from < bytes.length; from += size) yield bytes.subarray(from, from + size)
+  for (let from = 0; from < bytes.length; from += size) {
+    yield bytes.subarray(from, from + size)
+  }
 }

@@ -42,7 +42,9 @@ export const createProjectionAdminClient = (connection: EsdbConnection, patience
    */
   const goToLeader = async (client: EventStoreDBClient, silence: number): Promise<void> => {
     const open = () => client.readStream('$projections-$all', { maxCount: 1, requiresLeader: true })
-    for await (const _ of drained(open, silence)) return
+    for await (const _ of drained(open, silence)) {
+      return
+    }
   }
 
   return {

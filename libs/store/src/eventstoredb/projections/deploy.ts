@@ -22,11 +22,17 @@ export const findNextDeploymentStep = async (
   wanted: DeploymentTarget,
   refused?: ProjectionErrorReason,
 ): Promise<DeploymentStep> => {
-  if (refused === 'NotFound') return 'create'
+  if (refused === 'NotFound') {
+    return 'create'
+  }
   const step = planDeploymentStep(await server.records(name), wanted)
   // The server died between taking the name and writing down the text.
-  if (step === 'create' && refused === 'Conflict') return 'update'
-  if (step !== 'leave') return step
+  if (step === 'create' && refused === 'Conflict') {
+    return 'update'
+  }
+  if (step !== 'leave') {
+    return step
+  }
   const gone = await server.status(name).then(
     () => false,
     (error: unknown) => isProjectionRejection(error, 'NotFound'),
@@ -57,7 +63,9 @@ export const deployProjection = async (
   const go = async (): Promise<void> => {
     for (;;) {
       const step = await findNextDeploymentStep(server, name, wanted, refused)
-      if (step === 'leave') return
+      if (step === 'leave') {
+        return
+      }
       await server[step](name, wanted.query, wanted.emits)
       logger?.info({ projection: name, step }, `Deploying projection ${name}: completed the ${step} step`)
       refused = undefined
@@ -88,13 +96,18 @@ export const withDeploymentLease = async (store: EventStore, work: () => Promise
   let taken: number | undefined
   while (taken === undefined && performance.now() < until) {
     const [last] = await Array.fromAsync(store.readStream(turnsStream, { direction: 'backwards', limit: 1 }))
-    if (last && Number(last.data['ends']) > Date.now()) await delay(pollEvery)
-    else taken = await write('TurnTaken', Date.now() + maxTurn, last?.revision)
+    if (last && Number(last.data['ends']) > Date.now()) {
+      await delay(pollEvery)
+    } else {
+      taken = await write('TurnTaken', Date.now() + maxTurn, last?.revision)
+    }
   }
   try {
     await work()
   } finally {
     // If this fails, others find the turn over by the clock.
-    if (taken !== undefined) await write('TurnEnded', 0, taken).catch(() => undefined)
+    if (taken !== undefined) {
+      await write('TurnEnded', 0, taken).catch(() => undefined)
+    }
   }
 }

@@ -16,7 +16,9 @@ export const createDeploymentCache = (server: ProjectionAdminClient, names: read
   /** @returns undefined for one that is not deployed; `epochs` counts them, this one included */
   const find = (name: string): ReturnType<typeof load> => {
     const found = known.get(name)
-    if (found && performance.now() - found.at < trustedFor) return found.deployed
+    if (found && performance.now() - found.at < trustedFor) {
+      return found.deployed
+    }
     const deployed = load(name)
     known.set(name, { at: performance.now(), deployed })
     deployed.catch(() => known.delete(name))

@@ -45,13 +45,25 @@ export const rethrowProjectionError = (error: unknown): never => {
  */
 export const getProjectionErrorReason = (error: unknown): ProjectionErrorReason | undefined => {
   // It has the code of "not found", and is about the server instead of a projection.
-  if (!(error instanceof Error) || error instanceof NotLeaderError) return undefined
+  if (!(error instanceof Error) || error instanceof NotLeaderError) {
+    return undefined
+  }
   const code: unknown = 'code' in error ? error.code : undefined
   const [, received] = /received (NotFound|Conflict|OperationFailed|NotAuthorized) instead/.exec(error.message) ?? []
-  if (received) return received as ProjectionErrorReason
-  if (code === 2 && error.message.includes('Exception was thrown by handler')) return 'Broken'
-  if (code === 5) return 'NotFound'
-  if (code === 6) return 'Conflict'
-  if (code === 12) return 'Off'
+  if (received) {
+    return received as ProjectionErrorReason
+  }
+  if (code === 2 && error.message.includes('Exception was thrown by handler')) {
+    return 'Broken'
+  }
+  if (code === 5) {
+    return 'NotFound'
+  }
+  if (code === 6) {
+    return 'Conflict'
+  }
+  if (code === 12) {
+    return 'Off'
+  }
   return classifyClientError(error) === 'denied' ? 'NotAuthorized' : undefined
 }

@@ -43,7 +43,9 @@ export const createEsdbProjections = (
   { check, logger }: EsdbProjectionsOptions,
 ): Projections => {
   const checked = new Map(definitions.map((one) => [one.name, { wanted: { ...one, query: toDeployedSource(one) }, ...check(one) }]))
-  if (checked.size !== definitions.length) throw new Error('two projections of the same name')
+  if (checked.size !== definitions.length) {
+    throw new Error('two projections of the same name')
+  }
   const server = createProjectionAdminClient(connection, deployPatience)
   const quick = createProjectionAdminClient(connection, statusPatience)
   const categories = createCategoryReader(connection, statusPatience)
@@ -51,7 +53,9 @@ export const createEsdbProjections = (
 
   const named = (name: string) => {
     const found = checked.get(name)
-    if (!found) throw new Error(`no projection is called ${name}`)
+    if (!found) {
+      throw new Error(`no projection is called ${name}`)
+    }
     return found
   }
 
@@ -84,13 +88,17 @@ export const createEsdbProjections = (
   }
 
   const deployAll = async (): Promise<void> => {
-    for (const [name, { wanted }] of checked) await deployProjection(server, connection, name, wanted, logger)
+    for (const [name, { wanted }] of checked) {
+      await deployProjection(server, connection, name, wanted, logger)
+    }
   }
 
   /** The cause of the fault may be over. */
   const reviveFaulted = async (name: string): Promise<void> => {
     const { status, stateReason } = await fetchProjectionState(quick, name)
-    if (status !== 'Faulted') return
+    if (status !== 'Faulted') {
+      return
+    }
     logger?.warn({ projection: name }, `Restarting the faulted projection ${name}: ${stateReason}`)
     await change('enable', name)
   }
@@ -101,8 +109,12 @@ export const createEsdbProjections = (
       try {
         await ensureCategoryProjectionRuns(server, connection)
         const steps = await Promise.all([...checked].map(([name, { wanted }]) => findNextDeploymentStep(server, name, wanted)))
-        if (steps.some((step) => step !== 'leave')) await withDeploymentLease(store, deployAll)
-        for (const name of checked.keys()) await reviveFaulted(name)
+        if (steps.some((step) => step !== 'leave')) {
+          await withDeploymentLease(store, deployAll)
+        }
+        for (const name of checked.keys()) {
+          await reviveFaulted(name)
+        }
       } finally {
         deployments.forget()
       }
@@ -130,8 +142,12 @@ export const createEsdbProjections = (
       await change('enable', name)
       for (;;) {
         const now = await status(name)
-        if (now.status !== 'Running') throw new Error(`projection ${name} was not rebuilt: ${now.stateReason}`)
-        if (now.caughtUp) return
+        if (now.status !== 'Running') {
+          throw new Error(`projection ${name} was not rebuilt: ${now.stateReason}`)
+        }
+        if (now.caughtUp) {
+          return
+        }
         await delay(pollEvery, undefined, { signal: connection.closing })
       }
     },

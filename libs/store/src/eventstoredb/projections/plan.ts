@@ -43,13 +43,21 @@ export const planDeploymentStep = (
 ): DeploymentStep => {
   const current = getRecordsSinceCreation(records)
   const last = current.at(-1)
-  if (!last) return 'create'
+  if (!last) {
+    return 'create'
+  }
   const deployed = parseProjectionVersion(last.query)
   // The new text never runs on the state of the old one.
-  if (deployed < version && last.enabled) return 'disable'
-  if (deployed <= version && (last.query !== text || last.emitEnabled !== emits)) return 'update'
+  if (deployed < version && last.enabled) {
+    return 'disable'
+  }
+  if (deployed <= version && (last.query !== text || last.emitEnabled !== emits)) {
+    return 'update'
+  }
   const firstOfEpoch = current.find(({ epoch }) => epoch === last.epoch)!
-  if (parseProjectionVersion(firstOfEpoch.query) !== deployed) return 'reset'
+  if (parseProjectionVersion(firstOfEpoch.query) !== deployed) {
+    return 'reset'
+  }
   return last.enabled ? 'leave' : 'enable'
 }
 

@@ -24,17 +24,25 @@ export async function* readEmitted(
       next = event.revision + (direction === 'forwards' ? 1 : -1)
       const mark = parseEpochMarker(event.metadata['$v'])
       const epoch = mark && (shown ?? (await epochOf(mark.projectionId)))
-      if (!mark || epoch === undefined) continue
-      if (mark.epoch < epoch) {
-        if (direction === 'backwards') return
+      if (!mark || epoch === undefined) {
         continue
       }
-      if (shown !== undefined && mark.epoch > shown) return
+      if (mark.epoch < epoch) {
+        if (direction === 'backwards') {
+          return
+        }
+        continue
+      }
+      if (shown !== undefined && mark.epoch > shown) {
+        return
+      }
       shown = mark.epoch
       left -= 1
       yield toEmitted(event)
     }
-    if (seen < asked || next! < 0) return
+    if (seen < asked || next! < 0) {
+      return
+    }
   }
 }
 
@@ -52,13 +60,20 @@ export const readEmittedFor = async (
     const middle = (low + high) >> 1
     // Entries of an earlier epoch are skipped.
     const [entry] = await Array.fromAsync(read(stream, { from: middle, limit: 1 }))
-    if (entry && sourceOf(entry) < from) low = entry.revision + 1
-    else high = middle
+    if (entry && sourceOf(entry) < from) {
+      low = entry.revision + 1
+    } else {
+      high = middle
+    }
   }
   const entries: Json[] = []
-  if (high < 0) return entries
+  if (high < 0) {
+    return entries
+  }
   for await (const entry of read(stream, { from: low, limit: events.length })) {
-    if (sourceOf(entry) > to) break
+    if (sourceOf(entry) > to) {
+      break
+    }
     entries.push(entry.data)
   }
   return entries

@@ -12,7 +12,9 @@ const starting = new Set(['Running', 'Creating', 'Loading', 'Loaded', 'Preparing
  * its processing.
  */
 export const parseProjectionStatus = (text: string): ProjectionStatus['status'] => {
-  if (text.includes('Faulted')) return 'Faulted'
+  if (text.includes('Faulted')) {
+    return 'Faulted'
+  }
   return starting.has(/^\w*/.exec(text)![0]) ? 'Running' : 'Stopped'
 }
 
@@ -49,7 +51,9 @@ export const fetchProjectionState = async (server: ProjectionAdminClient, name: 
   } catch (error) {
     const answer = error instanceof ProjectionRequestRejected ? error.reason : undefined
     const known = answer && withoutDetails[answer]
-    if (!known) throw error
+    if (!known) {
+      throw error
+    }
     return { ...known, handled: -1, eventsProcessed: 0 }
   }
 }
@@ -59,9 +63,13 @@ const pollDetails = async (server: ProjectionAdminClient, name: string): Promise
   for (let poll = 0; ; poll += 1) {
     try {
       const details = await server.status(name)
-      if (!details.status.includes('FaultedStopping') || poll === maxPolls) return details
+      if (!details.status.includes('FaultedStopping') || poll === maxPolls) {
+        return details
+      }
     } catch (error) {
-      if (!isProjectionRejection(error, 'Broken') || poll === maxPolls) throw error
+      if (!isProjectionRejection(error, 'Broken') || poll === maxPolls) {
+        throw error
+      }
     }
     await delay(pollEvery)
   }

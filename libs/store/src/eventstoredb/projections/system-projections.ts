@@ -18,12 +18,17 @@ export const ensureCategoryProjectionRuns = async (server: ProjectionAdminClient
   const pauses = createJitteredBackoff(connection.closing)
   for (let enabled = false; ; await pauses.next()) {
     const status = await statusOfSystem(server)
-    if (status === 'Running') return
-    if (performance.now() - since > maxMs)
+    if (status === 'Running') {
+      return
+    }
+    if (performance.now() - since > maxMs) {
       throw createProjectionsDisabledError(
         status ? `the projection ${byCategory} is ${status}` : `the server has no projection ${byCategory}`,
       )
-    if (status && !enabled) await withRetry(connection, maxMs, () => server.enable(byCategory))
+    }
+    if (status && !enabled) {
+      await withRetry(connection, maxMs, () => server.enable(byCategory))
+    }
     enabled ||= status !== undefined
   }
 }
@@ -39,7 +44,9 @@ const statusOfSystem = async (server: ProjectionAdminClient) => {
   try {
     return parseProjectionStatus((await server.status(byCategory)).status)
   } catch (error) {
-    if (isProjectionRejection(error, 'NotFound')) return undefined
+    if (isProjectionRejection(error, 'NotFound')) {
+      return undefined
+    }
     throw error
   }
 }

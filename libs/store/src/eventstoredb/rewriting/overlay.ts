@@ -39,8 +39,11 @@ export const chunkRewrite = (rewritingId: string, changes: readonly EventReplace
     metadata,
   }))
   const ends = new Map<string, { from: string; to: string; end: number }>()
-  for (const { before, after: now } of changes)
-    if (before.stream !== now.stream) ends.set(before.stream, { from: before.stream, to: now.stream, end: before.revision + 1 })
+  for (const { before, after: now } of changes) {
+    if (before.stream !== now.stream) {
+      ends.set(before.stream, { from: before.stream, to: now.stream, end: before.revision + 1 })
+    }
+  }
   const streams = [...new Set(changes.flatMap(({ before, after: now }) => [before.stream, now.stream]))]
   const parts = chunkForAppend(events, (event) => JSON.stringify(event).length)
   return parts.map((some, index) => ({
@@ -92,18 +95,28 @@ export const createRewriteOverlay = () => {
     /** Changes between two positions of the log, in any of the wanted streams. */
     changesIn: (after: bigint, upTo: bigint, isWanted: (stream: string) => boolean): RewriteSummary | undefined => {
       const some = rewritings.filter(({ position, streams }) => position > after && position <= upTo && streams.some(isWanted))
-      if (some.length === 0) return undefined
+      if (some.length === 0) {
+        return undefined
+      }
       return { streams: [...new Set(some.flatMap(({ streams }) => streams))], ids: some.flatMap(({ ids }) => ids) }
     },
     take: ({ data, position }: RecordedEvent): void => {
       const { rewritingId, events, streams, moved = [] } = data as unknown as RewritingPart
       const all = [...(unfinished.get(rewritingId) ?? []), ...events]
       unfinished.set(rewritingId, all)
-      if (!streams) return
+      if (!streams) {
+        return
+      }
       unfinished.delete(rewritingId)
-      for (const { position: at, id, type, data, metadata } of all) contents.set(BigInt(at), { id, type, data, metadata })
-      for (const { from, to, end } of moved) move(from, to, end)
-      for (const stream of streams) touched.add(stream)
+      for (const { position: at, id, type, data, metadata } of all) {
+        contents.set(BigInt(at), { id, type, data, metadata })
+      }
+      for (const { from, to, end } of moved) {
+        move(from, to, end)
+      }
+      for (const stream of streams) {
+        touched.add(stream)
+      }
       const ids = all.filter(({ idBefore, id }) => idBefore !== id).map(({ idBefore, id }) => [idBefore, id] as const)
       rewritings.push({ position, streams, ids })
     },

@@ -50,10 +50,14 @@ export const createRewritableStore = async (store: EventStore) => {
       const start = isForwards
         ? Math.max(stretch.first, (from ?? 0) - stretch.shift)
         : Math.min(stretch.end - 1, (from ?? Infinity) - stretch.shift)
-      if (left <= 0 || start < stretch.first || (start >= stretch.end && start < Infinity)) continue
+      if (left <= 0 || start < stretch.first || (start >= stretch.end && start < Infinity)) {
+        continue
+      }
       const options = { direction, ...(start < Infinity && { from: start }), ...(left < Infinity && { limit: left }) }
       for await (const event of store.readStream(stretch.stream, options)) {
-        if (event.revision < stretch.first || event.revision >= stretch.end) break
+        if (event.revision < stretch.first || event.revision >= stretch.end) {
+          break
+        }
         left -= 1
         yield overlay.show(event)
       }
@@ -77,7 +81,9 @@ export const createRewritableStore = async (store: EventStore) => {
         seen += 1
         reached = event.position
         const shown = overlay.show(event)
-        if (!matches(shown.stream, prefixes)) continue
+        if (!matches(shown.stream, prefixes)) {
+          continue
+        }
         left -= 1
         yield shown
       }
@@ -88,33 +94,47 @@ export const createRewritableStore = async (store: EventStore) => {
 
   /** @returns undefined where the stream is known to be another one than expected */
   const expectedAtServer = ({ first, shift }: StreamSegment, expected: ExpectedRevision): ExpectedRevision | undefined => {
-    if (expected === 'any' || expected === 'exists') return expected
+    if (expected === 'any' || expected === 'exists') {
+      return expected
+    }
     const last = (expected === 'noStream' ? -1 : expected) - shift
-    if (last < first - 1) return undefined
+    if (last < first - 1) {
+      return undefined
+    }
     return last < 0 ? 'noStream' : last
   }
 
   const append: EventStore['append'] = async (stream, events, expected) => {
     const grows = overlay.stretchesOf(stream).at(-1)!
     const { first, shift } = grows
-    if (first === 0 && shift === 0) return store.append(stream, events, expected)
+    if (first === 0 && shift === 0) {
+      return store.append(stream, events, expected)
+    }
     const head = async (): Promise<number> => {
-      for await (const last of readStream(stream, { direction: 'backwards', limit: 1 })) return last.revision
+      for await (const last of readStream(stream, { direction: 'backwards', limit: 1 })) {
+        return last.revision
+      }
       return -1
     }
     const atServer = expected === 'exists' && (await head()) >= 0 ? 'any' : expectedAtServer(grows, expected)
-    if (atServer === undefined || atServer === 'exists') return { ok: false, expected, actual: await head() }
+    if (atServer === undefined || atServer === 'exists') {
+      return { ok: false, expected, actual: await head() }
+    }
     const result = await store.append(stream, events, atServer)
     return result.ok ? { ...result, revision: result.revision + shift } : { ok: false, expected, actual: result.actual + shift }
   }
 
   const rewrite: EventStore['rewrite'] = (changes) =>
     mutex.runExclusive('rewrite', async () => {
-      if (changes.length === 0) return true
+      if (changes.length === 0) {
+        return true
+      }
       for (const part of chunkRewrite(randomUUID(), changes)) {
         const event = createNonRoomEvent('EventsRewritten', part, new Date().toISOString())
         for (let isWritten = false; !isWritten;) {
-          if (!changes.every(({ before }) => overlay.isCurrent(before))) return false
+          if (!changes.every(({ before }) => overlay.isCurrent(before))) {
+            return false
+          }
           isWritten = (await store.append(overlayStream, [event], revision < 0 ? 'noStream' : revision)).ok
           await findRewritten()
         }
@@ -128,13 +148,17 @@ export const createRewritableStore = async (store: EventStore) => {
     let reached = after < 0n ? position : after
     const wanted = prefixes && { prefixes: [...atServer(prefixes), overlayStream] }
     for await (const batch of store.follow({ ...options, ...wanted })) {
-      if (batch.events.some(({ stream }) => stream === overlayStream)) await findRewritten()
+      if (batch.events.some(({ stream }) => stream === overlayStream)) {
+        await findRewritten()
+      }
       if (!isAny()) {
         yield batch
         continue
       }
       const rewritten = overlay.changesIn(reached, batch.position, (stream) => matches(stream, prefixes))
-      if (batch.position > reached) reached = batch.position
+      if (batch.position > reached) {
+        reached = batch.position
+      }
       const events = batch.events.map(overlay.show).filter(({ stream }) => matches(stream, prefixes))
       yield { ...batch, events, ...(rewritten && { rewritten }) }
     }

@@ -27,7 +27,9 @@ const run = (...args: string[]) => {
   const child = spawn(process.execPath, args)
   onTestFinished(() => void child.kill('SIGKILL'))
   let output = ''
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text: string) => (output += text))
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => (output += text))
+  }
   const ended = once(child, 'close').then(([code]) => ({ code: code as number | null, output }))
   const shown = async (text: string): Promise<void> => {
     await expect.poll(() => output).toContain(text)
@@ -44,7 +46,9 @@ const bareClient = (url: string) => {
 describe('defect 1: pending batch appends of all clients in a process are kept in one map', () => {
   it('given two bare clients, when one loses its server, then the other’s answer ends the process (why the store has calls of its own)', async () => {
     const [healthy, dying] = [await start(), await start()]
-    for (const { faults } of [healthy, dying]) faults.next({ on: 'append', kind: 'late', ms: 1 })
+    for (const { faults } of [healthy, dying]) {
+      faults.next({ on: 'append', kind: 'late', ms: 1 })
+    }
     healthy.faults.next({ on: 'append', kind: 'late-answer', ms: 1_000 })
     dying.faults.next({ on: 'append', kind: 'late', ms: 10_000 })
     const child = run(here('two-bare-clients.mjs'), healthy.url, dying.url)
@@ -139,9 +143,15 @@ describe('defect 7: older reports of leaks, bursts, restarts and silent lines', 
     const store = await openStore(double)
     await appendOk(store, 'room-1', numberedEvents(500))
     for (let n = 0; n < 50; n += 1) {
-      for await (const _ of store.readStream('room-1')) break
-      for await (const _ of store.readAll()) break
-      for await (const _ of flattenBatches(store.follow())) break
+      for await (const _ of store.readStream('room-1')) {
+        break
+      }
+      for await (const _ of store.readAll()) {
+        break
+      }
+      for await (const _ of flattenBatches(store.follow())) {
+        break
+      }
     }
     expect(double.calls.made('read')).toBeGreaterThan(150)
     // The one that stays is the bell of the store itself.
@@ -170,7 +180,9 @@ describe('defect 7: older reports of leaks, bursts, restarts and silent lines', 
     })()
     const write = async (stream: string) => {
       let n = 0
-      for (; !restarting.over || n < 20; n += 1) await appendOk(store, stream, [numberedEvent(n)], n === 0 ? 'noStream' : n - 1)
+      for (; !restarting.over || n < 20; n += 1) {
+        await appendOk(store, stream, [numberedEvent(n)], n === 0 ? 'noStream' : n - 1)
+      }
       return n
     }
     const counts = await Promise.all(['room-1', 'room-2', 'room-3', 'room-4'].map(write))
@@ -189,15 +201,21 @@ describe('defect 8: events do not wait for a handler', () => {
     const seen: unknown[] = []
     const following = (async () => {
       for await (const item of flattenBatches(store.follow())) {
-        if (isCaughtUp(item)) continue
+        if (isCaughtUp(item)) {
+          continue
+        }
         await delay(seen.length % 50 === 0 ? 20 : 0)
         seen.push(item.data['n'])
-        if (seen.length === 600) return
+        if (seen.length === 600) {
+          return
+        }
       }
     })()
     for (let n = 0; n < 600; n += 20) {
       await Promise.all(numberedEvents(20).map((_, k) => appendOk(store, `room-${k}`, [numberedEvent(n + k)])))
-      if (n % 100 === 0) double.dropSubscriptions()
+      if (n % 100 === 0) {
+        double.dropSubscriptions()
+      }
     }
     await expectWithin('all events', following)
     expect(seen).toEqual(getEventNumbers(await collect(store.readAll())))
@@ -214,7 +232,9 @@ describe('what was observed of the bare client beside a server that is unavailab
     await double.stop()
     const first: unknown = await append().catch((error: unknown) => error)
     const second: unknown = await append().catch((error: unknown) => error)
-    for (const error of [first, second]) expect(error).toMatchObject({ code: 14 })
+    for (const error of [first, second]) {
+      expect(error).toMatchObject({ code: 14 })
+    }
     expect(isCommandError(second as Error)).toBe(false)
     await double.start()
     await expect

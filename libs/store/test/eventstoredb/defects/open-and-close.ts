@@ -4,7 +4,11 @@ import { flattenBatches } from '../../store-fixture.js'
 
 const store = await openEsdbEventStore({ connectionString: process.argv[2]! })
 await store.append('room-1', [{ id: crypto.randomUUID(), type: 'T', data: {}, metadata: {} }], 'any')
-for await (const item of flattenBatches(store.follow())) if ('caughtUp' in item) break
+for await (const item of flattenBatches(store.follow())) {
+  if ('caughtUp' in item) {
+    break
+  }
+}
 const waiting = flattenBatches(store.follow())[Symbol.asyncIterator]()
 await waiting.next()
 await store.close()

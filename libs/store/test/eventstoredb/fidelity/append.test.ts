@@ -130,7 +130,9 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     const first = await client().appendToStream(stream, events, { expectedRevision: NO_STREAM })
     const again = await client().appendToStream(stream, events, { expectedRevision: NO_STREAM })
     const positions: unknown[] = []
-    for await (const { event } of client().readStream(stream)) positions.push(event?.position)
+    for await (const { event } of client().readStream(stream)) {
+      positions.push(event?.position)
+    }
     expect(first.position?.commit).toBe(first.position?.prepare)
     expect(positions.at(-1)).toEqual(first.position)
     expect(again.position).toEqual(first.position)

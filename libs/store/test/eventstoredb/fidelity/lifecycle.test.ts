@@ -70,8 +70,9 @@ describe.each(esdbTestServers)('the life of a stream on $name', (engine) => {
       const stream = await streamOf(2)
       expect(await captureOutcome(bare.client.tombstoneStream(stream))).toHaveProperty('position')
       expect(await bare.numbers(stream)).toEqual(deleted(stream))
-      for (const path of ['batch', 'classic'] as const)
+      for (const path of ['batch', 'classic'] as const) {
         expect(await bare.append(stream, [createClientEvent()], ANY, path)).toEqual(deleted(stream))
+      }
       expect(await captureOutcome(bare.client.deleteStream(stream))).toEqual(deleted(stream))
       expect(await captureOutcome(bare.client.tombstoneStream(stream))).toEqual(deleted(stream))
       expect(await captureOutcome(bare.client.getStreamMetadata(stream))).toEqual(deleted(`$$${stream}`))
@@ -130,7 +131,9 @@ describe.each(esdbTestServers)('the life of a stream on $name', (engine) => {
 
     it('given metadata written again and again, then readers of the metastream get the last one only', async () => {
       const stream = await streamOf(1)
-      for (const maxCount of [1, 2, 3]) await bare.client.setStreamMetadata(stream, { maxCount })
+      for (const maxCount of [1, 2, 3]) {
+        await bare.client.setStreamMetadata(stream, { maxCount })
+      }
       const read = await bare.read(`$$${stream}`, { fromRevision: START })
       expect(read.map(({ event }) => [event?.revision, event?.type, event?.data])).toEqual([[2n, '$metadata', { $maxCount: 3 }]])
     })

@@ -76,8 +76,9 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
       () => bare.client.disableProjection(nobody),
       () => bare.client.resetProjection(nobody),
       () => bare.client.deleteProjection(nobody),
-    ])
+    ]) {
       expect(await message(call())).toMatch(/^2 UNKNOWN: Envelope callback expected \w+, received NotFound instead$/)
+    }
     const { name } = await begin(sum)
     expect(await message(bare.client.createProjection(name, sum('x')))).toBe(
       '2 UNKNOWN: Envelope callback expected Updated, received Conflict instead',

@@ -30,7 +30,9 @@ export const captureOutcome = async (call: Promise<unknown>): Promise<unknown> =
 }
 
 export const describeError = (error: unknown): unknown => {
-  if (!(error instanceof Error) || !isCommandError(error)) return { error: String(error) }
+  if (!(error instanceof Error) || !isCommandError(error)) {
+    return { error: String(error) }
+  }
   const { streamName, expectedVersion, actualVersion, maxAppendSize } = error as unknown as Record<string, unknown>
   const fields = { streamName, expectedVersion, actualVersion, maxAppendSize }
   return { error: error.type, ...Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) }
@@ -56,14 +58,18 @@ export const useRawClient = (engine: EsdbTestServer) => {
       ),
     read: async (stream: string, options?: ReadStreamOptions): Promise<ResolvedEvent[]> => {
       const events: ResolvedEvent[] = []
-      for await (const resolved of current().readStream(stream, options)) events.push(resolved as ResolvedEvent)
+      for await (const resolved of current().readStream(stream, options)) {
+        events.push(resolved as ResolvedEvent)
+      }
       return events
     },
     /** `n` of every event in the stream. */
     numbers: async (stream: string, options?: ReadStreamOptions): Promise<unknown> => {
       const numbers: unknown[] = []
       try {
-        for await (const { event } of current().readStream(stream, options)) numbers.push((event?.data as { n?: number } | undefined)?.n)
+        for await (const { event } of current().readStream(stream, options)) {
+          numbers.push((event?.data as { n?: number } | undefined)?.n)
+        }
       } catch (error) {
         return describeError(error)
       }

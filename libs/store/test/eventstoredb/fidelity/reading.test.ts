@@ -60,7 +60,9 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     expect(read[0]?.event?.data).toEqual({ t: 'ä🙂' })
     expect(Buffer.from(read[1]?.event?.data as Uint8Array)).toEqual(Buffer.from(bytes))
     expect(Math.abs(read[0]!.event!.created.getTime() - Date.now())).toBeLessThan(60_000)
-    for (const { event } of read) expect(event?.position?.prepare).toBe(event?.position?.commit)
+    for (const { event } of read) {
+      expect(event?.position?.prepare).toBe(event?.position?.commit)
+    }
   })
 
   it('given a position, then the log is read from there: forwards with the event that stands there, backwards without it', async () => {
@@ -70,8 +72,11 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     const { position } = second!.event!
     const take = async (direction: typeof FORWARDS | typeof BACKWARDS) => {
       const numbers: unknown[] = []
-      for await (const { event } of bare.client.readAll({ direction, fromPosition: position!, maxCount: 50 }))
-        if (event?.streamId === stream) numbers.push((event.data as { n: number }).n)
+      for await (const { event } of bare.client.readAll({ direction, fromPosition: position!, maxCount: 50 })) {
+        if (event?.streamId === stream) {
+          numbers.push((event.data as { n: number }).n)
+        }
+      }
       return numbers
     }
     expect(await take(FORWARDS)).toEqual([1, 2])
@@ -84,7 +89,9 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     const filter = { filterOn: 'streamName', prefixes: ['nobody has this name'] }
     const read: unknown[] = []
     const options = { direction: BACKWARDS, fromPosition: END, maxCount: 3, filter } as { direction: typeof BACKWARDS }
-    for await (const { event } of bare.client.readAll(options)) read.push(event)
+    for await (const { event } of bare.client.readAll(options)) {
+      read.push(event)
+    }
     expect(read).toHaveLength(3)
   })
 

@@ -175,7 +175,9 @@ describe.each(esdbTestServers)('subscribing on $name', (engine) => {
       await first.until(1)
       await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThanOrEqual(8), soon)
       const caughtUpWith = checkpoints.length
-      for (let n = 0; n < 30; n += 1) await bare.append(n % 10 === 9 ? stream : other, [createClientEvent(n)], ANY)
+      for (let n = 0; n < 30; n += 1) {
+        await bare.append(n % 10 === 9 ? stream : other, [createClientEvent(n)], ANY)
+      }
       await first.until(4)
       await vi.waitFor(() => expect(checkpoints.length).toBeGreaterThan(caughtUpWith), soon)
       const commits = checkpoints.map(({ commit }) => commit)

@@ -67,16 +67,24 @@ describe.each(esdbTestServers)('projections in trouble on $name', (engine) => {
     const it = createCountingProjection()
     const instance = await bench.startInstance(it.definition)
     const rooms = Array.from({ length: 40 }, (_, room) => String(room))
-    for (const room of rooms) await appendCountedEvents(instance, it, room, 25)
-    for (const room of rooms) await expect.poll(() => readEmittedCounts(instance, it.stream(room)), soon).toHaveLength(25)
+    for (const room of rooms) {
+      await appendCountedEvents(instance, it, room, 25)
+    }
+    for (const room of rooms) {
+      await expect.poll(() => readEmittedCounts(instance, it.stream(room)), soon).toHaveLength(25)
+    }
     const over = new AbortController()
     const rebuilt = instance.projections.rebuild(it.definition.name).finally(() => over.abort())
     const odd: unknown[] = []
     for (let i = 0; !over.signal.aborted; i += 1) {
       const found = await readEmittedEntries(instance, it.stream(rooms[i % rooms.length]!))
       const numbers = found.map(({ data }) => (data as { n: number }).n)
-      if (numbers.some((n, index) => n !== index + 1)) odd.push(numbers)
-      if (found.some(({ revision }, index) => revision !== found[0]!.revision + index)) odd.push(found)
+      if (numbers.some((n, index) => n !== index + 1)) {
+        odd.push(numbers)
+      }
+      if (found.some(({ revision }, index) => revision !== found[0]!.revision + index)) {
+        odd.push(found)
+      }
     }
     await rebuilt
     expect(odd).toEqual([])

@@ -50,7 +50,9 @@ describe.each(esdbTestServers)('what a remote user can put into an event, on $na
       /** The server counts 250 ms an event on the clock, so a busy machine may fault what is sound: that is tried again, as the service does. */
       const status = async () => {
         const [found] = await instance.projections.status()
-        if (/took too long/.test(found?.stateReason ?? '')) await instance.projections.enable(own.name)
+        if (/took too long/.test(found?.stateReason ?? '')) {
+          await instance.projections.enable(own.name)
+        }
         return found
       }
       const running = async (): Promise<void> => {
@@ -59,15 +61,21 @@ describe.each(esdbTestServers)('what a remote user can put into an event, on $na
       const hostile = rooms()
       const half = ({ events }: Room): number => Math.ceil(events.length / 2)
       const append = async ({ id }: Room, events: readonly EventToAppend[]): Promise<void> => {
-        for (const event of events) await instance.store.append(streamOf(id), [event], 'any')
+        for (const event of events) {
+          await instance.store.append(streamOf(id), [event], 'any')
+        }
       }
 
-      for (const room of hostile) await append(room, room.events.slice(0, half(room)))
+      for (const room of hostile) {
+        await append(room, room.events.slice(0, half(room)))
+      }
       await running()
       const hand = bench.openRawClient()
       await hand.disableProjection(own.name)
       await hand.enableProjection(own.name)
-      for (const room of hostile) await append(room, room.events.slice(half(room)))
+      for (const room of hostile) {
+        await append(room, room.events.slice(half(room)))
+      }
       await running()
 
       for (const room of hostile) {

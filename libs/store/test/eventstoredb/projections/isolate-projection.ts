@@ -8,7 +8,9 @@ import type { ProjectionDefinition } from '#store/projections'
 export const isolateProjection = ({ name, source, version, emits }: ProjectionDefinition) => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
   const category = /publish\('(\w+)'/.exec(source)?.[1]
-  if (category === undefined) throw new Error(`the text of ${name} does not say where it publishes`)
+  if (category === undefined) {
+    throw new Error(`the text of ${name} does not say where it publishes`)
+  }
   const definition: ProjectionDefinition = {
     name: `${name}-${tag}`,
     version,
@@ -26,6 +28,8 @@ export const isolateProjection = ({ name, source, version, emits }: ProjectionDe
 export type IsolatedProjection = ReturnType<typeof isolateProjection>
 
 const replaced = (text: string, part: string, by: string): string => {
-  if (text.split(part).length !== 2) throw new Error(`the text was to have ${part} once`)
+  if (text.split(part).length !== 2) {
+    throw new Error(`the text was to have ${part} once`)
+  }
   return text.replace(part, () => by)
 }

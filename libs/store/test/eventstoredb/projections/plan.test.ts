@@ -51,9 +51,15 @@ describe('what is to be done next, by what the server wrote down', () => {
     ): ProjectionRecord[] => {
       const last = records.at(-1)
       const base: ProjectionRecord = last ?? record(0)
-      if (step === 'create') return [...records, { query: text, epoch: -1, enabled: true, emitEnabled: emits, deleted: false }]
-      if (step === 'update') return [...records, { ...base, query: text, emitEnabled: emits }]
-      if (step === 'reset') return [...records, { ...base, epoch: records.length }]
+      if (step === 'create') {
+        return [...records, { query: text, epoch: -1, enabled: true, emitEnabled: emits, deleted: false }]
+      }
+      if (step === 'update') {
+        return [...records, { ...base, query: text, emitEnabled: emits }]
+      }
+      if (step === 'reset') {
+        return [...records, { ...base, epoch: records.length }]
+      }
       return [...records, { ...base, enabled: step === 'enable' }]
     }
     const turn = fc.record({
@@ -64,12 +70,15 @@ describe('what is to be done next, by what the server wrote down', () => {
     fc.assert(
       fc.property(fc.array(turn, { maxLength: 8 }), fc.integer({ min: 1, max: 4 }), (turns, version) => {
         let records: ProjectionRecord[] = []
-        for (const { version, source, steps } of turns)
+        for (const { version, source, steps } of turns) {
           for (let i = 0; i < steps; i += 1) {
             const step = planDeploymentStep(records, wanted(version, source))
-            if (step === 'leave') break
+            if (step === 'leave') {
+              break
+            }
             records = apply(records, step, wanted(version, source))
           }
+        }
         const mine = wanted(version, 'c')
         let taken = 0
         for (let step = planDeploymentStep(records, mine); step !== 'leave'; step = planDeploymentStep(records, mine)) {

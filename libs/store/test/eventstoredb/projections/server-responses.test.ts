@@ -95,7 +95,9 @@ describe('reading what was emitted', () => {
         const forwards = direction === 'forwards'
         const ordered = forwards ? stored : stored.toReversed()
         const visible = ordered.filter(({ revision }) => from === undefined || (forwards ? revision >= from : revision <= from))
-        for (const event of visible.slice(0, limit)) yield event
+        for (const event of visible.slice(0, limit)) {
+          yield event
+        }
       },
     } as EsdbReader
     return (stream, options) => readEmitted(reader, async (id) => (id === 6 ? epoch : undefined), stream, options)
@@ -128,12 +130,13 @@ describe('reading what was emitted', () => {
       ...entry(place, place < 5 ? '6:-1:0:4' : '6:2:0:4'),
       data: { revision },
     }))
-    for (let from = 0; from < 12; from += 1)
+    for (let from = 0; from < 12; from += 1) {
       for (let to = from; to <= 12; to += 1) {
         const events = Array.from({ length: to - from }, (_, index) => entry(from + index, ''))
         const found = await readEmittedFor(emittedBy(stored, 2), 's', events)
         expect(found).toEqual(sources.filter((revision) => revision >= from && revision < to).map((revision) => ({ revision })))
       }
+    }
   })
   it('given entries that no projection of ours emitted, then they are not shown', async () => {
     expect(await revisions([entry(0, '9:-1:0:4'), entry(1, 'nonsense')], -1)).toEqual([])

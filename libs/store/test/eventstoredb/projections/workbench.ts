@@ -38,7 +38,9 @@ export type CountingProjection = ReturnType<typeof createCountingProjection>
 export const useProjectionWorkbench = (server: { readonly url: string }) => {
   const open: { close(): Promise<unknown> }[] = []
   afterEach(async () => {
-    for (const each of open.splice(0).toReversed()) await each.close()
+    for (const each of open.splice(0).toReversed()) {
+      await each.close()
+    }
   })
   const instance = async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
     const { store, projections } = await openEventStoreDb({ connectionString: server.url })
@@ -78,7 +80,9 @@ export const readEmittedEntries = async (
   options = {},
 ): Promise<EmittedEvent[]> => {
   const all: EmittedEvent[] = []
-  for await (const entry of projections.readEmitted(stream, options)) all.push(entry)
+  for await (const entry of projections.readEmitted(stream, options)) {
+    all.push(entry)
+  }
   return all
 }
 export const readEmittedCounts = async (instance: ProjectionTestInstance, stream: string): Promise<unknown[]> =>

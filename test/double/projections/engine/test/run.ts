@@ -23,16 +23,22 @@ export const project = (source: string, options: Partial<ProjectionDefinition> &
       ...(hotPartitions && { hotPartitions }),
     })
   const keep = (_: readonly RecordedEvent[], outcome: BatchOutcome): void => {
-    for (const [partition, state] of outcome.partitions) partitions.set(partition, state)
-    for (const { emissions } of outcome.emitted)
-      for (const { stream, type, data, metadata, linkToLast } of emissions)
+    for (const [partition, state] of outcome.partitions) {
+      partitions.set(partition, state)
+    }
+    for (const { emissions } of outcome.emitted) {
+      for (const { stream, type, data, metadata, linkToLast } of emissions) {
         emitted.push({ stream, type, data: linkToLast ? `last@${linkToLast}` : JSON.parse(data), metadata })
+      }
+    }
   }
   let processor = createProcessor(begin, keep)
 
   const feed = (...events: ProjectionInputEvent[]): void => {
     const recorded = events.map(record)
-    for (let i = 0; i < recorded.length; i += 100) processor.process(recorded.slice(i, i + 100))
+    for (let i = 0; i < recorded.length; i += 100) {
+      processor.process(recorded.slice(i, i + 100))
+    }
   }
   const stateOf = (partition = ''): unknown => {
     const state = partitions.get(partition)?.state
