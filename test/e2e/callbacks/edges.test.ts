@@ -29,6 +29,11 @@ describe('callbacks at the edge of what is accepted', () => {
       sent.end(JSON.stringify(body))
     })
 
+  it('accepts a callback URL with a trailing slash', async () => {
+    await world.callback(updated('trailing-slash', 1_774_546_156_000), { path: '/callbacks/live/' }).expect(200)
+    expect((await world.api('get', '/v1/rooms/trailing-slash')).status).toBe(200)
+  })
+
   it.each([undefined, '', 'text/plain', 'json', ';charset=utf-8', 'application/x-www-form-urlencoded'])(
     'given the Content-Type %j, then the callback is taken all the same',
     async (contentType) => {

@@ -116,6 +116,8 @@ export class CallbackAuth {
       void sendProblem(reply, isAuthFailure ? this.failedAttempts.recordFailure(request.ip, error) : error, callbackPath)
       return
     }
+    // A URL with a trailing slash has an empty path secret, and Nest responds with 404 to any empty path parameter.
+    delete (request.params as { pathSecret?: string }).pathSecret
     // The contract ignores a callback's Content-Type, but Fastify would reject a malformed one.
     request.raw.headers['content-type'] = 'application/json'
     done()
