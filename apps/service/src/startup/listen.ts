@@ -3,36 +3,38 @@ import { once } from 'node:events'
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
 import { assertFreePort, tryListening } from '#platform/settings'
 
-/** Connections that wait to be accepted, for each listener: beyond that a client waits for seconds, or is refused. */
+/** Connections that can wait on one socket. When the queue is full, clients wait for seconds or are refused. */
 const backlog = 4096
-/**
- * Node accepts one connection of a listening socket in each round of the event loop. Under load a round takes as long as a batch
- * of work does, and a crowd of new clients would wait for minutes: so there are several sockets on the one port.
- */
-const listeners = 64
 
 /**
- * @returns a function that closes the other sockets, and resolves when their last connection has ended
- * @throws PortInUseError; Error of the kind EACCES, …
+ * Node accepts only one connection per listening socket in each event loop iteration. Under load, iterations are slow, and a new
+ * connection from the vendor would wait far longer than the vendor's 2 s timeout. See ADR 023.
+ */
+const socketCount = 64
+
+/**
+ * Starts listening, on several sockets that share the port where the system supports it.
+ * @returns A function that closes the extra sockets and waits for their connections to end. `app.close()` closes the main socket.
+ * @throws If the port is in use or may not be used.
  */
 export const listen = async (app: NestFastifyApplication, port: number, host: string): Promise<() => Promise<void>> => {
-  // With `reusePort` another program could share the port: make sure that none has it.
+  // With `reusePort`, listening would also succeed if another program already uses the port in the same way.
   await assertFreePort('PORT', host, port)
-  // Not every system supports it.
   const reusePort = (await tryListening({ host, port: 0, reusePort: true })) === undefined
   const options: ListenOptions & { readonly port: number } = { port, host, backlog, reusePort }
   await app.listen(options)
   if (!reusePort) {
     return async () => undefined
   }
-  const main = app.getHttpServer() as Server
-  const bound = (main.address() as AddressInfo).port
-  const others = Array.from({ length: listeners - 1 }, () =>
-    // As Node's HTTP server has it.
-    createServer({ allowHalfOpen: true, noDelay: true }, (socket) => main.emit('connection', socket)),
+
+  const httpServer = app.getHttpServer() as Server
+  const boundPort = (httpServer.address() as AddressInfo).port
+  const extraSockets = Array.from({ length: socketCount - 1 }, () =>
+    // These options match those of Node's HTTP server.
+    createServer({ allowHalfOpen: true, noDelay: true }, (connection) => httpServer.emit('connection', connection)),
   )
-  await Promise.all(others.map((other) => once(other.listen({ ...options, port: bound }), 'listening')))
+  await Promise.all(extraSockets.map((socket) => once(socket.listen({ ...options, port: boundPort }), 'listening')))
   return async () => {
-    await Promise.all(others.map((other) => new Promise((resolve) => other.close(resolve))))
+    await Promise.all(extraSockets.map((socket) => new Promise((resolve) => socket.close(resolve))))
   }
 }

@@ -1,0 +1,27 @@
+import { execFileSync } from 'node:child_process'
+import type { AddressInfo } from 'node:net'
+import { setImmediate as nextIteration } from 'node:timers/promises'
+import type { NestFastifyApplication } from '@nestjs/platform-fastify'
+import Fastify from 'fastify'
+import { expect, it } from 'vitest'
+import { listen } from '../src/startup/listen.js'
+
+it.runIf(process.platform === 'linux')('accepts a burst of connections within a few event loop iterations', async () => {
+  const fastify = Fastify({ forceCloseConnections: true })
+  const app = { listen: (options: object) => fastify.listen(options), getHttpServer: () => fastify.server }
+  const closeExtraSockets = await listen(app as unknown as NestFastifyApplication, 0, '127.0.0.1')
+  const { port } = fastify.server.address() as AddressInfo
+  let accepted = 0
+  fastify.server.on('connection', () => (accepted += 1))
+
+  // This blocks the event loop, so all connections are waiting in the kernel when it resumes.
+  const connectAll = `for (let n = 0; n < 60; n++) require('node:net').connect(${port}, '127.0.0.1', function () { this.destroy() })`
+  execFileSync(process.execPath, ['--eval', connectAll])
+  for (let iteration = 0; iteration < 15; iteration += 1) {
+    await nextIteration()
+  }
+  const acceptedInTime = accepted
+  await Promise.all([fastify.close(), closeExtraSockets()])
+
+  expect(acceptedInTime).toBe(60)
+})
