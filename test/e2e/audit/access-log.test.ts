@@ -15,7 +15,7 @@ interface AccessItem {
   readonly status: number | null
 }
 
-describe('the record of who looked', () => {
+describe('the access log', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -24,7 +24,7 @@ describe('the record of who looked', () => {
   })
   afterAll(() => world.close())
 
-  /** A call under a request id of its own, and what is recorded under that. */
+  /** Sends a request with a unique request ID, and returns the response and the entries recorded for that ID. */
   const recordsOf = async (ask: (requestId: string) => PromiseLike<{ status: number }>) => {
     const requestId = randomUUID()
     const { status } = await ask(requestId)
@@ -33,7 +33,7 @@ describe('the record of who looked', () => {
   }
   const get = (url: string) => (requestId: string) => world.api('get', url).set('X-Request-Id', requestId)
 
-  it('given a read of the record itself, then who, what, filter, when and request id stand in a stream of their own', async () => {
+  it('records the requester, call, filter, time, and request ID of an audit request in a separate stream', async () => {
     const { requestId, status, events } = await recordsOf((id) => get(`${path}?limit=3`)(id).set('On-Behalf-Of', 'Erika M.'))
     expect(status).toBe(200)
     expect(events).toEqual([
@@ -66,7 +66,7 @@ describe('the record of who looked', () => {
     ])
   })
 
-  it('given calls, then they are listed newest first, page by page, each listing once it is answered', async () => {
+  it('lists requests newest first with paging, and includes a listing request only after its response', async () => {
     const ids = Array.from({ length: 5 }, () => randomUUID())
     for (const id of ids) {
       await get('/v1/projections')(id).expect(200)
@@ -93,7 +93,7 @@ describe('the record of who looked', () => {
       requestId: ids[4],
       eventId: expect.stringMatching(/^[0-9a-f-]{36}$/),
       cut: false,
-      // As release 9db1f1e called them.
+      // Release 9db1f1e used these field names.
       recordedAt: first.items[1].at,
       requestedBy: { kind: 'apiKey', id: 'all' },
       method: 'GET',
@@ -102,7 +102,7 @@ describe('the record of who looked', () => {
     })
   })
 
-  it('given filters, then only what fits all of them is listed, refused attempts included', async () => {
+  it('lists only entries that match all filters, including rejected requests', async () => {
     const from = new Date().toISOString()
     await steps.create('asked/about').set('Prefer', 'wait=10').expect(200)
     await steps.reconcile('asked/about').set('On-Behalf-Of', 'Erika M.').expect(200)
@@ -126,7 +126,7 @@ describe('the record of who looked', () => {
     expect(await list({ by: 'reader', from: undefined, to: from })).not.toContainEqual(refused)
   })
 
-  it('given format=csv, then all that fits comes as a file that a spreadsheet opens without running anything', async () => {
+  it('exports all matching entries as CSV that is safe to open in a spreadsheet', async () => {
     await world.api('get', '/v1/projections').set('On-Behalf-Of', '=1+1').expect(200)
     const { text, headers } = await world.api('get', `${path}?format=csv&onBehalfOf=${encodeURIComponent('=1+1')}`).expect(200)
     expect(headers['content-type']).toMatch(/^text\/csv; charset=utf-8/)
@@ -138,7 +138,7 @@ describe('the record of who looked', () => {
     expect(two.text.split('\r\n')).toHaveLength(4)
   })
 
-  it('given the same call again, then it is another access; given two at once, then both stand there', async () => {
+  it('records repeated and concurrent requests as separate entries', async () => {
     const { events } = await recordsOf(async (id) => {
       const answers = await Promise.all([1, 2, 3, 4, 5].map(() => get('/v1/quarantine')(id)))
       return answers[0]!
@@ -154,13 +154,13 @@ describe('the record of who looked', () => {
     ['a cursor of a csv', `${path}?format=csv&cursor=WzFd`, 400],
     ['times the wrong way round', `${path}?from=2026-01-02T00:00:00Z&to=2026-01-01T00:00:00Z`, 400],
     ['a callback that is not there', '/v1/quarantine/0e8e1f0e-0000-4000-8000-000000000000/replay', 404],
-  ])('given %s, then the call is refused and recorded all the same', async (_, url, expected) => {
+  ])('rejects %s and still records the request', async (_, url, expected) => {
     const method = url.endsWith('replay') ? 'post' : 'get'
     const { status, events } = await recordsOf((id) => world.api(method, url).set('X-Request-Id', id))
     expect([status, events.map(({ data }) => data['status'])]).toEqual([expected, [method === 'get' ? expected : undefined]])
   })
 
-  it('given no credential or a wrong one, then nothing is recorded; given one that is known and lacks the scope, then its attempt is', async () => {
+  it('records a known credential that lacks the scope, but not a missing or invalid credential', async () => {
     const anonymous = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id))
     const wrong = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id).set('Authorization', 'Bearer wrong'))
     const reader = await recordsOf((id) => world.reader('get', path).set('X-Request-Id', id))
@@ -172,7 +172,7 @@ describe('the record of who looked', () => {
     expect(reader.events[0]!.data).toMatchObject({ status: 403, requestedBy: { kind: 'apiKey', id: 'reader' }, path })
   })
 
-  it('given a credential that is refused again and again, then a hundred attempts a minute are recorded', async () => {
+  it('records at most 100 rejected requests per minute for one credential', async () => {
     const { events } = await recordsOf(async (id) => {
       const answers = await Promise.all(Array.from({ length: 120 }, () => world.reader('get', path).set('X-Request-Id', id)))
       expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([403]))
@@ -181,29 +181,29 @@ describe('the record of who looked', () => {
     expect(events.length).toBeLessThanOrEqual(100)
   })
 
-  it('given calls that need other scopes, then nothing is recorded', async () => {
+  it('does not record requests that need other scopes', async () => {
     for (const url of ['/v1/rooms', '/v1/events', '/v1/consumers', '/metrics', '/health/ready']) {
       expect((await recordsOf(get(url))).events).toEqual([])
     }
   })
 
-  it('given a secret where none belongs, then it is not in the record, which is for good', async () => {
+  it('keeps a misplaced secret out of the permanent record', async () => {
     const { events, status } = await recordsOf(get(`${path}?access_token=${world.secret}&limit=5${world.secret}&cursor=x`))
     expect(status).toBe(400)
     expect(events[0]!.data['query']).toEqual({ access_token: '[redacted]', limit: '[redacted]', cursor: 'x' })
     expect(JSON.stringify(events.map(({ data, metadata }) => [data, metadata]))).not.toContain(world.secret)
   })
 
-  it('given a very long query, then the record is of bounded size and says that there was more', async () => {
+  it('truncates a very long query and marks the entry as truncated', async () => {
     const { events } = await recordsOf(get(`${path}?cursor=${'x'.repeat(9000)}`))
     expect(events[0]!.data).toMatchObject({ cut: true, query: { cursor: 'x'.repeat(500) } })
     const { items } = (await world.api('get', `${path}?limit=1`)).body
     expect(items[0]).toMatchObject({ cut: true })
   })
 
-  it('given an order of an administrator, then it stands in the record with the room, and the room and its feed know nothing of it', async () => {
+  it('records an admin action with its room ID, without adding anything to the room or its feed', async () => {
     await steps.create('looked-into').set('Prefer', 'wait=10').expect(200)
-    // The first look learns what no callback tells.
+    // The first reconciliation check records the fields that no callback reports.
     await steps.reconcile('looked-into').expect(200)
     const before = (await world.store.events('room-looked-into')).length
     const { events, status } = await recordsOf((id) => steps.reconcile('looked-into').set('X-Request-Id', id))
@@ -214,7 +214,7 @@ describe('the record of who looked', () => {
     expect(feed.filter(({ type }: { type: string }) => type.includes('AuditAccessed'))).toEqual([])
   })
 
-  it('given reads of the audit, then projections and search index are up to date all the same', async () => {
+  it('reports the projections and the room index as caught up after audit requests', async () => {
     for (let i = 0; i < 20; i += 1) {
       await world.api('get', path).expect(200)
     }
@@ -229,14 +229,14 @@ describe('the record of who looked', () => {
     )
   })
 
-  it('given a restart, then the record goes on where it was', async () => {
+  it('continues the log after a restart', async () => {
     const { requestId } = await recordsOf(get('/v1/projections'))
     await world.restart()
     const { items } = (await world.api('get', `${path}?limit=1`).expect(200)).body
     expect(items[0]).toMatchObject({ requestId })
   })
 
-  it('given metrics that need a scope, then those who scrape them are not recorded', async () => {
+  it('does not record metrics scrapes, even if they need a scope', async () => {
     const file = await writeKeysFile(world.folder, {
       scraper: ['admin'],
       [world.secret]: ['rooms:read', 'rooms:command', 'audit:read', 'admin'],
@@ -248,10 +248,10 @@ describe('the record of who looked', () => {
   })
 })
 
-// A real server is not ours to take away.
+// The tests cannot make a real server unavailable.
 if (realServer === undefined || engineUnderTest !== 'eventstoredb') {
-  describe('a store that takes nothing', () => {
-    it('given one, when an administrator has a room reconciled, then it is 503 and the vendor was not asked; nor is anything shown; later it goes again', async () => {
+  describe('while the store rejects writes', () => {
+    it('responds to admin requests with 503 without calling the vendor or returning data, and recovers afterward', async () => {
       const world = await createWorld()
       const steps = stepsIn(world)
       try {
@@ -278,7 +278,7 @@ if (realServer === undefined || engineUnderTest !== 'eventstoredb') {
       }
     })
 
-    /** @returns what gives it back, where that can be. */
+    /** @returns A function that makes the store available again, if that is possible. */
     const takeAway = async (world: World): Promise<(() => void) | undefined> => {
       if (engineUnderTest === 'eventstoredb') {
         await world.store.close()

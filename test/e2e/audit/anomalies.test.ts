@@ -5,7 +5,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 const path = '/v1/audit/anomalies'
 
-describe('what in the record needs an explanation', () => {
+describe('anomalies', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const start = Date.now() - 300_000
@@ -48,7 +48,7 @@ describe('what in the record needs an explanation', () => {
     )
   const byText = (a: Anomaly, b: Anomaly) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)
   const ours = (items: readonly Anomaly[]) => items.filter(({ roomId }) => roomId.startsWith('odd-'))
-  /** Ids of the facts of a room by `ms`, or by type. */
+  /** Returns the event IDs of a room's facts, keyed by `ms` or by type. */
   const idOf = async (roomId: string, type: string, at = 0): Promise<string> => {
     const facts = (await world.store.events(`room-${roomId}`)).filter((event) => event.stream === `room-${roomId}` && event.type === type)
     return facts.at(at)!.id
@@ -57,7 +57,7 @@ describe('what in the record needs an explanation', () => {
   beforeAll(async () => {
     world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '300' })
     steps = stepsIn(world)
-    // The vendor knows none of the rooms that only callbacks tell of: what it would say of them is not the matter here.
+    // The vendor does not know the rooms that exist only in these callbacks. Its view of them is irrelevant to this test.
     await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
     await created('odd-gap', 0)
     await changed('odd-gap', 1000, ['anna', 'ben'])
@@ -78,7 +78,7 @@ describe('what in the record needs an explanation', () => {
   })
   afterAll(() => world.close())
 
-  it('given a gap in the chain of owners, then it is shown by both changes, and who made it had never acted there', async () => {
+  it('reports an owner gap with both owner changes, and flags the operator as new to the room', async () => {
     const eventIds = [await idOf('odd-gap', 'OwnerChanged', 0), await idOf('odd-gap', 'OwnerChanged', 1)]
     const { items, nextCursor } = await ask('roomId=odd-gap&kind=owner-gap,operator-new-to-room')
     expect(nextCursor).toBeNull()
@@ -97,7 +97,7 @@ describe('what in the record needs an explanation', () => {
     ])
   })
 
-  it('given callbacks of five minutes ago, then each is late, unless the bound is higher', async () => {
+  it('reports five-minute-old callbacks as late unless lateMs is higher', async () => {
     const late = await ask('roomId=odd-none&kind=late-callback')
     expect(late.items.map(({ kind, eventIds }) => [kind, eventIds])).toEqual([
       ['late-callback', [await idOf('odd-none', 'RoomUpdated')]],
@@ -108,20 +108,20 @@ describe('what in the record needs an explanation', () => {
     expect(await ask('roomId=odd-none&lateMs=3600000')).toMatchObject({ items: [], total: {} })
   })
 
-  it('given a change after the end, then it is shown by both', async () => {
+  it('reports a change after a destroy with both events', async () => {
     const { items } = await ask('roomId=odd-after&kind=changed-after-destroy')
     const eventIds = [await idOf('odd-after', 'RoomDestroyed'), await idOf('odd-after', 'RoomUpdated')]
     expect(items).toMatchObject([{ type: 'RoomUpdated', life: 1, destroyedAt: iso(1000), eventIds }])
   })
 
-  it('given a callback of an hour ahead, then it is shown with the time that it claims', async () => {
+  it('reports a callback dated an hour ahead with its claimed time', async () => {
     const { items } = await ask('roomId=odd-time&kind=implausible-time')
     const eventIds = [await idOf('odd-time', 'RoomCreated')]
     expect(items).toMatchObject([{ type: 'RoomCreated', life: 1, claimedAt: iso(3_900_000), eventIds }])
     expect(items[0]!.occurredAt < iso(3_900_000)).toBe(true)
   })
 
-  it('given an operation that no callback confirmed, then it is shown by what was asked and by what was found', async () => {
+  it('reports an operation that no callback confirmed, with its request and the reconciliation result', async () => {
     const { items } = await ask('roomId=odd-unconfirmed&kind=confirmed-by-reconciliation')
     expect(items).toMatchObject([{ operation: 'create-room', requestedBy: { kind: 'apiKey', id: 'all' } }])
     const stream = await world.store.events('room-odd-unconfirmed')
@@ -131,7 +131,7 @@ describe('what in the record needs an explanation', () => {
     ])
   })
 
-  it('given all rooms, then the newest comes first, page by page as at once, with the count of each kind', async () => {
+  it('lists the anomalies of all rooms newest first, with or without paging, and counts each kind', async () => {
     const { items: whole, total } = await ask('limit=500')
     expect([...new Set(ours(whole).map(({ roomId }) => roomId))].toSorted()).toEqual([
       'odd-after',
@@ -155,7 +155,7 @@ describe('what in the record needs an explanation', () => {
     expect(await ask(`since=${middle}&limit=1`)).toMatchObject({ items: [since[0]], total: countsOf(since) })
   })
 
-  it('given a bound below the usual one, then a room is listed alike, and all rooms one by one', async () => {
+  it('applies a lateMs below the default both to one room and to all rooms', async () => {
     const usual = (await ask('roomId=odd-gap')).items
     expect(await all('roomId=odd-gap&lateMs=59999&limit=2')).toEqual(usual)
     expect((await ask('roomId=odd-gap&lateMs=59999&limit=1')).total).toEqual(countsOf(usual))
@@ -164,7 +164,7 @@ describe('what in the record needs an explanation', () => {
     expect(walked.toSorted(byText)).toEqual((await all('limit=500')).toSorted(byText))
   })
 
-  it('given a late callback that shows a gap between earlier ones, when asked what is known since, then the gap is there', async () => {
+  it('includes a gap in since= results when a late callback reveals it between older events', async () => {
     await created('odd-later', 0)
     await changed('odd-later', 5000, ['anna', 'ben'])
     const { recordedAt } = (await world.api('get', '/v1/rooms/odd-later/history?order=desc')).body.items[0]
@@ -174,14 +174,14 @@ describe('what in the record needs an explanation', () => {
     expect(items.map(({ occurredAt }) => occurredAt)).toEqual([iso(5000), iso(3000)])
   })
 
-  it('given a list that is asked for again after a restart, then it is the same, and its cursors hold', async () => {
+  it('returns the same list after a restart and keeps its cursors valid', async () => {
     const page = await ask('limit=2')
     const before = await ask(`limit=500&cursor=${page.nextCursor}`)
     await world.restart()
     expect(await ask(`limit=500&cursor=${page.nextCursor}`)).toEqual(before)
   })
 
-  it('given a cursor of an earlier release, then the list goes on where that stood', async () => {
+  it('continues from a cursor that an earlier release issued', async () => {
     const [first, second] = (await ask('roomId=odd-gap')).items.toReversed()
     const cursor = Buffer.from(JSON.stringify(['odd-gap', first!.occurredAt, first!.kind, first!.eventIds.at(-1)])).toString('base64url')
     expect((await ask(`cursor=${cursor}&limit=1`)).items).toEqual([second])
@@ -202,7 +202,7 @@ describe('what in the record needs an explanation', () => {
     ['limit=501', 400, 'invalid-request', 'limit'],
     ['cursor=none', 400, 'invalid-request', 'cursor'],
     ['at=2026-01-01T00:00:00Z', 400, 'invalid-request', 'at'],
-  ])('given %s, then it is %i %s', async (query, status, type, field) => {
+  ])('responds to %s with %i %s', async (query, status, type, field) => {
     const { body } = await world.api('get', `${path}?${query}`).expect(status)
     expect(body.type).toBe(`/problems/${type}`)
     expect(Object.keys(body.errors ?? {})).toEqual(field === undefined ? [] : [field])
@@ -212,13 +212,13 @@ describe('what in the record needs an explanation', () => {
     ['another list', '?limit=1', 'lateMs=1'],
     ['another room', '?roomId=odd-gap&lateMs=1&limit=1', 'roomId=odd-none&lateMs=1'],
     ['all rooms', '?lateMs=1&limit=1', 'roomId=odd-none'],
-  ])('given a cursor of %s, then it is refused', async (_, given, asked) => {
+  ])('rejects a cursor of %s', async (_, given, asked) => {
     const { nextCursor } = (await world.api('get', path + given).expect(200)).body
     const { body } = await world.api('get', `${path}?${asked}&cursor=${nextCursor}`).expect(400)
     expect(body.errors).toEqual({ cursor: ['is not valid for this list'] })
   })
 
-  it('given a key that may only read rooms, then it is refused', async () => {
+  it('rejects a key that has only the rooms:read scope', async () => {
     await world.reader('get', path).expect(403)
   })
 })

@@ -36,7 +36,7 @@ describe('checkpoints and proofs over HTTP', () => {
   const proves = (answer: { index: number; size: number; leafHash: string; root: string; proof: string[] }): boolean =>
     verifyInclusion({ ...answer, leafHash: bytes(answer.leafHash), root: bytes(answer.root), proof: answer.proof.map(bytes) })
 
-  it('given an event, when its proof is asked for, then it leads to a checkpoint that the ledger has signed', async () => {
+  it('returns an inclusion proof that leads to a signed checkpoint', async () => {
     const eventId = await create('audit-proof-1')
     const answer = await inclusionOf(`eventId=${eventId}`)
     expect(answer.eventId).toBe(eventId)
@@ -47,7 +47,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect([proves(older), older.size]).toEqual([true, answer.index + 1])
   })
 
-  it('given an earlier checkpoint, then the log is shown to have only grown since', async () => {
+  it('proves that the log has only grown since an earlier checkpoint', async () => {
     const { text: earlier } = await world
       .api('get', '/v1/audit/checkpoints/latest')
       .expect(200)
@@ -63,7 +63,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect((await world.api('get', `/v1/audit/proofs/consistency?from=${from}`).expect(200)).body.to).toBeGreaterThanOrEqual(later)
   })
 
-  it('given several checkpoints, then the list has them, the newest first, page by page, and the first of them is the latest', async () => {
+  it('lists checkpoints newest first with paging, starting with the latest one', async () => {
     for (let n = 0; n < 3; n += 1) {
       await inclusionOf(`eventId=${await create(`audit-list-${n}`)}`)
     }
@@ -85,7 +85,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect((await world.api('get', '/v1/audit/checkpoints/latest')).text).toBe(seen[0]!.note)
   })
 
-  it('given what cannot be proven, then the problem names what is wrong', async () => {
+  it('explains why a proof cannot be provided', async () => {
     const eventId = await create('audit-proof-3')
     const { index } = await inclusionOf(`eventId=${eventId}`)
     const problem = async (path: string, status: number) => (await world.api('get', `/v1/audit/${path}`).expect(status)).body
@@ -110,7 +110,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect((await problem('public-key?format=der', 400)).errors).toHaveProperty('format')
   })
 
-  it('given the keys, then PEM and verifier string are the same key, and the list has it as the one that signs', async () => {
+  it('serves the same key as PEM and as a verifier string, and lists it as the current signing key', async () => {
     const { text: pem } = await world.api('get', '/v1/audit/public-key').buffer(true).expect(200)
     const read = parseNoteVerifier(pem, verifier.name)
     expect(read.ok && read.verifier.vkey).toBe(verifier.vkey)
@@ -119,7 +119,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect(body.items[0].statement).toBeNull()
   })
 
-  it('given that all is well, then readiness and metrics say so', async () => {
+  it('reports healthy signing in readiness and metrics', async () => {
     const { size } = await inclusionOf(`eventId=${await create('audit-metrics')}`)
     const { body } = await world.anonymous.get('/health/ready').expect(200)
     expect(body.info.audit).toMatchObject({ status: 'up', signing: 'ok', sink: 'ok', checkpoint: { size } })
@@ -134,13 +134,13 @@ describe('checkpoints and proofs over HTTP', () => {
     )
   })
 
-  it('given the program that verifies exports, then anybody can fetch it, and the list of checkpoints has its hash', async () => {
+  it('serves the verifier without authentication and publishes its hash with the checkpoints', async () => {
     const { body } = await world.api('get', '/v1/audit/checkpoints').expect(200)
     const { text, type } = await world.anonymous.get(body.verifier.path).buffer(true).expect(200)
     expect([type, createHash('sha256').update(text).digest('hex')]).toEqual(['text/javascript', body.verifier.sha256])
   })
 
-  it('given what is not under a checkpoint yet, when the service stops, then it comes under one', async () => {
+  it('signs a final checkpoint for the remaining events at shutdown', async () => {
     const eventId = await create('audit-last')
     await world.restart()
     const { body } = await world.api('get', '/v1/audit/checkpoints?limit=1').expect(200)

@@ -4,14 +4,14 @@ import { createWorld, type World } from '../../support/world.js'
 
 const path = '/v1/audit/events'
 
-describe('an event by its id', () => {
+describe('reading an event by ID', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100' })
   })
   afterAll(() => world.close())
 
-  it('given a callback, when its event is read, then it is as in an export, with the body byte for byte and the sender', async () => {
+  it("returns a callback's event as it appears in an export, with the exact body and the sender", async () => {
     const body = '{ "CallbackCommand":"Live.CallbackAfterCreateRoom", "RoomInfo":{"RoomId":"kept","Owner_Account":"anna"} }'
     await world.callback(body, { command: 'Live.CallbackAfterCreateRoom' }).expect(200)
     const [kept] = await world.store.events('room-kept')
@@ -26,7 +26,7 @@ describe('an event by its id', () => {
     await world.api('get', `/v1/rooms/kept?minPosition=${answer.body.position}`).expect(200)
   })
 
-  it('given many events and checkpoints between them, when any is asked for, then it is that one', async () => {
+  it('finds every event in a log with checkpoints between the events', async () => {
     for (let n = 0; n < 12; n += 1) {
       await world.api('get', `/v1/audit/access-log?limit=${n + 1}`).expect(200)
     }
@@ -37,7 +37,7 @@ describe('an event by its id', () => {
     }
   })
 
-  it('given an id that no event has, when it is read, then it is 404; and a key without the scope is refused', async () => {
+  it('returns 404 for an unknown ID and rejects a key without the scope', async () => {
     await world.api('get', `${path}/${randomUUID()}`).expect(404)
     await world.reader('get', `${path}/${randomUUID()}`).expect(403)
   })

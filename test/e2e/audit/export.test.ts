@@ -14,12 +14,12 @@ interface Row {
   }
 }
 
-describe('the export of the record', () => {
+describe('the audit export', () => {
   let world: World
   let vkey: string
   const text = async (query: string): Promise<string> => {
     const answer = await fetch(`${world.url}/v1/audit/export?${query}`, { headers: { Authorization: `Bearer ${world.secret}` } })
-    // A byte order mark belongs to the text here.
+    // The byte order mark must be kept, because the tests check for it.
     const body = Buffer.from(await answer.arrayBuffer()).toString()
     expect([answer.status, body.slice(0, 300)]).toEqual([200, expect.anything()])
     return body
@@ -53,7 +53,7 @@ describe('the export of the record', () => {
   })
   afterAll(() => world.close())
 
-  it('given all of it, then it holds every audited event before this call, and is verified', async () => {
+  it('contains every audited event recorded before the request and passes verification', async () => {
     const old = (await world.api('get', '/v1/audit/checkpoints/latest')).text
     const body = await text('')
     const [head] = linesIn(body)
@@ -64,7 +64,7 @@ describe('the export of the record', () => {
     expect(await verify(body, old)).toMatchObject({ ok: true, findings: [] })
   })
 
-  it('given filters, then rows come with proofs, and are verified', async () => {
+  it('includes a proof with each row of a filtered export and passes verification', async () => {
     const room = await text('roomId=export-1')
     expect(new Set(rowsIn(room).map(({ content }) => content.stream))).toEqual(new Set(['room-export-1']))
     expect(await verify(room)).toMatchObject({ ok: true, filtered: true })
@@ -77,7 +77,7 @@ describe('the export of the record', () => {
     expect(rowsIn(since)).toHaveLength(rowsIn(room).length)
   })
 
-  it('given where it was cut off, then the rest is given, and both together are the whole', async () => {
+  it('resumes an interrupted export so that both parts form the whole', async () => {
     for (const query of ['', 'roomId=export-1']) {
       const whole = await text(query)
       const { size } = linesIn(whole)[0]
@@ -87,7 +87,7 @@ describe('the export of the record', () => {
     }
   })
 
-  it('given csv, then each event is a line, and no cell is run by a spreadsheet', async () => {
+  it('writes one CSV line per event and escapes spreadsheet formulas', async () => {
     const { size } = linesIn(await text(''))[0]
     const csv = await text(`format=csv&roomId=export-1&size=${size}`)
     const [head, ...rows] = csv.split('\r\n')
@@ -114,13 +114,13 @@ describe('the export of the record', () => {
     ['a mark for ndjson', 'bom=true', 400, 'bom'],
     ['an unknown field', 'room=x', 400, 'room'],
     ['a room id that cannot be one', `roomId=${'%F0%9F%92%A5'.repeat(13)}`, 400, 'roomId'],
-  ])('given %s, then it is refused before anything is sent', async (_, query, status, field) => {
+  ])('rejects %s before sending any data', async (_, query, status, field) => {
     const answer = await world.api('get', `/v1/audit/export?${query}`)
     expect([answer.status, answer.type]).toEqual([status, 'application/problem+json'])
     expect(Object.keys(answer.body.errors ?? {})).toEqual(field === undefined ? [] : [field])
   })
 
-  it('given a place that is not in this export, then it is refused', async () => {
+  it('rejects a resume position that is not in this export', async () => {
     const other = await text('roomId=export-2')
     const { size } = linesIn(other)[0]
     for (const after of ['x', rowsIn(other)[0]!.content.id]) {
@@ -129,7 +129,7 @@ describe('the export of the record', () => {
     }
   })
 
-  it('given a reader who goes, then the service goes on', async () => {
+  it('keeps running when a client disconnects during an export', async () => {
     await new Promise<void>((resolve) => {
       get(`${world.url}/v1/audit/export`, { headers: { Authorization: `Bearer ${world.secret}` } }, (response) => {
         response.once('data', () => void response.destroy())
@@ -140,7 +140,7 @@ describe('the export of the record', () => {
     expect(await verify(await text('roomId=export-2'))).toMatchObject({ ok: true })
   })
 
-  it('given a report, then it shows the trail, escapes all, and may do nothing', async () => {
+  it('renders the owner trail in a report that escapes all values and has a restrictive CSP', async () => {
     const { status, headers, text: page } = await world.api('get', '/v1/audit/report?roomId=export-1')
     expect([status, headers['content-type']]).toEqual([200, 'text/html; charset=utf-8'])
     expect(headers['content-security-policy']).toMatch(/^default-src 'none'; style-src 'sha256-[^']+'; base-uri/)

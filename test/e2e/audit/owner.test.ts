@@ -4,10 +4,10 @@ import { createWorld, type World } from '../../support/world.js'
 
 const minutes = (count: number): number => count * 60_000
 
-describe('who owned a room', () => {
+describe('the owner lookup', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
-  /** The first callback; all that follows happened in the past too. */
+  /** The time of the first callback. All later callbacks are also in the past. */
   const start = Date.now() - minutes(600)
   const at = (ms: number): string => new Date(start + ms).toISOString()
   beforeAll(async () => {
@@ -30,7 +30,7 @@ describe('who owned a room', () => {
         .expect(200)
     ).body
 
-  it('given an owner whose time ended after the moment asked about, then the answer tells its end', async () => {
+  it('includes the end of an ownership that ended after the requested time', async () => {
     await create('past', 0, 'anna')
     await give('past', minutes(20), 'anna', 'carla')
     await give('past', minutes(96), 'carla', 'dora')
@@ -45,7 +45,7 @@ describe('who owned a room', () => {
     expect(answer.sentence).toBe(
       `The owner of room past at ${at(minutes(65))} was carla, from ${at(minutes(20))} until ${at(minutes(96))}.`,
     )
-    // Everything was recorded later: at that time, the ledger had nothing.
+    // All events were recorded later, so the ledger knew nothing at that time.
     expect(answer.knownThen).toEqual({ owner: null, sentence: `As known at ${at(minutes(65))}: the ledger knows no room past.` })
     expect(await ask('past', at(minutes(100)))).toMatchObject({
       owner: 'dora',
@@ -54,7 +54,7 @@ describe('who owned a room', () => {
     })
   })
 
-  it('given two changes in a row that were lost, when asked about the time between, then neither text nor list sounds complete', async () => {
+  it('does not present the candidates as complete when two consecutive changes were lost', async () => {
     await steps.create('lost-two', { owner: 'ben' }).set('Prefer', 'wait=10').expect(200)
     await steps.faults({ drop: 1 })
     await steps.act('transferOwner', 'lost-two', { account: 'ben', newOwner: 'mia' })
@@ -77,7 +77,7 @@ describe('who owned a room', () => {
     expect(report).not.toContain('continuous')
   })
 
-  it('given a time or a room of which nothing is known, then that is the answer', async () => {
+  it('returns a normal response for an unknown room or time', async () => {
     await create('young', minutes(30), 'anna')
     expect(await ask('young', at(0))).toMatchObject({
       owner: null,
@@ -100,31 +100,31 @@ describe('who owned a room', () => {
     '/v1/rooms/past/owners?',
     '/v1/rooms/past/history?',
     '/v1/accounts/anna/ownerships?',
-  ])('given a moment in the future, when %s is asked, then nobody knows it', async (path) => {
+  ])('rejects a future time on %s', async (path) => {
     for (const field of ['at', 'knownAt']) {
       const { status, body } = await world.api('get', `${path}${field}=${new Date(Date.now() + minutes(2)).toISOString()}`)
       expect([status, Object.keys(body.errors)]).toEqual([400, [field]])
-      // The clock of whoever asks may be ahead a little.
+      // The client's clock may be slightly ahead.
       await world.api('get', `${path}${field}=${new Date(Date.now() + 20_000).toISOString()}`).expect(200)
     }
   })
 
   it.each([
     [200, undefined, ['UTC', 'GMT', 'Europe/Berlin', 'asia/shanghai', 'Etc/GMT-8', '+08:00', '-0530', 'CET']],
-    // Two zones and more have each of these names, and Node takes them for one: CST for US Central, IST for India, BST for Bangladesh.
+    // Each of these names has several meanings, but Node silently picks one: CST is US Central, IST is India, and BST is Bangladesh.
     [400, [expect.stringContaining('Asia/Shanghai')], ['CST', 'IST', 'BST', 'EST', 'PST', 'ast', 'Mars', '+25:00', '']],
-  ])('given a zone, then the answer is %i, with the problem %j, for %j', async (status, problem, zones) => {
+  ])('responds with %i and the problem %j to the zones %j', async (status, problem, zones) => {
     for (const zone of zones) {
       for (const path of ['owner', 'report']) {
         const answer = await world.api('get', `/v1/audit/${path}`).query({ roomId: 'past', at: at(minutes(65)), zone })
         expect([zone, path, answer.status, answer.body.errors?.zone]).toEqual([zone, path, status, problem])
       }
     }
-    // A plus that is not encoded.
+    // The plus sign is not percent-encoded here.
     await world.api('get', `/v1/audit/report?roomId=past&zone=+08:00`).expect(200)
   })
 
-  it('given a zone and a language, then the sentence has both', async () => {
+  it('writes the sentence in the requested time zone and language', async () => {
     const { sentence } = await ask('past', at(minutes(65)), { zone: 'Asia/Tokyo' })
     expect(sentence).toContain('+9')
     const { body } = await world

@@ -3,7 +3,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 const anomalies = '/v1/audit/anomalies'
 
-describe('what was found out about an anomaly', () => {
+describe('anomaly reviews', () => {
   let world: World
   let odd: string
   const begun = Date.now() - 10_000
@@ -20,7 +20,7 @@ describe('what was found out about an anomaly', () => {
   })
   afterAll(() => world.close())
 
-  it('given an event that is odd in two ways, when one is reviewed, then the list shows it there; without a kind, at both', async () => {
+  it("attaches a review to the named kind of anomaly, or to all of the event's anomalies if no kind is given", async () => {
     expect((await list()).map(({ kind, reviews }: { kind: string; reviews?: object }) => [kind, reviews])).toEqual([
       ['owner-gap', undefined],
       ['operator-new-to-room', undefined],
@@ -35,7 +35,7 @@ describe('what was found out about an anomaly', () => {
     expect((await list()).map(({ reviews }: { reviews?: object }) => reviews)).toEqual([[first.body, second.body], [second.body]])
   })
 
-  it('given a review, when the room is read, then it is as before, and an export of the room has it', async () => {
+  it("leaves the room unchanged and includes the review in the room's export", async () => {
     const before = await world.api('get', '/v1/rooms/looked').expect(200)
     await review(odd, { note: 'Again.' }).expect(201)
     const after = await world.api('get', '/v1/rooms/looked').expect(200)
@@ -48,7 +48,7 @@ describe('what was found out about an anomaly', () => {
     expect(exported).toContain('"note":"Again."')
   })
 
-  it('given a note that is sent twice at once, and again for many, then each anomaly has it once, and none is open', async () => {
+  it('stores a note once per anomaly, even if it is sent concurrently or again in bulk, and leaves no anomaly open', async () => {
     const open = async () => (await world.api('get', `${anomalies}/open`).expect(200)).body.open
     const change = { RoomId: 'looked', OriginalOwner_Account: 'dora', CurrentOwner_Account: 'emil', Operator_Account: 'ben' }
     await world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: begun + 6000, ...change }).expect(200)
@@ -67,7 +67,7 @@ describe('what was found out about an anomaly', () => {
     expect(await open()).toBe(0)
   })
 
-  it('given what is no anomaly, or a note that is too long, when it is reviewed, then it is refused', async () => {
+  it('rejects a review of an event that is not an anomaly, and a note that is too long', async () => {
     const [created] = await world.store.events('room-looked')
     await review(created!.id, { note: 'x' }).expect(404)
     await review(odd, { note: 'x', kind: 'implausible-time' }).expect(404)

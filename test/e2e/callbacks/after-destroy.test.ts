@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('a fact that is younger than the destroy', () => {
+describe('a fact that is newer than the destroy', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe('a fact that is younger than the destroy', () => {
       RoomInfo: { RoomId: roomId, RoomName: 'Late' },
     })
 
-  it('given a vendor that cannot be asked, when the service is started again, then it asks, and the answer stands in the history', async () => {
+  it('checks the room after a restart if the vendor was unavailable, and records the result in the history', async () => {
     await steps.prepare('destroy-room', 'ended')
     expect((await steps.destroy('ended').set('Prefer', 'wait=10')).status).toBe(200)
     await steps.faults({ timeout: 1, commands: ['get_room_info'] })
@@ -38,7 +38,7 @@ describe('a fact that is younger than the destroy', () => {
     expect(await steps.room('ended')).toMatchObject({ status: 'destroyed', life: 1 })
   })
 
-  it('given a room that was dissolved without a word, when the vendor knows none and cannot be asked, then the next start asks', async () => {
+  it('checks a silently destroyed room at the next startup if the vendor was unavailable', async () => {
     await steps.prepare('change-owner', 'silent')
     await steps.faults({ drop: 1 })
     await steps.act('dissolve', 'silent')
@@ -56,7 +56,7 @@ describe('a fact that is younger than the destroy', () => {
     )
   })
 
-  it('given that it came before the destroy did, when the destroy comes, then the vendor is asked as well', async () => {
+  it('also triggers a reconciliation check if it arrives before the destroy callback', async () => {
     await steps.act('create', 'swapped', { roomName: 'First' })
     await eventually(
       () => steps.room('swapped'),
@@ -71,7 +71,7 @@ describe('a fact that is younger than the destroy', () => {
       EventTime: then + 1000,
     }
     expect((await world.callback(destroy)).status).toBe(200)
-    // The vendor still has it: what it shows is a life of its own.
+    // The room still exists at the vendor, so the check begins a new life.
     await eventually(
       () => steps.room('swapped'),
       ({ status, life }) => status === 'active' && life === 2,
@@ -88,7 +88,7 @@ describe('a fact that is younger than the destroy', () => {
     ],
     ['its end', 'dissolve', 'Live.CallbackAfterDestroyRoom', { EventType: 'DestroyByUser' }, { status: 'destroyed', owner: 'anna' }],
   ])(
-    'given a vendor whose clock is behind ours, when it tells of %s right after a look, then that holds',
+    "applies %s reported right after a reconciliation check, even if the vendor's clock is behind ours",
     async (_, action, command, fields, end) => {
       const roomId = `behind-${action}`
       await steps.faults({ drop: 1 })

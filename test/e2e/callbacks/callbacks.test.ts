@@ -26,7 +26,7 @@ describe('callbacks', () => {
   })
   const room = async (roomId: string) => (await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body
 
-  it('given a callback, when it comes three times, then it is acknowledged each time and recorded once', async () => {
+  it('acknowledges a callback each of the three times it arrives and records it once', async () => {
     const body = created('cb-1')
     for (let i = 0; i < 3; i += 1) {
       expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
@@ -36,7 +36,7 @@ describe('callbacks', () => {
     expect(history.body.items[0]).toMatchObject({ occurredAt: '2026-03-26T17:29:16.000Z', actor: { kind: 'account', id: 'anna' } })
   })
 
-  it('given callbacks in reverse, then the room, the trail and the late marks are as the facts say', async () => {
+  it('builds the correct room, owner trail, and late flags from callbacks that arrive in reverse order', async () => {
     await world.callback(ownerChanged('cb-2', 'ben', 'carla', at + 2000))
     await world.callback(created('cb-2', at))
     const gap = await world.api('get', '/v1/rooms/cb-2/owners')
@@ -54,7 +54,7 @@ describe('callbacks', () => {
     expect(history.body.items[2]).toMatchObject({ late: true, changes: [{ field: 'owner', before: null, after: 'ben', applied: false }] })
   })
 
-  it('given an account beyond 2^53 as a bare number, then every digit is kept', async () => {
+  it('keeps every digit of an account that is sent as a bare number above 2^53', async () => {
     await world
       .callback(JSON.stringify(created('cb-3')).replace('"Owner_Account":"anna"', '"Owner_Account":144115216631667826'), {
         command: 'Live.CallbackAfterCreateRoom',
@@ -63,17 +63,14 @@ describe('callbacks', () => {
     expect((await room('cb-3')).owner).toBe('144115216631667826')
   })
 
-  it.each(['a/b', 'a%2Fb', 'two words', '-', 'quo"te\'s', 'x'.repeat(48)])(
-    'given the room id %j, then it is found again under it',
-    async (roomId) => {
-      await world.callback(created(roomId)).expect(200)
-      expect(await room(roomId)).toMatchObject({ roomId, owner: 'anna' })
-      const history = await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}/history`)
-      expect(history.body.items).toHaveLength(1)
-    },
-  )
+  it.each(['a/b', 'a%2Fb', 'two words', '-', 'quo"te\'s', 'x'.repeat(48)])('finds a room by the ID %j', async (roomId) => {
+    await world.callback(created(roomId)).expect(200)
+    expect(await room(roomId)).toMatchObject({ roomId, owner: 'anna' })
+    const history = await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}/history`)
+    expect(history.body.items).toHaveLength(1)
+  })
 
-  it('given a room id of 49 bytes or a body that is not recognised, then it is acknowledged and kept in quarantine', async () => {
+  it('acknowledges and quarantines a callback with a 49-byte room ID or an unrecognized body', async () => {
     const unrecognised = [
       created('y'.repeat(49)),
       { CallbackCommand: 'Live.CallbackAfterSomethingNew', RoomId: 'cb-4' },
@@ -85,7 +82,7 @@ describe('callbacks', () => {
     for (const body of unrecognised) {
       await world.callback(body).expect(200)
     }
-    // A real server is shared: others may have callbacks there.
+    // A real server is shared, so it may contain callbacks from other tests.
     const kept = (await world.api('get', '/v1/quarantine')).body.items.slice(-unrecognised.length)
     expect(kept.map(({ command }: { command: string }) => command)).toEqual(unrecognised.map((body) => body.CallbackCommand))
     expect(JSON.parse(kept[1].callback.body)).toEqual(unrecognised[1])
@@ -98,14 +95,14 @@ describe('callbacks', () => {
     'Live.CallbackMemberStateChanged',
     'Live.CallbackBeforeSendGift',
     'Mic.CallbackAfterSeatInfoChanged',
-  ])('given %s, which is no room fact, then it is acknowledged and not stored', async (CallbackCommand) => {
+  ])('acknowledges %s without storing it, because it is not a room fact', async (CallbackCommand) => {
     await world
       .callback({ CallbackCommand, RoomId: 'cb-5', EventTime: at, EventType: 'Online', EventCause: 'Enter', MemberList: [] })
       .expect(200, acknowledged)
     expect((await room('cb-5')).status).toBe(404)
   })
 
-  describe('what is turned away', () => {
+  describe('rejected callbacks', () => {
     const refused = async (
       test: PromiseLike<{ status: number; headers: Record<string, string>; body: { status: number } }>,
       status: number,
@@ -122,11 +119,11 @@ describe('callbacks', () => {
       ['no longer an object', '[1,2}', 400],
       ['empty', '', 400],
       ['300 KiB', JSON.stringify({ ...created('never'), Padding: 'x'.repeat(300 * 1024) }), 413],
-    ])('given a body that is %s, then nothing is stored', async (_, body, status) => {
+    ])('stores nothing for a body that is %s', async (_, body, status) => {
       await refused(world.callback(body, { command: 'Live.CallbackAfterCreateRoom' }), status)
     })
 
-    it('given invalid UTF-8, then 400', async () => {
+    it('responds to invalid UTF-8 with 400', async () => {
       const requestTime = String(Math.floor(Date.now() / 1000))
       const query = new URLSearchParams({
         SdkAppid: '1400000000',
@@ -144,30 +141,30 @@ describe('callbacks', () => {
       ['a wrong Sign', { Sign: '0'.repeat(64) }, 401],
       ['an empty Sign', { Sign: '' }, 401],
       ['a RequestTime that is no number', { RequestTime: 'now' }, 401],
-    ])('given %s, then %o is refused', async (_, query, status) => {
+    ])('rejects %s: %o', async (_, query, status) => {
       await refused(world.callback(valid, { query }), status)
     })
 
-    it('given a Sign of two minutes ago, then 401', async () => {
+    it('responds to a two-minute-old Sign with 401', async () => {
       const old = String(Math.floor(Date.now() / 1000) - 120)
       await refused(world.callback(valid, { query: { RequestTime: old, Sign: signCallback(token, old) } }), 401)
     })
 
-    it('given a missing Sign or SdkAppid, or a doubled parameter in another case, then it is refused', async () => {
+    it('rejects a missing Sign or SdkAppid, and a parameter that is repeated in different letter case', async () => {
       const post = (query: string) => world.anonymous.post(`/callbacks/live?${query}`).send(valid)
       await refused(post('SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterCreateRoom'), 401)
       await refused(post('CallbackCommand=Live.CallbackAfterCreateRoom'), 403)
       await refused(post('SdkAppid=1400000000&sdkAppId=1400000000'), 400)
     })
 
-    it('given all that was turned away, then the ledger knows none of it', async () => {
+    it('has recorded none of the rejected callbacks', async () => {
       expect((await room('never')).status).toBe(404)
       const metrics = await world.anonymous.get('/metrics')
       expect(metrics.text).toMatch(/live_callbacks_total\{[^}]*result="refused"[^}]*\} [1-9]/)
     })
   })
 
-  it('given a request for the callback of another case and content type, then it is taken', async () => {
+  it('accepts parameter names in any letter case and any content type', async () => {
     const requestTime = String(Math.floor(Date.now() / 1000))
     const query = new URLSearchParams({
       SDKAPPID: '1400000000',

@@ -16,7 +16,7 @@ afterEach(async () => {
 const jump = (hours: number) => vi.setSystemTime(Date.now() + hours * hour)
 const timeOf = ({ metadata }: StoredEvent) => Date.parse(String(metadata['recordedAt']))
 
-it('given a clock that jumps by hours, when callbacks come, then what was recorded later never says earlier, and facts stand in their order', async () => {
+it('never decreases recordedAt and keeps facts in order when the clock jumps by hours', async () => {
   const roomId = `jumping-${Date.now()}`
   const begun = Date.now() - 100 * hour
   const owners = ['anna', 'ben', 'carol', 'dora', 'emil', 'fay']
@@ -27,7 +27,7 @@ it('given a clock that jumps by hours, when callbacks come, then what was record
     EventTime: begun,
     RoomInfo: { RoomId: roomId, RoomName: 'Jumping', RoomType: 'Live', Owner_Account: 'anna' },
   })
-  // They come in another order than they happened in.
+  // The callbacks arrive in a different order than the events occurred.
   for (const [index, n] of [3, 1, 5, 2, 4].entries()) {
     jump(jumps[index]!)
     await world
@@ -52,7 +52,7 @@ it('given a clock that jumps by hours, when callbacks come, then what was record
   expect(body).toMatchObject({ continuous: true, gaps: [] })
 })
 
-it('given operations that wait, when the clock is set back by hours or stands still, then they end in time all the same', async () => {
+it('resolves open operations on time when the clock is set back or frozen', async () => {
   await fetch(`${world.sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify({ drop: 1 }) })
   const create = (roomId: string) => world.api('post', '/v1/rooms').send({ roomId, seatTemplate: 'Karaoke', owner: 'anna' }).expect(202)
   const first = await create(`before-${Date.now()}`)

@@ -4,7 +4,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 type Entry = { type: string; eventId: string; afterDestroy: boolean; source: string; occurredAt: string }
 
-describe('callbacks that are late, doubled, in disorder or lost', () => {
+describe('late, duplicated, reordered, and lost callbacks', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -19,7 +19,7 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
     ['in disorder', { shuffle: 0.7 }],
     ['late', { delayMs: 300 }],
     ['all of it', { duplicate: 0.5, shuffle: 0.5, delayMs: 50 }],
-  ])('given callbacks %s, when all have come, then the room is what the vendor has, each fact stands once', async (name, fault) => {
+  ])("matches the vendor's room and records each fact once when callbacks are %s", async (name, fault) => {
     const roomId = `disorder ${name}`
     await steps.faults({ seed: 7, ...fault })
     await steps.act('create', roomId, { roomName: 'Zero' })
@@ -37,7 +37,7 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
     const truth = await steps.truth(roomId)
     const { info, ...room } = await steps.room(roomId)
     expect(room).toMatchObject({ status: truth.status, life: 2, owner: 'fay', admins: truth.admins, destroyedAt: null })
-    // What the ledger says of a room is no more than what was told, and nothing else.
+    // The ledger reports only what the callbacks said about the room.
     expect({ ...truth.info, roomType: 'Live' }).toMatchObject(info)
     const history: Entry[] = await eventually(
       () => steps.history(roomId),
@@ -79,7 +79,7 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
     OriginalOwner_Account: 'anna',
   })
 
-  it('given a destroyed room, when a younger fact comes and the vendor has the room, then the vendor is asked and a life begins', async () => {
+  it('begins a new life when a fact arrives after a destroy and the vendor has the room', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'undead', { account: 'ben', roomName: 'Alive' })
     for (const body of [created('undead'), destroyed('undead'), changed('undead')]) {
@@ -102,7 +102,7 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
     ])
   })
 
-  it('given a destroyed room, when a younger fact comes and the vendor has no room either, then it stays destroyed', async () => {
+  it('keeps a room destroyed when a newer fact arrives and the vendor does not have the room', async () => {
     for (const body of [created('dead'), destroyed('dead'), changed('dead')]) {
       await world.callback(body).expect(200)
     }
@@ -110,14 +110,14 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
     expect(await steps.room('dead')).toMatchObject({ status: 'destroyed', life: 1, owner: 'anna', destroyCause: 'DestroyByUser' })
     const history: Entry[] = await eventually(
       () => steps.history('dead'),
-      // The look that finds no room is recorded too, sooner or later.
+      // The check that finds no room is eventually recorded too.
       (items) => items.length >= 3,
     )
     expect(history[2]).toMatchObject({ type: 'OwnerChanged', afterDestroy: true })
     expect((await steps.owners('dead')).items.map(({ to }: { to: string }) => to)).not.toContain('ben')
   })
 
-  it('given a room that the ledger never heard of, when it is reconciled, then it is adopted; a look that tells nothing adds nothing', async () => {
+  it('adopts an unknown room through reconciliation, and records nothing for a check that finds no change', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'foundling', { roomName: 'Found', category: [3] })
     expect((await steps.room('foundling')).status).toBe(404)
@@ -129,7 +129,7 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
     expect((await steps.owners('foundling')).items).toMatchObject([{ to: 'anna', since: null, link: 'first', source: 'reconciliation' }])
   })
 
-  it('given a destroy and a transfer whose callbacks were lost, when the rooms are reconciled, then both are found, cause unknown', async () => {
+  it('finds a lost destroy and a lost owner change through reconciliation, without a cause', async () => {
     for (const roomId of ['gone', 'given']) {
       await steps.act('create', roomId)
     }
@@ -149,7 +149,7 @@ describe('callbacks that are late, doubled, in disorder or lost', () => {
     ])
   })
 
-  it('given a room that nobody knows, a vendor that is away, or too little scope, then reconciling says so', async () => {
+  it('reports an unknown room, an unreachable vendor, and a missing scope as reconciliation errors', async () => {
     const unknown = await steps.reconcile('nobody')
     expect([unknown.status, unknown.body.type]).toEqual([404, '/problems/not-found'])
     await steps.faults({ http502: 1 })

@@ -10,7 +10,7 @@ const updated = (RoomId: string, EventTime: number) => ({
   EventTime,
 })
 
-describe('callbacks at the edge of what is accepted', () => {
+describe('unusual callback requests', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
@@ -18,7 +18,7 @@ describe('callbacks at the edge of what is accepted', () => {
   const refused = async (): Promise<number> =>
     Number(/live_callbacks_total\{[^}]*result="refused"[^}]*\} (\d+)/.exec((await world.anonymous.get('/metrics')).text)?.[1] ?? 0)
 
-  /** Past every HTTP client's own idea of what a Content-Type may be. */
+  /** Uses Node's raw client, because other HTTP clients normalize or reject an invalid Content-Type. */
   const post = (contentType: string | undefined, body: object): Promise<number> =>
     new Promise((resolve, reject) => {
       const requestTime = String(Math.floor(Date.now() / 1000))
@@ -35,7 +35,7 @@ describe('callbacks at the edge of what is accepted', () => {
   })
 
   it.each([undefined, '', 'text/plain', 'json', ';charset=utf-8', 'application/x-www-form-urlencoded'])(
-    'given the Content-Type %j, then the callback is taken all the same',
+    'accepts a callback with the Content-Type %j',
     async (contentType) => {
       const roomId = `type ${contentType ?? 'none'}`.slice(0, 48)
       expect(await post(contentType, updated(roomId, 1_774_546_156_000))).toBe(200)
@@ -47,7 +47,7 @@ describe('callbacks at the edge of what is accepted', () => {
     ['that is not JSON', '{', 400],
     ['that is empty', '', 400],
     ['of 300 KiB', JSON.stringify({ ...updated('edge', 1), pad: 'x'.repeat(300 * 1024) }), 413],
-  ])('given a signed body %s, then it is refused and counted as such', async (_what, body, status) => {
+  ])('rejects a signed body %s and counts the rejection', async (_what, body, status) => {
     const before = await refused()
     await world
       .callback(body)
@@ -56,7 +56,7 @@ describe('callbacks at the edge of what is accepted', () => {
     expect(await refused()).toBe(before + 1)
   })
 
-  it('given one that is not signed, then it is counted once', async () => {
+  it('counts an unsigned callback once', async () => {
     const before = await refused()
     await world.callback(updated('edge', 2), { query: { Sign: '0'.repeat(64) } }).expect(401)
     expect(await refused()).toBe(before + 1)

@@ -14,7 +14,7 @@ const handOver = (roomId: string, from: string, to: string, at: number): string 
     Operator_Account: from,
   })
 
-it('given an import that goes on, then no room of it is taken for gone because the vendor has it no more', async () => {
+it('does not record imported rooms as missing at the vendor while the import is running', async () => {
   const world = await createWorld({ RECONCILE_RATE: '100' })
   onTestFinished(() => world.close())
   const at = Date.now() - 3_600_000
@@ -50,7 +50,7 @@ describe('POST /v1/callbacks/import', () => {
   const room = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}`).expect(200)).body
   const eventsOf = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/history`).expect(200)).body.items
 
-  it('given callbacks of a year ago, then they make up the room, with every digit of what was sent', async () => {
+  it('builds a room from year-old callbacks and keeps every digit of their numbers', async () => {
     const receivedAt = new Date(begun + 5_000).toISOString()
     const lines = [
       `{"body":${create('r-old', exact, begun)},"receivedAt":"${receivedAt}","clientIp":"192.0.2.7","optPlatform":"RESTAPI"}`,
@@ -65,20 +65,20 @@ describe('POST /v1/callbacks/import', () => {
     })
   })
 
-  it('given the callback came live before, then the line adds nothing, however it is written; nor does a second import', async () => {
+  it('ignores a line that was already received live, however it is formatted, and ignores a second import', async () => {
     await world.callback(JSON.parse(create('r-heard', '"anna"', begun))).expect(200)
     const again = `{"body": ${create('r-heard', '"anna"', begun).replace('{', '{ ')} }`
     expect(await send(again, again)).toEqual([{ result: 'duplicate' }, { result: 'duplicate' }])
     expect(await eventsOf('r-heard')).toHaveLength(1)
   })
 
-  it('given the same line twice in one call, then it is recorded once', async () => {
+  it('records a line once if it appears twice in one request', async () => {
     const line = JSON.stringify({ body: create('r-twice', '"anna"', begun) })
     expect(await send(line, line)).toEqual([{ result: 'recorded' }, { result: 'duplicate' }])
     expect(await eventsOf('r-twice')).toHaveLength(1)
   })
 
-  it('given what no live callback could be, then it is quarantined with the reason, or rejected, and the rest is recorded', async () => {
+  it('quarantines or rejects invalid lines with a reason and records the rest', async () => {
     const results = await send(
       '{"body":',
       '{"body":[1]}',
@@ -97,7 +97,7 @@ describe('POST /v1/callbacks/import', () => {
     expect(kept).toContainEqual(expect.objectContaining({ callback: expect.objectContaining({ body: '[1]', receivedFrom: 'import' }) }))
   })
 
-  it('given times as text, then they order the facts; given none that can be read, then the line is rejected, and nothing happens "now"', async () => {
+  it('orders facts by string timestamps, and rejects a line without a readable time instead of using the current time', async () => {
     const change = (from: string, to: string, EventTime: unknown, more: object = {}): string =>
       JSON.stringify({ body: { ...JSON.parse(handOver('r-text', from, to, 0)), EventTime }, ...more })
     expect(
@@ -124,7 +124,7 @@ describe('POST /v1/callbacks/import', () => {
     ])
   })
 
-  it('given a claimed time beyond when the callback was received, then it is not believed', async () => {
+  it('treats an event time after the time of receipt as implausible', async () => {
     const receivedAt = new Date(begun).toISOString()
     const later = begun + 3_600_000
     await send(
@@ -148,12 +148,12 @@ describe('POST /v1/callbacks/import', () => {
     [{ lines: 'x' }, 'lines'],
     [{ lines: Array.from({ length: 501 }, () => '{}') }, 'lines'],
     [{ lines: ['{}'], more: 1 }, 'more'],
-  ])('given a call that is none (%#), then it is refused with the name of the field', async (body, field) => {
+  ])('rejects an invalid request and names the field (case %#)', async (body, field) => {
     const { status, body: problem } = await world.api('post', '/v1/callbacks/import').send(body)
     expect([status, JSON.stringify(problem)]).toEqual([400, expect.stringContaining(field)])
   })
 
-  it('given a key without the scope, then it is refused', async () => {
+  it('rejects a key without the admin scope', async () => {
     await world
       .reader('post', '/v1/callbacks/import')
       .send({ lines: ['{}'] })

@@ -4,7 +4,7 @@ import { stepsIn } from '../../support/steps.js'
 
 const hour = 3_600_000
 
-describe('times of the vendor that cannot be', () => {
+describe('implausible vendor times', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -27,7 +27,7 @@ describe('times of the vendor that cannot be', () => {
   const facts = async (roomId: string) =>
     (await steps.history(roomId)) as { type: string; timeSource: string; claimedAt?: string; life: number }[]
 
-  it('given an owner change an hour ahead and then the true one, then the true one counts, and the claim is kept', async () => {
+  it('lets a real owner change override one dated an hour ahead, and keeps the claimed time', async () => {
     const now = Date.now()
     await created('times-ahead', now - 5000)
     await changed('times-ahead', now + hour, 'anna', 'ben')
@@ -43,25 +43,22 @@ describe('times of the vendor that cannot be', () => {
     ['an hour ahead', hour],
     ['the year 9999', Date.UTC(9999, 11, 31) - Date.now()],
     ['only just believed', 55_000],
-  ])(
-    'given a lie with a time of %s, when the vendor is asked, then its answer counts, and asking again adds nothing',
-    async (name, ahead) => {
-      const roomId = `times-look ${name}`
-      await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
-      await changed(roomId, Date.now() + ahead, 'anna', 'eve')
-      await renamed(roomId, Date.now() + ahead, 'Wrong')
-      expect((await steps.room(roomId)).owner).toBe('eve')
+  ])('lets a reconciliation check override a false fact dated %s, and records nothing for a second check', async (name, ahead) => {
+    const roomId = `times-look ${name}`
+    await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
+    await changed(roomId, Date.now() + ahead, 'anna', 'eve')
+    await renamed(roomId, Date.now() + ahead, 'Wrong')
+    expect((await steps.room(roomId)).owner).toBe('eve')
+    await steps.reconcile(roomId).expect(200)
+    expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
+    const { revision } = await steps.room(roomId)
+    for (let i = 0; i < 3; i += 1) {
       await steps.reconcile(roomId).expect(200)
-      expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
-      const { revision } = await steps.room(roomId)
-      for (let i = 0; i < 3; i += 1) {
-        await steps.reconcile(roomId).expect(200)
-      }
-      expect((await steps.room(roomId)).revision).toBe(revision)
-    },
-  )
+    }
+    expect((await steps.room(roomId)).revision).toBe(revision)
+  })
 
-  it('given a true change right after a look that had to be dated ahead, then it counts in the end', async () => {
+  it('eventually applies a real change that follows a reconciliation result dated in the future', async () => {
     const roomId = 'times-behind'
     await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
     await changed(roomId, Date.now() + 50_000, 'anna', 'eve')
@@ -71,7 +68,7 @@ describe('times of the vendor that cannot be', () => {
     await expect.poll(async () => (await steps.room(roomId)).owner).toBe('ben')
   })
 
-  it('given a destroy eight hours ahead and a room created again, then the room is there', async () => {
+  it('shows a room as active if it is created again after a destroy dated eight hours ahead', async () => {
     await created('times-anew', Date.now() - 5000)
     await destroyed('times-anew', Date.now() + 8 * hour)
     await passed()
@@ -85,7 +82,7 @@ describe('times of the vendor that cannot be', () => {
     ['of 0', () => 0, 'received'],
     ['in the past century', () => Date.UTC(1999, 0, 1), 'received'],
     ['beyond all years', () => 9e15, 'received'],
-  ])('given an owner change with a time %s, then no life begins before the room', async (name, time, timeSource) => {
+  ])('does not begin an earlier life for an owner change with a time %s', async (name, time, timeSource) => {
     const roomId = `times-life ${name}`
     await created(roomId, Date.now() - 60_000)
     await changed(roomId, time(), 'anna', 'ben')
@@ -93,7 +90,7 @@ describe('times of the vendor that cannot be', () => {
     expect(await facts(roomId)).toMatchObject([{ life: 1 }, { life: 1, timeSource }])
   })
 
-  it('given a create an hour ahead, and what happened to the room, then it is one life with its beginning', async () => {
+  it('keeps a create dated an hour ahead and the later facts in one life', async () => {
     await created('times-create', Date.now() + hour)
     await passed()
     await changed('times-create', Date.now(), 'anna', 'ben')

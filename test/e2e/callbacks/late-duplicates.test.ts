@@ -3,7 +3,7 @@ import { stepsIn } from '../../support/steps.js'
 import { engineUnderTest } from '../../support/test-store.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('a callback that comes again', () => {
+describe('a repeated callback', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const room = (name: string): string => `${world.startedAt}-${name}`
@@ -23,7 +23,7 @@ describe('a callback that comes again', () => {
     ...more,
   })
 
-  it('given callbacks of every kind, when they come again after a restart, after the end of the life and in the next one, then they add nothing', async () => {
+  it('is ignored for every command after a restart, after the life has ended, and during the next life', async () => {
     const roomId = room('late')
     const at = Date.now() - 60_000
     const told = [
@@ -59,7 +59,7 @@ describe('a callback that comes again', () => {
     expect({ life, owner, name: info.roomName }).toEqual({ life: 2, owner: 'dora', name: 'Second' })
   })
 
-  it('given callbacks without a time of their own, when they come again later, then they add nothing', async () => {
+  it('is ignored even if it has no event time', async () => {
     const roomId = room('timeless')
     const { EventTime: _, ...body } = bodyOf(roomId, 'UpdateRoomInfo', 0)
     await world.callback(body).expect(200)
@@ -70,7 +70,7 @@ describe('a callback that comes again', () => {
   })
 
   const others = engineUnderTest === 'sqlite' ? 2_000 : 400
-  it(`given ${others} others in between, in its room and elsewhere, when a callback comes again, then it adds nothing`, async () => {
+  it(`is ignored after ${others} other callbacks for the same room and for other rooms`, async () => {
     const roomId = room('others')
     const at = Date.now() - 600_000
     const first = bodyOf(roomId, 'ChangeOwner', at, { CurrentOwner_Account: 'ben', OriginalOwner_Account: 'anna' })
@@ -100,23 +100,20 @@ describe('a callback that comes again', () => {
   it.each([
     ['callbackQuarantine', 'Live.CallbackAfterSomethingNew'],
     ['callbackKept', 'Live.CallbackAfterMemberStateChanged'],
-  ])(
-    'given a callback for %s, when it comes again after others and a restart, then it is there once',
-    async (category, CallbackCommand) => {
-      const about = (n: number) => ({ CallbackCommand, RoomId: room('aside'), n, MemberList: [] })
-      const all = async () =>
-        (await world.store.events(`${category}-${CallbackCommand}`)).filter(({ metadata }) =>
-          (metadata['callback'] as { body: string }).body.includes(room('aside')),
-        ).length
-      for (let n = 0; n < 20; n += 1) {
-        await world.callback(about(n)).expect(200)
-      }
-      await Promise.all(Array.from({ length: 5 }, () => world.callback(about(3)).expect(200)))
-      await world.restart()
-      for (let n = 0; n < 20; n += 1) {
-        await world.callback(about(n)).expect(200)
-      }
-      expect(await all()).toBe(20)
-    },
-  )
+  ])('is stored once in %s, even after other callbacks and a restart', async (category, CallbackCommand) => {
+    const about = (n: number) => ({ CallbackCommand, RoomId: room('aside'), n, MemberList: [] })
+    const all = async () =>
+      (await world.store.events(`${category}-${CallbackCommand}`)).filter(({ metadata }) =>
+        (metadata['callback'] as { body: string }).body.includes(room('aside')),
+      ).length
+    for (let n = 0; n < 20; n += 1) {
+      await world.callback(about(n)).expect(200)
+    }
+    await Promise.all(Array.from({ length: 5 }, () => world.callback(about(3)).expect(200)))
+    await world.restart()
+    for (let n = 0; n < 20; n += 1) {
+      await world.callback(about(n)).expect(200)
+    }
+    expect(await all()).toBe(20)
+  })
 })

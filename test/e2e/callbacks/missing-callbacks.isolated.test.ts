@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('callbacks that are missing', () => {
+describe('missing callbacks', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -14,7 +14,7 @@ describe('callbacks that are missing', () => {
   })
   afterAll(() => world.close())
 
-  /** What each place says that an operator looks at; while the index catches up, their numbers may differ. */
+  /** Reads every place where an operator can see missing callbacks. The counts may differ while the index catches up. */
   const said = async () => {
     const report = (await world.api('get', '/v1/callbacks').expect(200)).body.unreportedChanges
     const status = (await world.api('get', '/v1/status').expect(200)).body.callbacks.unreportedChanges
@@ -25,13 +25,13 @@ describe('callbacks that are missing', () => {
   }
   const until = (...wanted: unknown[]) => eventually(said, (now) => JSON.stringify(now) === JSON.stringify(wanted))
 
-  it('given callbacks that come, and a change that none carries, then nothing is missing', async () => {
+  it('reports nothing for a change that callbacks never include', async () => {
     const { body } = await steps.update('heard', { notice: 'Hello' })
     expect(await steps.ended(body.operationId)).toMatchObject({ confirmation: { source: 'reconciliation' } })
     expect(await said()).toEqual(['0', false, 'connected'])
   })
 
-  it('given a change that a look has found, when its callback comes late, then it is not counted', async () => {
+  it('stops counting a change once its late callback arrives', async () => {
     await steps.faults({ drop: 1 })
     const { updatedAt } = await steps.room('late')
     await steps.act('dissolve', 'late')
@@ -42,7 +42,7 @@ describe('callbacks that are missing', () => {
     await until('0', false, 'connected')
   })
 
-  it('given that all are lost, when looks find the changes, then each place has their number, also after a restart, until callbacks come again', async () => {
+  it('reports the number of unreported changes everywhere, also after a restart, until callbacks arrive again', async () => {
     await steps.faults({ drop: 1 })
     const asked = [await steps.create('made'), await steps.giveTo('heard', 'ben'), await steps.update('heard', { roomName: 'Second' })]
     for (const { body } of asked) {

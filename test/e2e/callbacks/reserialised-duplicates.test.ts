@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-/** The same content in other bytes. */
+/** Different ways to serialize the same content. */
 const written: readonly (readonly [how: string, write: (text: string) => string])[] = [
   ['with its keys in another order', (text) => JSON.stringify(turned(JSON.parse(text)))],
   ['with indentation', (text) => JSON.stringify(JSON.parse(text), null, 2)],
@@ -21,7 +21,7 @@ const turned = (value: unknown): unknown =>
       )
     : value
 
-describe('a callback that comes again, serialised differently', () => {
+describe('a repeated callback that is serialized differently', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const room = (name: string): string => `${world.startedAt}-${name}`
@@ -34,7 +34,7 @@ describe('a callback that comes again, serialised differently', () => {
   })
   afterAll(() => world.close())
 
-  it.each(written)('given a life %s, then it adds nothing: no gap, no second life', async (how, write) => {
+  it.each(written)('adds no gap and no second life when a whole life is repeated %s', async (how, write) => {
     const RoomId = room(`é/${written.findIndex(([other]) => other === how)}`)
     const at = Date.now() - 60_000
     const life = [
@@ -62,7 +62,7 @@ describe('a callback that comes again, serialised differently', () => {
     expect(await steps.room(RoomId)).toMatchObject({ life: 1, status: 'destroyed', owner: 'ben' })
   })
 
-  it('given a time just too far ahead to be believed, when it comes again and no longer is, then it adds nothing', async () => {
+  it('is ignored even if its time was implausible at first and has since become plausible', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() })
     onTestFinished(() => void vi.useRealTimers())
     const RoomId = room('ahead')
@@ -75,7 +75,7 @@ describe('a callback that comes again, serialised differently', () => {
     expect(more).toEqual([])
   })
 
-  it('given another value, another order of a list or one key more, then it is another callback', async () => {
+  it('counts as a new callback if a value, the order of a list, or the set of keys differs', async () => {
     const RoomId = room('others')
     const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', RoomInfo: { RoomId, Category: [1, 2] }, EventTime: Date.now() }
     const bodies = [body, { ...body, RoomInfo: { RoomId, Category: [2, 1] } }, { ...body, Extra: 1 }, { ...body, Extra: '1' }]
@@ -88,7 +88,7 @@ describe('a callback that comes again, serialised differently', () => {
   it.each([
     ['callbackQuarantine', 'Live.CallbackAfterSomethingNew'],
     ['callbackKept', 'Live.CallbackAfterMemberStateChanged'],
-  ])('given one for %s, then it stands there once, as it came first', async (category, CallbackCommand) => {
+  ])('is stored once in %s, with the body that arrived first', async (category, CallbackCommand) => {
     const text = JSON.stringify({ CallbackCommand, RoomId: room('aside/é'), EventTime: 1, MemberList: [] })
     await send(text, CallbackCommand)
     for (const [, write] of written) {

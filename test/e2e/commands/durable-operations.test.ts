@@ -19,7 +19,7 @@ const factTypes = {
 
 const apiOf = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? path
 
-describe('what stands in the log while the vendor is called', () => {
+describe('the event log during a vendor call', () => {
   let world: World
   let line: Relay
   let steps: ReturnType<typeof stepsIn>
@@ -46,7 +46,7 @@ describe('what stands in the log while the vendor is called', () => {
     await line.close()
   })
 
-  it.each(commandKinds)('given %s, when the call reaches the vendor, then its request is in the store, and no outcome', async (kind) => {
+  it.each(commandKinds)('contains the %s request, but no outcome, when the call reaches the vendor', async (kind) => {
     const roomId = `${world.startedAt}-durable-${kind}`
     await steps.prepare(kind, roomId)
     let found: string[] = []
@@ -61,30 +61,27 @@ describe('what stands in the log while the vendor is called', () => {
     expect(found.at(-1)).toBe(requestTypes[kind])
   })
 
-  it.each(commandKinds)(
-    'given %s, when its callback comes before the answer, then it is confirmed by the callback, and has the answer too',
-    async (kind) => {
-      const roomId = `${world.startedAt}-overtaken-${kind}`
-      await steps.prepare(kind, roomId)
-      let before: string[] = []
-      around = async (api) =>
-        api === vendorApi[kind]
-          ? async () =>
-              (before = await eventually(
-                () => types(roomId),
-                (known) => known.at(-1) === factTypes[kind],
-              ))
-          : undefined
-      const answer = await steps.command(kind, roomId)
-      expect(before.slice(-2)).toEqual([requestTypes[kind], factTypes[kind]])
-      expect(answer.status).toBe(200)
-      expect(answer.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 0 }, confirmation: { source: 'callback' } })
-      expect(await types(roomId)).toEqual([...before, 'RequestAccepted'])
-      expect(callsOf(vendorApi[kind], roomId)).toBe(1)
-    },
-  )
+  it.each(commandKinds)('confirms %s by a callback that arrives before the response, and still records the response', async (kind) => {
+    const roomId = `${world.startedAt}-overtaken-${kind}`
+    await steps.prepare(kind, roomId)
+    let before: string[] = []
+    around = async (api) =>
+      api === vendorApi[kind]
+        ? async () =>
+            (before = await eventually(
+              () => types(roomId),
+              (known) => known.at(-1) === factTypes[kind],
+            ))
+        : undefined
+    const answer = await steps.command(kind, roomId)
+    expect(before.slice(-2)).toEqual([requestTypes[kind], factTypes[kind]])
+    expect(answer.status).toBe(200)
+    expect(answer.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 0 }, confirmation: { source: 'callback' } })
+    expect(await types(roomId)).toEqual([...before, 'RequestAccepted'])
+    expect(callsOf(vendorApi[kind], roomId)).toBe(1)
+  })
 
-  it('given a room that is gone, when it is destroyed, then 404; the key again tells the same, and the vendor is not asked again', async () => {
+  it('responds with 404 to destroying a missing room, and repeats that for the same key without calling the vendor', async () => {
     const roomId = `${world.startedAt}-gone`
     const send = () => steps.destroy(roomId).set('Idempotency-Key', roomId)
     const first = await send()
@@ -95,7 +92,7 @@ describe('what stands in the log while the vendor is called', () => {
     expect(callsOf('destroy_room', roomId)).toBe(1)
   })
 
-  it('given a call that was turned away as too many, when the room is gone by the second try, then 404: nothing was done by us', async () => {
+  it('responds with 404 if a throttled destroy finds the room gone on its retry', async () => {
     const roomId = `${world.startedAt}-throttled`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ failWith: 60007, commands: ['destroy_room'] })
@@ -105,7 +102,7 @@ describe('what stands in the log while the vendor is called', () => {
         return undefined
       }
       tries += 1
-      // The first is turned away; then somebody else is faster.
+      // The first attempt is throttled, and another client destroys the room before the retry.
       return tries === 1 ? async () => (await steps.faults(), await steps.act('dissolve', roomId)) : undefined
     }
     const answer = await steps.destroy(roomId)
@@ -121,7 +118,7 @@ describe('what stands in the log while the vendor is called', () => {
     ).toMatchObject({ destroyCause: 'DestroyByUser' })
   })
 
-  it('given a destroy without an answer, when the vendor says 100004 of the room afterwards, then it is confirmed, called once', async () => {
+  it('confirms a destroy that got no response, without repeating it, once the vendor reports 100004 for the room', async () => {
     const roomId = `${world.startedAt}-unknown`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })
@@ -140,7 +137,7 @@ describe('what stands in the log while the vendor is called', () => {
     for (const { kind, roomId } of rooms) {
       await steps.prepare(kind, roomId)
     }
-    // So that they are open still when it stops.
+    // This keeps the operations open until the service stops.
     await world.restart({ CONFIRMATION_TIMEOUT_MS: '600000', LIVE_TIMEOUT_MS: '300' })
     await steps.faults({ ...faults, commands: Object.values(vendorApi) })
     const open = await Promise.all(rooms.map(async ({ kind, roomId }) => (await steps.command(kind, roomId)).body))

@@ -48,40 +48,37 @@ describe('an Idempotency-Key', () => {
     ['refused', { failWith: 100002 }],
     ['left without an answer', { acceptThenTimeout: 1 }],
     ['never done', { timeout: 1 }],
-  ] as const)(
-    'given keyed commands that were %s, when they come again after a restart, then nothing is done again',
-    async (name, faults) => {
-      const rooms = commandKinds.map((kind) => ({ kind, roomId: room(`${name.length}-${kind}`) }))
-      for (const { kind, roomId } of rooms) {
-        await steps.prepare(kind, roomId)
-      }
-      // Only where no answer comes: on a busy machine any other call may take as long.
-      if ('timeout' in faults || 'acceptThenTimeout' in faults) {
-        await world.restart({ LIVE_TIMEOUT_MS: '500' })
-      }
-      await steps.faults({ ...faults, commands: Object.values(vendorApi) })
-      const send = async () => {
-        const answers = await Promise.all(rooms.map(({ kind, roomId }) => steps.command(kind, roomId).set('Idempotency-Key', roomId)))
-        return answers.map(({ body }) => body.operationId as string)
-      }
-      const first = await send()
-      expect(new Set(first).size).toBe(4)
-      for (const operationId of first) {
-        await steps.ended(operationId)
-      }
-      await steps.faults()
-      const before = writes()
-      await world.restart()
-      expect(await send()).toEqual(first)
-      expect(writes()).toBe(before)
-      for (const { roomId } of rooms) {
-        const requests = (await world.store.events(`room-${roomId}`)).filter(({ type }) => type.endsWith('Requested'))
-        expect(new Set(requests.map(({ data }) => data['operationId'])).size).toBe(requests.length)
-      }
-    },
-  )
+  ] as const)('does not repeat commands that were %s when they are sent again after a restart', async (name, faults) => {
+    const rooms = commandKinds.map((kind) => ({ kind, roomId: room(`${name.length}-${kind}`) }))
+    for (const { kind, roomId } of rooms) {
+      await steps.prepare(kind, roomId)
+    }
+    // The short timeout is used only when no response will come, because any call can be this slow on a busy machine.
+    if ('timeout' in faults || 'acceptThenTimeout' in faults) {
+      await world.restart({ LIVE_TIMEOUT_MS: '500' })
+    }
+    await steps.faults({ ...faults, commands: Object.values(vendorApi) })
+    const send = async () => {
+      const answers = await Promise.all(rooms.map(({ kind, roomId }) => steps.command(kind, roomId).set('Idempotency-Key', roomId)))
+      return answers.map(({ body }) => body.operationId as string)
+    }
+    const first = await send()
+    expect(new Set(first).size).toBe(4)
+    for (const operationId of first) {
+      await steps.ended(operationId)
+    }
+    await steps.faults()
+    const before = writes()
+    await world.restart()
+    expect(await send()).toEqual(first)
+    expect(writes()).toBe(before)
+    for (const { roomId } of rooms) {
+      const requests = (await world.store.events(`room-${roomId}`)).filter(({ type }) => type.endsWith('Requested'))
+      expect(new Set(requests.map(({ data }) => data['operationId'])).size).toBe(requests.length)
+    }
+  })
 
-  it('given a key, when it comes with another body, reason, room or command after a restart, then 422 and nothing is done', async () => {
+  it('responds with 422 and does nothing if it is reused with another body, reason, room, or command after a restart', async () => {
     const [one, other] = [room('body'), room('body-2')]
     for (const roomId of [one, other]) {
       await steps.prepare('update-room', roomId)
@@ -108,7 +105,7 @@ describe('an Idempotency-Key', () => {
       .expect(422)
     await steps.destroy(one).set(key).expect(422)
     expect(writes()).toBe(before)
-    // The order in which fields are written is no difference.
+    // The order of the fields does not matter.
     await steps
       .update(one, { category: [1], roomName: 'x' })
       .set(key)
@@ -116,7 +113,7 @@ describe('an Idempotency-Key', () => {
     expect(writes()).toBe(before)
   })
 
-  it('given a key of one credential, when another credential uses it, then it is another operation', async () => {
+  it('starts a separate operation when another credential uses it', async () => {
     const roomId = room('two')
     await steps.prepare('change-owner', roomId)
     const mine = await steps.giveTo(roomId, 'ben').set('Idempotency-Key', roomId)
@@ -125,7 +122,7 @@ describe('an Idempotency-Key', () => {
     expect(theirs.body.operationId).not.toBe(mine.body.operationId)
   })
 
-  it('given a key that was used for one person, when it comes for another or for nobody, then 422, and only the first is on record', async () => {
+  it('responds with 422 if it is reused for another person or for nobody, and records only the first request', async () => {
     const roomId = room('person')
     await steps.prepare('change-owner', roomId)
     const give = (onBehalfOf?: string) => {
@@ -137,11 +134,11 @@ describe('an Idempotency-Key', () => {
     for (const other of ['bob', 'Alice', undefined]) {
       expect([other, (await give(other).expect(422)).body]).toMatchObject([other, { type: '/problems/idempotency-key-reused' }])
     }
-    // The same name, however it is written.
+    // The encoding of the name does not matter.
     expect((await give('%61lice')).body).toMatchObject({ operationId: first.body.operationId, requestedBy: { onBehalfOf: 'alice' } })
   })
 
-  it('given a request that was refused for its headers, when its key comes again, then the key is still to be had', async () => {
+  it('is not consumed by a request with invalid headers', async () => {
     const roomId = room('headers')
     const create = () => steps.create(roomId).set('Idempotency-Key', roomId)
     await create().set('On-Behalf-Of', 'x'.repeat(129)).expect(400)
@@ -152,7 +149,7 @@ describe('an Idempotency-Key', () => {
     await create().set('On-Behalf-Of', 'bob').set('Prefer', 'wait=10').expect(200)
   })
 
-  it('given a request that is malformed, when its key comes with a good one, then the key is still to be had', async () => {
+  it('is not consumed by a malformed request', async () => {
     const roomId = room('bad')
     await steps
       .create(roomId, { category: [1, 2, 3, 4] })
@@ -162,9 +159,9 @@ describe('an Idempotency-Key', () => {
     await steps.create(roomId).set('Idempotency-Key', roomId).set('Prefer', 'wait=10').expect(200)
   })
 
-  // A file belongs to one process: only a server is there for several.
+  // A SQLite file belongs to one process, so only EventStoreDB can have several instances.
   if (engineUnderTest === 'eventstoredb') {
-    it('given a key, when it comes to another instance later, then it is the same operation', async () => {
+    it('returns the same operation on another instance', async () => {
       const roomId = room('instance')
       await steps.prepare('change-owner', roomId)
       const made = await giveAsOther(world.url, roomId, roomId)

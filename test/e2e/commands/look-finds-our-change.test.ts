@@ -8,7 +8,7 @@ const cases: readonly [CommandKind, string][] = [
   ['destroy-room', 'RoomDestroyed'],
 ]
 
-describe('a change of ours whose callback was lost', () => {
+describe('a command whose callback was lost', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -17,17 +17,20 @@ describe('a change of ours whose callback was lost', () => {
   })
   afterAll(() => world.close())
 
-  it.each(cases)('given %s, when an administrator checks the room first, then the history says who asked for it', async (kind, type) => {
-    const roomId = `ours-${kind}`
-    await steps.faults()
-    await steps.prepare(kind, roomId)
-    await steps.faults({ drop: 1 })
-    const { operationId } = (await steps.command(kind, roomId).expect(202)).body
-    await steps.reconcile(roomId).expect(200)
-    const entry = (await steps.history(roomId)).find(
-      (one: { type: string; source: string }) => one.type === type && one.source !== 'callback',
-    )
-    expect(entry).toMatchObject({ operationId, requestedBy: { kind: 'apiKey', id: 'all' } })
-    expect(await steps.operation(operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
-  })
+  it.each(cases)(
+    'shows the requester of %s in the history when a manual reconciliation check finds the change first',
+    async (kind, type) => {
+      const roomId = `ours-${kind}`
+      await steps.faults()
+      await steps.prepare(kind, roomId)
+      await steps.faults({ drop: 1 })
+      const { operationId } = (await steps.command(kind, roomId).expect(202)).body
+      await steps.reconcile(roomId).expect(200)
+      const entry = (await steps.history(roomId)).find(
+        (one: { type: string; source: string }) => one.type === type && one.source !== 'callback',
+      )
+      expect(entry).toMatchObject({ operationId, requestedBy: { kind: 'apiKey', id: 'all' } })
+      expect(await steps.operation(operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    },
+  )
 })

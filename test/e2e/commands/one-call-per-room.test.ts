@@ -3,7 +3,7 @@ import { createSlowVendor } from '../../support/slow-vendor.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('how many calls of one room are under way at the vendor', () => {
+describe('concurrent vendor calls for one room', () => {
   let vendor: Awaited<ReturnType<typeof createSlowVendor>>
   let world: World
   let steps: ReturnType<typeof stepsIn>
@@ -21,9 +21,9 @@ describe('how many calls of one room are under way at the vendor', () => {
   const maxTogether = (roomId: string): number => Math.max(...vendor.callsOf(roomId).map(({ together }) => together))
   const commandsOf = (roomId: string): string[] => vendor.callsOf(roomId).map(({ command }) => command)
 
-  it('given commands, looks that operators ask for and operations to settle, when they come at once, then one call of a room at a time', async () => {
+  it('makes one call at a time for concurrent commands, manual checks, and background checks', async () => {
     await steps.prepare('update-room', 'busy')
-    // No callback comes, so each command is settled by a look while the next ones are sent.
+    // No callback arrives, so each command is resolved by a reconciliation check while the next commands are sent.
     await steps.faults({ drop: 1 })
     const answers = await Promise.all([
       steps.update('busy', { roomName: 'Second' }),
@@ -46,7 +46,7 @@ describe('how many calls of one room are under way at the vendor', () => {
     expect(maxTogether('busy')).toBe(1)
   })
 
-  it('given a fact after a destroy, when the vendor is asked at once, then not while a command is under way', async () => {
+  it('delays the check for a fact after a destroy while a command is in flight', async () => {
     await steps.faults()
     await steps.prepare('destroy-room', 'gone')
     expect((await steps.destroy('gone').set('Prefer', 'wait=10')).status).toBe(200)

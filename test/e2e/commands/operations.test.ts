@@ -4,14 +4,14 @@ import { createWorld, type World } from '../../support/world.js'
 
 const writes = Object.values(vendorApi)
 
-/** What a room looks like once its command has come true. */
+/** The expected room after each command has succeeded. */
 const fulfilled: Record<CommandKind, object> = {
   'create-room': { status: 'active', owner: 'anna', info: { roomName: 'First' } },
   'update-room': { status: 'active', owner: 'anna', info: { roomName: 'Second' } },
   'change-owner': { status: 'active', owner: 'ben' },
   'destroy-room': { status: 'destroyed', destroyCause: null, statistics: { totalViewers: 0 } },
 }
-/** What reconciliation records of it. A room never heard of begins with the look itself. */
+/** The fact that reconciliation records for each command. An unknown room begins with the observation itself. */
 const recorded: Record<CommandKind, readonly string[]> = {
   'create-room': ['RoomObserved'],
   'update-room': ['RoomCreated', 'RoomUpdated', 'RoomObserved'],
@@ -19,11 +19,11 @@ const recorded: Record<CommandKind, readonly string[]> = {
   'destroy-room': ['RoomCreated', 'RoomDestroyed', 'RoomObserved'],
 }
 
-/** And once it has come to nothing. */
+/** The expected room after each command has failed. */
 const unknown = { type: '/problems/not-found' }
 const untouched = { status: 'active', owner: 'anna', info: { roomName: 'First' }, pendingOperations: [] }
 
-describe('how operations end', () => {
+describe('operation outcomes', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -33,7 +33,7 @@ describe('how operations end', () => {
   afterEach(() => steps.faults())
   afterAll(() => world.close())
 
-  it.each(commandKinds)('given a vendor that tells nothing, when %s is accepted, then reconciliation confirms it', async (kind) => {
+  it.each(commandKinds)('confirms an accepted %s through reconciliation if no callback arrives', async (kind) => {
     const roomId = `silent-${kind}`
     await steps.prepare(kind, roomId)
     await steps.faults({ drop: 1 })
@@ -57,7 +57,7 @@ describe('how operations end', () => {
   })
 
   it.each(commandKinds)(
-    'given an answer that is lost, when %s was done, then 202 unresolved, and it ends confirmed, done once',
+    'responds with 202 unresolved if the response to %s is lost, and later confirms it without repeating it',
     async (kind) => {
       const roomId = `lost-${kind}`
       await steps.prepare(kind, roomId)
@@ -72,14 +72,14 @@ describe('how operations end', () => {
 
       expect(await steps.ended(answer.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
       const { status, ...rest } = fulfilled[kind] as { status: string; statistics?: object }
-      // The totals of a destroy stood in the answer that was lost.
+      // The totals of a destroy were in the lost response.
       expect(await steps.room(roomId)).toMatchObject({ status, ...(rest.statistics ? { statistics: null } : rest) })
       expect(steps.told(roomId)).toHaveLength(before + 1)
       expect((await send()).status).toBe(200)
     },
   )
 
-  it('given an answer that is lost, when the callback comes all the same, then it is the callback that confirms', async () => {
+  it('confirms an operation by its callback even if the response is lost', async () => {
     await steps.prepare('change-owner', 'lost-told')
     await steps.faults({ acceptThenTimeout: 1, commands: writes })
     const answer = await steps.giveTo('lost-told', 'ben').set('Prefer', 'wait=10')
@@ -87,7 +87,7 @@ describe('how operations end', () => {
     expect(answer.status).toBe(200)
   })
 
-  it('given a vendor that does nothing and says nothing clear, then 202 unresolved, and each ends rejected with nothing done', async () => {
+  it('responds with 202 unresolved and later rejects the operation if the vendor does nothing and gives no clear response', async () => {
     const cases = commandKinds.flatMap((kind) =>
       [
         ['timeout', { timeout: 1 }],
@@ -116,7 +116,7 @@ describe('how operations end', () => {
       expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? unknown : untouched)
     }
     expect(cases.map(({ roomId }) => steps.told(roomId).length)).toEqual(before)
-    // The caller may ask again, and this time it happens.
+    // The caller can send the command again, and this time it succeeds.
     const again = await steps.giveTo('vain-change-owner-timeout', 'ben').set('Prefer', 'wait=10')
     expect(again.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'callback', attribution: 'unique' } })
   })
@@ -152,7 +152,7 @@ describe('how operations end', () => {
     expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? unknown : untouched)
   })
 
-  it('given the id is already ours, when the room there is the one asked for, then create is confirmed; when it is another, refused', async () => {
+  it('confirms a create for an ID that we already own only if the existing room matches the request', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'already-mine', { roomName: 'First' })
     const same = await steps.create('already-mine').set('Prefer', 'wait=10')
@@ -166,7 +166,7 @@ describe('how operations end', () => {
     expect((await steps.room('already-mine')).info.roomName).toBe('First')
   })
 
-  it('given the id is already ours, when the room there cannot be looked at, then it is open, and confirmed once it can', async () => {
+  it('keeps a create for an ID that we already own open until the existing room can be read', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'mine-unseen', { roomName: 'First' })
     await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })

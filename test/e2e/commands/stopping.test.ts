@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually } from '../../support/world.js'
 
-it('given a command that waits for its callback, when the service stops, then it is answered with what is known', async () => {
+it('responds to a waiting command with its current status when the service stops', async () => {
   const world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '60000' })
   onTestFinished(() => world.close())
   const steps = stepsIn(world)

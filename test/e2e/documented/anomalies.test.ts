@@ -9,7 +9,7 @@ import { createWorld, type World } from '../../support/world.js'
 const page = 'docs/reference/anomalies.md'
 
 needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
-  describe('the page on anomalies', () => {
+  describe('the anomalies reference', () => {
     let world: World
     let folder: string
     beforeAll(async () => {
@@ -41,7 +41,7 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
         .filter((line) => line.includes('"how-to-odd"'))
         .map((line) => JSON.parse(line))
 
-    it('given its program without a filter, then it writes all of them down and counts them', async () => {
+    it('has a script that saves and counts all anomalies', async () => {
       const said = await run(['anomalies.sh'])
       expect(said).toMatch(/\d+ late-callback\n/)
       expect((await found()).map(({ kind }) => kind).toSorted()).toEqual([
@@ -53,19 +53,19 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
       ])
     })
 
-    it('given two filters, then both hold', async () => {
+    it('has a script that applies two filters together', async () => {
       await run(['anomalies.sh', 'kind=late-callback,operator-new-to-room', 'lateMs=3600000'])
       expect((await found()).map(({ kind }) => kind)).toEqual(['operator-new-to-room', 'operator-new-to-room'])
     })
 
-    it('given an event of one of them, then its line shows it', async () => {
+    it('has a command that shows the event of an anomaly', async () => {
       await run(['anomalies.sh', 'kind=operator-new-to-room'])
       const [{ eventIds }] = await found()
       const lines = (await codeOf(page, 'history?')).replace(/^room=.*$/m, `room=how-to-odd event=${eventIds[0]}`)
       expect(JSON.parse(await run(['-c', lines]))).toMatchObject({ eventId: eventIds[0], actor: { id: 'carla' } })
     })
 
-    it('given its line for who looked, when it runs again, then the run before stands at the top', async () => {
+    it('has an access log command whose previous run appears first in its output', async () => {
       const lines = await codeOf('docs/reference/audit-http.md', 'access-log')
       await run(['-c', lines])
       const [first] = (await run(['-c', lines])).split('\n')

@@ -13,7 +13,7 @@ import { adminAccount, callWith, sdkAppId, secretKey, settingsFor, writeKey, typ
 const page = 'docs/how-to/back-up-and-restore.md'
 
 needing(['sqlite3'], 'the drill of the page on backups', () => {
-  describe('the page on backups', () => {
+  describe('the backup guide', () => {
     let folder: string
     let sandbox: Sandbox
     let program: Program
@@ -43,7 +43,7 @@ needing(['sqlite3'], 'the drill of the page on backups', () => {
     }
     const open = (url: string, roomId: string) => call(`${url}/v1/rooms`, 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna' })
 
-    it('given a ledger that is lost after its backup, when the page is followed, then all is back, and the vendor knows the rest', async () => {
+    it('restores a lost ledger from its backup and recovers later changes from the vendor', async () => {
       const url = await start()
       expect((await open(url, 'before')).status).toBe(202)
       const said = await run(`${await codeOf(page, 'VACUUM INTO')}${await codeOf(page, 'doctor')}`)
@@ -67,7 +67,7 @@ needing(['sqlite3'], 'the drill of the page on backups', () => {
       expect((await call(`${again}/v1/rooms/after`, 'GET')).body).toMatchObject({ owner: 'anna' })
     })
 
-    it('given the same ledger on EventStoreDB, when its events are copied into a file, then they are verified', async () => {
+    it('copies the events of an EventStoreDB ledger into a file and verifies them', async () => {
       program.kill('SIGTERM')
       await program.ended
       const server = await startDouble()

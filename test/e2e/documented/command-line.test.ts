@@ -8,7 +8,7 @@ const below = { projections: ['list', 'status', 'rebuild'], webhooks: ['list', '
 const all = [...commands, ...Object.entries(below).flatMap(([group, names]) => names.map((name) => `${group} ${name}`))]
 
 describe('the command line in the manual', () => {
-  /** Command → what `--help` says of it. */
+  /** Maps each command to its `--help` output. */
   let help: Readonly<Record<string, string>>
   beforeAll(async () => {
     const said: Record<string, string> = {}
@@ -20,7 +20,7 @@ describe('the command line in the manual', () => {
     help = said
   })
 
-  it('given a command on a page, then the program has it, with these options', async () => {
+  it('uses only commands and options that the CLI has', async () => {
     const pages = (await readdir('docs', { recursive: true })).filter((file) => file.endsWith('.md') && !file.startsWith('adr'))
     const texts = await Promise.all(pages.map((page) => readFile(join('docs', page), 'utf8')))
     const uses = texts.flatMap((text) => [
@@ -34,7 +34,7 @@ describe('the command line in the manual', () => {
     expect(unknown.map(([use]) => use)).toEqual([])
   })
 
-  it('given an option of the program, then the reference names it', async () => {
+  it('documents every CLI option in the reference', async () => {
     const page = await readFile('docs/reference/command-line.md', 'utf8')
     const options = Object.values(help).flatMap((text) => [...text.matchAll(/^ +(--[a-z-]+)/gm)].map(([, option]) => option!))
     expect(options.length).toBeGreaterThan(30)

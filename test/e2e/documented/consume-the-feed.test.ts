@@ -9,14 +9,14 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/consume-the-feed.md'
 
-/** The whole lines of a file of events; the last one may still be on its way. */
+/** Reads the complete lines of an event file. The last line may still be partly written. */
 const idsOfLines = (folder: string): readonly string[] => {
   const file = join(folder, 'events.ndjson')
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []
   return lines.map((line) => (JSON.parse(line) as { id: string }).id)
 }
 
-describe('the page on consuming the feed', () => {
+describe('the guide to consuming the feed', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld({ PORT: String(await freePort()) })
@@ -24,7 +24,7 @@ describe('the page on consuming the feed', () => {
   afterAll(() => world.close())
   const env = () => ({ FEED_URL: world.url, FEED_KEY: world.secret })
 
-  it('given its Node program, killed while facts come in, and a restart of the service, then it has handled all in order, and forgets who is erased', () =>
+  it('has a Node program that handles all events in order across kills and restarts, and honors erasures', () =>
     tryConsumer(world, 'followed-by-node', {
       page,
       file: 'follow-feed.mjs',
@@ -35,7 +35,7 @@ describe('the page on consuming the feed', () => {
     }))
 
   needing(['python3'], 'the Python program of the page on the feed', () => {
-    it('given its Python program, killed while facts come in, and a restart of the service, then it has handled all in order, and forgets who is erased', () =>
+    it('has a Python program that handles all events in order across kills and restarts, and honors erasures', () =>
       tryConsumer(world, 'followed-by-python', {
         page,
         file: 'follow_feed.py',
@@ -47,7 +47,7 @@ describe('the page on consuming the feed', () => {
   })
 
   needing(['curl', 'jq'], 'the shell program of the page on the feed', () => {
-    it('given its shell program, killed while facts come in, and a restart of the service, then it has handled all in order, and forgets who is erased', () =>
+    it('has a shell script that handles all events in order across kills and restarts, and honors erasures', () =>
       tryConsumer(world, 'followed-by-shell', {
         page,
         file: 'page-feed.sh',
@@ -59,7 +59,7 @@ describe('the page on consuming the feed', () => {
   })
 
   needing(['curl'], 'the curl line of the page on the feed', () => {
-    it('given its curl line, then events stand there to be read as soon as they are recorded', async () => {
+    it('has a curl command that prints events as soon as they are recorded', async () => {
       const curl = startForeign('sh', ['-c', await codeOf(page, 'curl -N')], { env: env() })
       try {
         for (const at of [1, 2]) {

@@ -10,7 +10,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/generate-a-client.md'
 
-describe('the page on generating a client', () => {
+describe('the guide to generating a client', () => {
   let world: World
   let folder: string
   beforeAll(async () => {
@@ -32,7 +32,7 @@ describe('the page on generating a client', () => {
     return stdout
   }
 
-  it('given types made of the description, then the client of the page fits them, and does what it says', async () => {
+  it('has a client that compiles against the generated types and works as described', async () => {
     await stepsIn(world).create('live-42').set('Prefer', 'wait=10').expect(200)
     const [generate] = /^npx openapi-typescript .*$/m.exec(await codeOf(page, 'npx openapi-typescript'))!
     await writeFile(join(folder, 'change-owner.ts'), await codeOf(page, 'createClient'))

@@ -7,7 +7,7 @@ import { createWorld, eventually } from '../../support/world.js'
 const page = 'docs/how-to/keep-your-own-backend.md'
 
 needing(['curl'], 'the lines of the page on backends', () => {
-  it('given a callback that the backend refuses, then the lines of the page show it, and leave it out', async () => {
+  it('documents commands that show and skip a callback that the backend rejects', async () => {
     const backend = await startReceiver(() => 403)
     const [, setting] = (await codeOf(page, 'LIVE_CALLBACK_FORWARD_URL')).match(/^(\w+)=/)!
     const world = await createWorld({ [setting!]: backend.url })

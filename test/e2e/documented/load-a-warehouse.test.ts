@@ -13,20 +13,20 @@ import { createWorld, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/load-a-warehouse.md'
 
-/** PostgreSQL keeps no order of fields. */
+/** PostgreSQL does not preserve the order of JSON fields. */
 const sorted = (value: unknown): unknown =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.fromEntries(Object.entries(value).toSorted()) : value
 
-describe('the page on loading a warehouse', () => {
+describe('the warehouse guide', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ PORT: String(await freePort()) })))
   afterAll(() => world.close())
   const env = () => ({ FEED_URL: world.url, FEED_KEY: world.secret })
-  /** Names that JSON can hold, and a column of text perhaps not. */
+  /** Names that are valid in JSON but may not be valid in a text column. */
   const odd = ['a\u0000b', '\\u0041', "it's $1 \\. \t\n"]
   const tell = (command: string, more: object) =>
     world.callback({ CallbackCommand: `Live.${command}`, Operator_Account: 'anna', EventTime: 1_774_546_156_000, ...more }).expect(200)
-  /** Each event, as it may stand in a table. */
+  /** Returns every event in the form that the table should contain. */
   const shown = async (): Promise<readonly string[]> => {
     const events: { readonly id: string }[] = []
     for (let after = 'start'; ;) {
@@ -44,7 +44,7 @@ describe('the page on loading a warehouse', () => {
       .map((event) =>
         JSON.stringify(event, (_, value) => (typeof value === 'string' ? value.replaceAll('\u0000', '\ufffd') : sorted(value))),
       )
-  /** A room that is named after an account, and one that it gave away. */
+  /** Creates a room that is named after an account, and a room that the account handed over. */
   const tellOf = async (account: string) => {
     const [RoomId, EventTime] = [`live_${account}`, Date.now() - 60_000]
     await tell('CallbackAfterCreateRoom', { RoomInfo: { RoomId, Owner_Account: account }, EventTime })
@@ -52,7 +52,7 @@ describe('the page on loading a warehouse', () => {
     await tell('CallbackAfterChangeOwner', { RoomId: 'given', OriginalOwner_Account: account, CurrentOwner_Account: 'ben' })
   }
   const erase = (account: string) => world.api('post', '/v1/erasures').send({ account, reason: 'Asked for' }).expect(202)
-  /** Facts that put a loader to the test, and a change of the owner. */
+  /** Sends facts that are hard to load, and an owner change. */
   const tellOdd = async (RoomId: string) => {
     for (const RoomName of odd) {
       await tell('CallbackAfterUpdateRoomInfo', { RoomInfo: { RoomId, RoomName } })
@@ -66,7 +66,7 @@ describe('the page on loading a warehouse', () => {
     afterAll(() => postgres.close())
     const loaded = () => postgres.query("SELECT id FROM events WHERE to_regclass('events') IS NOT NULL ORDER BY place")
 
-    it('given its program, killed while facts come in, and a restart of the service, then the table has all in order', async () => {
+    it('has a loader that stores all events in order across kills and restarts', async () => {
       await tellOdd('odd')
       await tryConsumer(world, 'in-postgres', {
         page,
@@ -92,7 +92,7 @@ describe('the page on loading a warehouse', () => {
       expect(names.map((name) => JSON.parse(name))).toEqual(['a\ufffdb', odd[1], odd[2]])
     })
 
-    it('given an account is erased, then the table has what the ledger has, also one that an earlier version of the program filled', async () => {
+    it('has a loader that applies an erasure, also to a table that an earlier version of the loader filled', async () => {
       const folder = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
       await writeFile(join(folder, 'load-postgres.sh'), await codeOf(page, 'load-postgres.sh:'))
       const start = () => startForeign('sh', ['load-postgres.sh'], { cwd: folder, env: { ...env(), ...postgres.env } })
@@ -117,7 +117,7 @@ describe('the page on loading a warehouse', () => {
   })
 
   needing(['curl', 'duckdb'], 'the program that loads DuckDB', () => {
-    it('given its program, run again after more facts, and again without its cursor, then Parquet has each event once', async () => {
+    it('has a Parquet loader that stores each event once across reruns, even without its cursor', async () => {
       const folder = await mkdtemp(join(tmpdir(), 'room-ledger-duckdb-'))
       try {
         await writeFile(join(folder, 'load-duckdb.sh'), await codeOf(page, 'load-duckdb.sh:'))

@@ -10,7 +10,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/receive-webhooks.md'
 
-describe('the page on receiving webhooks', () => {
+describe('the guide to receiving webhooks', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })))
   afterAll(() => world.close())
@@ -26,7 +26,7 @@ describe('the page on receiving webhooks', () => {
     }
   }
 
-  /** Takes a receiver out of the page and runs it as it stands there; it is killed, and gets everything again. */
+  /** Runs a receiver exactly as the page prints it, kills it, and then sends all events again. */
   const tryReceiver = async (file: string, command: string): Promise<void> => {
     const folder = await mkdtemp(join(tmpdir(), 'room-ledger-receiver-'))
     await writeFile(join(folder, file), await codeOf(page, `${file}:`))
@@ -82,11 +82,11 @@ describe('the page on receiving webhooks', () => {
     }
   }
 
-  it('given its Node program, killed while events come and sent everything twice, then it has each event once, in order, and forgets who is erased', () =>
+  it('has a Node receiver that handles each event once and in order despite kills and redelivery, and honors erasures', () =>
     tryReceiver('receive.mjs', process.execPath))
 
   needing(['python3'], 'the Python program of the page on webhooks', () => {
-    it('given its Python program, killed while events come and sent everything twice, then it has each event once, in order, and forgets who is erased', () =>
+    it('has a Python receiver that handles each event once and in order despite kills and redelivery, and honors erasures', () =>
       tryReceiver('receive.py', 'python3'))
   })
 })

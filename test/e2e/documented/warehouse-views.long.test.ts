@@ -36,7 +36,7 @@ import { startPostgres, type Postgres } from '../../support/postgres.js'
 
 const iso = (ms: number): string => new Date(ms).toISOString()
 const page = 'docs/how-to/load-a-warehouse.md'
-/** A week after the ledgers. */
+/** One week after the events in the random ledgers. */
 const now = Date.UTC(2026, 3, 2)
 const asOfThen = (sql: string): string => sql.replaceAll('now()', `TIMESTAMPTZ '${iso(now)}'`)
 const views = asOfThen(readFileSync('docs/warehouse-views.sql', 'utf8'))
@@ -46,25 +46,25 @@ const start = Date.UTC(2026, 2, 26, 17)
 const retimed = (event: RoomEvent, occurredAt: string, recordedAt: string): RoomEvent =>
   ({ ...event, metadata: { ...event.metadata, occurredAt, recordedAt } }) as RoomEvent
 const isTold = (event: RoomEvent): boolean => event.metadata.timeSource === 'eventTime'
-/** Only the vendor's clock can be wrong by years. */
+/** Only the vendor's timestamps can be wrong by years. */
 const isPossible = ({ metadata: { timeSource, occurredAt } }: RoomEvent): boolean =>
   timeSource.endsWith('Time') || Math.abs(Date.parse(occurredAt) - start) < 86_400_000
-/** Owner changes that share a few milliseconds. */
+/** Ledgers whose owner changes fall within the same few milliseconds. */
 const tied = (event: RoomEvent, n: number): RoomEvent =>
   event.type === 'OwnerChanged' && isTold(event) ? retimed(event, iso(start + 300 + (n % 3)), iso(start + 9000)) : event
-/** The same within some days instead of seconds. */
+/** The same ledgers, spread over days instead of seconds. */
 const overDays = (event: RoomEvent): RoomEvent => {
   const later = (time: string) => iso(start + (Date.parse(time) - start) * 40_000)
   const { occurredAt, recordedAt } = event.metadata
   return Math.abs(Date.parse(occurredAt) - start) > 10_000 ? event : retimed(event, later(occurredAt), later(recordedAt))
 }
-/** Rooms of which it is known what really happened, and what the ledger came to know of it. */
+/** Simulated rooms, each with its true history and the events that reached the ledger. */
 const atVendor = fc.sample(vendorHistories, { seed, numRuns: 500 }).map((history, n) => ({
   roomId: `vendor ${n}`,
   history,
   events: history.ledger.facts.map((event): RoomEvent => ({ ...event, id: `${n} ${event.id}` })),
 }))
-/** Lost, late, tied, superseded, found by looks, from the future; requests and outcomes between them. */
+/** Ledgers with lost, late, tied, superseded, reconciled, and future-dated facts, mixed with requests and outcomes. */
 const ledgers = [
   ...generateRandomLedgers(900, seed).map(({ roomId, events }, n) => ({
     roomId,
@@ -82,7 +82,7 @@ const events = ledgers.flatMap((ledger) =>
   ),
 )
 const pageSize = 5000
-/** Gives them out as the service does, the last one of each page once more. */
+/** Returns the events as the feed would, repeating the last event of each page. */
 const feed = createServer((request, response) => {
   const after = new URL(request.url!, 'http://feed').searchParams.get('after')
   const from = after === 'start' ? 0 : Number(after)
@@ -90,7 +90,7 @@ const feed = createServer((request, response) => {
   response.end(JSON.stringify({ events: given, cursor: String(Math.min(events.length, from + pageSize)) }))
 })
 
-/** The earliest and the latest moment that a beginning or an end can have had, in Unix milliseconds. */
+/** The earliest and latest possible time of a start or an end, in Unix milliseconds. */
 const bounds = (exact: string | null, within: TimeBounds | undefined): readonly (number | null)[] => {
   if (!within) {
     return [exact, exact].map((time) => time && Date.parse(time)) as (number | null)[]
@@ -118,22 +118,22 @@ const toMs = (seconds: number | string | null | undefined): number | null =>
   seconds === null || seconds === undefined || seconds === '' ? null : Math.round(Number(seconds) * 1000)
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
-/** SQL of a time in Unix milliseconds. */
+/** Returns the SQL expression for a time in Unix milliseconds. */
 const ms = (time: string): string => `CAST(round(extract(epoch FROM ${time}) * 1000) AS bigint)`
-/** SQL of a duration in milliseconds. */
+/** Returns the SQL expression for a duration in milliseconds. */
 const durationMs = (seconds: string): string => `CAST(round(${seconds} * 1000) AS bigint)`
 const span = ['since_earliest', 'since_latest', 'until_earliest', 'until_latest'].map(ms).join()
 
-/** @param query its answer has a line for each row, with `|` between the values */
+/** @param query Runs SQL and returns one line per row, with `|` between the values. */
 const defineTests = (query: (sql: string) => readonly string[]): void => {
-  it('given random ledgers, then the owners are those of the owner trails', () => {
+  it('returns the same owners as the owner trails', () => {
     const expected = trails.flatMap(({ roomId, items }) =>
       items.map((item) => line(roomId, item.life, item.to, ...spanOf(item), item.eventId)),
     )
     expect(inOrder(query(`SELECT room, life, account, ${span}, event FROM ownerships`))).toEqual(inOrder(expected))
   })
 
-  it('given rooms at the vendor, when up to three changes in a row are lost, then no ownership contradicts what was true', () => {
+  it('never contradicts the true owner when up to three consecutive changes are lost', () => {
     const rows = query(`SELECT room, account, ${ms('since_latest')}, ${ms('until_earliest')} FROM ownerships WHERE room LIKE 'vendor %'`)
     const owned = Map.groupBy(
       rows.map((row) => row.split('|')),
@@ -152,7 +152,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(claims.map(({ said }) => said))).toEqual(inOrder(claims.map((claim) => claim.true)))
   })
 
-  it('given the time of any event, when the page’s query asks who owned the room, then it answers as the API does', async () => {
+  it('returns the same owner as the API at the time of every event', async () => {
     const sql = (await codeOf(page, 'AS certain'))
       .replace(/SELECT TIMESTAMPTZ '.*?' AS moment/, 'SELECT DISTINCT room AS asked_room, occurred AS moment FROM events')
       .replace(/room = '.*?'/, 'room = asked_room')
@@ -170,7 +170,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(query(sql))).toEqual(inOrder(expected))
   })
 
-  it('given random ledgers, then the lives begin and end as the rooms say, and the newest for their reason', () => {
+  it('returns the same start and end for each life as the API, and the same cause for the newest life', () => {
     expect(inOrder(query(`SELECT room, life, ${span} FROM room_lives`))).toEqual(
       inOrder(lives.map(({ roomId, life, span: bounded }) => line(roomId, life, ...bounded))),
     )
@@ -184,7 +184,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(newest)).toEqual(inOrder(causes))
   })
 
-  it('given random ledgers, then the time owned is the sum of the items of each account', () => {
+  it("adds up each account's ownership periods to its total time", () => {
     const rows = query(`SELECT account, rooms, round(seconds * 1000), round(seconds_at_most * 1000) FROM time_owned`)
     const items = trails.flatMap((trail) => trail.items.map((item) => ({ ...item, roomId: trail.roomId })))
     const expected = [...Map.groupBy(items, ({ to }) => to)].map(([account, owned]) => {
@@ -198,7 +198,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows.map((row) => line(...row.split('|').map((value) => value.replace(/\.0$/, '')))))).toEqual(inOrder(expected))
   })
 
-  it('given rooms that last for days, then each day has those that were active', () => {
+  it('lists a room that lasts several days on each day that it was active', () => {
     const rows = query(`SELECT day, rooms, rooms_at_most FROM rooms_by_day WHERE day BETWEEN '2026-03-20' AND '2026-04-01'`)
     const expected = Array.from({ length: 13 }, (_, index) => Date.UTC(2026, 2, 20 + index)).flatMap((from) => {
       const to = from + 86_400_000
@@ -234,7 +234,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   })
 
   it('gives the totals of an ended broadcast to the same owner as the API', () => {
-    // The random facts of a ledger do not answer its random requests, whose responses report viewers.
+    // The random facts are unrelated to the random requests, whose responses report viewers.
     const requested = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
     const rows = query(`SELECT room, life, owner,
       CASE WHEN room NOT IN (SELECT room FROM events WHERE type = 'room-ledger.RequestAccepted') THEN viewers END
@@ -261,13 +261,13 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
   })
 
-  it('given the other queries of the page, then each has an answer', async () => {
+  it("returns rows for each of the page's other queries", async () => {
     const queries = (await codeOf(page, 'for longest last week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
     expect(queries.filter((sql) => query(asOfThen(sql)).length === 0)).toEqual([])
   })
 }
 
-describe('the views of the warehouse', () => {
+describe('the warehouse views', () => {
   it('are compared on ledgers that include lost creates', () => {
     const lostCreates = ledgers.flatMap((ledger) =>
       placeFacts(factsOf(ledger), summarizeFact).filter(
