@@ -1,15 +1,15 @@
-// Who may import whom. `npm test` runs it, and a planted violation proves that it bites.
+// The import rules. `npm test` enforces them, and plants violations to prove that the rules still match.
 const lib = (name) => `^libs/${name}/src/`
-const door = '(.+/|)index\\.ts$'
+const entryPoint = '(.+/|)index\\.ts$'
 
-/** A lib may import only its own files, `async`, and the `index.ts` of the named libs. Within a lib, folders follow from `no-circular`. */
+/** A library may import only its own files, `async`, and the `index.ts` of the listed libraries. Inside one, `no-circular` applies. */
 const only = (name, allowed, exceptFor = '^$') => ({
   name: `${name}-imports-only-${allowed.join('-') || 'itself'}`,
   severity: 'error',
   from: { path: lib(name), pathNot: exceptFor },
   to: {
     path: '^(libs|apps)/',
-    pathNot: [lib(name), lib('store') + 'event\\.ts$', ...['async', ...allowed].map((other) => lib(other) + door)],
+    pathNot: [lib(name), lib('store') + 'event\\.ts$', ...['async', ...allowed].map((other) => lib(other) + entryPoint)],
   },
 })
 
@@ -18,14 +18,14 @@ module.exports = {
     { name: 'no-circular', severity: 'error', from: {}, to: { circular: true } },
     {
       name: 'room-is-pure',
-      comment: 'The domain knows no npm package, no Node module, no framework.',
+      comment: 'The domain imports no npm package, Node module, or framework.',
       severity: 'error',
       from: { path: lib('room') },
       to: { pathNot: lib('room') },
     },
     {
       name: 'async-has-no-dependencies',
-      comment: 'Every other lib, including the SDK, may import it.',
+      comment: 'Every other library, including the SDK, may import it.',
       severity: 'error',
       from: { path: lib('async') },
       to: { pathNot: lib('async') },
@@ -45,28 +45,28 @@ module.exports = {
       to: { path: lib('room'), dependencyTypesNot: ['type-only'] },
     },
     {
-      name: 'ledger-knows-only-types-of-what-answers',
-      comment: 'The composition root hands in the search index and the projections.',
+      name: 'ledger-imports-only-types-of-read-models',
+      comment: 'The service passes in the room index and the projections.',
       severity: 'error',
       from: { path: lib('ledger'), pathNot: '/open/' },
       to: { path: '^libs/(index|store/src/projections)/', dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'eventstoredb-knows-only-types-of-projections',
-      comment: 'docs/adr/006: the server runs the projections, so their engine and its file have no business there.',
+      comment: 'See ADR 006. The server runs the projections, so the adapter must not load the embedded engine.',
       severity: 'error',
       from: { path: '^libs/store/src/eventstoredb/' },
       to: { path: '^libs/store/src/projections/', dependencyTypesNot: ['type-only'] },
     },
     { name: 'libs-know-no-nest', severity: 'error', from: { path: '^libs/(?!platform/)' }, to: { path: 'node_modules/@nestjs' } },
     {
-      name: 'libs-through-their-door',
+      name: 'apps-import-libs-through-index',
       severity: 'error',
       from: { path: '^apps/[^/]+/src/' },
-      to: { path: '^libs/', pathNot: lib('[^/]+') + door },
+      to: { path: '^libs/', pathNot: lib('[^/]+') + entryPoint },
     },
     {
-      name: 'wire-door-is-for-the-sandbox',
+      name: 'wire-format-is-for-the-sandbox',
       severity: 'error',
       from: { path: '^apps/(?!sandbox/)[^/]+/src/' },
       to: { path: '^libs/live-engine/src/wire/' },

@@ -1,4 +1,4 @@
-# One image for the service, the sandbox and the command line. Node is the one that package.json brings for development.
+# One image for the service, the sandbox, and the CLI. It uses the same Node version as package.json.
 FROM node:24.21.0-bookworm-slim AS manifest
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
@@ -16,18 +16,18 @@ RUN npm ci --omit=dev
 FROM node:24.21.0-bookworm-slim
 ENV NODE_ENV=production HOST=0.0.0.0 PORT=3000 DATA_DIR=/data EVENT_STORE_URL=sqlite:/data/room-ledger.db
 WORKDIR /app
-# A new volume mounted there takes the owner over: the one place, with /keys and /checkpoints, that is ever written to.
+# A new volume inherits the owner of its mount point. The service writes only here, to /keys, and to /checkpoints.
 RUN install -d -o node -g node /data /keys /checkpoints
 COPY --from=dependencies /app/node_modules node_modules
 COPY --from=build /app/dist dist
 COPY deploy/make-audit-key.mjs deploy/
 COPY docs docs
 COPY package.json LICENSE README.md CHANGELOG.md ./
-# By number, so that a cluster that refuses root can tell. It is the image's user node.
+# This is the image's `node` user. The ID is numeric so that Kubernetes can verify that it is not root.
 USER 1000:1000
 EXPOSE 3000
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
   CMD ["node", "-e", "fetch(`http://127.0.0.1:${process.env.PORT}/health/live`).then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
-# No shell in between: signals reach the service itself, which ends by SIGTERM within 10 s and reads its API keys again by SIGHUP.
+# The exec form lets signals reach the service. It exits within 10 s of SIGTERM, and reloads its API keys on SIGHUP.
 ENTRYPOINT ["node", "dist/apps/cli/src/main.js"]
 CMD ["serve"]

@@ -7,12 +7,12 @@ import { join, sep } from 'node:path'
 // Builds `dist`: the programs with TypeScript, the console with Vite, and the assets that `nest-cli.json` lists.
 // Unlike `nest build`, it does nothing if `dist` is intact and no source has changed, which keeps `npm start` fast.
 
-/** What the last build left: a checksum of `dist`, one of the sources, and their names. */
-const record = join('dist', '.built')
+/** The record of the last build: a checksum of `dist`, a checksum of the sources, and the source file names. */
+const buildRecord = join('dist', '.built')
 
-const filesIn = (folder: string): string[] =>
-  existsSync(folder)
-    ? readdirSync(folder, { recursive: true, withFileTypes: true })
+const listFiles = (directory: string): string[] =>
+  existsSync(directory)
+    ? readdirSync(directory, { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())
         .map(({ parentPath, name }) => join(parentPath, name))
     : []
@@ -20,7 +20,7 @@ const filesIn = (folder: string): string[] =>
 const checksumOf = (files: readonly string[]): string =>
   hash('sha256', JSON.stringify(files.toSorted().map((file) => [file, hash('sha256', readFileSync(file))])))
 
-const checksumOfOutput = (): string => checksumOf(filesIn('dist').filter((file) => file !== record))
+const checksumOfOutput = (): string => checksumOf(listFiles('dist').filter((file) => file !== buildRecord))
 
 const { sourceRoot, compilerOptions: nest } = JSON.parse(readFileSync('nest-cli.json', 'utf8')) as {
   readonly sourceRoot: string
@@ -36,16 +36,16 @@ const sources = [
   'tsconfig.build.json',
   'tsconfig.sdk.json',
   ...['apps', 'libs']
-    .flatMap(filesIn)
+    .flatMap(listFiles)
     .filter((file) => ['src', 'verify.mjs', 'verify.html', 'index.html', 'tsconfig.json', 'vite.config.ts'].includes(file.split(sep)[2]!)),
 ]
 const checksumOfSources = checksumOf(sources)
-const [lastOutput, lastSources, ...lastNames] = existsSync(record) ? readFileSync(record, 'utf8').split('\n') : []
-const isWhole = lastOutput === checksumOfOutput()
+const [lastOutput, lastSources, ...lastNames] = existsSync(buildRecord) ? readFileSync(buildRecord, 'utf8').split('\n') : []
+const isIntact = lastOutput === checksumOfOutput()
 
-if (!isWhole || lastSources !== checksumOfSources) {
-  // The compiler neither looks at its earlier output nor removes any of it.
-  if (!isWhole || lastNames.some((name) => !sources.includes(name))) {
+if (!isIntact || lastSources !== checksumOfSources) {
+  // The compiler does not check or delete its earlier output.
+  if (!isIntact || lastNames.some((name) => !sources.includes(name))) {
     rmSync('dist', { recursive: true, force: true })
   }
   const run = async (...program: string[]): Promise<boolean> => {
@@ -53,7 +53,7 @@ if (!isWhole || lastSources !== checksumOfSources) {
     return code === 0
   }
   const compile = (project: string) => run(join('node_modules', 'typescript-7', 'bin', 'tsc'), '--project', project)
-  process.stderr.write('Building Room Ledger. This takes some seconds, but only after a change.\n')
+  process.stderr.write('Building Room Ledger. This takes a few seconds and is repeated only after a change.\n')
   const built = await Promise.all([
     compile('tsconfig.build.json'),
     compile('tsconfig.sdk.json'),
@@ -62,9 +62,9 @@ if (!isWhole || lastSources !== checksumOfSources) {
   if (built.includes(false)) {
     process.exit(1)
   }
-  // Read as text while the service runs.
+  // The service reads these files as text at run time.
   for (const file of globSync(nest.assets.map((asset) => join(sourceRoot, asset)))) {
     cpSync(file, join('dist', file))
   }
-  writeFileSync(record, [checksumOfOutput(), checksumOfSources, ...sources].join('\n'))
+  writeFileSync(buildRecord, [checksumOfOutput(), checksumOfSources, ...sources].join('\n'))
 }

@@ -1,13 +1,13 @@
-# Room Ledger for real rooms: one instance on SQLite, and no sandbox. docs/how-to/go-to-production.md says what stands in .env.
+# Runs Room Ledger in production: one instance on SQLite, without a sandbox. docs/how-to/go-to-production.md describes .env.
 #
 #   docker compose -f docker-compose.production.yml up --wait
-#   docker compose -f docker-compose.production.yml --profile monitoring up --wait   the same with Prometheus and Grafana
+#   docker compose -f docker-compose.production.yml --profile monitoring up --wait   adds Prometheus and Grafana
 name: room-ledger-production
 include: [deploy/monitoring/docker-compose.yml]
 
 services:
   service:
-    image: room-ledger:0.1.0 # Apache-2.0; it holds Node (MIT) on Debian
+    image: room-ledger:0.1.0 # Apache-2.0. It contains Node (MIT) on Debian.
     build: .
     restart: unless-stopped
     user: '1000:1000'
@@ -18,24 +18,24 @@ services:
     security_opt: ['no-new-privileges:true']
     mem_limit: 4g
     pids_limit: 256
-    # It promises to end within 10 s.
+    # The service exits within 10 s of SIGTERM.
     stop_grace_period: 15s
     env_file: [{ path: .env, required: false }]
     environment:
-      # Without a vendor the service would bring a sandbox.
-      LIVE_BASE_URL: ${LIVE_BASE_URL:?must stand in .env}
+      # Required, because without it the service would start a sandbox.
+      LIVE_BASE_URL: ${LIVE_BASE_URL:?must be set in .env}
       HOST: 0.0.0.0
       PORT: '3000'
       DATA_DIR: /data
       API_KEYS_FILE: /run/secrets/api-keys.json
       AUDIT_CHECKPOINT_SINK: /checkpoints
-      # Only this machine reaches the port: what comes from a private address comes by the proxy.
+      # The port is reachable only from this host, so a request from a private IP address comes from the proxy.
       TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
     secrets: [{ source: api-keys, target: /run/secrets/api-keys.json }]
     ports: ['127.0.0.1:${SERVICE_PORT:-3000}:3000']
     volumes:
       - data:/data
-      # In .env a folder of this machine, best one where files can be added and not changed.
+      # In .env, set this to a directory on the host, ideally an append-only one.
       - ${AUDIT_CHECKPOINT_SINK:-checkpoints}:/checkpoints
     healthcheck:
       test: [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/ready').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
@@ -48,6 +48,6 @@ secrets:
   api-keys: { file: '${API_KEYS_FILE:-keys.json}' }
 
 volumes:
-  # To back up: the ledger, and in it the key that it is signed with.
+  # Back up this volume. It contains the ledger and its signing key.
   data:
   checkpoints:

@@ -1,22 +1,22 @@
-# Room Ledger on EventStoreDB, to try it out and to start one's own deployment from.
+# Runs Room Ledger on EventStoreDB, for evaluation or as the starting point of your own deployment.
 #
-#   docker compose up --wait                          one service, one EventStoreDB, a sandbox of the vendor
-#   docker compose --profile cluster up --wait proxy  three EventStoreDB nodes with TLS, two services behind a proxy
-#   docker compose --profile monitoring up --wait     the first, with Prometheus and Grafana
+#   docker compose up --wait                          one service, one EventStoreDB node, and the vendor sandbox
+#   docker compose --profile cluster up --wait proxy  three EventStoreDB nodes with TLS, and two services behind a proxy
+#   docker compose --profile monitoring up --wait     the first setup, plus Prometheus and Grafana
 #
-# ALL KEYS AND SECRETS IN HERE ARE PUBLIC: they are for trying out. That is why every port is published on loopback only.
-# docs/how-to/run-on-eventstoredb.md and docs/how-to/run-a-cluster.md say what to change.
-# docker-compose.production.yml is for real rooms.
+# ALL KEYS AND SECRETS IN THIS FILE ARE PUBLIC, so every port is published on loopback only.
+# docs/how-to/run-on-eventstoredb.md and docs/how-to/run-a-cluster.md list what to change for production.
+# For a production setup on SQLite, see docker-compose.production.yml.
 name: room-ledger
 include: [deploy/monitoring/docker-compose.yml]
 
 x-room-ledger: &room-ledger
-  image: room-ledger:0.1.0 # Apache-2.0; it holds Node (MIT) on Debian
+  image: room-ledger:0.1.0 # Apache-2.0. It contains Node (MIT) on Debian.
   build: .
   mem_limit: 4g
   pids_limit: 256
   user: '1000:1000'
-  # Ends it at once also while it is still starting: the first process of a container heeds only signals it has asked for.
+  # Lets the service stop promptly during startup. A container's first process ignores signals until it installs a handler.
   init: true
   read_only: true
   tmpfs: [/tmp]
@@ -26,7 +26,7 @@ x-room-ledger: &room-ledger
 x-service: &service
   <<: *room-ledger
   restart: unless-stopped
-  # It promises to end within 10 s.
+  # The service exits within 10 s of SIGTERM.
   stop_grace_period: 15s
   secrets: [{ source: api-keys, target: /run/secrets/api-keys.json }]
   healthcheck:
@@ -40,7 +40,7 @@ x-service-environment: &service-environment
   HOST: 0.0.0.0
   PORT: '3000'
   DATA_DIR: /data
-  # LIVE_BASE_URL names one: no TLS, and secrets that everybody knows. For the real vendor this must go.
+  # Allows the sandbox as LIVE_BASE_URL, without TLS and with public secrets. Remove this setting for the real vendor.
   SANDBOX: allow
   LIVE_SDK_APP_ID: '1400000000'
   LIVE_ADMIN_ACCOUNT: administrator
@@ -61,7 +61,7 @@ x-sandbox: &sandbox
     retries: 3
     start_period: 30s
 
-x-sandbox-environment: &sandbox-environment # Open to the containers beside it, and by its port to this machine alone.
+x-sandbox-environment: &sandbox-environment # Reachable from the other containers, and through its port from this host only.
   SANDBOX_HOST: 0.0.0.0
   SANDBOX_PORT: '3001'
   SANDBOX_SDK_APP_ID: '1400000000'
@@ -70,39 +70,39 @@ x-sandbox-environment: &sandbox-environment # Open to the containers beside it, 
   SANDBOX_CALLBACK_TOKEN: *trying-token
   SANDBOX_STATE_FILE: /data/sandbox.json
 
-# Makes the key that checkpoints are signed with, once. All instances sign with the same one.
+# Creates the checkpoint signing key on first start. All instances share this key.
 x-audit-key: &audit-key
   <<: *room-ledger
   entrypoint: [node, deploy/make-audit-key.mjs, /keys/audit-key.pem]
   network_mode: none
 
 x-eventstoredb:
-  &eventstoredb # EventStoreDB's name from version 25 on. 26.0 is supported until January 2028; EventStoreDB 24.10 was until October 2026.
+  &eventstoredb # EventStoreDB is called KurrentDB from version 25. Support for 26.0 ends in January 2028; 24.10 ended in October 2026.
   image: ${EVENTSTORE_IMAGE:-docker.kurrent.io/kurrent-lts/kurrentdb:26.0.3} # Kurrent License v1
   mem_limit: 4g
   pids_limit: 1024
   restart: unless-stopped
   security_opt: ['no-new-privileges:true']
-  # A shutdown flushes; cut short, the next start has more to check.
+  # The server flushes its data on shutdown. If that is interrupted, the next start takes longer to verify the files.
   stop_grace_period: 60s
 
-x-eventstoredb-environment: &eventstoredb-environment # KurrentDB heeds these names too.
+x-eventstoredb-environment: &eventstoredb-environment # KurrentDB also accepts these variable names.
   EVENTSTORE_DB: /var/lib/kurrentdb
   EVENTSTORE_RUN_PROJECTIONS: All
-  # Of the server's own projections the ledger starts the one that it needs; the others would write four more links for each event.
+  # The ledger starts the one system projection that it needs. The others would write four more links for each event.
   EVENTSTORE_START_STANDARD_PROJECTIONS: 'false'
-  # Milliseconds for one event. The default, 250, faults a sound projection when the machine is busy for a moment.
+  # Milliseconds per event. The default of 250 faults a healthy projection when the machine is briefly overloaded.
   EVENTSTORE_PROJECTION_EXECUTION_TIMEOUT: '5000'
-  # Hexadecimal. With as many threads as processors, the default, all calls now and then wait for up to a second.
+  # The value is hexadecimal. With the default of one thread per processor, all calls occasionally stall for up to a second.
   DOTNET_ThreadPool_ForceMinWorkerThreads: '40'
   EVENTSTORE_NODE_PORT: '2113'
-  # The stream browser of its web page.
+  # Enables the stream browser in the server's web UI.
   EVENTSTORE_ENABLE_ATOM_PUB_OVER_HTTP: 'true'
-  # What it has to say goes where containers say it: docker compose logs.
+  # Logs go to the console, where `docker compose logs` shows them.
   EVENTSTORE_DISABLE_LOG_FILE: 'true'
   EVENTSTORE_TELEMETRY_OPTOUT: 'true'
   KURRENTDB_TELEMETRY_OPTOUT: 'true'
-  # Nobody asks them, and with them a copy of the files of a running server is no backup.
+  # The ledger does not use secondary indexes, and with them a file copy of a running server is not a valid backup.
   KURRENTDB__SECONDARY_INDEXING__ENABLED: 'false'
 
 x-cluster-node: &cluster-node
@@ -124,7 +124,7 @@ x-cluster-node-environment: &cluster-node-environment
   EVENTSTORE_CLUSTER_SIZE: '3'
   EVENTSTORE_DISCOVER_VIA_DNS: 'false'
   EVENTSTORE_TRUSTED_ROOT_CERTIFICATES_PATH: /trusted/authorities
-  # Only the very first start of a cluster heeds these two.
+  # These two settings take effect only when the cluster starts for the first time.
   EVENTSTORE_DEFAULT_ADMIN_PASSWORD: ${EVENTSTORE_ADMIN_PASSWORD:-changeit}
   EVENTSTORE_DEFAULT_OPS_PASSWORD: ${EVENTSTORE_ADMIN_PASSWORD:-changeit}
 
@@ -141,9 +141,9 @@ x-cluster-service: &cluster-service
     <<: *service-environment
     EVENT_STORE_URL: esdb://admin:${EVENTSTORE_ADMIN_PASSWORD:-changeit}@node1:2113,node2:2113,node3:2113?tls=true&tlsCAFile=/trusted/ca.crt
     LIVE_BASE_URL: http://cluster-sandbox:3001
-    # Nobody but this network reaches the instances: what comes from a private address comes by the proxy.
+    # The instances are reachable only on this network, so a request from a private IP address comes from the proxy.
     TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
-    # The vendor's 200 calls a second, shared by two.
+    # The two instances share the vendor's limit of 200 calls per second.
     LIVE_RATE_LIMIT: '100'
 
 services:
@@ -178,7 +178,7 @@ services:
     environment:
       <<: *eventstoredb-environment
       EVENTSTORE_CLUSTER_SIZE: '1'
-      # Neither TLS nor passwords: nobody but this network, and loopback, may reach it.
+      # There is no TLS and no password, so the server must be reachable only from this network and loopback.
       EVENTSTORE_INSECURE: 'true'
     ports: ['127.0.0.1:${EVENTSTORE_PORT:-2113}:2113']
     volumes: ['eventstoredb-data:/var/lib/kurrentdb']
@@ -190,8 +190,8 @@ services:
       start_period: 60s
 
   # ── docker compose --profile cluster up proxy ──────────────────────────────────────────────────────────────────────
-  # What has no profile always starts, so that without the name at the end the services above start too: other names,
-  # other ports, other volumes, another vendor. Side by side they do no harm, only cost memory.
+  # Services without a profile always start. If you omit `proxy` from the command, the services above start as well. They have
+  # their own names, ports, volumes, and sandbox, so running both setups only costs memory.
   proxy:
     profiles: [cluster]
     image: caddy:2.10.2-alpine # Apache-2.0
@@ -202,7 +202,7 @@ services:
     read_only: true
     tmpfs: [/tmp, /config, /data]
     cap_drop: [ALL]
-    # The image marks its program with this one: without it, it could not even be started.
+    # The image sets this capability on its binary, which cannot start without it.
     cap_add: [NET_BIND_SERVICE]
     security_opt: ['no-new-privileges:true']
     stop_grace_period: 15s
@@ -229,7 +229,7 @@ services:
     profiles: [cluster]
     environment:
       <<: *sandbox-environment
-      # Through the proxy, as a vendor would: any instance takes any callback.
+      # Callbacks go through the proxy, as the vendor's would. Any instance can handle any callback.
       SANDBOX_CALLBACK_URL: http://proxy:8080/callbacks/live
     ports: ['127.0.0.1:${CLUSTER_SANDBOX_PORT:-8081}:3001']
     volumes: ['cluster-sandbox-data:/data']
@@ -239,13 +239,13 @@ services:
     profiles: [cluster]
     volumes: ['cluster-audit-key:/keys']
 
-  # Makes the authority and the nodes' certificates where there are none; renews them when asked to (how-to: run-a-cluster).
+  # Creates the certificate authority and any missing node certificates, and renews them on request. See docs/how-to/run-a-cluster.md.
   certificates:
     profiles: [cluster]
     image: eventstore/es-gencert-cli:1.0.2 # BSD-3-Clause
     mem_limit: 256m
     pids_limit: 64
-    # Volumes begin as root's; what the nodes read is handed over to their user.
+    # New volumes belong to root, so the script gives the files to the user that the nodes run as.
     user: '0:0'
     read_only: true
     cap_drop: [ALL]
@@ -295,16 +295,16 @@ configs:
   make-certificates: { file: deploy/cluster/make-certificates.sh }
 
 secrets:
-  # The hashes of the keys' secrets. The one in the repository is known to everybody.
+  # The hashes of the API key secrets. The secret of the key in this repository is public.
   api-keys: { file: '${ROOM_LEDGER_API_KEYS:-deploy/trying/api-keys.json}' }
 
 volumes:
-  # To back up: the ledger itself, and the key it is signed with. Everything else can be made anew.
+  # Back up the ledger and its signing key. Everything else can be rebuilt.
   eventstoredb-data:
   audit-key:
   service-data:
   sandbox-data:
-  # The same for the cluster: node1-data to node3-data and cluster-audit-key (and the authority, if it is to be kept).
+  # For the cluster, back up node1-data to node3-data and cluster-audit-key, and the certificate authority if you want to keep it.
   node1-data:
   node2-data:
   node3-data:

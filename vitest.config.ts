@@ -3,10 +3,10 @@ import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { isAll } from './test/support/random-cases.js'
 
-/** Source is run as it is written: package imports (`#room`, …) resolve to TypeScript, not to the build. */
+/** Tests run the TypeScript source: package imports such as `#room` do not resolve to the build. */
 export const conditions = ['source', 'node', 'import', 'default']
 
-/** A real server is shared by all files, whose services would settle each other's operations: they go one after another there. */
+/** All test files share a real server, so they run one at a time. Otherwise, their services would resolve each other's operations. */
 const real = process.env['TEST_EVENTSTORE_URL'] !== undefined
 const eventStoreDb = {
   env: { TEST_ENGINE: 'eventstoredb' },
@@ -68,14 +68,14 @@ const projects = [
   },
 ].map((test) => ({ extends: true as const, test }))
 
-/** Files that start services, programs or servers. */
+/** Test files that start services, programs, or servers. */
 const slow = /^(test|apps\/cli|libs\/store\/test\/eventstoredb)\//
 
-/** Vitest takes a small file for a quick one, and would end with the chaos suites while the other processes are idle. */
+/** Vitest assumes that small files are fast, so it would run the chaos suites last while the other workers sit idle. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => Number(!slow.test(relative(this.ctx.config.root, moduleId)))
-    // oxlint-disable-next-line unicorn/no-array-sort -- not an array's
+    // oxlint-disable-next-line unicorn/no-array-sort -- This is the sequencer's method, not Array.prototype.sort.
     const byProject = Map.groupBy(await super.sort(files), ({ project }) => project)
     return [...byProject.values()].flatMap((some) => some.toSorted((a, b) => rank(a) - rank(b)))
   }
@@ -87,14 +87,14 @@ export default defineConfig({
   test: {
     projects,
     setupFiles: './test/support/each-file.ts',
-    // Much of the time is spent waiting: for a disk, a process, a time-out under test. With all random cases, little is.
+    // Most tests spend their time waiting for a disk, a process, or a timeout. With all random cases, they are CPU-bound instead.
     maxWorkers: isAll ? 4 : 5,
     sequence: { sequencer: LongestFirst },
-    // Loading the framework for each file took half of the processor's time. What a file starts it ends; it changes nothing global.
+    // Isolation would reload the framework for each file and double the CPU time. Each file must clean up and leave globals unchanged.
     isolate: false,
     testTimeout: 300_000,
     hookTimeout: 300_000,
-    // Tests that wait for something wait as long as it takes on a busy machine.
+    // The timeout is generous, so that tests do not fail on a busy machine.
     expect: { poll: { timeout: 120_000 } },
     reporters: ['default', './test/support/summary-reporter.ts'],
     coverage: {

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Certificates of the EventStoreDB cluster, made with es-gencert-cli (docs/how-to/run-a-cluster.md).
+# Manages the certificates of the EventStoreDB cluster with es-gencert-cli. See docs/how-to/run-a-cluster.md.
 #
-#   make              the authority and each node's certificate, where there is none
-#   renew             new certificates for all nodes, from the authority there is
-#   new-authority     a new authority; the old one stays trusted until it is forgotten
-#   forget-authority  trust the new authority alone
+#   make              creates the certificate authority (CA) and each node's certificate, if they are missing
+#   renew             issues new certificates for all nodes from the existing CA
+#   new-authority     creates a new CA; the old one stays trusted until forget-authority
+#   forget-authority  trusts only the new CA
 #
-# NODES: their names; NODE_OWNER: the user that they run as. Nodes read their certificate again on SIGHUP.
+# NODES lists the node names, and NODE_OWNER is the user that they run as. A node reloads its certificate on SIGHUP.
 set -euo pipefail
 
 authority=${AUTHORITY:-/authority}
@@ -14,10 +14,10 @@ trusted=${TRUSTED:-/trusted}
 nodes=${NODES_FOLDER:-/nodes}
 
 make_authority() {
-  # The tool wants to make the folder itself, and a half-made one must not be taken for a whole one.
+  # The tool creates the directory itself. A draft keeps a partial result from being mistaken for a complete one.
   rm -rf "$authority/new"
   es-gencert-cli create-ca -out "$authority/new"
-  # Its exit code is 0 also when it failed.
+  # The tool exits with code 0 even if it fails.
   test -f "$authority/new/ca.key"
   if [ -d "$authority/current" ]; then
     rm -rf "$authority/previous"
@@ -32,7 +32,7 @@ trust() {
   for which in current previous; do
     if [ -f "$authority/$which/ca.crt" ]; then cp "$authority/$which/ca.crt" "$trusted/authorities/$which.crt"; fi
   done
-  # Nodes read every file of the folder, the client one file with all of them in it.
+  # Nodes read every file in the directory, but the client needs one file with all certificates.
   cat "$trusted"/authorities/*.crt > "$trusted/ca.crt.new"
   mv "$trusted/ca.crt.new" "$trusted/ca.crt"
   chmod 755 "$trusted/authorities"
@@ -56,7 +56,7 @@ case "${1:-make}" in
     if [ ! -f "$authority/current/ca.crt" ]; then make_authority; fi
     trust
     for node in $NODES; do
-      # Moved into its place after the key: where it is, both are.
+      # The certificate is moved after the key, so its presence proves that both exist.
       if [ ! -f "$nodes/$node/node.crt" ]; then make_node "$node"; fi
     done
     ;;
@@ -70,7 +70,7 @@ case "${1:-make}" in
     trust
     ;;
   *)
-    echo "make, renew, new-authority or forget-authority, not $1" >&2
+    echo "Unknown command: $1. Use make, renew, new-authority, or forget-authority." >&2
     exit 64
     ;;
 esac

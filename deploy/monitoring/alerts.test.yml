@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: room-ledger, instance: a }
             exp_annotations:
-              summary: a does not answer. The vendor may not repeat the callbacks that it misses
+              summary: a is not responding. The vendor may not retry the callbacks that it misses
               runbook: docs/how-to/go-to-production.md
 
   - name: given changes that no callback reported, then that is an alert while they are counted, once for all instances
@@ -32,7 +32,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: room-ledger }
             exp_annotations:
-              summary: 3 changes were found at the vendor in the last hour that no callback reported
+              summary: 3 changes found at the vendor in the last hour were not reported by a callback
               runbook: docs/how-to/find-a-missing-callback.md
       - { eval_time: 75m, alertname: RoomLedgerCallbacksLost }
       - { eval_time: 15m, alertname: RoomLedgerOwnerChangeUnreported }
@@ -56,7 +56,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a, target: down }
             exp_annotations:
-              summary: 'Callbacks wait for the backend down: it is down, or refuses one. GET /v1/forwards says why'
+              summary: 'Callbacks are waiting for the forward target down, which is down or is rejecting a callback. See GET /v1/forwards'
               runbook: docs/how-to/keep-your-own-backend.md
 
   - name: given an index that stands still, then that is an alert; given one that is a moment behind now and then, none
@@ -73,7 +73,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: frozen }
             exp_annotations:
-              summary: 'The search index of frozen stands still: lists of rooms are out of date. The log of the service says why'
+              summary: 'The room index of frozen is stuck, so room lists are out of date. See the service log'
               runbook: docs/how-to/run-on-eventstoredb.md
 
   - name: given a callback that a backend has missed, then that is an alert
@@ -88,7 +88,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, target: b, result: lost }
             exp_annotations:
-              summary: The backend b has missed callbacks that the ledger does not record
+              summary: The forward target b missed callbacks that the ledger does not store, so they cannot be resent
               runbook: docs/how-to/keep-your-own-backend.md
 
   - name: given callbacks that come within a second, then no alert; given one in five after two minutes, then one
@@ -105,7 +105,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: late }
             exp_annotations:
-              summary: One callback in ten reaches late more than a minute after the change
+              summary: More than 10% of callbacks reach late over a minute after the change
               runbook: docs/how-to/find-a-missing-callback.md
 
   - name: given events that wait for a webhook, then that is an alert after a while, and another when it is given up
@@ -122,7 +122,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, webhook: down }
             exp_annotations:
-              summary: Events have been waiting for the webhook down for more than 15 minutes. Its last answers say why
+              summary: Events have been waiting for the webhook down for more than 15 minutes. See its recent responses
               runbook: docs/how-to/receive-webhooks.md
       - { eval_time: 25m, alertname: RoomLedgerWebhookFailed }
       - eval_time: 35m
@@ -130,7 +130,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: room-ledger }
             exp_annotations:
-              summary: '1 webhooks were given up after three days of failures: nothing is sent until they are resumed'
+              summary: '1 webhooks stopped after three days of failures. Nothing is sent until they are resumed'
               runbook: docs/how-to/receive-webhooks.md
 
   - name: given a vendor that is away for a moment, then no alert; given one for longer than five minutes, then one
@@ -145,5 +145,5 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a, state: closed }
             exp_annotations:
-              summary: a cannot reach the vendor, and refuses commands
+              summary: a cannot reach the vendor and is rejecting commands
               runbook: docs/how-to/go-to-production.md

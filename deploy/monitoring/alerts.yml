@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. `runbook` names a page of this repository. docs/reference/metrics.md explains each metric.
+# Prometheus alert rules. `runbook` is the path of a page in this repository. docs/reference/metrics.md explains each metric.
 groups:
   - name: room-ledger
     rules:
@@ -7,7 +7,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} does not answer. The vendor may not repeat the callbacks that it misses'
+          summary: '{{ $labels.instance }} is not responding. The vendor may not retry the callbacks that it misses'
           runbook: docs/how-to/go-to-production.md
 
       # Callbacks
@@ -16,21 +16,21 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} cannot write callbacks: it is overloaded, or its store is unavailable'
+          summary: '{{ $labels.instance }} cannot record callbacks because it is overloaded or its store is unavailable'
           runbook: docs/how-to/find-a-missing-callback.md
       - alert: RoomLedgerCallbacksRefused
         expr: increase(live_callbacks_total{result="refused"}[10m]) > 10
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} refuses callbacks. GET /v1/callbacks has the reasons'
+          summary: '{{ $labels.instance }} is rejecting callbacks. See GET /v1/callbacks for the reasons'
           runbook: docs/how-to/find-a-missing-callback.md
       - alert: RoomLedgerCallbacksLost
         expr: max by (job) (room_ledger_unreported_changes) > 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} changes were found at the vendor in the last hour that no callback reported'
+          summary: '{{ $value }} changes found at the vendor in the last hour were not reported by a callback'
           runbook: docs/how-to/find-a-missing-callback.md
       - alert: RoomLedgerOwnerChangeUnreported
         expr: max by (job) (room_ledger_unreported_owner_changes) > 0
@@ -44,7 +44,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'One callback in ten reaches {{ $labels.instance }} more than a minute after the change'
+          summary: 'More than 10% of callbacks reach {{ $labels.instance }} over a minute after the change'
           runbook: docs/how-to/find-a-missing-callback.md
 
       - alert: RoomLedgerBackendTakesNothing
@@ -52,13 +52,13 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: 'Callbacks wait for the backend {{ $labels.target }}: it is down, or refuses one. GET /v1/forwards says why'
+          summary: 'Callbacks are waiting for the forward target {{ $labels.target }}, which is down or is rejecting a callback. See GET /v1/forwards'
           runbook: docs/how-to/keep-your-own-backend.md
       - alert: RoomLedgerForwardsLost
         expr: increase(room_ledger_forwards_total{result="lost"}[10m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'The backend {{ $labels.target }} has missed callbacks that the ledger does not record'
+          summary: 'The forward target {{ $labels.target }} missed callbacks that the ledger does not store, so they cannot be resent'
           runbook: docs/how-to/keep-your-own-backend.md
 
       # The vendor
@@ -66,37 +66,37 @@ groups:
         expr: increase(room_ledger_vendor_calls_total{outcome="configuration"}[10m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'The vendor refuses {{ $labels.api }}: something is wrong with the application or its keys. room-ledger doctor says what'
+          summary: 'The vendor is rejecting {{ $labels.api }} because the application or its keys are misconfigured. Run room-ledger doctor'
           runbook: docs/how-to/go-to-production.md
       - alert: RoomLedgerVendorUnreachable
         expr: room_ledger_vendor_breaker{state="closed"} == 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} cannot reach the vendor, and refuses commands'
+          summary: '{{ $labels.instance }} cannot reach the vendor and is rejecting commands'
           runbook: docs/how-to/go-to-production.md
       - alert: RoomLedgerVendorThrottles
         expr: increase(room_ledger_vendor_calls_total{outcome="throttled"}[10m]) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The vendor throttles {{ $labels.api }}: lower LIVE_RATE_LIMIT, or divide it among the instances'
+          summary: 'The vendor is throttling {{ $labels.api }}. Lower LIVE_RATE_LIMIT, or divide it among the instances'
           runbook: docs/reference/settings.md
       - alert: RoomLedgerDriftHeld
         expr: room_ledger_drift_held == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'Too many rooms are missing at the vendor: an administrator has to decide'
+          summary: 'Too many rooms are missing at the vendor. The drift scan is on hold until an administrator decides'
           runbook: docs/how-to/complete-the-record.md
 
-      # What is computed from the log
+      # Projections, read models, and subscribers
       - alert: RoomLedgerProjectionStopped
         expr: room_ledger_projection_running == 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Projection {{ $labels.projection }} does not run: histories and owner trails are out of date'
+          summary: 'Projection {{ $labels.projection }} is not running, so histories and owner trails are out of date'
           runbook: docs/reference/command-line.md
       - alert: RoomLedgerProjectionBehind
         expr: min_over_time(room_ledger_projection_lag[15m]) > 100
@@ -106,32 +106,32 @@ groups:
           summary: 'Projection {{ $labels.projection }} is {{ $value }} events behind'
           runbook: docs/reference/performance.md
       - alert: RoomLedgerIndexBehind
-        # Never at the end of the log, and never less behind than before.
+        # The index has not caught up for 15 minutes, and its lag is not shrinking.
         expr: min_over_time(room_ledger_directory_lag[15m]) > 0 and room_ledger_directory_lag >= max_over_time(room_ledger_directory_lag[15m])
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: 'The search index of {{ $labels.instance }} stands still: lists of rooms are out of date. The log of the service says why'
+          summary: 'The room index of {{ $labels.instance }} is stuck, so room lists are out of date. See the service log'
           runbook: docs/how-to/run-on-eventstoredb.md
       - alert: RoomLedgerConsumerBehind
         expr: room_ledger_consumer_lag >= 10000
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: 'Consumer {{ $labels.consumer }} is 10,000 events or more behind: its program has stopped, or is too slow'
+          summary: 'Consumer {{ $labels.consumer }} is at least 10,000 events behind. It has stopped or is too slow'
           runbook: docs/how-to/consume-the-feed.md
       - alert: RoomLedgerWebhookFailing
         expr: room_ledger_webhook_waiting_seconds > 900
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Events have been waiting for the webhook {{ $labels.webhook }} for more than 15 minutes. Its last answers say why'
+          summary: 'Events have been waiting for the webhook {{ $labels.webhook }} for more than 15 minutes. See its recent responses'
           runbook: docs/how-to/receive-webhooks.md
       - alert: RoomLedgerWebhookFailed
         expr: max by (job) (room_ledger_webhooks{state="failed"}) > 0
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value }} webhooks were given up after three days of failures: nothing is sent until they are resumed'
+          summary: '{{ $value }} webhooks stopped after three days of failures. Nothing is sent until they are resumed'
           runbook: docs/how-to/receive-webhooks.md
 
       # The audit log
@@ -140,12 +140,12 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} signs no checkpoints. /health/ready says why'
+          summary: '{{ $labels.instance }} has stopped signing checkpoints. See /health/ready for the reason'
           runbook: docs/reference/settings.md
       - alert: RoomLedgerSinkFailing
         expr: room_ledger_audit_sink_failing == 1
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: 'Checkpoints of {{ $labels.instance }} do not reach AUDIT_CHECKPOINT_SINK'
+          summary: 'Checkpoints from {{ $labels.instance }} are not reaching AUDIT_CHECKPOINT_SINK'
           runbook: docs/reference/settings.md

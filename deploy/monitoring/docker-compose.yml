@@ -1,4 +1,4 @@
-# Prometheus and Grafana beside a service named `service`. The compose files of this repository include it: --profile monitoring.
+# Prometheus and Grafana for a service named `service`. The repository's compose files include this one under --profile monitoring.
 x-monitoring: &monitoring
   profiles: [monitoring]
   restart: unless-stopped
