@@ -40,7 +40,7 @@ needing(['chromium'], "an auditor's day in a browser", () => {
 
     it('given a moment when the owner is known, when it is asked about, then the answer is a sentence with its evidence', async () => {
       const page = await ask(new Date().toISOString())
-      await page.getByText(/The owner of room audited at .+ was carla, from .+ on, and still is\./).waitFor()
+      await page.getByText(/The owner of room audited at .+ was carla, who has owned it since .+ and still does\./).waitFor()
       await page.getByRole('row', { name: 'carla' }).first().waitFor()
       await page.getByRole('link', { name: 'First', exact: true }).waitFor()
 

@@ -12,7 +12,7 @@ needing(['chromium'], 'signing in to the console', () => {
       await page.getByRole('button', { name: 'Sign out' }).click()
       await page.getByLabel('API key').fill('wrong')
       await page.getByRole('button', { name: 'Sign in' }).click()
-      await page.getByText('The API key is not known.').waitFor()
+      await page.getByText('The API key is invalid.').waitFor()
       await page.getByLabel('API key').fill(given.world.secret)
       await page.getByRole('button', { name: 'Sign in' }).click()
       await page.getByRole('heading', { name: 'Operations', level: 1 }).waitFor()

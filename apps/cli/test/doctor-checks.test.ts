@@ -139,7 +139,7 @@ describe('files, to the doctor', () => {
   it('given a file where a folder should be, then the setting is named', () => {
     writeFileSync(join(folder, 'file'), '')
     const finding = checkDataDir(settings({ DATA_DIR: join(folder, 'file', 'data') }))
-    expect(finding).toMatchObject({ verdict: 'fix', says: expect.stringMatching(/DATA_DIR.*is no folder/) })
+    expect(finding).toMatchObject({ verdict: 'fix', says: expect.stringMatching(/DATA_DIR.*is not a directory/) })
   })
 
   it('given keys of the audit, then only an Ed25519 key that its owner alone can read is well', () => {
@@ -203,7 +203,7 @@ describe('a SQLite store, to the doctor', () => {
     writeFileSync(join(folder, 'file'), '')
     const impossible = settings({ EVENT_STORE_URL: `sqlite:${join(folder, 'file', 'ledger.db')}` })
     expect(await checkEventStore(impossible)).toMatchObject([
-      { verdict: 'fix', says: expect.stringMatching(/^EVENT_STORE_URL.*no folder/) },
+      { verdict: 'fix', says: expect.stringMatching(/^EVENT_STORE_URL.*not a directory/) },
     ])
   })
 })

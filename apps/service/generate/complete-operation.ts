@@ -9,23 +9,33 @@ export type OpenApiOperation = NonNullable<OpenAPIObject['paths'][string]['get']
 type Named = Readonly<Record<string, JsonSchema>>
 const none = {}
 
-/** Adds what Nest does not know. @returns the problems that may come, by status: each a response that operations share */
+/**
+ * Adds the headers, responses, and examples that Nest cannot infer. The operation is modified in place.
+ * @returns the possible problem types, grouped by status. Each group becomes a shared response component.
+ */
 export const completeOperation = (
   operation: OpenApiOperation,
-  answer: JsonSchema | undefined,
+  responseSchema: JsonSchema | undefined,
   named: Named,
 ): (readonly ProblemType[])[] => {
   const id = operation.operationId!
-  const { kind, answers, problems = [], mediaType = 'application/json', texts = none, takes = [] } = operationDetails[id] ?? {}
+  const {
+    kind,
+    responses,
+    problems = [],
+    mediaType = 'application/json',
+    textExamples = none,
+    extraHeaders = [],
+  } = operationDetails[id] ?? {}
   const { parameters = [], requestBody } = operation
-  const isOpen = operation.security === undefined
-  const asksFor = new Set(parameters.map((parameter) => 'name' in parameter && parameter.name))
+  const isPublic = operation.security === undefined
+  const parameterNames = new Set(parameters.map((parameter) => 'name' in parameter && parameter.name))
   operation.security ??= []
   operation.parameters = [
     ...parameters.filter(
-      (one) => !('in' in one && one.in === 'header' && takes.some((name) => name.toLowerCase() === one.name.toLowerCase())),
+      (item) => !('in' in item && item.in === 'header' && extraHeaders.some((name) => name.toLowerCase() === item.name.toLowerCase())),
     ),
-    ...[...takes, ...(isOpen ? [] : (['On-Behalf-Of'] as const))].map((name) => ({
+    ...[...extraHeaders, ...(isPublic ? [] : (['On-Behalf-Of'] as const))].map((name) => ({
       name,
       in: 'header' as const,
       required: false,
@@ -33,61 +43,67 @@ export const completeOperation = (
       ...requestHeaders[name],
     })),
   ]
-  const asked = requestBody && 'content' in requestBody ? requestBody.content['application/json'] : undefined
-  if (asked) {
-    asked.example = buildExample(asked.schema as JsonSchema, named)
+  const requestContent = requestBody && 'content' in requestBody ? requestBody.content['application/json'] : undefined
+  if (requestContent) {
+    requestContent.example = buildExample(requestContent.schema as JsonSchema, named)
   }
-  const schema = withoutText(answer)
-  const contentOf = (status: number) => ({
+  const schema = selectJsonSchema(responseSchema)
+  const buildContent = (status: number) => ({
     ...(schema && {
-      [mediaType]: { schema, example: { ...(buildExample(schema, named, '', id) as object), ...ofCommand(kind, status, asked?.example) } },
+      [mediaType]: {
+        schema,
+        example: { ...(buildExample(schema, named, '', id) as object), ...getCommandExampleFields(kind, status, requestContent?.example) },
+      },
     }),
-    ...Object.fromEntries(Object.entries(texts).map(([type, example]) => [type, { schema: { type: 'string' }, example }])),
+    ...Object.fromEntries(Object.entries(textExamples).map(([type, example]) => [type, { schema: { type: 'string' }, example }])),
   })
-  const success = answers ?? { [Object.keys(operation.responses).find((status) => status.startsWith('2'))!]: [] }
-  const usual: ProblemType[] = [
-    ...(isOpen ? [] : (['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable', 'store-unavailable'] as const)),
-    // A consumer, webhook or backend of that name must be there, unless the call makes it.
-    ...(parameters.some((one) => 'in' in one && one.in === 'path' && one.name === 'name') && !answers?.[201]
+  const success = responses ?? { [Object.keys(operation.responses).find((status) => status.startsWith('2'))!]: [] }
+  const commonProblems: ProblemType[] = [
+    ...(isPublic ? [] : (['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable', 'store-unavailable'] as const)),
+    // The named consumer, webhook, or backend must exist, unless the operation creates it.
+    ...(parameters.some((item) => 'in' in item && item.in === 'path' && item.name === 'name') && !responses?.[201]
       ? (['not-found'] as const)
       : []),
     ...(requestBody ? (['payload-too-large', 'unsupported-media-type'] as const) : []),
-    ...(asksFor.has('minPosition') ? (['not-caught-up'] as const) : []),
+    ...(parameterNames.has('minPosition') ? (['not-caught-up'] as const) : []),
     'invalid-request',
     'not-ready',
     'overloaded',
   ]
-  const byStatus = Map.groupBy(new Set([...problems, ...usual]), (type) => problemTypes[type].status)
+  const byStatus = Map.groupBy(new Set([...problems, ...commonProblems]), (type) => problemTypes[type].status)
   operation.responses = Object.fromEntries([
     ...Object.entries(success).map(([status, names]) => [
       status,
       {
-        description: descriptions[status] ?? 'Done',
-        ...(names.length > 0 && { headers: refer('headers', names) }),
-        ...(Number(status) < 300 && (schema ?? texts !== none) && { content: contentOf(Number(status)) }),
+        description: descriptions[status] ?? 'Success',
+        ...(names.length > 0 && { headers: toReferences('headers', names) }),
+        ...(Number(status) < 300 && (schema ?? textExamples !== none) && { content: buildContent(Number(status)) }),
       },
     ]),
-    ...[...byStatus, ['default', rest] as const].map(([status, types]) => [status, { $ref: `#/components/responses/${types.join('.')}` }]),
+    ...[...byStatus, ['default', genericProblems] as const].map(([status, types]) => [
+      status,
+      { $ref: `#/components/responses/${types.join('.')}` },
+    ]),
   ])
-  return [...byStatus.values(), rest]
+  return [...byStatus.values(), genericProblems]
 }
 
-/** What may come before it is known which operation is meant. */
-const rest: readonly ProblemType[] = ['internal-error', 'method-not-allowed', 'request-timeout', 'headers-too-large']
+/** The problems that any request can get, whichever operation it is for. */
+const genericProblems: readonly ProblemType[] = ['internal-error', 'method-not-allowed', 'request-timeout', 'headers-too-large']
 
 const descriptions: Readonly<Record<string, string>> = {
-  201: 'Made',
-  202: 'Sent, and not confirmed yet',
-  204: 'Removed',
-  304: 'Not changed',
+  201: 'Created',
+  202: 'Accepted, but not confirmed yet',
+  204: 'Deleted',
+  304: 'Not modified',
 }
 
-/** Of what is one of several, what is no text: that has a type of its own. */
-const withoutText = (schema: JsonSchema | undefined): JsonSchema | undefined =>
-  [schema, ...((schema?.['anyOf'] as JsonSchema[] | undefined) ?? [])].find((one) => one && one['type'] !== 'string' && !one['anyOf'])
+/** Selects the JSON part of a response. Text responses are listed separately, under their own media types. */
+const selectJsonSchema = (schema: JsonSchema | undefined): JsonSchema | undefined =>
+  [schema, ...((schema?.['anyOf'] as JsonSchema[] | undefined) ?? [])].find((item) => item && item['type'] !== 'string' && !item['anyOf'])
 
-/** What the example of an operation has of the command. */
-const ofCommand = (kind: string | undefined, status: number, body: unknown): object => {
+/** Returns the fields of an example operation that depend on the command and the status. */
+const getCommandExampleFields = (kind: string | undefined, status: number, body: unknown): object => {
   if (kind === undefined) {
     return {}
   }
@@ -95,15 +111,17 @@ const ofCommand = (kind: string | undefined, status: number, body: unknown): obj
   return { kind, parameters, ...(status === 202 && { status: 'accepted', confirmation: null }) }
 }
 
-const refer = (kind: string, names: readonly string[]) =>
+const toReferences = (kind: string, names: readonly string[]) =>
   Object.fromEntries(names.map((name) => [name, { $ref: `#/components/${kind}/${name}` }]))
 
 export const describeProblems = (types: readonly ProblemType[]) => {
   const { status } = problemTypes[types[0]!]
   return {
     description: types.map((type) => problemTypes[type].title).join('; '),
-    ...(status === 401 && { headers: refer('headers', ['WWW-Authenticate']) }),
-    ...((status === 429 || status === 503) && { headers: refer('headers', ['Retry-After']) }),
-    content: { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' }, examples: refer('examples', types) } },
+    ...(status === 401 && { headers: toReferences('headers', ['WWW-Authenticate']) }),
+    ...((status === 429 || status === 503) && { headers: toReferences('headers', ['Retry-After']) }),
+    content: {
+      'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' }, examples: toReferences('examples', types) },
+    },
   }
 }

@@ -9,7 +9,10 @@ export const examplePem = '-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA…\n----
 export const exampleVerifierKey = `${origin}+ee947434+AQ…`
 const eventId = '0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55'
 
-/** Values of one story, by field or by type and field: the room `live-42` is handed from alice to bob. The first that fits is taken. */
+/**
+ * Example values by field name or by `Type.field`. The first value that fits the schema is used. Together they tell one story, in which
+ * room `live-42` is transferred from alice to bob.
+ */
 const values: Readonly<Record<string, readonly unknown[]>> = {
   'Access.call': ['GET /v1/audit/anomalies'],
   'Access.status': [null],
@@ -83,7 +86,7 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   lag: [0],
   late: [false],
   lines: [['{"body":{"CallbackCommand":"Live.CallbackAfterChangeOwner"}}']],
-  meaning: ['The ledger, or this address, knows nothing under that name.'],
+  meaning: ['The requested resource or path does not exist.'],
   method: ['GET'],
   name: ['warehouse'],
   neverReceived: [[]],
@@ -122,7 +125,7 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   statisticsSource: [null],
   status: ['ok', 'confirmed', 'active', 200],
   subject: ['live-42'],
-  title: ['Not known'],
+  title: ['Not found'],
   to: ['bob', 5],
   type: ['OwnerChanged'],
   types: [['OwnerChanged']],
@@ -134,22 +137,22 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   why: ['the command is not known'],
 }
 
-/** An example that a schema takes. Of what may be absent it has what the story names. */
+/** Builds an example that is valid for the schema. An optional property is included only if it has an example value. */
 export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, JsonSchema>>, name = '', owner = ''): unknown => {
-  const own = [...(values[`${owner}.${name}`] ?? []), ...(values[name] ?? [])].find((value) => fits(value, schema))
-  if (own !== undefined) {
-    return own
+  const example = [...(values[`${owner}.${name}`] ?? []), ...(values[name] ?? [])].find((value) => fits(value, schema))
+  if (example !== undefined) {
+    return example
   }
-  const { $ref, anyOf, type, items, properties = {}, required = [], enum: some, format } = schema
+  const { $ref, anyOf, type, items, properties = {}, required = [], enum: enumValues, format } = schema
   if (typeof $ref === 'string') {
     const target = $ref.split('/').at(-1)!
     return buildExample(named[target]!, named, name, target)
   }
   if (Array.isArray(anyOf)) {
-    return buildExample(anyOf.find((one: JsonSchema) => one['type'] !== 'null') as JsonSchema, named, name, owner)
+    return buildExample(anyOf.find((option: JsonSchema) => option['type'] !== 'null') as JsonSchema, named, name, owner)
   }
-  if (Array.isArray(some)) {
-    return some[0]
+  if (Array.isArray(enumValues)) {
+    return enumValues[0]
   }
   switch ([type].flat()[0]) {
     case 'object':
@@ -172,12 +175,12 @@ export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, 
   }
 }
 
-const fits = (value: unknown, { type, enum: some, $ref, anyOf }: JsonSchema): boolean => {
+const fits = (value: unknown, { type, enum: enumValues, $ref, anyOf }: JsonSchema): boolean => {
   if (Array.isArray(anyOf)) {
-    return anyOf.some((one: JsonSchema) => fits(value, one))
+    return anyOf.some((option: JsonSchema) => fits(value, option))
   }
-  if (Array.isArray(some)) {
-    return some.includes(value)
+  if (Array.isArray(enumValues)) {
+    return enumValues.includes(value)
   }
   const kind = value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value === 'number' ? 'integer' : typeof value
   return $ref === undefined ? [type].flat().includes(kind) : kind === 'object'

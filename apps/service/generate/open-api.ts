@@ -14,12 +14,12 @@ const controllers = [
   ...globSync('{apps/service,libs/platform}/src/**/*.controller.ts'),
   ...globSync('libs/platform/src/observability/*.ts'),
 ]
-/** Pages of events go out as text that is JSON already. */
+/** Pages of events are sent as pre-serialized JSON, so their type cannot be inferred from the controller. */
 const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as const
 
-/** The description of the API (OpenAPI 3.1), put together from the code: its requests by Nest, its answers from their types. */
+/** Generates the OpenAPI 3.1 document from the code. Nest describes the requests, and the responses are derived from their types. */
 export const describeApi = async (): Promise<object> => {
-  const answers = readResponseSchemas(controllers.toSorted(), {
+  const responses = readResponseSchemas(controllers.toSorted(), {
     listEvents: eventsPage,
     readConsumerEvents: eventsPage,
     listAccesses: ['libs/ledger/src/access-log.ts', 'AccessPage'],
@@ -35,28 +35,28 @@ export const describeApi = async (): Promise<object> => {
     .setVersion('1')
     .setLicense('Apache-2.0', 'https://www.apache.org/licenses/LICENSE-2.0')
     .addServer('/')
-    .addBearerAuth({ type: 'http', description: 'An API key, or an access token of the issuer that the service trusts.' })
+    .addBearerAuth({ type: 'http', description: 'An API key, or an access token from the OIDC issuer that the service trusts.' })
   for (const [name, description] of Object.entries(tagDescriptions)) {
     config.addTag(name, description)
   }
   const { paths, components, ...document } = SwaggerModule.createDocument(app, config.build(), {
     operationIdFactory: (_, method) => method,
   })
-  // What the service does not know it refuses, and an update of nothing: a reason alone changes nothing.
-  const ofSomething = { minProperties: 1, not: { properties: { reason: {} }, required: ['reason'], maxProperties: 1 } }
+  // The service rejects unknown fields. It also rejects an update that is empty or has only a reason.
+  const requiresChange = { minProperties: 1, not: { properties: { reason: {} }, required: ['reason'], maxProperties: 1 } }
   const bodies = Object.fromEntries(
     Object.entries(components?.schemas ?? {}).map(([name, schema]) => [
       name,
-      { ...schema, additionalProperties: false, ...(name === 'UpdateRoomBody' && ofSomething) },
+      { ...schema, additionalProperties: false, ...(name === 'UpdateRoomBody' && requiresChange) },
     ]),
   )
-  const named = { ...bodies, ...answers.named, Problem: problem }
+  const named = { ...bodies, ...responses.named, Problem: problem }
   const callback = describeVendorCallback()
   paths['/callbacks/live'] = { post: callback }
-  answers.byMethod.set(callback.operationId!, callbackResponseSchema)
-  const refusals = Object.values(paths)
+  responses.byMethod.set(callback.operationId!, callbackResponseSchema)
+  const problemGroups = Object.values(paths)
     .flatMap((path) => Object.values(path) as OpenApiOperation[])
-    .flatMap((one) => completeOperation(one, answers.byMethod.get(one.operationId!), named))
+    .flatMap((operation) => completeOperation(operation, responses.byMethod.get(operation.operationId!), named))
   callback.requestBody = callbackRequestBody
   return {
     ...document,
@@ -64,14 +64,14 @@ export const describeApi = async (): Promise<object> => {
     components: {
       ...components,
       schemas: named,
-      responses: Object.fromEntries(refusals.map((types) => [types.join('.'), describeProblems(types)])),
+      responses: Object.fromEntries(problemGroups.map((types) => [types.join('.'), describeProblems(types)])),
       headers: responseHeaders,
-      examples: Object.fromEntries(refusals.flat().map((type) => [type, { value: exampleOfProblem(type) }])),
+      examples: Object.fromEntries(problemGroups.flat().map((type) => [type, { value: buildProblemExample(type) }])),
     },
   }
 }
 
-const exampleOfProblem = (type: ProblemType) => {
+const buildProblemExample = (type: ProblemType) => {
   const { title, status, meaning } = problemTypes[type]
   return { type: `/problems/${type}`, title, status, detail: meaning, instance: '/v1/rooms/live-42', requestId: 'req-1' }
 }
@@ -79,7 +79,7 @@ const exampleOfProblem = (type: ProblemType) => {
 const text = { type: 'string' }
 const problem: JsonSchema = {
   type: 'object',
-  description: 'RFC 9457 problem details. `type` is stable and leads to an explanation.',
+  description: 'RFC 9457 problem details. `type` is stable and links to an explanation.',
   required: ['type', 'title', 'status', 'detail', 'instance', 'requestId'],
   properties: {
     type: { ...text, format: 'uri-reference' },
@@ -87,9 +87,9 @@ const problem: JsonSchema = {
     status: { type: 'integer' },
     detail: text,
     instance: { ...text, format: 'uri-reference' },
-    requestId: { ...text, description: 'As in the header `X-Request-Id` and in the log of the service.' },
-    errors: { type: 'object', description: 'Field → messages.', additionalProperties: { type: 'array', items: text } },
+    requestId: { ...text, description: "The same ID as in the `X-Request-Id` header and in the service's log." },
+    errors: { type: 'object', description: 'Error messages by field name.', additionalProperties: { type: 'array', items: text } },
     vendor: { type: 'object', properties: { errorCode: { type: 'integer' }, errorInfo: text, requestId: text } },
-    operationId: { ...text, description: 'Of a command that was written down before it was refused.' },
+    operationId: { ...text, description: 'Present if the command was recorded as an operation before it was rejected.' },
   },
 }

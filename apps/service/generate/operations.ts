@@ -3,71 +3,76 @@ import type { OperationKind } from '#room'
 import { exampleCheckpoint, examplePem, exampleVerifierKey } from './examples.js'
 
 type HeaderName = keyof typeof responseHeaders
-interface Details {
-  /** Of the operation that a command records. */
+interface OperationDetails {
+  /** The kind of operation that the command records. */
   readonly kind?: OperationKind
-  /** Status → headers. Default: the one that Nest answers with, and no headers. */
-  readonly answers?: { readonly [status: number]: readonly HeaderName[] }
-  /** Beside those that many have. */
+  /** The response headers by success status. Default: the status that Nest responds with, and no headers. */
+  readonly responses?: { readonly [status: number]: readonly HeaderName[] }
+  /** Problem types in addition to those that most operations have. */
   readonly problems?: readonly ProblemType[]
   readonly mediaType?: string
-  /** What is sent as text: media type → example. */
-  readonly texts?: { readonly [mediaType: string]: string }
-  /** Headers that Nest does not find in the code. */
-  readonly takes?: readonly (keyof typeof requestHeaders)[]
+  /** Examples of non-JSON responses, by media type. */
+  readonly textExamples?: { readonly [mediaType: string]: string }
+  /** Request headers that Nest cannot infer from the code. */
+  readonly extraHeaders?: readonly (keyof typeof requestHeaders)[]
 }
 
 const text = { type: 'string' }
 export const responseHeaders = {
   ETag: {
-    description: "The revision of the room's newest fact, with a suffix while operations are open; of a list, a hash of it.",
+    description: 'For a room, the revision of its latest fact, with a suffix while operations are open. For a list, a hash of its content.',
     schema: text,
     example: '"4"',
   },
   Location: {
     required: true,
-    description: 'Where it is found.',
+    description: 'The URL of the resource.',
     schema: text,
     example: '/v1/operations/5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11',
   },
-  'Ledger-Position': { description: 'For `minPosition` of a later read.', schema: text, example: 'cm9vbS1saXZlLTQyQDQ' },
-  'Preference-Applied': { description: 'What of `Prefer` was honoured.', schema: text, example: 'wait=10' },
-  'Retry-After': { required: true, description: 'Seconds.', schema: { type: 'integer' }, example: 1 },
+  'Ledger-Position': {
+    description: 'Pass this value as `minPosition` to a later read, so that the read includes this write.',
+    schema: text,
+    example: 'cm9vbS1saXZlLTQyQDQ',
+  },
+  'Preference-Applied': { description: 'The preferences in `Prefer` that were honored.', schema: text, example: 'wait=10' },
+  'Retry-After': { required: true, description: 'The number of seconds to wait before retrying.', schema: { type: 'integer' }, example: 1 },
   'Set-Cookie': {
     required: true,
-    description: 'The session, for the browser to keep.',
+    description: 'The session cookie.',
     schema: text,
     example: 'room-ledger-session=k3J…; Path=/; Max-Age=43200; HttpOnly; SameSite=Strict',
   },
-  'WWW-Authenticate': { required: true, description: 'RFC 6750.', schema: text, example: 'Bearer' },
+  'WWW-Authenticate': { required: true, description: 'A Bearer challenge (RFC 6750).', schema: text, example: 'Bearer' },
 }
 
 export const requestHeaders = {
   'On-Behalf-Of': {
     description:
-      'The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.',
+      'The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.',
     example: 'nadia@example.org',
   },
-  'If-None-Match': { description: 'An `ETag`, or several: 304 when the answer would be the same.', example: '"4"' },
+  'If-None-Match': { description: 'One or more ETags. The response is 304 if one of them is still current.', example: '"4"' },
   'Last-Event-ID': {
-    description: 'The `id` of the last event that was read. It goes before `lastEventId` and `after`.',
+    description: 'The `id` of the last event received. Takes precedence over `lastEventId` and `after`.',
     example: 'AAAAAAAAAAQ',
   },
 }
 
 export const tagDescriptions = {
-  commands: 'Change rooms. Each command becomes an operation, is sent to the vendor, and answers with that operation.',
-  queries: 'What the ledger knows of rooms, their owners and operations: today, at a time, or as it was known at a time.',
-  feed: 'Events for other programs, as CloudEvents.',
-  webhooks: 'Events that are sent to other programs, instead of their fetching them.',
-  audit: 'What proves the record, and shows what in it needs an explanation. Each call is itself recorded.',
-  operating: 'For those who run the service.',
-  console: 'How a browser signs in.',
-  definitions: 'What the addresses in problems and events lead to.',
+  commands:
+    'Create, change, and destroy rooms. Each command is recorded as an operation and sent to the vendor. The response is that operation.',
+  queries: 'Read rooms, their owners, and operations: now, at a past time, or as they were known at a past time.',
+  feed: 'Read events from your own services, as CloudEvents.',
+  webhooks: 'Have events pushed to your own services instead of polling for them.',
+  audit: 'Verify the record and review anomalies. These requests are themselves recorded in the access log.',
+  operating: 'Monitor and administer the service.',
+  console: 'Sign in to the console from a browser.',
+  definitions: 'The problem types and event schemas that responses link to.',
 }
 
-const command: Details = {
-  answers: { 200: ['Location', 'Ledger-Position', 'Preference-Applied'], 202: ['Location', 'Ledger-Position', 'Preference-Applied'] },
+const command: OperationDetails = {
+  responses: { 200: ['Location', 'Ledger-Position', 'Preference-Applied'], 202: ['Location', 'Ledger-Position', 'Preference-Applied'] },
   problems: [
     'room-not-at-vendor',
     'room-id-taken',
@@ -86,8 +91,8 @@ const command: Details = {
     'vendor-away',
   ],
 }
-/** A look at the vendor that changes nothing there. */
-const look: readonly ProblemType[] = [
+/** The problems of a read-only vendor call. */
+const vendorReadProblems: readonly ProblemType[] = [
   'vendor-refused-parameters',
   'vendor-throttled',
   'vendor-configuration',
@@ -95,79 +100,82 @@ const look: readonly ProblemType[] = [
   'vendor-unclear',
   'vendor-away',
 ]
-const notFound: Details = { problems: ['not-found'] }
-const asOf: Details = { problems: ['not-found', 'room-not-known-at'] }
-const place: readonly ProblemType[] = ['cursor-of-another-ledger', 'cursor-not-in-ledger']
-/** Open, unless METRICS_SCOPE or DOCS_SCOPE closes it. */
-const closable: readonly ProblemType[] = ['unauthorized', 'forbidden', 'too-many-requests']
-const tree: readonly ProblemType[] = ['ledger-inconsistent', 'not-caught-up']
+const notFound: OperationDetails = { problems: ['not-found'] }
+const asOf: OperationDetails = { problems: ['not-found', 'room-not-known-at'] }
+const cursorProblems: readonly ProblemType[] = ['cursor-of-another-ledger', 'cursor-not-in-ledger']
+/** These endpoints are public unless METRICS_SCOPE or DOCS_SCOPE restricts them. */
+const optionalAuthProblems: readonly ProblemType[] = ['unauthorized', 'forbidden', 'too-many-requests']
+const merkleTreeProblems: readonly ProblemType[] = ['ledger-inconsistent', 'not-caught-up']
 
-/** What the code does not say by its types, by operation. The end-to-end tests hold every answer against it. */
-export const operationDetails: { readonly [operationId: string]: Details } = {
+/** The details that cannot be derived from types, by operation ID. The end-to-end tests validate every response against the result. */
+export const operationDetails: { readonly [operationId: string]: OperationDetails } = {
   createRoom: { ...command, kind: 'create-room' },
   updateRoom: { ...command, kind: 'update-room' },
   changeOwner: { ...command, kind: 'change-owner' },
   destroyRoom: { ...command, kind: 'destroy-room' },
-  listRooms: { answers: { 200: ['ETag'], 304: ['ETag'] }, takes: ['If-None-Match'] },
-  getRoom: { ...asOf, answers: { 200: ['ETag', 'Ledger-Position'], 304: ['ETag', 'Ledger-Position'] }, takes: ['If-None-Match'] },
+  listRooms: { responses: { 200: ['ETag'], 304: ['ETag'] }, extraHeaders: ['If-None-Match'] },
+  getRoom: { ...asOf, responses: { 200: ['ETag', 'Ledger-Position'], 304: ['ETag', 'Ledger-Position'] }, extraHeaders: ['If-None-Match'] },
   getRoomHistory: asOf,
   getRoomOwners: asOf,
-  getOperation: { ...notFound, answers: { 200: ['Ledger-Position'] } },
-  listEvents: { problems: place },
+  getOperation: { ...notFound, responses: { 200: ['Ledger-Position'] } },
+  listEvents: { problems: cursorProblems },
   streamEvents: {
-    problems: place,
-    takes: ['Last-Event-ID'],
-    texts: {
+    problems: cursorProblems,
+    extraHeaders: ['Last-Event-ID'],
+    textExamples: {
       'text/event-stream':
         'id: AAAAAAAAAAQ\nevent: room-ledger.OwnerChanged\ndata: {"specversion":"1.0","type":"room-ledger.OwnerChanged"}\n\n',
     },
   },
-  registerConsumer: { answers: { 200: [], 201: ['Location'] }, problems: ['consumer-exists', 'too-many-consumers', ...place] },
-  readConsumerEvents: { problems: place },
-  acknowledgeEvents: { problems: ['ack-backwards', 'ack-beyond-delivery', ...place] },
-  seekConsumer: { problems: place },
+  registerConsumer: { responses: { 200: [], 201: ['Location'] }, problems: ['consumer-exists', 'too-many-consumers', ...cursorProblems] },
+  readConsumerEvents: { problems: cursorProblems },
+  acknowledgeEvents: { problems: ['ack-backwards', 'ack-beyond-delivery', ...cursorProblems] },
+  seekConsumer: { problems: cursorProblems },
   setWebhook: {
-    answers: { 200: [], 201: ['Location'] },
-    problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', 'not-caught-up', ...place],
+    responses: { 200: [], 201: ['Location'] },
+    problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', 'not-caught-up', ...cursorProblems],
   },
-  seekWebhook: { problems: place },
-  skipEvent: { problems: place },
+  seekWebhook: { problems: cursorProblems },
+  skipEvent: { problems: cursorProblems },
   listAnomalies: notFound,
   reviewAnomaly: { problems: ['not-found', 'not-caught-up'] },
   reviewAnomalies: { problems: ['not-found', 'not-caught-up'] },
-  listBroadcasts: { texts: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },
-  listAccesses: { texts: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
+  listBroadcasts: { textExamples: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },
+  listAccesses: { textExamples: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
   getRecordedEvent: { problems: ['not-found', 'not-caught-up'] },
-  getLatestCheckpoint: { problems: tree, texts: { 'text/plain': exampleCheckpoint } },
-  proveInclusion: { problems: ['not-found', ...tree] },
-  proveConsistency: { problems: tree },
+  getLatestCheckpoint: { problems: merkleTreeProblems, textExamples: { 'text/plain': exampleCheckpoint } },
+  proveInclusion: { problems: ['not-found', ...merkleTreeProblems] },
+  proveConsistency: { problems: merkleTreeProblems },
   getPublicKey: {
-    texts: {
+    textExamples: {
       'application/x-pem-file': examplePem,
       'text/plain': `${exampleVerifierKey}\n`,
     },
   },
   exportEvents: {
-    problems: ['not-found', ...tree],
-    texts: {
+    problems: ['not-found', ...merkleTreeProblems],
+    textExamples: {
       'application/x-ndjson': '{"roomLedgerExport":1,"filtered":false,"filter":{}}\n',
       'text/csv': 'recordedAt,occurredAt,type,roomId\r\n',
     },
   },
-  getVerifyProgram: { texts: { 'text/javascript': "import { createHash } from 'node:crypto'\n" } },
-  getVerifyPage: { texts: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
-  getReport: { problems: ['not-found', 'room-not-known-at', ...tree], texts: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
+  getVerifyProgram: { textExamples: { 'text/javascript': "import { createHash } from 'node:crypto'\n" } },
+  getVerifyPage: { textExamples: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
+  getReport: {
+    problems: ['not-found', 'room-not-known-at', ...merkleTreeProblems],
+    textExamples: { 'text/html': '<!doctype html><html lang="en">…</html>' },
+  },
   replayCallback: { problems: ['not-found', 'still-not-recognised'] },
-  eraseAccount: { answers: { 200: [], 202: [] }, problems: ['account-in-use', 'not-caught-up'] },
+  eraseAccount: { responses: { 200: [], 202: [] }, problems: ['account-in-use', 'not-caught-up'] },
   getErasure: notFound,
   decideDrift: { problems: ['drift-not-held'] },
-  listVendorRooms: { problems: look },
+  listVendorRooms: { problems: vendorReadProblems },
   reconcileRoom: {
-    answers: { 200: ['ETag', 'Ledger-Position'] },
-    problems: ['not-found', 'room-not-at-vendor', 'vendor-not-permitted', ...look],
+    responses: { 200: ['ETag', 'Ledger-Position'] },
+    problems: ['not-found', 'room-not-at-vendor', 'vendor-not-permitted', ...vendorReadProblems],
   },
   receiveCallback: {
-    answers: { 200: ['Ledger-Position'] },
+    responses: { 200: ['Ledger-Position'] },
     problems: [
       'unauthorized',
       'forbidden',
@@ -179,15 +187,17 @@ export const operationDetails: { readonly [operationId: string]: Details } = {
       'forward-target-timeout',
     ],
   },
-  signIn: { answers: { 200: ['Set-Cookie'] }, problems: ['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable'] },
-  signOut: { answers: { 204: ['Set-Cookie'] }, problems: ['forbidden'] },
+  signIn: { responses: { 200: ['Set-Cookie'] }, problems: ['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable'] },
+  signOut: { responses: { 204: ['Set-Cookie'] }, problems: ['forbidden'] },
   getReadiness: { problems: ['not-ready'] },
   getMetrics: {
-    problems: closable,
-    texts: { 'text/plain': '# TYPE http_requests_total counter\nhttp_requests_total{method="GET",route="/v1/rooms",status="200"} 1\n' },
+    problems: optionalAuthProblems,
+    textExamples: {
+      'text/plain': '# TYPE http_requests_total counter\nhttp_requests_total{method="GET",route="/v1/rooms",status="200"} 1\n',
+    },
   },
-  getFeedDescription: { problems: closable, texts: { 'application/yaml': 'asyncapi: 3.0.0\n' } },
-  listSchemas: { problems: closable },
-  getSchema: { problems: ['not-found', ...closable], mediaType: 'application/schema+json' },
-  getProblemType: { ...notFound, texts: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
+  getFeedDescription: { problems: optionalAuthProblems, textExamples: { 'application/yaml': 'asyncapi: 3.0.0\n' } },
+  listSchemas: { problems: optionalAuthProblems },
+  getSchema: { problems: ['not-found', ...optionalAuthProblems], mediaType: 'application/schema+json' },
+  getProblemType: { ...notFound, textExamples: { 'text/html': '<!doctype html><html lang="en">…</html>' } },
 }

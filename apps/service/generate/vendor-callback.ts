@@ -3,21 +3,34 @@ import type { JsonSchema } from './response-schemas.js'
 
 const text = { type: 'string' }
 const parameters = {
-  SdkAppid: { required: true, description: 'The application, which must be the one of the ledger.', schema: text, example: '1400000001' },
-  CallbackCommand: { required: true, description: 'What has happened.', schema: text, example: 'Live.CallbackAfterChangeOwner' },
-  contenttype: { required: false, description: 'Always json.', schema: text },
-  ClientIP: { required: false, description: 'Of the client that caused it.', schema: text },
-  OptPlatform: { required: false, description: 'Platform of that client; RESTAPI for calls of a server.', schema: text },
-  RequestTime: { required: false, description: 'Unix seconds; with LIVE_CALLBACK_TOKEN at most 60 s off.', schema: text },
-  Sign: { required: false, description: 'SHA-256 of token and RequestTime, where LIVE_CALLBACK_TOKEN is set.', schema: text },
+  SdkAppid: {
+    required: true,
+    description: 'The vendor application ID. It must match the application of the ledger.',
+    schema: text,
+    example: '1400000001',
+  },
+  CallbackCommand: { required: true, description: 'The type of callback.', schema: text, example: 'Live.CallbackAfterChangeOwner' },
+  contenttype: { required: false, description: 'Always `json`.', schema: text },
+  ClientIP: { required: false, description: 'The IP address of the client that triggered the callback.', schema: text },
+  OptPlatform: { required: false, description: 'The platform of that client, or `RESTAPI` for a server-side call.', schema: text },
+  RequestTime: {
+    required: false,
+    description: 'Unix time in seconds. If `LIVE_CALLBACK_TOKEN` is set, it must be within 60 s of the server time.',
+    schema: text,
+  },
+  Sign: {
+    required: false,
+    description: 'The SHA-256 hash of the token followed by `RequestTime`. Required if `LIVE_CALLBACK_TOKEN` is set.',
+    schema: text,
+  },
 }
 
-/** Where the vendor's callbacks arrive: a route beside Nest, which does not find it. */
+/** Describes the callback endpoint. Its handler reads the raw query and body, so Nest cannot infer them. */
 export const describeVendorCallback = (): OpenApiOperation => ({
   operationId: 'receiveCallback',
-  summary: 'For the vendor: takes a callback, and answers when the fact is on disk',
+  summary: 'Receive a vendor callback',
   description:
-    'With LIVE_CALLBACK_PATH_SECRET at `/callbacks/live/{secret}` only. Names of parameters are compared without regard to case. The body may be packed with gzip or deflate.',
+    'Called by the vendor. The response is sent after the fact is on disk. If `LIVE_CALLBACK_PATH_SECRET` is set, the path is `/callbacks/live/{secret}` instead. Parameter names are case-insensitive. The body may be compressed with gzip or deflate.',
   tags: ['operating'],
   parameters: Object.entries(parameters).map(([name, parameter]) => ({ name, in: 'query', ...parameter })),
   responses: { 200: { description: '' } },
@@ -25,7 +38,7 @@ export const describeVendorCallback = (): OpenApiOperation => ({
 
 export const callbackRequestBody: OpenApiOperation['requestBody'] = {
   required: true,
-  description: "As the vendor's pages describe it for each command.",
+  description: 'The payload that the vendor documents for each callback type.',
   content: {
     'application/json': {
       schema: { type: 'object' },

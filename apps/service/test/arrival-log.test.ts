@@ -12,19 +12,19 @@ const arrival = (time: string, delayMs: number | null, result = 'recorded') => (
   delayMs,
 })
 
-describe('the callbacks of the last hour', () => {
-  let folder: string
-  const open = () => new ArrivalLog(join(folder, 'derived', 'callbacks.json'))
+describe('ArrivalLog', () => {
+  let directory: string
+  const open = () => new ArrivalLog(join(directory, 'derived', 'callbacks.json'))
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'room-ledger-arrivals-'))
+    directory = mkdtempSync(join(tmpdir(), 'room-ledger-arrivals-'))
     vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-03-26T17:30:00Z') })
   })
   afterEach(() => {
     vi.useRealTimers()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
-  it('given callbacks of two minutes, then each minute has its counts and its longest delay, if any is known', () => {
+  it('reports the counts and the longest known delay for each minute', () => {
     const log = open()
     for (const delayMs of [20, 700, 30]) {
       log.add(arrival('17:28:10', delayMs))
@@ -37,7 +37,7 @@ describe('the callbacks of the last hour', () => {
     ])
   })
 
-  it('given a minute that began an hour ago, then it is left out', () => {
+  it('omits a minute that began an hour ago', () => {
     const log = open()
     for (const time of ['16:30:59', '16:31:00']) {
       log.add(arrival(time, 1))
@@ -45,7 +45,7 @@ describe('the callbacks of the last hour', () => {
     expect(log.report().minutes.map(({ at }) => at)).toEqual(['2026-03-26T16:31:00.000Z'])
   })
 
-  it('given a restart, then the counts and the last 50 callbacks are still there, the newest first', () => {
+  it('keeps the counts and the last 50 callbacks across a restart, newest first', () => {
     const log = open()
     for (let delayMs = 0; delayMs < 60; delayMs += 1) {
       log.add(arrival('17:29:00', delayMs))

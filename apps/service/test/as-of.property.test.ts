@@ -19,7 +19,7 @@ import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries
 import { alwaysConsistent } from './always-consistent.js'
 import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 
-describe('what is seen from another time', () => {
+describe('point-in-time queries on 1,000 random ledgers', () => {
   const seed = Date.now() % 2 ** 31
   const all = generateRandomLedgers(1000, seed)
   let folder: string
@@ -58,54 +58,54 @@ describe('what is seen from another time', () => {
     await rm(folder, { recursive: true, force: true })
   })
 
-  /** Why it was refused instead of an answer. */
-  const asked = async <T>(answer: Promise<T>): Promise<Exclude<T, Refusal> | string> => {
-    const given = await answer
-    return isRefusal(given) ? given.refused : (given as Exclude<T, Refusal>)
+  /** Returns the result, or the kind of refusal if the query was refused. */
+  const unwrap = async <T>(result: Promise<T>): Promise<Exclude<T, Refusal> | string> => {
+    const value = await result
+    return isRefusal(value) ? value.refused : (value as Exclude<T, Refusal>)
   }
-  const parsed = <T>(answer: SerializedJson<T> | Refusal): T | Refusal => (answer instanceof SerializedJson ? answer.parse() : answer)
-  /** The facts known from there. */
-  const known = ({ events, standpoint: { knownAt } }: RandomLedger): RecordedFact[] =>
+  const parsed = <T>(result: SerializedJson<T> | Refusal): T | Refusal => (result instanceof SerializedJson ? result.parse() : result)
+  /** Returns the facts that had been recorded by `knownAt`. */
+  const getKnownFacts = ({ events, standpoint: { knownAt } }: RandomLedger): RecordedFact[] =>
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
-  /** What is answered where nothing had happened, as far as it was known; undefined: something had. A room that never was there is not known at all. */
-  const nothing = (one: RandomLedger): string | undefined => {
-    if (!referenceRoom(one.events.filter(isFact))) {
+  /** Returns the expected refusal if the room never existed or had no known facts at that time. Otherwise, returns undefined. */
+  const getExpectedRefusal = (sample: RandomLedger): string | undefined => {
+    if (!referenceRoom(sample.events.filter(isFact))) {
       return 'unknown-room'
     }
-    return referenceHistory(known(one), one.standpoint.at).length === 0 ? 'room-not-known-at' : undefined
+    return referenceHistory(getKnownFacts(sample), sample.standpoint.at).length === 0 ? 'room-not-known-at' : undefined
   }
-  const check = async (expectOf: (one: RandomLedger) => Promise<void>) => {
-    for (const one of all) {
-      await expectOf(one).catch((error: unknown) => {
-        throw new Error(`seed ${seed}, ${one.roomId} from ${JSON.stringify(one.standpoint)}:\n${JSON.stringify(one.events)}`, {
+  const check = async (assertSample: (sample: RandomLedger) => Promise<void>) => {
+    for (const sample of all) {
+      await assertSample(sample).catch((error: unknown) => {
+        throw new Error(`seed ${seed}, ${sample.roomId} from ${JSON.stringify(sample.standpoint)}:\n${JSON.stringify(sample.events)}`, {
           cause: error,
         })
       })
     }
   }
 
-  it('given 1,000 ledgers, when a room is asked for, then it is what the contract says of what was known', async () => {
+  it('returns the same room as the reference model', async () => {
     const rooms = new GetRoomHandler(ledger, alwaysConsistent)
-    await check(async (one) => {
-      const answer = await asked(rooms.execute(new GetRoomQuery(one.roomId, one.standpoint)))
-      const expected = referenceRoom(known(one), one.standpoint.at)
+    await check(async (sample) => {
+      const result = await unwrap(rooms.execute(new GetRoomQuery(sample.roomId, sample.standpoint)))
+      const expected = referenceRoom(getKnownFacts(sample), sample.standpoint.at)
       const { cause: destroyCause, ...room } = { cause: undefined, ...expected?.room }
-      const whole = expected ? { ...room, destroyCause } : (nothing(one) ?? 'room-not-known-at')
-      expect({ answer }).toMatchObject({ answer: whole })
-      expect(inOrder(Object(answer).uncertain ?? [])).toEqual(inOrder(expected?.lacks ?? []))
+      const expectedResult = expected ? { ...room, destroyCause } : (getExpectedRefusal(sample) ?? 'room-not-known-at')
+      expect({ result }).toMatchObject({ result: expectedResult })
+      expect(toSortedJson(Object(result).uncertain ?? [])).toEqual(toSortedJson(expected?.lacks ?? []))
     })
   })
 
-  it('given 1,000 ledgers, when the owners are asked for, then the trail is what the contract says of what was known', async () => {
+  it('returns the same owner trail as the reference model', async () => {
     const owners = new GetOwnerTrailHandler(projections, ledger, directory, createPageCache(), alwaysConsistent)
-    await check(async (one) => {
-      const answer = await asked(owners.execute(new GetOwnerTrailQuery(one.roomId, one.standpoint)).then(parsed))
-      const { items, gaps } = referenceTrail(known(one), one.standpoint.at)
-      expect({ answer }).toMatchObject({ answer: nothing(one) ?? { items, gaps, continuous: gaps.length === 0 } })
+    await check(async (sample) => {
+      const result = await unwrap(owners.execute(new GetOwnerTrailQuery(sample.roomId, sample.standpoint)).then(parsed))
+      const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.standpoint.at)
+      expect({ result }).toMatchObject({ result: getExpectedRefusal(sample) ?? { items, gaps, continuous: gaps.length === 0 } })
     })
   })
 
-  it('given 1,000 ledgers, when a history is asked for, then its entries stand among the others as the contract says', async () => {
+  it('returns the same history as the reference model, with facts and operations in recorded order', async () => {
     const histories = new GetRoomHistoryHandler(projections, ledger, directory, createPageCache(), alwaysConsistent)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
@@ -121,20 +121,20 @@ describe('what is seen from another time', () => {
       } while (cursor !== null)
       return items as { eventId: string; changes: object[] }[]
     }
-    await check(async (one) => {
-      const { at: T = '9', knownAt: K = '9' } = one.standpoint
-      const calls = one.events.filter((event) => !isFact(event) && event.metadata.recordedAt <= K && event.metadata.occurredAt <= T)
-      const entries = referenceHistory(known(one), one.standpoint.at)
-      const answer = await asked(readAll(one.roomId, one.standpoint))
-      const shown = Array.isArray(answer) ? answer.map((entry) => ({ ...entry, changes: inOrder(entry.changes) })) : answer
+    await check(async (sample) => {
+      const { at: T = '9', knownAt: K = '9' } = sample.standpoint
+      const calls = sample.events.filter((event) => !isFact(event) && event.metadata.recordedAt <= K && event.metadata.occurredAt <= T)
+      const entries = referenceHistory(getKnownFacts(sample), sample.standpoint.at)
+      const result = await unwrap(readAll(sample.roomId, sample.standpoint))
+      const shown = Array.isArray(result) ? result.map((entry) => ({ ...entry, changes: toSortedJson(entry.changes) })) : result
       const expected = [...entries, ...calls.map(({ id, revision }) => ({ eventId: id, revision, changes: [] }))]
         .toSorted((a, b) => a.revision - b.revision)
-        .map((entry) => ({ ...entry, changes: inOrder(entry.changes) }))
-      expect({ shown }).toMatchObject({ shown: nothing(one) ?? expected })
+        .map((entry) => ({ ...entry, changes: toSortedJson(entry.changes) }))
+      expect({ shown }).toMatchObject({ shown: getExpectedRefusal(sample) ?? expected })
     })
   })
 
-  it('given 1,000 ledgers, when ownerships are asked for, then they are those of what was known, and with a time those that hold then, or may', async () => {
+  it('returns the same ownerships as the reference model, including the uncertain ones at a given time', async () => {
     const ownerships = new ListOwnershipsHandler(directory, ledger, alwaysConsistent)
     const readAll = async (account: string, params: AsOf) => {
       const items: object[] = []
@@ -151,7 +151,7 @@ describe('what is seen from another time', () => {
     }
     await check(async ({ group, standpoint, roomId }) => {
       const account = `${['anna', 'ben', 'carla'][Number(roomId.slice(-1)) % 3]}-${group}`
-      const answer = (await readAll(account, standpoint)).map(({ roomId: room, life, eventId, certain }) => ({
+      const result = (await readAll(account, standpoint)).map(({ roomId: room, life, eventId, certain }) => ({
         room,
         life,
         eventId,
@@ -160,7 +160,7 @@ describe('what is seen from another time', () => {
       const expected = all
         .filter((other) => other.group === group)
         .flatMap((other) => {
-          const facts = known({ ...other, standpoint })
+          const facts = getKnownFacts({ ...other, standpoint })
           const owned =
             standpoint.at === undefined
               ? referenceTrail(facts).items.filter(({ to }) => to === account)
@@ -172,14 +172,14 @@ describe('what is seen from another time', () => {
             certain: 'certain' in item ? item.certain : undefined,
           }))
         })
-      expect(inOrder(answer)).toEqual(inOrder(expected))
-      expect(answer.map(({ room }) => room)).toEqual(answer.map(({ room }) => room).toSorted())
+      expect(toSortedJson(result)).toEqual(toSortedJson(expected))
+      expect(result.map(({ room }) => room)).toEqual(result.map(({ room }) => room).toSorted())
     })
   })
 })
 
-const inOrder = (items: readonly object[]): string[] => items.map((item) => JSON.stringify(item, keysSorted)).toSorted()
-const keysSorted = (_key: string, value: unknown): unknown =>
+const toSortedJson = (items: readonly object[]): string[] => items.map((item) => JSON.stringify(item, sortKeys)).toSorted()
+const sortKeys = (_key: string, value: unknown): unknown =>
   value && typeof value === 'object' && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
     : value

@@ -15,8 +15,8 @@ import { alwaysConsistent } from './always-consistent.js'
 const start = Date.UTC(2026, 2, 26, 17)
 const hour = 3_600_000
 const day = 24 * hour
-/** Seconds become days: the clocks of Europe change on 29 March, and those of Lord Howe on 5 April, by half an hour. */
-const overDays = (fact: RecordedFact): RecordedFact => {
+/** Stretches seconds into days, to cross daylight saving changes: Europe's on March 29, and Lord Howe's half hour on April 5. */
+const stretchOverDays = (fact: RecordedFact): RecordedFact => {
   const later = (time: string): string => {
     const ms = Date.parse(time) - start
     return Math.abs(ms) > hour / 2 ? time : new Date(start + ms * 40_000).toISOString()
@@ -39,7 +39,7 @@ const zones = [
   '+08:00',
 ]
 const moment = fc.integer({ min: -100, max: 3000 }).map((hours) => start + hours * hour)
-const questions = fc.record({
+const queries = fc.record({
   by: fc.constantFrom('owner', 'room', 'day'),
   zone: fc.constantFrom(...zones),
   period: fc.option(
@@ -49,20 +49,23 @@ const questions = fc.record({
   owner: fc.option(fc.constantFrom('anna', 'ben', 'nobody'), { freq: 2, nil: undefined }),
 })
 
-describe('what broadcasts came to together', () => {
+describe('broadcast summaries', () => {
   afterEach(() => void vi.useRealTimers())
 
-  it('given 2,000 ledgers, then the sums of any period, by owner, room or day, are those that the contract says', async () => {
+  it('matches the reference model for any period, by owner, room, or day, on 2,000 random ledgers', async () => {
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })
     await fc.assert(
       fc.asyncProperty(
         fc.array(arbitraryLedgers, { minLength: 1, maxLength: 3 }),
-        fc.array(questions, { minLength: 5, maxLength: 5 }),
-        async (all, asked) => {
+        fc.array(queries, { minLength: 5, maxLength: 5 }),
+        async (all, summaryQueries) => {
           using db = createDerivedFile(':memory:', roomIndexSchema)
           const [writer, reader] = [createBroadcastsWriter(db), createBroadcastReader(db)]
-          const rooms = all.map((facts, n) => ({ roomId: `room ${n}`, facts: facts.filter(isPossible).map(overDays).map(withTotals) }))
+          const rooms = all.map((facts, n) => ({
+            roomId: `room ${n}`,
+            facts: facts.filter(isPossible).map(stretchOverDays).map(withTotals),
+          }))
           for (const { roomId, facts } of rooms) {
             const half = foldRoom(facts.slice(0, facts.length / 2))
             writer.write({ roomId, state: half, previous: undefined })
@@ -77,17 +80,20 @@ describe('what broadcasts came to together', () => {
           }
           const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
           const handler = new SummarizeBroadcastsHandler(directory as unknown as RoomIndex, alwaysConsistent)
-          for (const { by, zone, period, owner } of asked) {
+          for (const { by, zone, period, owner } of summaryQueries) {
             const [from, to] = period ?? [0, now + 1]
-            const given = {
+            const options = {
               by,
               zone,
               ...(owner && { owner }),
               ...(period && { from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
             }
-            const answer = await handler.execute(new SummarizeBroadcastsQuery(given as SummarizeBroadcastsQuery['options']))
+            const result = await handler.execute(new SummarizeBroadcastsQuery(options as SummarizeBroadcastsQuery['options']))
             const expected = referenceTotals(rows, { by, zone, from, to: Math.min(to, now + 1), now, owner })
-            expect({ given, items: 'items' in answer && answer.items.toSorted(byKey) }).toEqual({ given, items: expected.toSorted(byKey) })
+            expect({ options, items: 'items' in result && result.items.toSorted(byKey) }).toEqual({
+              options,
+              items: expected.toSorted(byKey),
+            })
           }
         },
       ),

@@ -9,25 +9,25 @@ import { createConsolePlugin, createConsoleNotFoundHook } from '../src/console/c
 const page = '<!doctype html><title>Room Ledger</title>'
 const script = 'console.log("rooms")'
 
-describe('the files of the console', () => {
-  let folder: string
+describe("the console's pages and assets", () => {
+  let directory: string
   let fastify: FastifyInstance
   const start = async (): Promise<void> => {
     fastify = Fastify()
-    fastify.addHook('onRequest', createConsoleNotFoundHook(folder))
-    await fastify.register(createConsolePlugin(folder))
+    fastify.addHook('onRequest', createConsoleNotFoundHook(directory))
+    await fastify.register(createConsolePlugin(directory))
   }
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'room-ledger-console-'))
-    mkdirSync(join(folder, 'assets'))
-    writeFileSync(join(folder, 'index.html'), page)
-    writeFileSync(join(folder, 'assets', 'main-1a2b.js'), script)
-    writeFileSync(join(folder, 'assets', 'main-1a2b.js.br'), brotliCompressSync(script))
+    directory = mkdtempSync(join(tmpdir(), 'room-ledger-console-'))
+    mkdirSync(join(directory, 'assets'))
+    writeFileSync(join(directory, 'index.html'), page)
+    writeFileSync(join(directory, 'assets', 'main-1a2b.js'), script)
+    writeFileSync(join(directory, 'assets', 'main-1a2b.js.br'), brotliCompressSync(script))
     await start()
   })
   afterAll(async () => {
     await fastify.close()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
   const get = (url: string, headers: Record<string, string> = {}) => fastify.inject({ url, headers })
 
@@ -42,7 +42,7 @@ describe('the files of the console', () => {
     '/audit',
     '/health',
     '/keys',
-  ])('given %s, then it is the page, asked for again each time', async (url) => {
+  ])('serves the page at %s and requires revalidation', async (url) => {
     const { statusCode, body, headers } = await get(url)
     expect([statusCode, body, headers['content-type']]).toEqual([200, page, 'text/html; charset=utf-8'])
     expect(headers['cache-control']).toBe('no-cache')
@@ -51,24 +51,24 @@ describe('the files of the console', () => {
 
   const browser = { Accept: 'text/html,application/xhtml+xml,*/*;q=0.8' }
 
-  it('given a mistyped address, then a browser gets the page, with 404; a program does not, nor does a call of the API', async () => {
+  it('serves the page with 404 to a browser at an unknown path, but not to other clients or under /v1', async () => {
     const { statusCode, body, headers } = await get('/romos/live-42', browser)
     expect([statusCode, body, headers['content-type']]).toEqual([404, page, 'text/html; charset=utf-8'])
     expect(headers['content-security-policy']).toContain("script-src 'self'")
-    for (const answer of [await get('/romos/live-42'), await get('/v1/romos', browser)]) {
-      expect([answer.statusCode, answer.headers['content-type']]).toEqual([404, expect.stringContaining('application/json')])
+    for (const response of [await get('/romos/live-42'), await get('/v1/romos', browser)]) {
+      expect([response.statusCode, response.headers['content-type']]).toEqual([404, expect.stringContaining('application/json')])
     }
   })
 
-  it('given a file, then it is kept for a year, and sent as small as the browser takes it', async () => {
+  it('lets browsers cache an asset for a year, and sends it compressed if they accept that', async () => {
     const { body, headers } = await get('/assets/main-1a2b.js')
     expect([body, headers['content-encoding'], headers['cache-control']]).toEqual([
       script,
       undefined,
       'public, max-age=31536000, immutable',
     ])
-    const small = await get('/assets/main-1a2b.js', { 'Accept-Encoding': 'gzip, br' })
-    expect(small.headers).toMatchObject({
+    const compressed = await get('/assets/main-1a2b.js', { 'Accept-Encoding': 'gzip, br' })
+    expect(compressed.headers).toMatchObject({
       'content-encoding': 'br',
       'content-type': expect.stringContaining('javascript'),
       vary: 'accept-encoding',
@@ -83,9 +83,9 @@ describe('the files of the console', () => {
     '/assets/%2e%2e/index.html',
     '/callbacks/live',
     '/accounts',
-  ])('given %s, then it is no page of the console', async (url) => expect((await get(url)).statusCode).toBeGreaterThanOrEqual(403))
+  ])('does not serve %s', async (url) => expect((await get(url)).statusCode).toBeGreaterThanOrEqual(403))
 
-  it('given the page, then it runs only what this service sends, and no other page can frame it', async () => {
+  it('sends a content security policy that allows only same-origin resources and forbids framing', async () => {
     const { headers } = await get('/')
     expect(String(headers['content-security-policy']).split(';').toSorted()).toEqual(
       [
@@ -110,9 +110,9 @@ describe('the files of the console', () => {
     })
   })
 
-  it('given no build, then the answer says how to make one; the page of mistyped addresses was read once', async () => {
+  it('explains how to build the console if the build is missing, and keeps the 404 page cached', async () => {
     expect((await get('/romos', browser)).body).toBe(page)
-    rmSync(join(folder, 'index.html'))
+    rmSync(join(directory, 'index.html'))
     expect((await get('/romos', browser)).body).toBe(page)
     const { statusCode, body } = await get('/rooms')
     expect([statusCode, body]).toEqual([404, expect.stringContaining('npm run build')])

@@ -89,8 +89,8 @@ describe('the owner report', () => {
     for (const expected of [
       'Owners of room Morning show',
       'Name Morning show Status destroyed Last owner carl',
-      'The chain of owners is continuous',
-      'anna first owner known from: 2026-03-26T17:00:00.000Z until: 2026-03-26T18:00:00.000Z by anna Reason: none given',
+      'The owner trail is continuous',
+      'anna first known owner from: 2026-03-26T17:00:00.000Z until: 2026-03-26T18:00:00.000Z by anna Reason: none given',
       'by administrator (API) requested by dashboard for mia Reason: anna is on leave 2026-03-26T18:00:00.230Z 230 ms later, by callback, event 48201',
       '2026-03-26T22:00:00.000Z late 3 h later',
       'Room destroyed cause: DestroyByOwner 2026-03-26T23:00:00.000Z by carl',
@@ -108,11 +108,11 @@ describe('the owner report', () => {
 
   it('marks gaps, inferred owners, and times that are known only within bounds', async () => {
     const text = extractText(await getReport(livesWithGaps, { at: at(2.5 * hour) }))
-    expect(text).toContain('Owner not certain: anna or eve')
-    expect(text).toContain('The chain of owners has 2 gaps')
+    expect(text).toContain('Owner uncertain: anna or eve')
+    expect(text).toContain('The owner trail has 2 gaps')
     expect(text).toContain('dora inferred from: unknown between 2026-03-26T17:00:00.000Z and 2026-03-26T17:00:09.000Z')
     expect(text).toContain(
-      'Room destroyed unknown between 2026-03-26T17:00:09.000Z and 2026-03-26T19:00:00.000Z Not reported: the room was created again. Life 2',
+      'Room destroyed unknown between 2026-03-26T17:00:09.000Z and 2026-03-26T19:00:00.000Z Not reported. The room was created again later. Life 2',
     )
   })
 

@@ -7,7 +7,7 @@ import { MetricsController } from '#platform'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { ReadModelMetrics } from '../src/health/read-model.metrics.js'
 
-const state = (name: string, more: Partial<ProjectionStatus> = {}): ProjectionStatus => ({
+const state = (name: string, overrides: Partial<ProjectionStatus> = {}): ProjectionStatus => ({
   name,
   status: 'Running',
   stateReason: null,
@@ -17,18 +17,18 @@ const state = (name: string, more: Partial<ProjectionStatus> = {}): ProjectionSt
   epoch: 1,
   version: 1,
   eventsProcessed: 10,
-  ...more,
+  ...overrides,
 })
 
-/** What somebody sees who looks at the metrics, and how long that took. */
+/** Scrapes the metrics, and returns the read model samples, the duration, and the number of status calls. */
 const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Promise<bigint>) => {
-  let asked = 0
+  let statusCalls = 0
   new ReadModelMetrics(
     { engine: 'sqlite', head } as unknown as EventStore,
     { status: () => ({ position: 7n, caughtUp: true }) } as unknown as RoomIndex,
     {
       status: () => {
-        asked += 1
+        statusCalls += 1
         return status()
       },
     } as unknown as Projections,
@@ -36,19 +36,19 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
   const app = Fastify()
   app.get('/metrics', () => new MetricsController().getMetrics())
   await app.ready()
-  const began = performance.now()
+  const startedAt = performance.now()
   const { status: code, text } = await request(app.server).get('/metrics')
-  const ms = performance.now() - began
+  const ms = performance.now() - startedAt
   await app.close()
   expect(code).toBe(200)
   expect(text).toContain('process_cpu_seconds_total')
-  return { samples: (text.match(/^room_ledger_(directory|projection)_.*$/gm) ?? []).toSorted(), ms, asked }
+  return { samples: (text.match(/^room_ledger_(directory|projection)_.*$/gm) ?? []).toSorted(), ms, statusCalls }
 }
 
-describe('progress in the metrics', () => {
-  it('given one projection that is behind and one that is faulted, then both are told, out of one question', async () => {
+describe('read model metrics', () => {
+  it('reports lagging, faulted, and stopped projections from a single status call', async () => {
     const states = [state('a', { position: 4n, caughtUp: false }), state('b', { status: 'Faulted' }), state('c', { status: 'Stopped' })]
-    const { samples, asked } = await scrape(
+    const { samples, statusCalls } = await scrape(
       async () => states,
       async () => 12n,
     )
@@ -64,14 +64,14 @@ describe('progress in the metrics', () => {
       'room_ledger_projection_running{projection="b"} 0',
       'room_ledger_projection_running{projection="c"} 0',
     ])
-    expect(asked).toBe(1)
+    expect(statusCalls).toBe(1)
   })
 
   it.each([
     ['fails', () => Promise.reject(new Error('away'))],
     ['hangs', () => new Promise<never>(() => undefined)],
-  ])('given a store that %s, then the rest is told all the same, within two seconds or so', async (_, away) => {
-    const { samples, ms } = await scrape(away, away)
+  ])('still serves the other metrics promptly if the store %s', async (_, unavailable) => {
+    const { samples, ms } = await scrape(unavailable, unavailable)
     expect(samples).toEqual([])
     expect(ms).toBeLessThan(10_000)
   })

@@ -3,7 +3,7 @@ import { createLogger } from '#platform/logging'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { ProjectionWatchdog } from '../src/health/projection-watchdog.js'
 
-const statusOf = (status: ProjectionStatus['status']): ProjectionStatus => ({
+const createStatus = (status: ProjectionStatus['status']): ProjectionStatus => ({
   name: 'room-history',
   status,
   stateReason: status === 'Faulted' ? 'took too long' : null,
@@ -15,26 +15,26 @@ const statusOf = (status: ProjectionStatus['status']): ProjectionStatus => ({
   eventsProcessed: 0,
 })
 
-/** Faults again so many times after it was enabled. */
+/** Creates projections that stay faulted until they have been restarted this many times. */
 const faultingProjections = (times: number) => {
-  let left = times
+  let remainingFaults = times
   const enabled: string[] = []
   const projections = {
-    areRunning: async () => left <= 0,
-    status: async () => [statusOf(left > 0 ? 'Faulted' : 'Running')],
+    areRunning: async () => remainingFaults <= 0,
+    status: async () => [createStatus(remainingFaults > 0 ? 'Faulted' : 'Running')],
     enable: async (name: string) => {
       enabled.push(name)
-      left -= 1
+      remainingFaults -= 1
     },
   } as unknown as Projections
   return { projections, enabled }
 }
 
-describe('a projection that faulted', () => {
+describe('ProjectionWatchdog', () => {
   beforeEach(() => void vi.useFakeTimers())
   afterEach(() => void vi.useRealTimers())
 
-  it('given one fault, when some time goes by, then it runs again, was enabled once, and the log names the reason', async () => {
+  it('restarts a faulted projection once and logs the reason', async () => {
     const { projections, enabled } = faultingProjections(1)
     const lines: object[] = []
     const watchdog = new ProjectionWatchdog(projections, createLogger('info', { write: (line) => lines.push(JSON.parse(line)) }))
@@ -45,7 +45,7 @@ describe('a projection that faulted', () => {
     expect(lines).toMatchObject([{ level: 50, msg: 'Restarting projection room-history, which is faulted', reason: 'took too long' }])
   })
 
-  it('given projections that run, then the events that they are behind are not counted', async () => {
+  it('does not query the lag while all projections are running', async () => {
     const { projections } = faultingProjections(0)
     const status = vi.spyOn(projections, 'status')
     const watchdog = new ProjectionWatchdog(projections, createLogger('silent'))
@@ -55,25 +55,25 @@ describe('a projection that faulted', () => {
     expect(status).not.toHaveBeenCalled()
   })
 
-  it('given one that faults on and on, then it is tried ever less often', async () => {
+  it('backs off if a projection keeps faulting', async () => {
     const { projections, enabled } = faultingProjections(Infinity)
     const watchdog = new ProjectionWatchdog(projections, createLogger('silent'))
     watchdog.start()
     await vi.advanceTimersByTimeAsync(10_000)
-    const soon = enabled.length
+    const earlyRestarts = enabled.length
     await vi.advanceTimersByTimeAsync(3_600_000)
     await watchdog.stop()
-    expect(soon).toBeGreaterThan(2)
-    // Once in five minutes at the end.
-    expect(enabled.length - soon).toBeLessThan(25)
-    expect(enabled.length - soon).toBeGreaterThan(10)
+    expect(earlyRestarts).toBeGreaterThan(2)
+    // The backoff levels off at one restart every five minutes.
+    expect(enabled.length - earlyRestarts).toBeLessThan(25)
+    expect(enabled.length - earlyRestarts).toBeGreaterThan(10)
   })
 
-  it('given a server that does not take it at first, then it is tried again every second, until it does', async () => {
+  it('retries every second until the server accepts the restart', async () => {
     const { projections, enabled } = faultingProjections(1)
-    let refusals = 8
+    let remainingFailures = 8
     const enable = async (name: string) => {
-      if ((refusals -= 1) >= 0) {
+      if ((remainingFailures -= 1) >= 0) {
         throw new Error('no leader')
       }
       await projections.enable(name)
@@ -85,11 +85,11 @@ describe('a projection that faulted', () => {
     expect(enabled).toEqual(['room-history'])
   })
 
-  it('given a server that does not answer, then the next look comes all the same', async () => {
-    let asked = 0
+  it('keeps checking after a check fails', async () => {
+    let checkCount = 0
     const projections = {
       areRunning: async () => {
-        asked += 1
+        checkCount += 1
         throw new Error('away')
       },
     } as unknown as Projections
@@ -97,6 +97,6 @@ describe('a projection that faulted', () => {
     watchdog.start()
     await vi.advanceTimersByTimeAsync(5_000)
     await watchdog.stop()
-    expect(asked).toBe(5)
+    expect(checkCount).toBe(5)
   })
 })

@@ -3,7 +3,7 @@ import { StoreUnavailable } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { ProjectionsHealthCheck } from '../src/health/projections.health.js'
 
-const one = (status: ProjectionStatus['status']): ProjectionStatus => ({
+const createStatus = (status: ProjectionStatus['status']): ProjectionStatus => ({
   name: 'room-history',
   status,
   stateReason: null,
@@ -15,16 +15,15 @@ const one = (status: ProjectionStatus['status']): ProjectionStatus => ({
   eventsProcessed: 1,
 })
 
-/** The check of projections that answer so, whatever the time. */
-const checkOf = (status: () => Promise<ProjectionStatus[]>) => new ProjectionsHealthCheck({ status } as unknown as Projections)
+const createCheck = (status: () => Promise<ProjectionStatus[]>) => new ProjectionsHealthCheck({ status } as unknown as Projections)
 
-describe('whether projections keep the service from being ready', () => {
+describe('ProjectionsHealthCheck', () => {
   beforeEach(() => void vi.useFakeTimers())
   afterEach(() => void vi.useRealTimers())
 
-  it('given one that faulted, then it does when that lasts, and no more once it runs', async () => {
+  it('fails once a projection has been faulted for a while, and passes when it runs again', async () => {
     let status: ProjectionStatus['status'] = 'Faulted'
-    const health = checkOf(async () => [one(status)])
+    const health = createCheck(async () => [createStatus(status)])
     expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Faulted' } } })
     await vi.advanceTimersByTimeAsync(9_000)
     expect(await health.check()).toMatchObject({ ok: true })
@@ -34,15 +33,15 @@ describe('whether projections keep the service from being ready', () => {
     expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Running', lag: 0 } } })
   })
 
-  it('given a server that never answers about them, then it does not, and the answer comes in time', async () => {
-    const asked = checkOf(() => new Promise(() => undefined)).check()
+  it('passes within its timeout if the server never responds', async () => {
+    const result = createCheck(() => new Promise(() => undefined)).check()
     await vi.advanceTimersByTimeAsync(2_000)
-    expect(await asked).toMatchObject({ ok: true, detail: { state: 'unknown' } })
+    expect(await result).toMatchObject({ ok: true, detail: { state: 'unknown' } })
   })
 
-  it('given a server that cannot be asked, then it does not; given one that refuses, then the refusal is passed on', async () => {
-    const away = checkOf(() => Promise.reject(new StoreUnavailable('no leader')))
-    expect(await away.check()).toMatchObject({ ok: true, detail: { state: 'unknown' } })
-    await expect(checkOf(() => Promise.reject(new Error('refused'))).check()).rejects.toThrow('refused')
+  it('passes if the store is unavailable, but rethrows other errors', async () => {
+    const unavailable = createCheck(() => Promise.reject(new StoreUnavailable('no leader')))
+    expect(await unavailable.check()).toMatchObject({ ok: true, detail: { state: 'unknown' } })
+    await expect(createCheck(() => Promise.reject(new Error('refused'))).check()).rejects.toThrow('refused')
   })
 })

@@ -2,11 +2,13 @@ import { expect, it } from 'vitest'
 import { CredentialQuota } from '../src/common/streaming/credential-quota.js'
 
 it('rejects with 429 when a credential reaches its limit, and with 503 when all slots are in use', () => {
-  const quota = new CredentialQuota({ subject: 'streams open', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })
+  const quota = new CredentialQuota({ subject: 'open streams', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })
   const [ann, ben] = (['ann', 'ben'] as const).map((id) => ({ kind: 'apiKey' as const, id }))
   const release = quota.acquire(ann)
   quota.acquire({ ...ann!, onBehalfOf: 'eve' })
-  expect(() => quota.acquire(ann)).toThrow(expect.objectContaining({ status: 429, message: 'One credential may have 2 streams open.' }))
+  expect(() => quota.acquire(ann)).toThrow(
+    expect.objectContaining({ status: 429, message: 'Too many open streams for this credential (limit: 2).' }),
+  )
   quota.acquire(ben)
   expect(() => quota.acquire(ben)).toThrow(expect.objectContaining({ status: 503 }))
   release()

@@ -3,7 +3,7 @@ import { at } from '../../../libs/room/test/fixtures.js'
 import { arbitraryLedgers } from '../../../libs/room/test/ledgers.js'
 import { isFact, getOperationId, type Outcome, type RecordedFact, type Request, type RoomEvent, type AsOf } from '#room'
 
-/** Ledgers that share their accounts. */
+/** The number of ledgers that share the same accounts. */
 const groupSize = 20
 
 export interface RandomLedger {
@@ -21,8 +21,8 @@ const call = fc.oneof(
   fc.constantFrom('RequestAccepted', 'RequestRejected', 'RequestUnresolved').map((type) => ({ type, parameters: undefined })),
 )
 
-/** The calls of one operation: asked for once, then whatever is answered. */
-const toCall = ({ type, parameters }: { type: string; parameters: object | undefined }, roomId: string, operationId: string) =>
+/** Builds an operation's request if there are parameters, and otherwise one of its outcomes. */
+const toOperationEvent = ({ type, parameters }: { type: string; parameters: object | undefined }, roomId: string, operationId: string) =>
   (parameters
     ? { type, data: { operationId, roomId, parameters, requestedBy: { kind: 'apiKey', id: 'dashboard' } } }
     : { type, data: { operationId, cause: 'x', vendor: { errorCode: 0 }, statistics: { totalViewers: 3 } } }) as Request | Outcome
@@ -34,25 +34,27 @@ const toCall = ({ type, parameters }: { type: string; parameters: object | undef
 const recordingOffsetOf = ({ metadata: { occurredAt } }: RecordedFact): number =>
   occurredAt > at(10_000) && occurredAt <= at(200_000) ? Date.parse(occurredAt) - Date.parse(at(0)) : 0
 
-/** Any facts and calls, recorded at any time by clocks that differ; those who look back stand at the times of events, or beside them. */
-const ledgerOf = (n: number): fc.Arbitrary<RandomLedger> => {
+/** Generates random facts and operation events, recorded by skewed clocks, and query times that are at or near the times of the events. */
+const arbitraryLedger = (n: number): fc.Arbitrary<RandomLedger> => {
   const roomId = `room ${String(n).padStart(4, '0')}`
   const group = Math.floor(n / groupSize)
   const calls = fc.array(fc.tuple(call, fc.constantFrom('a', 'b'), moment), { maxLength: 5 })
   return fc.tuple(arbitraryLedgers, calls, fc.infiniteStream(fc.tuple(moment, operation))).chain(([all, called, drawn]) => {
-    const known = all.map((one): RecordedFact => {
+    const known = all.map((item): RecordedFact => {
       const [recorded, operationId] = drawn.next().value
-      const recordedAt = at(recordingOffsetOf(one) + recorded)
-      return { ...one, metadata: { ...one.metadata, recordedAt, ...(operationId !== undefined && { operationId }) } }
+      const recordedAt = at(recordingOffsetOf(item) + recorded)
+      return { ...item, metadata: { ...item.metadata, recordedAt, ...(operationId !== undefined && { operationId }) } }
     })
-    const answers = called.map(([one, operationId, ms]) => ({ ...toCall(one, roomId, operationId), ms }))
-    const others = answers.map(({ ms, ...event }) => ({
+    const operationEvents = called.map(([item, operationId, ms]) => ({ ...toOperationEvent(item, roomId, operationId), ms }))
+    const others = operationEvents.map(({ ms, ...event }) => ({
       ...event,
-      metadata: { ...metadataOfCalls, occurredAt: at(ms), recordedAt: at(ms) },
+      metadata: { ...operationMetadata, occurredAt: at(ms), recordedAt: at(ms) },
     }))
     const mixed = fc.shuffledSubarray([...known, ...others], { minLength: known.length + others.length })
     return mixed.chain((order) => {
-      const events = inTurn(order as RoomEvent[]).map((event, revision) => named(event, roomId, group, n, revision))
+      const events = dropImpossibleEvents(order as RoomEvent[]).map((event, revision) =>
+        assignIdentifiers(event, roomId, group, n, revision),
+      )
       const time = (name: 'occurredAt' | 'recordedAt') =>
         fc.oneof(moment.map(at), ...(events.length > 0 ? [fc.constantFrom(...events.map(({ metadata }) => metadata[name]))] : []))
       const [happened, recorded] = [time('occurredAt'), time('recordedAt')]
@@ -66,7 +68,7 @@ const ledgerOf = (n: number): fc.Arbitrary<RandomLedger> => {
   })
 }
 
-const metadataOfCalls = {
+const operationMetadata = {
   schema: 1,
   source: 'command',
   timeSource: 'received',
@@ -75,25 +77,25 @@ const metadataOfCalls = {
   sdkAppId: 1,
 } as const
 
-/** Without what the service never writes: a second request of one operation, and answers to what nobody has asked for yet. */
-const inTurn = (events: readonly RoomEvent[]): RoomEvent[] => {
-  const asked = new Set<string>()
+/** Drops events that the service never writes: a second request for an operation, and events that precede their operation's request. */
+const dropImpossibleEvents = (events: readonly RoomEvent[]): RoomEvent[] => {
+  const requested = new Set<string>()
   return events.filter((event) => {
     const operationId = getOperationId(event)
     if (operationId === undefined) {
       return true
     }
-    const was = asked.has(operationId)
+    const wasRequested = requested.has(operationId)
     if (isFact(event) || !('parameters' in event.data)) {
-      return was
+      return wasRequested
     }
-    asked.add(operationId)
-    return !was
+    requested.add(operationId)
+    return !wasRequested
   })
 }
 
-/** With ids as the store wants them, in the same order, and the accounts of the group. */
-const named = (event: RoomEvent, roomId: string, group: number, n: number, revision: number): RoomEvent => {
+/** Gives an event a valid UUID that preserves its sort order, and gives its accounts the group's suffix. */
+const assignIdentifiers = (event: RoomEvent, roomId: string, group: number, n: number, revision: number): RoomEvent => {
   const tie = isFact(event) ? event.id[0]! : 'a'
   const number = String(n * 100 + revision).padStart(12, '0')
   const data = JSON.parse(JSON.stringify(event.data), (key, value: unknown) =>
@@ -102,6 +104,6 @@ const named = (event: RoomEvent, roomId: string, group: number, n: number, revis
   return { ...event, data: { ...data, roomId }, id: `${tie}0000000-0000-5000-8000-${number}`, revision } as RoomEvent
 }
 
-/** Ledgers of rooms whose ids stand in their order; the same seed gives the same. */
+/** Generates ledgers in room ID order. The same seed gives the same ledgers. */
 export const generateRandomLedgers = (count: number, seed: number): RandomLedger[] =>
-  Array.from({ length: count }, (_, n) => fc.sample(ledgerOf(n), { numRuns: 1, seed: seed + n })[0]!)
+  Array.from({ length: count }, (_, n) => fc.sample(arbitraryLedger(n), { numRuns: 1, seed: seed + n })[0]!)

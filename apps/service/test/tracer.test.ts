@@ -5,10 +5,10 @@ import { eventually } from '../../../test/support/eventually.js'
 import { openTracer } from '../src/infrastructure/tracing/tracer.js'
 import { createTestLogger } from '../../../test/support/test-logger.js'
 
-/** So many spans are sent at once. */
-const batch = 512
+/** The number of spans in one export. */
+const batchSize = 512
 
-describe('given a collector that takes no traces', () => {
+describe('the tracer, when the collector is failing', () => {
   let collector: Collector
   let log: string[]
   let opened: ReturnType<typeof openTracer>
@@ -27,12 +27,12 @@ describe('given a collector that takes no traces', () => {
     }
   }
 
-  it('when several batches fail, then one warning; when it is back, then one line more', async () => {
+  it('logs one warning for several failed batches, and one line when the collector recovers', async () => {
     collector.answerWith(400)
-    send(3 * batch)
+    send(3 * batchSize)
     await eventually(() => collector.batches() === 3)
     collector.answerWith(200)
-    send(batch)
+    send(batchSize)
     await eventually(() => collector.batches() === 4)
     await opened.close()
     expect(log).toEqual([
@@ -41,7 +41,7 @@ describe('given a collector that takes no traces', () => {
     ])
   })
 
-  it('when it never answers, then the end does not wait until it is given up', async () => {
+  it('does not wait for the export timeout at shutdown if the collector never responds', async () => {
     collector.answerWith('never')
     send(1)
     await opened.close()

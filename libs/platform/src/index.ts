@@ -1,3 +1,6 @@
+// The service's HTTP infrastructure, which knows nothing about rooms: authentication, request validation, problem details, settings,
+// logging, metrics, and health checks. To follow a request, start with `http/request-checks.ts` and `auth/guard-routes.ts`.
+// For configuration, start with `settings/load-settings.ts`.
 export { CurrentRequester, AllowKeyInQuery, Public, RequireAnyScope, RequireScopes, type AuthenticatedRequest } from './auth/decorators.js'
 export { createSessionManager, type Session, type SessionManager } from './auth/sessions.js'
 export { createCredentialResolver, type CredentialResolver } from './auth/credential-resolver.js'
@@ -8,7 +11,7 @@ export { RouteFlags } from './auth/route-options.js'
 export type { OidcVerifier } from './auth/oidc.js'
 export type { CodeFlow, CodeFlowSecrets } from './auth/code-flow.js'
 export { createSealedCookie, type SealedCookie } from './auth/sealed-cookie.js'
-/** Few ledgers need it, and what it stands on takes a while to load. */
+/** OIDC is loaded on demand, because few deployments use it and its dependencies are slow to load. */
 export const loadOidc = () => import('./auth/oidc.js')
 export const loadCodeFlow = () => import('./auth/code-flow.js')
 export { isIpInRanges } from './http/ip-addresses.js'

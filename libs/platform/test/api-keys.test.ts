@@ -10,16 +10,16 @@ const reader = { id: 'reader', sha256: hash('s1'), scopes: ['rooms:read'] }
 const writer = { id: 'writer', sha256: hash('s2').toUpperCase(), scopes: ['rooms:read', 'rooms:command'], mayActFor: true }
 
 describe('API keys', () => {
-  let folder: string
+  let directory: string
   let file: string
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'room-ledger-keys-'))
-    file = join(folder, 'keys.json')
+    directory = mkdtempSync(join(tmpdir(), 'room-ledger-keys-'))
+    file = join(directory, 'keys.json')
   })
-  afterAll(() => rmSync(folder, { recursive: true }))
+  afterAll(() => rmSync(directory, { recursive: true }))
   const write = (content: unknown): void => writeFileSync(file, typeof content === 'string' ? content : JSON.stringify(content))
 
-  it('given a secret, then its key is found by hash; any other secret finds none', () => {
+  it('finds a key by the hash of its secret, and no key for any other secret', () => {
     write([reader, writer])
     const keys = openApiKeys(file)
     expect(keys.verify('s1')).toEqual({ kind: 'apiKey', id: 'reader', scopes: ['rooms:read'], mayActFor: false })
@@ -30,20 +30,20 @@ describe('API keys', () => {
   })
 
   it.each<[string, unknown, RegExp]>([
-    ['no JSON', '[{', /cannot be read as JSON: not well formed$/],
-    ['an object', {}, /must hold a JSON array/],
-    ['a text for an entry', ['reader'], /entry 1 must be an object/],
-    ['no id', [{ ...reader, id: undefined }], /entry 1: id/],
-    ['an id of 129 bytes', [{ ...reader, id: 'é'.repeat(64) + 'x' }], /entry 1: id/],
-    ['a line break in an id', [{ ...reader, id: 'a\nb' }], /entry 1: id/],
-    ['a secret for a hash', [reader, { ...writer, sha256: 'hunter2' }], /entry 2: sha256/],
-    ['an unknown scope', [{ ...reader, scopes: ['rooms:*'] }], /entry 1: scopes must be a list out of rooms:read/],
-    ['scopes as text', [{ ...reader, scopes: 'rooms:read' }], /entry 1: scopes/],
-    ['a flag as text', [{ ...reader, mayActFor: 'true' }], /entry 1: mayActFor/],
-    ['an unknown field', [{ ...reader, hunter2: 1 }], /entry 1 may hold only/],
-    ['an id twice', [reader, { ...writer, id: 'reader' }], /entry 2: the id "reader" comes twice/],
-    ['a secret twice', [reader, { ...writer, sha256: reader.sha256 }], /entry 2: its secret belongs to another entry/],
-  ])('given a file with %s, then the error names file and entry, and no secret', (_, content, message) => {
+    ['invalid JSON', '[{', /cannot be read as JSON: syntax error$/],
+    ['an object instead of an array', {}, /must contain a JSON array/],
+    ['a string instead of an entry', ['reader'], /entry 1 must be an object/],
+    ['a missing ID', [{ ...reader, id: undefined }], /entry 1: id/],
+    ['a 129-byte ID', [{ ...reader, id: 'é'.repeat(64) + 'x' }], /entry 1: id/],
+    ['a line break in an ID', [{ ...reader, id: 'a\nb' }], /entry 1: id/],
+    ['a secret instead of its hash', [reader, { ...writer, sha256: 'hunter2' }], /entry 2: sha256/],
+    ['an unknown scope', [{ ...reader, scopes: ['rooms:*'] }], /entry 1: scopes must be an array with any of rooms:read/],
+    ['scopes as a string', [{ ...reader, scopes: 'rooms:read' }], /entry 1: scopes/],
+    ['mayActFor as a string', [{ ...reader, mayActFor: 'true' }], /entry 1: mayActFor/],
+    ['an unknown field', [{ ...reader, hunter2: 1 }], /entry 1 may contain only/],
+    ['a duplicate ID', [reader, { ...writer, id: 'reader' }], /entry 2: the id "reader" is already used by another entry/],
+    ['a duplicate secret', [reader, { ...writer, sha256: reader.sha256 }], /entry 2: its secret is already used by another entry/],
+  ])('rejects a file with %s, naming the file and entry but no secret', (_, content, message) => {
     write(content)
     expect(() => openApiKeys(file)).toThrow(ApiKeysFileError)
     expect(() => openApiKeys(file)).toThrow(message)
@@ -53,26 +53,26 @@ describe('API keys', () => {
 
   it.each([
     ['empty', ''],
-    ['a line end alone', '\n'],
+    ['only a line break', '\n'],
     ['one character', 'x'],
-    ['one character and a line end', 'x\n'],
-    ['printed in the documentation', 'trying-only-never-in-production'],
-    ['printed in the documentation, and hashed with its line end', 'trying-only-never-in-production\n'],
-  ])('given a secret that is %s, then the file is refused, unless it is for a sandbox', (_, secret) => {
+    ['one character and a line break', 'x\n'],
+    ['published in the documentation', 'trying-only-never-in-production'],
+    ['published in the documentation and hashed with a trailing line break', 'trying-only-never-in-production\n'],
+  ])('rejects a secret that is %s, except in sandbox mode', (_, secret) => {
     write([reader, { ...writer, sha256: hash(secret).toUpperCase() }])
     expect(() => openApiKeys(file)).toThrow(/entry 2: its secret/)
     expect(openApiKeys(file, { isSandbox: true }).verify(secret)?.id).toBe('writer')
   })
 
   it.runIf(process.platform !== 'win32').each([0o666, 0o664, 0o646, 0o620, 0o602])(
-    'given a file that others can write (%o), then it is refused, also when it is read again',
+    'rejects a file that other users can write (mode %o), including on reload',
     (mode) => {
       write([reader])
       chmodSync(file, 0o644)
       const keys = openApiKeys(file)
       chmodSync(file, mode)
       try {
-        expect(() => openApiKeys(file)).toThrow(`can be written by others than its owner: chmod go-w ${file}`)
+        expect(() => openApiKeys(file)).toThrow(`is writable by other users. Run: chmod go-w ${file}`)
         expect(() => keys.reload()).toThrow(ApiKeysFileError)
         expect(keys.verify('s1')?.id).toBe('reader')
       } finally {
@@ -81,11 +81,11 @@ describe('API keys', () => {
     },
   )
 
-  it('given no file, then the error says so', () => {
-    expect(() => openApiKeys(join(folder, 'none.json'))).toThrow('none.json cannot be read as JSON: ENOENT')
+  it('reports a missing file', () => {
+    expect(() => openApiKeys(join(directory, 'none.json'))).toThrow('none.json cannot be read as JSON: ENOENT')
   })
 
-  it('given a new file, when it is read again, then its keys count; a bad one changes nothing', () => {
+  it('uses the new keys after a reload, and keeps the previous keys if the file is invalid', () => {
     write([reader])
     const keys = openApiKeys(file)
     write([writer])

@@ -47,16 +47,16 @@ class ForgottenController {
   }
 }
 
-const key = (id: string, more: object) => ({ id, sha256: createHash('sha256').update(id).digest('hex'), ...more })
+const key = (id: string, fields: object) => ({ id, sha256: createHash('sha256').update(id).digest('hex'), ...fields })
 
-describe('who may', () => {
+describe('authentication and authorization', () => {
   let running: RunningApp
   let issuer: Awaited<ReturnType<typeof startIssuer>>
-  let folder: string
+  let directory: string
   const reasons: string[] = []
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'room-ledger-auth-'))
-    const file = join(folder, 'keys.json')
+    directory = mkdtempSync(join(tmpdir(), 'room-ledger-auth-'))
+    const file = join(directory, 'keys.json')
     const keys = [
       key('reader', { scopes: ['rooms:read'] }),
       key('dashboard', { scopes: ['rooms:read'], mayActFor: true }),
@@ -77,27 +77,27 @@ describe('who may', () => {
   afterAll(async () => {
     await running.app.close()
     await issuer.close()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
   const get = (path: string, credential?: string) =>
     credential === undefined ? running.http.get(path) : running.http.get(path).set('Authorization', `Bearer ${credential}`)
 
-  it('given an API key with the scope, then the route knows who asks', async () => {
-    const answer = await get('/guarded', 'reader')
-    expect([answer.status, answer.body]).toEqual([200, { kind: 'apiKey', id: 'reader' }])
+  it('identifies the requester by an API key with the required scope', async () => {
+    const response = await get('/guarded', 'reader')
+    expect([response.status, response.body]).toEqual([200, { kind: 'apiKey', id: 'reader' }])
   })
 
-  it('given a token of the issuer with the scope, then the route knows who asks', async () => {
+  it('identifies the requester by a token with the required scope', async () => {
     expect((await get('/guarded', await issuer.token())).body).toEqual({ kind: 'oidc', id: 'ann' })
   })
 
   it.each([[undefined], [''], ['reader'], ['Basic cmVhZGVyOng='], ['Bearer'], ['Bearer ']])(
-    'given %j for a credential, then 401 says what is wanted',
+    'responds with 401 and a Bearer challenge to the Authorization header %j',
     async (authorization) => {
       const request = running.http.get('/guarded')
-      const answer = await (authorization === undefined ? request : request.set('Authorization', authorization))
-      expect([answer.status, answer.headers['www-authenticate']]).toEqual([401, 'Bearer'])
-      expect(answer.body).toMatchObject({ type: '/problems/unauthorized', instance: '/guarded' })
+      const response = await (authorization === undefined ? request : request.set('Authorization', authorization))
+      expect([response.status, response.headers['www-authenticate']]).toEqual([401, 'Bearer'])
+      expect(response.body).toMatchObject({ type: '/problems/unauthorized', instance: '/guarded' })
     },
   )
 
@@ -106,7 +106,7 @@ describe('who may', () => {
     ['reader extra', 'malformed'],
     ['lecteur\u00e9', 'malformed'],
     ['a.b.c', 'malformed'],
-  ])('given the credential %s, then 401 says what is wrong with it, and so does the log', async (credential, reason) => {
+  ])('rejects the credential %s with 401, and gives the reason in the response and the log', async (credential, reason) => {
     reasons.length = 0
     const { status, headers, body } = await get('/guarded', credential)
     expect([status, body.type, body.detail]).toEqual([401, '/problems/unauthorized', expect.stringContaining(reason)])
@@ -114,58 +114,58 @@ describe('who may', () => {
     expect(reasons).toEqual([body.detail])
   })
 
-  it('given a token that has expired, then its owner reads so', async () => {
+  it('tells the client that its token has expired', async () => {
     const { status, headers } = await get('/guarded', await issuer.token({ exp: 1 }))
     expect([status, headers['www-authenticate']]).toEqual([401, expect.stringMatching(/invalid_token.*expired/)])
   })
 
-  it('given scopes that do not suffice, then 403 names those that lack; none implies another', async () => {
-    const one = await get('/guarded/strict', 'admin')
-    expect([one.status, one.body.type]).toEqual([403, '/problems/forbidden'])
-    expect(one.body.detail).toContain('audit:read')
-    expect(one.headers['www-authenticate']).toBe('Bearer error="insufficient_scope", scope="admin audit:read"')
+  it('responds with 403 and names the missing scopes, because no scope implies another', async () => {
+    const forbidden = await get('/guarded/strict', 'admin')
+    expect([forbidden.status, forbidden.body.type]).toEqual([403, '/problems/forbidden'])
+    expect(forbidden.body.detail).toContain('audit:read')
+    expect(forbidden.headers['www-authenticate']).toBe('Bearer error="insufficient_scope", scope="admin audit:read"')
     expect((await get('/guarded/strict', 'reader')).body.detail).toMatch(/admin.*audit:read/)
     expect((await get('/guarded', 'admin')).body.detail).toContain('rooms:read')
     expect((await get('/guarded/strict', 'auditor')).status).toBe(200)
     expect((await get('/guarded', await issuer.token({ scope: 'admin' }))).status).toBe(403)
   })
 
-  it('given marks on class and method, then the one on the method wins, both ways', async () => {
+  it("lets a method's access rule override that of its class, whether it is stricter or looser", async () => {
     expect((await get('/guarded/open')).status).toBe(200)
     expect((await get('/open/not')).status).toBe(401)
     expect((await get('/open/not', 'admin')).status).toBe(200)
   })
 
-  it('given a route that nobody marked, then nobody gets in', async () => {
+  it('denies all access to a route that has no access rule', async () => {
     expect((await get('/forgotten', 'auditor')).status).toBe(403)
     expect((await get('/forgotten')).status).toBe(403)
   })
 
-  it('given a requester asked for on a public route, then that is a defect, not an anonymous deed', async () => {
+  it('responds with 500 if a public route asks for the requester', async () => {
     expect((await get('/open', 'reader')).status).toBe(500)
   })
 
-  it('given an issuer that is away, then 503 keeps the caller from throwing the token away', async () => {
-    const away = await startIssuer()
+  it('responds with 503 if the issuer is unavailable, so that the client keeps its token', async () => {
+    const unavailableIssuer = await startIssuer()
     const other = await startApp({
       controllers: [GuardedController],
-      authenticator: createAuthenticator(createCredentialResolver(undefined, createOidcVerifier(away.url, 'room-ledger'))),
+      authenticator: createAuthenticator(createCredentialResolver(undefined, createOidcVerifier(unavailableIssuer.url, 'room-ledger'))),
     })
-    away.state.away = true
-    const answer = await other.http.get('/guarded').set('Authorization', `Bearer ${await away.token()}`)
-    expect([answer.status, answer.body.type, answer.headers['retry-after']]).toEqual([503, '/problems/issuer-unavailable', '1'])
+    unavailableIssuer.state.away = true
+    const response = await other.http.get('/guarded').set('Authorization', `Bearer ${await unavailableIssuer.token()}`)
+    expect([response.status, response.body.type, response.headers['retry-after']]).toEqual([503, '/problems/issuer-unavailable', '1'])
     await other.app.close()
-    await away.close()
+    await unavailableIssuer.close()
   })
 
-  const behalf = (name: string, credential = 'dashboard') => get('/guarded', credential).set('On-Behalf-Of', name)
-  /** Node writes header values as Latin-1: so the bytes of UTF-8 are sent. */
+  const getOnBehalfOf = (name: string, credential = 'dashboard') => get('/guarded', credential).set('On-Behalf-Of', name)
+  /** Node encodes header values as Latin-1, so this makes it send the UTF-8 bytes. */
   const utf8 = (name: string): string => Buffer.from(name).toString('latin1')
 
-  it('given On-Behalf-Of by a key that may, then the name is recorded beside the key, in whatever script', async () => {
-    expect((await behalf('ann@example.org')).body).toEqual({ kind: 'apiKey', id: 'dashboard', onBehalfOf: 'ann@example.org' })
-    expect((await behalf(utf8('Jürgen 王'))).body.onBehalfOf).toBe('Jürgen 王')
-    expect((await behalf(utf8('é'.repeat(64)))).body.onBehalfOf).toBe('é'.repeat(64))
+  it('adds the On-Behalf-Of name to the requester, in any writing system, if the key may act for others', async () => {
+    expect((await getOnBehalfOf('ann@example.org')).body).toEqual({ kind: 'apiKey', id: 'dashboard', onBehalfOf: 'ann@example.org' })
+    expect((await getOnBehalfOf(utf8('Jürgen 王'))).body.onBehalfOf).toBe('Jürgen 王')
+    expect((await getOnBehalfOf(utf8('é'.repeat(64)))).body.onBehalfOf).toBe('é'.repeat(64))
   })
 
   it.each([
@@ -174,16 +174,13 @@ describe('who may', () => {
     ['ann%40example.org', 'ann@example.org'],
     ['100%25', '100%'],
     ['Bob, 100%', 'Bob, 100%'],
-  ])('given the name %j, percent-encoded as a page can send it, then it is %j', async (sent, name) => {
-    expect((await behalf(sent)).body.onBehalfOf).toBe(name)
+  ])('decodes the percent-encoded name %j as %j', async (sent, name) => {
+    expect((await getOnBehalfOf(sent)).body.onBehalfOf).toBe(name)
   })
 
-  it.each(['Jörg', 'é', 'Ñuñez ÿ', 'é'.repeat(128)])(
-    'given the name %j as Latin-1, as fetch sends it, then it is that name',
-    async (name) => {
-      expect((await behalf(name)).body.onBehalfOf).toBe(name)
-    },
-  )
+  it.each(['Jörg', 'é', 'Ñuñez ÿ', 'é'.repeat(128)])('accepts the name %j in Latin-1, as fetch sends it', async (name) => {
+    expect((await getOnBehalfOf(name)).body.onBehalfOf).toBe(name)
+  })
 
   it.each([
     ['Authorization', ['Bearer reader', 'Bearer admin']],
@@ -191,16 +188,16 @@ describe('who may', () => {
     ['On-Behalf-Of', ['alice', 'bob']],
     ['on-behalf-of', ['alice', 'alice']],
     ['Idempotency-Key', ['a', 'b']],
-  ])('given two headers %s, then 400 names it: which would count?', async (name, values) => {
+  ])('rejects a repeated %s header with 400', async (name, values) => {
     const request = get('/guarded', name === 'Authorization' ? undefined : 'dashboard')
     const { status, body } = await request.set(name, values as unknown as string)
-    expect([status, Object.values(body.errors)]).toEqual([400, [['comes twice']]])
+    expect([status, Object.values(body.errors)]).toEqual([400, [['appears more than once']]])
     expect(Object.keys(body.errors)[0]!.toLowerCase()).toBe(name.toLowerCase())
   })
 
-  it('given On-Behalf-Of by anyone else, then 403', async () => {
-    expect((await behalf('ann', 'reader')).status).toBe(403)
-    expect((await behalf('ann', await issuer.token())).status).toBe(403)
+  it('rejects On-Behalf-Of with 403 if the credential may not act for others', async () => {
+    expect((await getOnBehalfOf('ann', 'reader')).status).toBe(403)
+    expect((await getOnBehalfOf('ann', await issuer.token())).status).toBe(403)
   })
 
   it.each([
@@ -217,8 +214,8 @@ describe('who may', () => {
     ['caf\u00e9 \u0092'],
     [utf8('a\u2028b')],
     ['a\tb'],
-  ])('given the name %j in it, then 400 names the header', async (name) => {
-    const answer = await behalf(name)
-    expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['On-Behalf-Of']])
+  ])('rejects the invalid On-Behalf-Of name %j with 400', async (name) => {
+    const response = await getOnBehalfOf(name)
+    expect([response.status, Object.keys(response.body.errors)]).toEqual([400, ['On-Behalf-Of']])
   })
 })

@@ -6,7 +6,7 @@ import { isPrototypeKey } from '../src/http/prototype-keys.js'
 import { startApp, type RunningApp } from './support/app.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-describe('bodies', () => {
+describe('request bodies', () => {
   let running: RunningApp
   beforeAll(async () => {
     running = await startApp()
@@ -22,24 +22,24 @@ describe('bodies', () => {
       .send(body)
 
   it.each(['application/json', 'application/json; charset=utf-8', 'Application/JSON', 'application/merge-patch+json'])(
-    'given the type %s, then the body is read',
+    'parses a body with the content type %s',
     async (type) => {
-      const answer = await send('\uFEFF{"name":"Zoë","count":12}', type)
-      expect([answer.status, answer.body]).toEqual([201, { name: 'Zoë', count: 12 }])
+      const response = await send('\uFEFF{"name":"Zoë","count":12}', type)
+      expect([response.status, response.body]).toEqual([201, { name: 'Zoë', count: 12 }])
     },
   )
 
   it.each(['text/plain', 'application/x-www-form-urlencoded', 'application/jsonp', 'text/json', 'application/xml', ''])(
-    'given the type %j, then 415',
+    'rejects the content type %j with 415',
     async (type) => {
-      const answer = await send('{"name":"a"}', type)
-      expect([answer.status, answer.body.type]).toEqual([415, '/problems/unsupported-media-type'])
+      const response = await send('{"name":"a"}', type)
+      expect([response.status, response.body.type]).toEqual([415, '/problems/unsupported-media-type'])
     },
   )
 
-  it('given a compressed body, then 415', async () => {
-    const answer = await send('{"name":"a"}').set('Content-Encoding', 'gzip')
-    expect(answer.status).toBe(415)
+  it('rejects a compressed body with 415', async () => {
+    const response = await send('{"name":"a"}').set('Content-Encoding', 'gzip')
+    expect(response.status).toBe(415)
   })
 
   it.each<[string | Buffer, string]>([
@@ -83,14 +83,14 @@ describe('bodies', () => {
     ['{"name":"a\\u0000b"}', 'name'],
     ['{"name":"a\\nb"}', 'name'],
     ['{}', 'name'],
-  ])('given the body %s, then 400 names %s', async (body, place) => {
-    const answer = await send(body)
-    expect([answer.status, answer.body.type]).toEqual([400, '/problems/invalid-request'])
-    expect(Object.keys(answer.body.errors)).toEqual([place])
+  ])('rejects the body %s with a 400 that names %s', async (body, field) => {
+    const response = await send(body)
+    expect([response.status, response.body.type]).toEqual([400, '/problems/invalid-request'])
+    expect(Object.keys(response.body.errors)).toEqual([field])
     expect(({} as { count?: number }).count).toBeUndefined()
   })
 
-  it('given several bad fields, then each is named', async () => {
+  it('lists every invalid field', async () => {
     const { body } = await send('{"name":7,"count":"1","colour":1}')
     expect(Object.keys(body.errors).toSorted()).toEqual(['colour', 'count', 'name'])
   })
@@ -99,35 +99,35 @@ describe('bodies', () => {
     ['{}', { name: ['name is required'] }],
     ['{"name":"a","inner":{}}', { 'inner.size': ['inner.size is required'] }],
     ['{"count":1,"inner":{"size":"1"}}', { name: ['name is required'], 'inner.size': ['size must be an integer number'] }],
-  ])('given the body %s, then of what is missing it is only said that it is required', async (body, errors) => {
-    const answer = await send(body)
-    expect(answer.body).toMatchObject({ detail: `${Object.values(errors)[0]![0]}.`, errors })
+  ])('reports a field that is missing from %s only as required', async (body, errors) => {
+    const response = await send(body)
+    expect(response.body).toMatchObject({ detail: `${Object.values(errors)[0]![0]}.`, errors })
   })
 
-  it('given null for what is required, then the rules are said, since it is there', async () => {
+  it('reports the failed constraints if a required field is null', async () => {
     const { body } = await send('{"name":null}')
     expect(body.errors.name).toContain('name must be a string')
   })
 
-  it('given text that only looks like trouble, then it is text', async () => {
-    const answer = await send('{"name":"{\\"a\\",:"}')
-    expect([answer.status, answer.body]).toEqual([201, { name: '{"a",:' }])
+  it('accepts a string that contains JSON syntax', async () => {
+    const response = await send('{"name":"{\\"a\\",:"}')
+    expect([response.status, response.body]).toEqual([201, { name: '{"a",:' }])
   })
 
   it.each([
     ['arrays', '['.repeat(100_000) + ']'.repeat(100_000)],
     ['objects', '{"a":'.repeat(30_000) + '1' + '}'.repeat(30_000)],
-  ])('given %s nested without end, then 400 and no overflow', async (_, nested) => {
-    const answer = await send(`{"name":"a","inner":${nested}}`)
-    expect([answer.status, answer.body.detail.includes('deeper than 32')]).toEqual([400, true])
+  ])('rejects deeply nested %s with 400 instead of overflowing the stack', async (_, nested) => {
+    const response = await send(`{"name":"a","inner":${nested}}`)
+    expect([response.status, response.body.detail.includes('deeper than 32')]).toEqual([400, true])
   })
 
-  it('given a body at the limit, then it is read; one byte more is 413, announced or not', async () => {
+  it('accepts a body at the size limit, and rejects one more byte with 413, with or without Content-Length', async () => {
     const fill = (bytes: number): string => `{"name":"a"${' '.repeat(bytes - 12)}}`
     expect((await send(fill(maxBodyBytes))).status).toBe(201)
-    const announced = await send(fill(maxBodyBytes + 1))
-    expect([announced.status, announced.body.type]).toEqual([413, '/problems/payload-too-large'])
-    // A stream has no length to announce.
+    const withLength = await send(fill(maxBodyBytes + 1))
+    expect([withLength.status, withLength.body.type]).toEqual([413, '/problems/payload-too-large'])
+    // A streamed body has no Content-Length.
     const chunked = await fetch(`${await running.app.getUrl()}/v1/things`, {
       method: 'POST',
       headers: { 'Content-Type': 'application/json' },
@@ -137,14 +137,14 @@ describe('bodies', () => {
     expect([chunked.status, await chunked.json()]).toEqual([413, expect.objectContaining({ type: '/problems/payload-too-large' })])
   })
 
-  it('given no body where none is needed, then the route answers; where one is needed, 400', async () => {
+  it('accepts a missing body if the route needs none, and responds with 400 if it needs one', async () => {
     expect((await running.http.put('/v1/things/a').set('Content-Type', 'application/json')).status).toBe(200)
-    const answer = await running.http.patch('/v1/things/a')
-    expect([answer.status, answer.body.errors]).toEqual([400, { body: ['is required'] }])
+    const response = await running.http.patch('/v1/things/a')
+    expect([response.status, response.body.errors]).toEqual([400, { body: ['is required'] }])
     expect((await running.http.patch('/v1/things/a').send({})).body).toEqual({ id: 'a' })
   })
 
-  it('given any JSON that JavaScript writes, then no flaw is found; with a key doubled anywhere, one is', () => {
+  it('finds no violation in the output of JSON.stringify, and detects any duplicate key', () => {
     const key = fc.string().filter((name) => !isPrototypeKey(name))
     const { tree } = fc.letrec((tie) => ({
       leaf: fc.oneof(
@@ -165,19 +165,21 @@ describe('bodies', () => {
       fc.property(fc.dictionary(key, tree), key, tree, (object, name, value) => {
         expect(findJsonViolation(JSON.stringify(object))).toBeUndefined()
         const member = `${JSON.stringify(name)}:${JSON.stringify(value)}`
-        expect(findJsonViolation(`[${JSON.stringify(object)},{${member},"\\u0000other":[{}],${member}}]`)?.message).toBe('comes twice')
+        expect(findJsonViolation(`[${JSON.stringify(object)},{${member},"\\u0000other":[{}],${member}}]`)?.message).toBe(
+          'appears more than once',
+        )
       }),
       { numRuns: casesOf(1000) },
     )
   })
 })
 
-describe('queries', () => {
+describe('query parameters', () => {
   let running: RunningApp
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())
 
-  it('given known parameters once, then they get through as text', async () => {
+  it('passes known parameters through as strings', async () => {
     expect((await running.http.get('/v1/things?q=12')).body).toEqual({ q: '12' })
   })
 
@@ -185,9 +187,9 @@ describe('queries', () => {
     expect((await running.http.get(`/v1/things?q=${blank}`).expect(200)).body).toEqual({})
   })
 
-  it.each(['q=1&q=1', 'q=1&%71=2', 'q=1&x=1&q='])('given a parameter twice, as in %s, then 400 says so', async (query) => {
-    const answer = await running.http.get(`/v1/things?${query}`)
-    expect([answer.status, answer.body.errors]).toEqual([400, { q: ['comes twice'] }])
+  it.each(['q=1&q=1', 'q=1&%71=2', 'q=1&x=1&q='])('rejects the repeated parameter in %s with 400', async (query) => {
+    const response = await running.http.get(`/v1/things?${query}`)
+    expect([response.status, response.body.errors]).toEqual([400, { q: ['appears more than once'] }])
   })
 
   it.each([
@@ -198,8 +200,8 @@ describe('queries', () => {
     ['__proto__=1', '__proto__'],
     ['prototype=1', 'prototype'],
     ['toString=1', 'toString'],
-  ])('given the query %s, then 400 names %s', async (query, name) => {
-    const answer = await running.http.get(`/v1/things?${query}`)
-    expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, [name]])
+  ])('rejects the query %s with a 400 that names %s', async (query, name) => {
+    const response = await running.http.get(`/v1/things?${query}`)
+    expect([response.status, Object.keys(response.body.errors)]).toEqual([400, [name]])
   })
 })

@@ -7,11 +7,11 @@ it.each([
   ['a\u202eb\u2066c\u200fd\u061ce\u200bf\ufeffg', 'a\\u202eb\\u2066c\\u200fd\\u061ce\\u200bf\\ufeffg'],
   ['\u2028\u2029\u0085\ud800', '\\u2028\\u2029\\u0085\\ud800'],
   ['\u{e0041}', '\\udb40\\udc41'],
-])('given %j, then a terminal gets %j', (text, plain) => {
-  expect(escapeControlCharacters(text)).toBe(plain)
+])('escapes %j as %j', (text, escaped) => {
+  expect(escapeControlCharacters(text)).toBe(escaped)
 })
 
-it('given JSON, then it still says the same', () => {
+it('does not change the value of a JSON string', () => {
   const value = { name: 'a\u202e\u{e0041}\u2028' }
   expect(JSON.parse(escapeControlCharacters(JSON.stringify(value)))).toEqual(value)
 })

@@ -1,53 +1,53 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createFailedAuthLimiter, Problem } from '../src/index.js'
 
-const refusal = new Problem({ type: 'unauthorized', detail: 'No.' })
+const unauthorized = new Problem({ type: 'unauthorized', detail: 'No.' })
 
-/** On a clock that only the test advances. */
-const given = () => {
+/** Creates a limiter with a fake clock. */
+const setUp = () => {
   let now = 0
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => now)
   onTestFinished(() => clock.mockRestore())
-  const told: string[] = []
-  const attempts = createFailedAuthLimiter({ onTooMany: (client) => void told.push(client) })
-  const fail = (client = '192.0.2.1', times = 1) => Array.from({ length: times }, () => attempts.recordFailure(client, refusal)).at(-1)!
-  return { fail, told, pass: (ms: number) => void (now += ms) }
+  const reported: string[] = []
+  const limiter = createFailedAuthLimiter({ onTooMany: (client) => void reported.push(client) })
+  const fail = (client = '192.0.2.1', times = 1) => Array.from({ length: times }, () => limiter.recordFailure(client, unauthorized)).at(-1)!
+  return { fail, reported, advance: (ms: number) => void (now += ms) }
 }
 
-describe('failed attempts of a client', () => {
-  it('given as many as are allowed, then each is answered as it is; one more is told when to come again', () => {
-    const { fail, pass } = given()
-    expect(fail('192.0.2.1', 100)).toBe(refusal)
-    pass(45_000)
+describe('the limit on failed authentication attempts', () => {
+  it('returns the original problem up to the limit, and then 429 with Retry-After', () => {
+    const { fail, advance } = setUp()
+    expect(fail('192.0.2.1', 100)).toBe(unauthorized)
+    advance(45_000)
     const { status, options: parts } = fail()
     expect([status, parts.type, parts.retryAfter]).toEqual([429, 'too-many-requests', 15])
   })
 
-  it('given too many, when the minute is over, then it begins anew, however often it failed meanwhile', () => {
-    const { fail, pass } = given()
+  it('resets after one minute, however often the client failed', () => {
+    const { fail, advance } = setUp()
     fail('192.0.2.1', 1000)
-    pass(60_000)
-    expect(fail('192.0.2.1', 100)).toBe(refusal)
+    advance(60_000)
+    expect(fail('192.0.2.1', 100)).toBe(unauthorized)
     expect(fail().status).toBe(429)
   })
 
-  it('given too many of one, then others are not concerned', () => {
-    const { fail } = given()
+  it('does not throttle other clients', () => {
+    const { fail } = setUp()
     fail('192.0.2.1', 109)
-    expect(fail('192.0.2.2')).toBe(refusal)
+    expect(fail('192.0.2.2')).toBe(unauthorized)
   })
 
-  it('given many more than are allowed, then it is told once a minute', () => {
-    const { fail, told, pass } = given()
+  it('reports a client that exceeds the limit once a minute', () => {
+    const { fail, reported, advance } = setUp()
     fail('192.0.2.1', 500)
-    expect(told).toEqual(['192.0.2.1'])
-    pass(60_000)
+    expect(reported).toEqual(['192.0.2.1'])
+    advance(60_000)
     fail('192.0.2.1', 500)
-    expect(told).toHaveLength(2)
+    expect(reported).toHaveLength(2)
   })
 
-  it('given more clients than are kept in mind, then the one that failed longest ago is forgotten, and memory is bounded', () => {
-    const { fail } = given()
+  it('bounds its memory by evicting the client whose last failure is oldest', () => {
+    const { fail } = setUp()
     for (const client of ['192.0.2.1', '192.0.2.2']) {
       fail(client, 109)
     }
@@ -55,7 +55,7 @@ describe('failed attempts of a client', () => {
       fail(`10.0.${other >> 8}.${other & 255}`)
     }
     expect(fail('192.0.2.2').status).toBe(429)
-    expect(fail('192.0.2.1')).toBe(refusal)
+    expect(fail('192.0.2.1')).toBe(unauthorized)
   })
 
   it.each([
@@ -69,8 +69,8 @@ describe('failed attempts of a client', () => {
     ['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
     ['192.0.2.1', '192.0.2.2', false],
     ['unknown', 'unknown', true],
-  ])('given the addresses %s and %s, then that they are one client is %s', (one, other, same) => {
-    const { fail } = given()
+  ])('counts %s and %s as the same client: %s', (one, other, same) => {
+    const { fail } = setUp()
     fail(one, 109)
     expect(fail(other).status).toBe(same ? 429 : 401)
   })

@@ -17,10 +17,10 @@ it.each([
   ['"", , 203.0.113.5,', '203.0.113.5'],
   ['300.0.0.1, 203.0.113.5:x, [203.0.113.5, eve\u2028, 1.2.3.4:5:6', 'unknown, unknown, unknown, unknown, unknown'],
   ['', ''],
-])('given X-Forwarded-For: %s, then it is read as %s', (header, expected) => {
+])('normalizes the X-Forwarded-For value %s to %s', (header, expected) => {
   expect(normalizeForwardedFor(header)).toBe(expected)
 })
 
-it('given an address with a zone, then the zone makes no difference', () => {
+it('ignores the zone ID when matching an IPv6 address against a range', () => {
   expect(isIpInRanges(parseIpRanges(['fe80::/10'])!, 'fe80::1%eth0')).toBe(true)
 })

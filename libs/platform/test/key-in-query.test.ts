@@ -43,10 +43,10 @@ const rooms = createHash('sha256').update('rooms').digest('hex')
 
 const withApp = (keysInQuery: boolean): (() => RunningApp) => {
   let app: RunningApp
-  let folder: string
+  let directory: string
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'room-ledger-query-'))
-    const file = join(folder, 'keys.json')
+    directory = mkdtempSync(join(tmpdir(), 'room-ledger-query-'))
+    const file = join(directory, 'keys.json')
     const keys = [
       { id: 'page', sha256, scopes: ['events:read'] },
       { id: 'other', sha256: rooms, scopes: ['rooms:read'] },
@@ -57,29 +57,29 @@ const withApp = (keysInQuery: boolean): (() => RunningApp) => {
   })
   afterAll(async () => {
     await app.app.close()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
   return () => app
 }
 
-describe('a key in the query, where that is allowed', () => {
+describe('a key in the query, with EVENTS_KEY_IN_QUERY=allow', () => {
   const app = withApp(true)
 
-  it('given the key alone, then it counts as if it were in the header, and nobody may store the answer', async () => {
-    const answer = await app().http.get(`/feed/live?access_token=${secret}&after=x`)
-    expect([answer.status, answer.body]).toEqual([200, { kind: 'apiKey', id: 'page', after: 'x' }])
-    expect(answer.headers['cache-control']).toBe('no-store')
+  it('authenticates like a key in the header, and the response is not cacheable', async () => {
+    const response = await app().http.get(`/feed/live?access_token=${secret}&after=x`)
+    expect([response.status, response.body]).toEqual([200, { kind: 'apiKey', id: 'page', after: 'x' }])
+    expect(response.headers['cache-control']).toBe('no-store')
   })
 
-  it('given the key in the header, then it counts as well', async () => {
-    const answer = await app().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)
-    expect(answer.status).toBe(200)
+  it('still accepts the key in the header', async () => {
+    const response = await app().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)
+    expect(response.status).toBe(200)
     expect((await app().http.get('/feed/live')).status).toBe(401)
   })
 
-  it.each([`Bearer ${secret}`, 'Basic eDp5', ''])('given Authorization: %s beside it, then 400: which would count?', async (header) => {
-    const answer = await app().http.get(`/feed/live?access_token=${secret}`).set('Authorization', header)
-    expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['access_token']])
+  it.each([`Bearer ${secret}`, 'Basic eDp5', ''])('is rejected with 400 together with the Authorization header %j', async (header) => {
+    const response = await app().http.get(`/feed/live?access_token=${secret}`).set('Authorization', header)
+    expect([response.status, Object.keys(response.body.errors)]).toEqual([400, ['access_token']])
   })
 
   it.each([
@@ -87,19 +87,19 @@ describe('a key in the query, where that is allowed', () => {
     ['', 401],
     ['rooms', 403],
     [`${secret}&access_token=${secret}`, 400],
-  ])('given %s, then %i as with a header, and no word of it', async (sent, status) => {
-    const answer = await app().http.get(`/feed/live?access_token=${sent}`)
-    expect([answer.status, answer.body.instance]).toEqual([status, '/feed/live'])
-    expect(JSON.stringify([answer.body, answer.headers])).not.toMatch(/hidden/)
+  ])('responds to the key %j with %i, and does not echo it', async (sent, status) => {
+    const response = await app().http.get(`/feed/live?access_token=${sent}`)
+    expect([response.status, response.body.instance]).toEqual([status, '/feed/live'])
+    expect(JSON.stringify([response.body, response.headers])).not.toMatch(/hidden/)
   })
 
-  it('given another route, then it is a parameter that is not known there, and opens nothing', async () => {
+  it('grants no access on other routes, which treat it as an unknown parameter', async () => {
     expect((await app().http.get(`/feed/pages?access_token=${secret}`)).status).toBe(401)
     const both = await app().http.get(`/feed/pages?access_token=${secret}`).set('Authorization', `Bearer ${secret}`)
     expect([both.status, Object.keys(both.body.errors)]).toEqual([400, ['access_token']])
   })
 
-  it('given all of that, then neither log nor metrics nor the description of the API know the key', async () => {
+  it('does not appear in the log, the metrics, or the OpenAPI document', async () => {
     await app().http.get(`/feed/live?access_token=${secret}`)
     const metrics = await app().http.get('/metrics')
     expect(metrics.text).toContain('/feed/live')
@@ -110,21 +110,25 @@ describe('a key in the query, where that is allowed', () => {
   })
 })
 
-describe('a key in the query, where nobody allowed it', () => {
+describe('a key in the query, by default', () => {
   const app = withApp(false)
 
   it.each([[{}], [{ Authorization: `Bearer ${secret}` }]])(
-    'given a good key and the headers %o, then 401 names the setting',
+    'is rejected with a 401 that names the setting (headers: %o)',
     async (headers) => {
-      const answer = await app().http.get(`/feed/live?access_token=${secret}`).set(headers)
-      expect([answer.status, answer.headers['www-authenticate'], answer.headers['cache-control']]).toEqual([401, 'Bearer', 'no-store'])
-      expect(answer.body.detail).toContain('EVENTS_KEY_IN_QUERY')
-      expect(JSON.stringify(answer.body)).not.toContain('hidden')
+      const response = await app().http.get(`/feed/live?access_token=${secret}`).set(headers)
+      expect([response.status, response.headers['www-authenticate'], response.headers['cache-control']]).toEqual([
+        401,
+        'Bearer',
+        'no-store',
+      ])
+      expect(response.body.detail).toContain('EVENTS_KEY_IN_QUERY')
+      expect(JSON.stringify(response.body)).not.toContain('hidden')
       expect(app().log()).not.toContain('hidden')
     },
   )
 
-  it('given the key in the header, then the route is open as ever', async () => {
+  it('does not affect a key in the header', async () => {
     expect((await app().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)).status).toBe(200)
   })
 })

@@ -19,7 +19,7 @@ const secret = 'hunter2'
 class CallbackLikeController {
   constructor(@Inject(LOGGER) private readonly logger: Logger) {}
 
-  @Get(':pathSecret') receive(@Param('pathSecret') given: string, @Query() _query: object) {
+  @Get(':pathSecret') receive(@Param('pathSecret') pathSecret: string, @Query() _query: object) {
     const { logger } = this
     logger.info('plain words')
     logger.warn({
@@ -27,7 +27,7 @@ class CallbackLikeController {
       headers: { authorization: secret, cookie: secret, 'set-cookie': secret },
       request: { query: { usersig: secret, Sign: secret, token: secret } },
       settings: { live: { secretKey: secret } },
-      live: { callbackTokens: [secret], callbackPathSecret: given },
+      live: { callbackTokens: [secret], callbackPathSecret: pathSecret },
     })
     logger.error({ err: Object.assign(new Error(`POST /v4/x?usersig=${secret}&sdkappid=1 failed`), { config: { key: secret } }) })
     return 'ok'
@@ -47,30 +47,30 @@ describe('the log', () => {
   beforeAll(async () => void (running = await startApp({ controllers: [CallbackLikeController, BrokenController] })))
   afterAll(() => running.app.close())
 
-  it('given secrets in path, query, headers, and whatever code logs, then the log has none of them', async () => {
-    const answer = await running.http
+  it('redacts secrets in the path, query, headers, and logged objects', async () => {
+    const response = await running.http
       .get(`/callbacks/live/${secret}?Sign=${secret}&usersig=${secret}`)
       .set('Authorization', `Bearer ${secret}`)
       .set('Cookie', secret)
-    expect(answer.status).toBe(200)
+    expect(response.status).toBe(200)
     expect(running.log()).toContain('plain words')
     expect(running.log()).toContain('"path":"/callbacks/live/…"')
     expect(running.log()).toContain('sdkappid=1 failed')
     expect(running.log()).not.toContain(secret)
   })
 
-  it('given a sane request id, then log and answer carry it; a strange or missing one is replaced', async () => {
-    const answer = await running.http.get('/v1/things').set('X-Request-Id', 'trace-1:a.b_c')
-    expect(answer.headers['x-request-id']).toBe('trace-1:a.b_c')
+  it('uses a valid client request ID in the log and the response, and replaces an invalid or missing one', async () => {
+    const response = await running.http.get('/v1/things').set('X-Request-Id', 'trace-1:a.b_c')
+    expect(response.headers['x-request-id']).toBe('trace-1:a.b_c')
     expect(running.log()).toContain('trace-1:a.b_c')
-    for (const strange of ['a b', 'x'.repeat(65), '"quoted"', 'a/b']) {
-      const id = (await running.http.get('/v1/things').set('X-Request-Id', strange)).headers['x-request-id']
+    for (const invalidId of ['a b', 'x'.repeat(65), '"quoted"', 'a/b']) {
+      const id = (await running.http.get('/v1/things').set('X-Request-Id', invalidId)).headers['x-request-id']
       expect(id).toMatch(/^[0-9a-f-]{36}$/)
     }
     expect((await running.http.get('/nowhere')).headers['x-request-id']).toMatch(/^[0-9a-f-]{36}$/)
   })
 
-  it('given a request that fails by a defect, then it is logged as an error; others show only to who looks for them', async () => {
+  it('logs a 500 response at error level and a successful response at debug level', async () => {
     await running.http.get('/v1/things').expect(200)
     await running.http.get('/v1/broken').expect(500)
     const requests = running.logged().filter(({ msg }) => /^request (completed|errored)$/.test(String(msg)))
@@ -80,14 +80,14 @@ describe('the log', () => {
     ])
   })
 
-  it('given bodies, then the log has none of them', async () => {
+  it('never contains request bodies', async () => {
     await running.http.post('/v1/things').send({ name: 'Wilma' })
     await running.http.post('/v1/things').send({ name: 'Wilma', nonsense: 'Wilma' })
     expect(running.log()).not.toContain('Wilma')
   })
 })
 
-describe('a line of the log', () => {
+describe('a log line', () => {
   let running: RunningApp
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())
@@ -97,14 +97,14 @@ describe('a line of the log', () => {
     ['a carriage return', '\r'],
     ['an escape sequence', '\u001b[2J'],
     ['an 8-bit escape sequence', '\u009b2J'],
-    ['a next line', '\u0085'],
+    ['a next-line character', '\u0085'],
     ['a line separator', '\u2028'],
     ['a paragraph separator', '\u2029'],
-    ['a change of direction', '\u202e'],
-    ['an isolated change of direction', '\u2067'],
-    ['a delete', '\u007f'],
+    ['a right-to-left override', '\u202e'],
+    ['a right-to-left isolate', '\u2067'],
+    ['DEL', '\u007f'],
     ['NUL', '\0'],
-  ])('given %s in every field, then it is one line of plain text, and nothing of it is lost', (_, char) => {
+  ])('escapes %s in every field, stays on one line, and loses no data', (_, char) => {
     const evil = `a${char}{"level":60,"msg":"evil"}`
     const before = running.logged().length
     const logger = running.app.get<Logger>(LOGGER)
@@ -122,7 +122,7 @@ describe('a line of the log', () => {
   })
 })
 
-describe('a path as it is shown', () => {
+describe('toRedactedPath', () => {
   it.each([
     ['/v1/rooms?q=a', '/v1/rooms'],
     ['/callbacks/live?Sign=a', '/callbacks/live'],
@@ -131,7 +131,7 @@ describe('a path as it is shown', () => {
     ['/callbacks/%6Cive/secret', '/callbacks/…'],
     ['/%63allbacks/live/secret', '/…'],
     ['/v1/rooms/a%2Fb', '/v1/rooms/a%2Fb'],
-  ])('given %s, then %s', (url, path) => {
+  ])('converts %s to %s', (url, path) => {
     expect(toRedactedPath(url)).toBe(path)
   })
 })
@@ -141,7 +141,7 @@ describe('metrics', () => {
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())
 
-  it('given requests, then they are counted by the template of their route; ids and unknown addresses are no labels', async () => {
+  it('counts requests by route pattern, without using IDs or unknown paths as labels', async () => {
     await running.http.put('/v1/things/some-id')
     await running.http.put('/v1/things/other-id')
     await running.http.get('/nowhere/at-all')
@@ -154,7 +154,7 @@ describe('metrics', () => {
     expect(text).not.toMatch(/some-id|at-all/)
   })
 
-  it('given a counter or a gauge of some part of the service, then it stands beside them', async () => {
+  it('includes registered counters and gauges', async () => {
     registerCounter('test_facts_total', 'Facts', ['kind']).inc({ kind: 'created' }, 3)
     registerGauge('test_lag_events', 'Lag', () => Promise.resolve(7))
     const { text } = await running.http.get('/metrics')
@@ -162,7 +162,7 @@ describe('metrics', () => {
     expect(text).toContain('test_lag_events 7')
   })
 
-  it('given gauges with labels, then one line each; declared again, the later one counts', async () => {
+  it('exports one line per label, and uses the latest gauge registered under a name', async () => {
     const read = (value: number) => async () => [
       { labels: { part: 'one' }, value },
       { labels: { part: 'two' }, value: 0 },
@@ -173,68 +173,68 @@ describe('metrics', () => {
     expect(text.match(/^test_parts.*$/gm)).toEqual(['test_parts{part="one"} 4', 'test_parts{part="two"} 0'])
   })
 
-  it('given values that cannot be had, or not in time, then the rest is told, within two seconds or so, and nothing old', async () => {
-    let away = false
-    registerGauge('test_failing', 'Fails', () => (away ? Promise.reject(new Error('away')) : 5))
+  it('omits a gauge that fails or times out, without blocking the scrape or reporting a stale value', async () => {
+    let isUnavailable = false
+    registerGauge('test_failing', 'Fails', () => (isUnavailable ? Promise.reject(new Error('away')) : 5))
     registerLabeledGauge('test_hanging', 'Hangs', ['part'], () =>
-      away ? new Promise(() => undefined) : Promise.resolve([{ labels: { part: 'a' }, value: 1 }]),
+      isUnavailable ? new Promise(() => undefined) : Promise.resolve([{ labels: { part: 'a' }, value: 1 }]),
     )
     expect((await running.http.get('/metrics')).text).toMatch(/^test_failing 5$[^]*^test_hanging\{part="a"\} 1$/m)
-    away = true
-    const began = performance.now()
+    isUnavailable = true
+    const startedAt = performance.now()
     const { status, text } = await running.http.get('/metrics')
     expect(status).toBe(200)
-    expect(performance.now() - began).toBeLessThan(10_000)
+    expect(performance.now() - startedAt).toBeLessThan(10_000)
     expect(text).not.toMatch(/^test_(failing|hanging)/m)
     expect(text).toContain('process_cpu_seconds_total')
   })
 })
 
-describe('health', () => {
-  const well: HealthCheck = { name: 'store', check: () => Promise.resolve({ ok: true, detail: { engine: 'sqlite' } }) }
+describe('health checks', () => {
+  const healthy: HealthCheck = { name: 'store', check: () => Promise.resolve({ ok: true, detail: { engine: 'sqlite' } }) }
   const ready = async (...checks: HealthCheck[]) => {
     const { app, http, log } = await startApp({ checks })
-    const [answer, alive] = [await http.get('/health/ready'), await http.get('/health/live')]
+    const [response, alive] = [await http.get('/health/ready'), await http.get('/health/live')]
     await app.close()
     expect(alive.status).toBe(200)
-    return { answer, log: log() }
+    return { response, log: log() }
   }
 
-  it('given checks that are well, then ready with their details', async () => {
-    const { answer } = await ready(well)
-    expect([answer.status, answer.body.details]).toEqual([200, { store: { engine: 'sqlite', status: 'up' } }])
+  it('reports ready, with details, if all checks pass', async () => {
+    const { response } = await ready(healthy)
+    expect([response.status, response.body.details]).toEqual([200, { store: { engine: 'sqlite', status: 'up' } }])
   })
 
-  it('given one that is not, then 503 names it, and the process counts as alive all the same', async () => {
-    const { answer } = await ready(well, { name: 'projections', check: () => Promise.resolve({ ok: false, detail: { lag: 9 } }) })
-    expect([answer.status, answer.body.type, answer.headers['retry-after']]).toEqual([503, '/problems/not-ready', '1'])
-    expect(answer.body.errors).toEqual({ projections: ['is down: {"lag":9}'] })
+  it('responds with a 503 that names a failing check, while liveness still passes', async () => {
+    const { response } = await ready(healthy, { name: 'projections', check: () => Promise.resolve({ ok: false, detail: { lag: 9 } }) })
+    expect([response.status, response.body.type, response.headers['retry-after']]).toEqual([503, '/problems/not-ready', '1'])
+    expect(response.body.errors).toEqual({ projections: ['is down: {"lag":9}'] })
   })
 
-  it('given one that throws, then 503, and its words stand in the log alone', async () => {
-    const { answer, log } = await ready({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
-    expect([answer.status, Object.keys(answer.body.errors)]).toEqual([503, ['store']])
-    expect(answer.text).not.toContain('esdb')
+  it('responds with 503 if a check throws, and reveals the error only in the log', async () => {
+    const { response, log } = await ready({ name: 'store', check: () => Promise.reject(new Error('esdb://admin@host')) })
+    expect([response.status, Object.keys(response.body.errors)]).toEqual([503, ['store']])
+    expect(response.text).not.toContain('esdb')
     expect(log).toContain('"message":"esdb://[redacted]"')
     expect(log).not.toContain('admin@host')
   })
 
-  it('given an informational one that is not well, then ready, and it is told', async () => {
-    const { answer } = await ready(well, {
+  it('stays ready if an informational check fails, and reports the failure', async () => {
+    const { response } = await ready(healthy, {
       name: 'vendor',
       informational: true,
       check: () => Promise.resolve({ ok: false, detail: { status: 'red' } }),
     })
-    expect([answer.status, answer.body.details.vendor]).toEqual([200, { reachable: false, status: 'up' }])
+    expect([response.status, response.body.details.vendor]).toEqual([200, { reachable: false, status: 'up' }])
   })
 
-  it('given one that has a state, then that stands at the top too', async () => {
+  it("repeats a check's state at the top level of the response", async () => {
     const check = () => Promise.resolve({ ok: false, detail: { state: 'held' } })
-    const { answer } = await ready(well, { name: 'drift', informational: true, check })
-    expect([answer.status, answer.body]).toMatchObject([200, { status: 'ok', drift: 'held', details: { drift: { state: 'held' } } }])
+    const { response } = await ready(healthy, { name: 'drift', informational: true, check })
+    expect([response.status, response.body]).toMatchObject([200, { status: 'ok', drift: 'held', details: { drift: { state: 'held' } } }])
   })
 
-  it('given a check that is a method, then it may use its object', async () => {
+  it('calls a check as a method, so that it can use `this`', async () => {
     class Check {
       readonly name = 'object'
       private readonly ok = true
@@ -242,6 +242,6 @@ describe('health', () => {
         return Promise.resolve({ ok: this.ok, detail: {} })
       }
     }
-    expect((await ready(new Check())).answer.status).toBe(200)
+    expect((await ready(new Check())).response.status).toBe(200)
   })
 })

@@ -11,25 +11,25 @@ class GuardedController {
   }
 }
 
-describe('the description of the API', () => {
+describe('the API documentation', () => {
   let running: RunningApp
   beforeAll(async () => void (running = await startApp({ controllers: [GuardedController] })))
   afterAll(() => running.app.close())
 
-  it('given the document, then each operation says which scopes it needs', async () => {
+  it('lists the required scopes of each operation', async () => {
     const { body } = await running.http.get('/openapi.json').expect(200)
     expect(body.paths['/v1/rooms'].get.security).toEqual([{ bearer: ['rooms:read'] }])
     expect(body.paths['/v1/things'].post.security).toBeUndefined()
   })
 
-  it('given the page, then it and all it loads come from here', async () => {
+  it('serves Swagger UI and all of its assets from this host', async () => {
     const page = await running.http.get('/docs')
     expect([page.status, page.headers['content-type']]).toEqual([200, expect.stringMatching(/^text\/html/)])
-    const loaded = [...page.text.matchAll(/(?:src|href)="([^"]+)"/g)].map(([, address]) => address!)
+    const loaded = [...page.text.matchAll(/(?:src|href)="([^"]+)"/g)].map(([, url]) => url!)
     expect(loaded.length).toBeGreaterThan(2)
-    for (const address of loaded) {
-      expect(address).not.toMatch(/^(https?:)?\/\//)
-      expect([address, (await running.http.get(new URL(address, 'http://localhost/docs').pathname)).status]).toEqual([address, 200])
+    for (const url of loaded) {
+      expect(url).not.toMatch(/^(https?:)?\/\//)
+      expect([url, (await running.http.get(new URL(url, 'http://localhost/docs').pathname)).status]).toEqual([url, 200])
     }
   })
 })

@@ -40,7 +40,7 @@ class FailController {
   @Get('late') late(@Res() reply: FastifyReply) {
     reply.raw.writeHead(200, { 'Content-Length': '100' })
     reply.raw.write('half')
-    throw new Error('too late for an answer')
+    throw new Error('too late for a response')
   }
 }
 
@@ -54,12 +54,12 @@ describe('problem details', () => {
   })
   afterAll(() => running.app.close())
 
-  it('given a problem with everything, then all of it is answered and nothing else', async () => {
-    const answer = await running.http.get('/fail/problem?Sign=the-sign')
-    expect(answer.status).toBe(409)
-    expect(answer.headers).toMatchObject({ 'retry-after': '3', location: '/v1/operations/op' })
-    expect(answer.headers['content-type']).toMatch(/^application\/problem\+json/)
-    expect(answer.body).toEqual({
+  it('sends every field and header of a problem, and no other fields', async () => {
+    const response = await running.http.get('/fail/problem?Sign=the-sign')
+    expect(response.status).toBe(409)
+    expect(response.headers).toMatchObject({ 'retry-after': '3', location: '/v1/operations/op' })
+    expect(response.headers['content-type']).toMatch(/^application\/problem\+json/)
+    expect(response.body).toEqual({
       type: '/problems/room-destroyed',
       title: problemTypes['room-destroyed'].title,
       status: 409,
@@ -68,7 +68,7 @@ describe('problem details', () => {
       errors: { roomId: ['is destroyed'] },
       vendor: { errorCode: 100004, errorInfo: 'no such room', requestId: 'r' },
       operationId: 'op',
-      requestId: answer.headers['x-request-id'],
+      requestId: response.headers['x-request-id'],
     })
   })
 
@@ -81,21 +81,26 @@ describe('problem details', () => {
     ['/callbacks/live/the-secret?Sign=the-sign', 404, 'not-found'],
     ['/v1/%zz', 400, 'invalid-request'],
     [`/v1/things/${'x'.repeat(600)}`, 400, 'invalid-request'],
-  ])('given %s, then %i %s, without query, secret or stack', async (path, status, slug) => {
-    const answer = path.startsWith('/v1/things/') ? await running.http.put(path) : await running.http.get(path)
-    expect(answer.headers['content-type']).toMatch(/^application\/problem\+json/)
-    expect(answer.body).toMatchObject({ type: `/problems/${slug}`, status, title: expect.any(String), detail: expect.stringMatching(/./) })
-    expect([answer.status, answer.body.status]).toEqual([status, status])
-    expect(answer.text).not.toMatch(/Sign|the-sign|the-secret|of a defect|var\/lib|\bat .*:\d+/)
+  ])('responds to %s with %i %s, without leaking the query, a secret, or a stack trace', async (path, status, slug) => {
+    const response = path.startsWith('/v1/things/') ? await running.http.put(path) : await running.http.get(path)
+    expect(response.headers['content-type']).toMatch(/^application\/problem\+json/)
+    expect(response.body).toMatchObject({
+      type: `/problems/${slug}`,
+      status,
+      title: expect.any(String),
+      detail: expect.stringMatching(/./),
+    })
+    expect([response.status, response.body.status]).toEqual([status, status])
+    expect(response.text).not.toMatch(/Sign|the-sign|the-secret|of a defect|var\/lib|\bat .*:\d+/)
   })
 
-  it('given a method that an address does not have, then 405 names those that it has', async () => {
+  it('responds to an unsupported method with 405 and lists the allowed methods', async () => {
     const { body, headers } = await running.http.delete('/v1/things')
     expect(body).toMatchObject({ type: '/problems/method-not-allowed', status: 405, instance: '/v1/things' })
     expect(headers['allow']).toBe('GET, HEAD, POST')
   })
 
-  it('given 429 and 503, then they say when to come again, also where nobody thought of it', async () => {
+  it('adds Retry-After to a 503 that does not set one', async () => {
     expect((await running.http.get('/fail/store')).headers['retry-after']).toBe('1')
   })
 
@@ -107,33 +112,33 @@ describe('problem details', () => {
     }
   })
 
-  it('given a defect, then the log has it under the id that the answer carries, and without secrets', async () => {
-    const answer = await running.http.get('/fail/words')
-    const id = answer.headers['x-request-id']
+  it('logs an unexpected error under the request ID of the response, without secrets', async () => {
+    const response = await running.http.get('/fail/words')
+    const id = response.headers['x-request-id']
     const line = running.logged().find((entry) => entry['requestId'] === id)
-    expect(line).toMatchObject({ level: 50, msg: 'unforeseen error', req: { id, path: '/fail/words' } })
+    expect(line).toMatchObject({ level: 50, msg: 'Unexpected error', req: { id, path: '/fail/words' } })
     expect(JSON.stringify(line)).toContain('the words of a defect, usersig=[redacted]')
     expect(running.log()).not.toContain('eJwtzEEL')
   })
 
-  it('given a failure after the answer began, then the connection breaks: half an answer must not look whole', async () => {
+  it('destroys the connection if an error occurs after the response has begun', async () => {
     await expect(running.http.get('/fail/late')).rejects.toThrow(/aborted|hang up|reset/i)
-    // Said once, and not followed by the failure of an attempt to answer.
+    // The error is logged, and no second error follows from an attempt to respond.
     expect(
       running
         .log()
-        .match(/"msg":"unforeseen error"[^\n]*/g)
+        .match(/"msg":"Unexpected error"[^\n]*/g)
         ?.at(-1),
     ).toBeDefined()
     expect(running.log()).not.toMatch(/ERR_HTTP_HEADERS_SENT|FST_ERR_REP/)
   })
 
-  it('given something that is no HTTP, then the answer still is a problem', async () => {
+  it('responds with a problem to a request that is not valid HTTP', async () => {
     const socket = connect(port, '127.0.0.1')
     socket.write('HELLO\r\n\r\n')
-    const answer = await text(socket)
-    expect(answer).toMatch(/^HTTP\/1\.1 400 Bad Request\r\nContent-Type: application\/problem\+json/)
-    expect(JSON.parse(answer.split('\r\n\r\n')[1]!)).toMatchObject({ type: '/problems/invalid-request', status: 400 })
+    const response = await text(socket)
+    expect(response).toMatch(/^HTTP\/1\.1 400 Bad Request\r\nContent-Type: application\/problem\+json/)
+    expect(JSON.parse(response.split('\r\n\r\n')[1]!)).toMatchObject({ type: '/problems/invalid-request', status: 400 })
   })
 
   it.each([
@@ -145,18 +150,18 @@ describe('problem details', () => {
     [429, 'too-many-requests'],
     [502, 'internal-error'],
     [503, 'not-ready'],
-  ])('given a status %i out of the framework, then it is %s', (statusCode, type) => {
+  ])('maps the framework status %i to %s', (statusCode, type) => {
     expect(toProblem({ statusCode, message: 'x' }).options.type).toBe(type)
     expect(toProblem(new HttpException('x', statusCode)).options.type).toBe(type)
   })
 })
 
-describe('types of problems', () => {
+describe('problem types', () => {
   let running: RunningApp
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())
 
-  it('given a type, then its address explains it, to a program and to a person', async () => {
+  it('explains each type at its URL, as JSON and as HTML', async () => {
     for (const [slug, { status, title, meaning }] of Object.entries(problemTypes)) {
       const type = `/problems/${slug}`
       expect((await running.http.get(type)).body).toEqual({ type, status, title, meaning })
@@ -166,17 +171,17 @@ describe('types of problems', () => {
     }
   })
 
-  it('given no such type, then 404, also for names that every object has', async () => {
+  it('responds with 404 for an unknown type, including prototype keys', async () => {
     for (const slug of ['none', 'constructor', '__proto__']) {
       expect((await running.http.get(`/problems/${slug}`)).status).toBe(404)
     }
   })
 
-  it('given all of them, then they are listed', async () => {
+  it('lists all types', async () => {
     expect((await running.http.get('/problems')).body.items).toHaveLength(Object.keys(problemTypes).length)
   })
 
-  it('given the table of the contract, then each type has its status', () => {
+  it('uses the documented status for each type', () => {
     const statuses = Object.fromEntries(Object.entries(problemTypes).map(([slug, { status }]) => [slug, status]))
     expect(statuses).toMatchObject({
       'vendor-refused-parameters': 422,
@@ -190,22 +195,24 @@ describe('types of problems', () => {
     })
   })
 
-  it('given the page in the reference, then it says what the table says', async () => {
-    expect(await readFile(new URL('../../../docs/reference/problems.md', import.meta.url), 'utf8')).toBe(problemsPage())
+  it('matches docs/reference/problems.md', async () => {
+    expect(await readFile(new URL('../../../docs/reference/problems.md', import.meta.url), 'utf8')).toBe(renderProblemsPage())
   })
 })
 
-/** The text of docs/reference/problems.md. */
-const problemsPage = (): string =>
+/** Returns the expected content of docs/reference/problems.md. */
+const renderProblemsPage = (): string =>
   [
-    '# Problems',
+    '# Errors',
     '',
-    'Errors are answered as `application/problem+json` (RFC 9457): `type`, `title`, `status`, `detail`, `instance`,',
-    '`requestId` (as in the header `X-Request-Id` and in the log), and where they apply `errors` (field → messages), `vendor`',
-    '(`errorCode`, `errorInfo`, `requestId`) and `operationId`. `instance` is the path that was asked for. `type` is stable: branch',
-    'on it, not on `title` or `detail`. `GET` of a `type` at the service explains it. 429 and 503 carry `Retry-After`, in seconds.',
+    'Errors are returned as `application/problem+json` (RFC 9457). Every problem has `type`, `title`, `status`, `detail`, `instance` (the',
+    'requested path), and `requestId` (also in the `X-Request-Id` header and in the log). Where applicable, it also has `errors` (messages',
+    'by field), `vendor` (`errorCode`, `errorInfo`, `requestId`), and `operationId`.',
     '',
-    '| type | status | title | meaning |',
+    'Branch on `type`, which is stable, rather than on `title` or `detail`. A `GET` request for the `type` path returns its explanation.',
+    'Responses with status 429 or 503 include `Retry-After`, in seconds.',
+    '',
+    '| Type | Status | Title | Meaning |',
     '|---|---|---|---|',
     ...Object.entries(problemTypes).map(
       ([slug, { status, title, meaning }]) => `| \`/problems/${slug}\` | ${status} | ${title} | ${meaning} |`,

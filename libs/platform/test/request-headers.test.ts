@@ -14,24 +14,24 @@ describe('entity tags', () => {
     ['"4" "5"', undefined],
     ['"4', undefined],
     ['*, "4"', undefined],
-  ])('given %s, then %j', (header, tags) => {
+  ])('parses %s as %j', (header, tags) => {
     expect(parseEntityTags(header)).toEqual(tags)
   })
 
-  it('given what a client knows, then it is compared weakly, and what cannot be read is as good as nothing', () => {
+  it('uses weak comparison for If-None-Match, and never matches a malformed header', () => {
     expect(['*', 'W/"4"', '"3", "4"', '"4-gzip"'].map((header) => matchesIfNoneMatch(header, '"4"'))).toEqual([true, true, true, true])
     expect(['4', '"44"', '"3,4"'].map((header) => matchesIfNoneMatch(header, '"4"'))).toEqual([false, false, false])
   })
 })
 
-describe('preferences', () => {
+describe('the Prefer header', () => {
   it.each<[string | undefined, Record<string, string>]>([
     [undefined, {}],
     ['Respond-Async, WAIT="10"; a=b', { 'respond-async': '', wait: '10' }],
     ['wait = 5, wait=6', { wait: '5' }],
     ['x="a, wait=1", wait=2', { x: 'a, wait=1', wait: '2' }],
     [', ;, =, "', {}],
-  ])('given %s, then %j', (header, preferences) => {
+  ])('parses %s as %j', (header, preferences) => {
     expect(Object.fromEntries(parsePreferHeader(header))).toEqual(preferences)
   })
 })

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createFairScheduler, createRequestLimiter, type AuthenticatedRequest, type Problem } from '../src/index.js'
 
 const from = (ip: string, id?: string) => ({ ip, ...(id && { identified: { kind: 'apiKey', id } }) }) as unknown as AuthenticatedRequest
-const refusalOf = (work: () => unknown): unknown => {
+const getRejection = (work: () => unknown): unknown => {
   try {
     work()
     return undefined
@@ -14,64 +14,64 @@ const refusalOf = (work: () => unknown): unknown => {
   }
 }
 
-describe('requests in work', () => {
-  it('given a client with as many as it may have, then one more is 429, others are taken, and so is it once an answer has ended', () => {
+describe('the request limiter', () => {
+  it('responds with 429 to a client at its limit until a response ends, and still admits other clients', () => {
     const admit = createRequestLimiter({ perClient: 2 })
-    const answers = [new EventEmitter(), new EventEmitter()]
-    for (const answer of answers) {
-      void admit(from('192.0.2.1', 'one'), { raw: answer })
+    const responses = [new EventEmitter(), new EventEmitter()]
+    for (const response of responses) {
+      void admit(from('192.0.2.1', 'one'), { raw: response })
     }
-    const again = () => refusalOf(() => admit(from('192.0.2.9', 'one'), { raw: new EventEmitter() }))
+    const again = () => getRejection(() => admit(from('192.0.2.9', 'one'), { raw: new EventEmitter() }))
     expect(again()).toEqual([429, 'too-many-requests'])
-    expect(refusalOf(() => admit(from('192.0.2.1', 'other'), { raw: new EventEmitter() }))).toBeUndefined()
-    expect(refusalOf(() => admit(from('192.0.2.1'), { raw: new EventEmitter() }))).toBeUndefined()
-    answers[0]!.emit('close')
+    expect(getRejection(() => admit(from('192.0.2.1', 'other'), { raw: new EventEmitter() }))).toBeUndefined()
+    expect(getRejection(() => admit(from('192.0.2.1'), { raw: new EventEmitter() }))).toBeUndefined()
+    responses[0]!.emit('close')
     expect(again()).toBeUndefined()
     expect(again()).toEqual([429, 'too-many-requests'])
   })
 
-  it('given addresses without a credential that have taken all there is, then more are 503, and credentials are taken', () => {
+  it('responds with 503 once anonymous clients reach the total limit, and still admits authenticated clients', () => {
     const admit = createRequestLimiter({ perClient: 1, all: 2 })
     for (const ip of ['192.0.2.1', '2001:db8::1']) {
       void admit(from(ip), { raw: new EventEmitter() })
     }
-    expect(refusalOf(() => admit(from('2001:db8::2'), { raw: new EventEmitter() }))).toEqual([429, 'too-many-requests'])
-    expect(refusalOf(() => admit(from('192.0.2.3'), { raw: new EventEmitter() }))).toEqual([503, 'overloaded'])
-    expect(refusalOf(() => admit(from('192.0.2.3', 'one'), { raw: new EventEmitter() }))).toBeUndefined()
+    expect(getRejection(() => admit(from('2001:db8::2'), { raw: new EventEmitter() }))).toEqual([429, 'too-many-requests'])
+    expect(getRejection(() => admit(from('192.0.2.3'), { raw: new EventEmitter() }))).toEqual([503, 'overloaded'])
+    expect(getRejection(() => admit(from('192.0.2.3', 'one'), { raw: new EventEmitter() }))).toBeUndefined()
   })
 })
 
-describe('turns', () => {
-  it('given a client that asks for much at once, then others that come later wait for one of its turns, not for all', async () => {
-    const turn = createFairScheduler(0)
-    const begun: string[] = []
-    const ask = async (client: string): Promise<void> => {
-      await turn(client)
-      begun.push(client)
+describe('the fair scheduler', () => {
+  it('alternates between clients, so that a burst from one client does not delay the others', async () => {
+    const waitForTurn = createFairScheduler(0)
+    const started: string[] = []
+    const send = async (client: string): Promise<void> => {
+      await waitForTurn(client)
+      started.push(client)
     }
-    const all = [...Array.from({ length: 5 }, () => ask('greedy')), ask('a'), ask('b'), ask('a')]
+    const all = [...Array.from({ length: 5 }, () => send('greedy')), send('a'), send('b'), send('a')]
     await nextRound()
-    expect(begun.length).toBeLessThan(all.length)
+    expect(started.length).toBeLessThan(all.length)
     await Promise.all(all)
-    expect(begun).toEqual(['greedy', 'a', 'b', 'greedy', 'a', 'greedy', 'greedy', 'greedy'])
+    expect(started).toEqual(['greedy', 'a', 'b', 'greedy', 'a', 'greedy', 'greedy', 'greedy'])
   })
 
-  it('given quick requests, then more begin in each round, up to a limit; when they get slow, then one begins at a time', async () => {
+  it('grows the batch up to a limit while requests are fast, and shrinks it to one when they are slow', async () => {
     let now = 0
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now)
     onTestFinished(() => clock.mockRestore())
-    const turn = createFairScheduler(2)
-    let begun = 0
+    const waitForTurn = createFairScheduler(2)
+    let started = 0
     const all = Array.from({ length: 98 }, async (_, index) => {
-      await turn('a')
-      begun += 1
+      await waitForTurn('a')
+      started += 1
       now += index < 90 ? 0.01 : 50
     })
     const rounds: number[] = []
     while (rounds.length < 10) {
       await nextRound()
-      rounds.push(begun)
-      begun = 0
+      rounds.push(started)
+      started = 0
     }
     await Promise.all(all)
     expect(rounds).toEqual([1, 2, 4, 8, 16, 32, 32, 1, 1, 1])

@@ -16,8 +16,8 @@ const env = {
   API_KEYS_FILE: 'keys.json',
 }
 
-/** What is complained about; undefined when nothing is. */
-const refusal = (variables: Record<string, string | undefined>): SettingsError | undefined => {
+/** Returns the error, or undefined if the settings are valid. */
+const getError = (variables: Record<string, string | undefined>): SettingsError | undefined => {
   try {
     loadSettings(variables)
     return undefined
@@ -28,19 +28,18 @@ const refusal = (variables: Record<string, string | undefined>): SettingsError |
     throw error
   }
 }
-/** The variables complained about. */
-const complaints = (more: Record<string, string | undefined>): string[] =>
-  refusal({ ...env, ...more })?.problems.map(({ variable }) => variable) ?? []
+const findInvalidVariables = (more: Record<string, string | undefined>): string[] =>
+  getError({ ...env, ...more })?.problems.map(({ variable }) => variable) ?? []
 
 describe('settings', () => {
-  it('given a sandbox, then webhooks may be sent to this machine, as on a laptop', () => {
+  it('allows webhooks to localhost in sandbox mode', () => {
     const { deliveryAllow } = loadSettings({ ...env, LIVE_BASE_URL: 'http://127.0.0.1:3001', SANDBOX: 'allow' })
     expect(deliveryAllow.hosts.has('localhost')).toBe(true)
     const isAllowed = (address: string, family: 'ipv4' | 'ipv6') => deliveryAllow.networks.check(address, family)
     expect([isAllowed('127.0.0.1', 'ipv4'), isAllowed('::1', 'ipv6'), isAllowed('10.0.0.1', 'ipv4')]).toEqual([true, true, false])
   })
 
-  it('given the least that is needed, then everything else has the documented default', () => {
+  it('uses the documented defaults if only the required variables are set', () => {
     expect(loadSettings(env)).toEqual({
       host: '127.0.0.1',
       port: 3000,
@@ -75,15 +74,15 @@ describe('settings', () => {
     })
   })
 
-  it('given settings, then nobody can change them', () => {
+  it('freezes the settings', () => {
     const settings = loadSettings({ ...env, LIVE_CALLBACK_ALLOWED_IPS: '10.0.0.0/8' })
     expect(() => Object.assign(settings, { port: 1 })).toThrow(TypeError)
     expect(() => Object.assign(settings.live, { secretKey: '' })).toThrow(TypeError)
     expect(() => (settings.live.callbackTokens as string[]).push('another')).toThrow(TypeError)
   })
 
-  it('given nothing at all, then one error names everything that is missing', () => {
-    const message = refusal({})?.message
+  it('lists all missing variables in one error', () => {
+    const message = getError({})?.message
     for (const name of [
       'LIVE_BASE_URL',
       'LIVE_SDK_APP_ID',
@@ -96,9 +95,9 @@ describe('settings', () => {
     }
   })
 
-  it('given several bad variables, then all are named at once', () => {
+  it('lists all invalid variables in one error', () => {
     const more = { PORT: '-1', LOG_LEVEL: 'loud', LIVE_BASE_URL: 'ftp://x', REQUIRE_REASON: 'yes', EVENT_STORE_URL: 'mysql://u:p@h' }
-    expect(complaints(more).toSorted()).toEqual(['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LOG_LEVEL', 'PORT', 'REQUIRE_REASON'])
+    expect(findInvalidVariables(more).toSorted()).toEqual(['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LOG_LEVEL', 'PORT', 'REQUIRE_REASON'])
   })
 
   it.each([
@@ -115,7 +114,7 @@ describe('settings', () => {
       ['http://127.0.0.1:3001', 'http://localhost', 'http://[::1]:80', 'https://h/prefix'],
       ['h:80', 'http://h', 'http://127.0.0.1.example.org', 'https://user:pw@h', 'https://h?a=b', 'https://h#a'],
     ],
-    // The vendor takes tokens of 1 to 128 (tc 647/69528), and we none that can be guessed.
+    // The vendor accepts 1 to 128 bytes (Tencent Cloud document 647/69528). The service also requires at least 16.
     ['LIVE_CALLBACK_TOKEN', ['x'.repeat(16), 'x'.repeat(128)], ['x'.repeat(15), 'x'.repeat(129), `${'x'.repeat(16)},${'ü'.repeat(65)}`]],
     ['LIVE_CALLBACK_UNSIGNED', ['allow'], ['yes', 'true']],
     ['LIVE_CALLBACK_PATH_SECRET', ['aZ09._~-aZ09._~-', 'YWJjYWJjYWJjYWJj=='], ['a/b', 'a b', 'a?b', 'x'.repeat(129)]],
@@ -148,44 +147,44 @@ describe('settings', () => {
     ['AUDIT_CHECKPOINT_SINK', ['/mnt/worm', 'https://worm.example/x'], ['http://worm.example', 's3://bucket']],
     ['LOG_LEVEL', ['fatal', 'trace', 'silent'], ['INFO']],
     ['REQUIRE_REASON', ['true', 'false'], ['1']],
-  ])('given %s, then good values pass and bad ones are named', (variable, good, bad) => {
+  ])('accepts valid values of %s and reports invalid ones', (variable, good, bad) => {
     for (const value of good) {
-      expect([value, complaints({ [variable]: value })]).toEqual([value, []])
+      expect([value, findInvalidVariables({ [variable]: value })]).toEqual([value, []])
     }
     for (const value of bad) {
-      expect([value, complaints({ [variable]: value })]).toEqual([value, [variable]])
+      expect([value, findInvalidVariables({ [variable]: value })]).toEqual([value, [variable]])
     }
   })
 
-  it('given an empty variable, then it counts as unset', () => {
+  it('treats an empty variable as unset', () => {
     expect(loadSettings({ ...env, PORT: '', LOG_LEVEL: '  ' })).toMatchObject({ port: 3000, logLevel: 'info' })
-    expect(complaints({ LIVE_SECRET_KEY: ' ' })).toEqual(['LIVE_SECRET_KEY'])
+    expect(findInvalidVariables({ LIVE_SECRET_KEY: ' ' })).toEqual(['LIVE_SECRET_KEY'])
   })
 
-  it('given leave to send keys in the query, then it holds; an empty variable is none', () => {
+  it('enables keys in the query with EVENTS_KEY_IN_QUERY=allow, but not with a blank value', () => {
     expect(loadSettings({ ...env, EVENTS_KEY_IN_QUERY: 'allow' }).keysInQuery).toBe(true)
     expect(loadSettings({ ...env, EVENTS_KEY_IN_QUERY: ' ' }).keysInQuery).toBe(false)
   })
 
-  it('given no callback token, then the service starts only where that was allowed in so many words', () => {
-    expect(complaints({ LIVE_CALLBACK_TOKEN: ' , ' })).toEqual(['LIVE_CALLBACK_TOKEN'])
+  it('requires a callback token unless unsigned callbacks are explicitly allowed', () => {
+    expect(findInvalidVariables({ LIVE_CALLBACK_TOKEN: ' , ' })).toEqual(['LIVE_CALLBACK_TOKEN'])
     expect(loadSettings({ ...env, LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_UNSIGNED: 'allow' }).live.callbackTokens).toEqual([])
   })
 
-  it('given an issuer of tokens, then no file of API keys is needed, but its audience, and https unless it is on this machine', () => {
+  it('accepts an OIDC issuer instead of API keys, if it has an audience and uses HTTPS or localhost', () => {
     const oidc = { API_KEYS_FILE: undefined, OIDC_ISSUER: 'https://id.example.org/', OIDC_AUDIENCE: 'room-ledger' }
     expect(loadSettings({ ...env, ...oidc }).oidc).toEqual({ issuer: 'https://id.example.org/', audience: 'room-ledger' })
-    expect(complaints({ ...oidc, OIDC_AUDIENCE: '' })).toEqual(['OIDC_AUDIENCE'])
-    expect(complaints({ ...oidc, OIDC_ISSUER: '' })).toEqual(['OIDC_ISSUER', 'API_KEYS_FILE'])
-    expect(complaints({ ...oidc, OIDC_ISSUER: 'http://id.example.org' })).toEqual(['OIDC_ISSUER'])
-    expect(complaints({ ...oidc, OIDC_ISSUER: 'http://127.0.0.1:8080' })).toEqual([])
+    expect(findInvalidVariables({ ...oidc, OIDC_AUDIENCE: '' })).toEqual(['OIDC_AUDIENCE'])
+    expect(findInvalidVariables({ ...oidc, OIDC_ISSUER: '' })).toEqual(['OIDC_ISSUER', 'API_KEYS_FILE'])
+    expect(findInvalidVariables({ ...oidc, OIDC_ISSUER: 'http://id.example.org' })).toEqual(['OIDC_ISSUER'])
+    expect(findInvalidVariables({ ...oidc, OIDC_ISSUER: 'http://127.0.0.1:8080' })).toEqual([])
     const client = { OIDC_CLIENT_ID: 'console', OIDC_SCOPE: 'rooms:read' }
     expect(loadSettings({ ...env, ...oidc, ...client }).oidcClient).toEqual({ id: 'console', secret: undefined, scope: 'rooms:read' })
-    expect(complaints(client)).toEqual(['OIDC_CLIENT_ID'])
-    expect(complaints({ ...oidc, OIDC_CLIENT_SECRET: 'its-secret' })).toEqual(['OIDC_CLIENT_ID'])
+    expect(findInvalidVariables(client)).toEqual(['OIDC_CLIENT_ID'])
+    expect(findInvalidVariables({ ...oidc, OIDC_CLIENT_SECRET: 'its-secret' })).toEqual(['OIDC_CLIENT_ID'])
   })
 
-  it('given ranges of addresses, then they hold what lies in them, in either notation', () => {
+  it('matches IPv4 and IPv6 addresses against the allowed ranges', () => {
     const allowed = loadSettings({ ...env, LIVE_CALLBACK_ALLOWED_IPS: '10.1.0.0/16,203.0.113.7,2001:db8::/32' }).live.callbackAllowedIps!
     expect(['10.1.2.3', '203.0.113.7', '10.2.0.1', '203.0.113.8'].map((ip) => allowed.check(ip, 'ipv4'))).toEqual([
       true,
@@ -196,20 +195,20 @@ describe('settings', () => {
     expect(['2001:db8::1', '::ffff:10.1.2.3', '::1'].map((ip) => allowed.check(ip, 'ipv6'))).toEqual([true, true, false])
   })
 
-  it('given EventStoreDB, then the signing key, which all instances share, must be named', () => {
+  it('requires a shared signing key with EventStoreDB', () => {
     const url = 'esdb+discover://admin:changeit@host:2113'
-    expect(complaints({ EVENT_STORE_URL: url })).toEqual(['AUDIT_SIGNING_KEY_FILE'])
+    expect(findInvalidVariables({ EVENT_STORE_URL: url })).toEqual(['AUDIT_SIGNING_KEY_FILE'])
     const { eventStore } = loadSettings({ ...env, EVENT_STORE_URL: url, AUDIT_SIGNING_KEY_FILE: 'key.pem' })
     expect(eventStore).toEqual({ kind: 'eventstoredb', connectionString: url })
   })
 
-  it('given secrets in any variable, then neither the error nor the summary repeats them', () => {
+  it('never repeats a secret in an error or in the description of the store', () => {
     const secret = 'hunter2-hunter2-hunter2'
     const names = ['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_CALLBACK_UNSIGNED', 'LIVE_CALLBACK_ALLOWED_IPS', 'PORT']
     const more = ['LIVE_CALLBACK_PATH_SECRET', 'LEDGER_ORIGIN', 'CORS_ORIGINS', 'LOG_LEVEL', 'OIDC_ISSUER', 'AUDIT_CHECKPOINT_SINK']
-    const refused = refusal({ ...env, ...Object.fromEntries([...names, ...more].map((name) => [name, `esdb://${secret}/ +`])) })
-    expect(refused?.problems.length).toBeGreaterThanOrEqual(names.length + more.length)
-    expect(refused?.message).not.toContain(secret)
+    const settingsError = getError({ ...env, ...Object.fromEntries([...names, ...more].map((name) => [name, `esdb://${secret}/ +`])) })
+    expect(settingsError?.problems.length).toBeGreaterThanOrEqual(names.length + more.length)
+    expect(settingsError?.message).not.toContain(secret)
     const { eventStore } = loadSettings({
       ...env,
       EVENT_STORE_URL: `esdb://admin:${secret}@one:2113,two:2113?tls=true&userKeyFile=${secret}`,
@@ -219,13 +218,13 @@ describe('settings', () => {
   })
 })
 
-describe('a .env file', () => {
-  let folder: string
-  beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'room-ledger-env-'))))
-  afterAll(() => rmSync(folder, { recursive: true }))
+describe('the .env file', () => {
+  let directory: string
+  beforeAll(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-env-'))))
+  afterAll(() => rmSync(directory, { recursive: true }))
 
-  it('given a file, then it fills in what the environment leaves open, and the environment wins', () => {
-    const envFile = join(folder, 'full.env')
+  it('fills in unset variables, and the environment takes precedence', () => {
+    const envFile = join(directory, 'full.env')
     writeFileSync(envFile, '# comment\nPORT=4000\nLOG_LEVEL="debug"\nHOST=0.0.0.0\n')
     expect(loadSettings(withEnvFile({ ...env, PORT: '5000', LOG_LEVEL: '' }, envFile))).toMatchObject({
       port: 5000,
@@ -236,8 +235,8 @@ describe('a .env file', () => {
     expect(isVendorConfigured(withEnvFile({ LIVE_BASE_URL: 'https://x' }, envFile))).toBe(true)
   })
 
-  it('given no such file, then the environment stands alone; one that cannot be read is an error', () => {
-    expect(loadSettings(withEnvFile(env, join(folder, 'none.env'))).port).toBe(3000)
-    expect(() => loadSettings(withEnvFile(env, folder))).toThrow(SettingsError)
+  it('may be missing, but is an error if it is unreadable', () => {
+    expect(loadSettings(withEnvFile(env, join(directory, 'none.env'))).port).toBe(3000)
+    expect(() => loadSettings(withEnvFile(env, directory))).toThrow(SettingsError)
   })
 })

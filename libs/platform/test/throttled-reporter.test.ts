@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest'
 import { createThrottledReporter } from '../src/index.js'
 
-it('given many of one reason, then it is told at once, and a minute later how many there were', () => {
+it('reports the first occurrence of a reason immediately, and the count of repeats a minute later', () => {
   let now = 0
-  const told: unknown[] = []
-  const tell = createThrottledReporter(
-    (...line) => void told.push(line),
+  const reports: unknown[] = []
+  const record = createThrottledReporter(
+    (...line) => void reports.push(line),
     () => now,
   )
   for (let i = 0; i < 100; i += 1) {
-    tell('expired', `192.0.2.${i}`)
+    record('expired', `192.0.2.${i}`)
   }
-  tell('malformed', '192.0.2.1')
+  record('malformed', '192.0.2.1')
   now = 60_000
-  tell('expired', '192.0.2.200')
-  expect(told).toEqual([
+  record('expired', '192.0.2.200')
+  expect(reports).toEqual([
     ['expired', '192.0.2.0', 1],
     ['malformed', '192.0.2.1', 1],
     ['expired', '192.0.2.200', 100],

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { tryListening } from '#platform/settings'
 
-it.runIf(process.platform !== 'win32')('given a free address, when it was tried, then it is free again', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-listen-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
-  const address = { path: join(folder, 'socket') }
+it.runIf(process.platform !== 'win32')('releases the socket after testing it', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-listen-'))
+  onTestFinished(() => rm(directory, { recursive: true }))
+  const address = { path: join(directory, 'socket') }
   expect([await tryListening(address), await tryListening(address)]).toEqual([undefined, undefined])
 })

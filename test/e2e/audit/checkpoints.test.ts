@@ -95,7 +95,7 @@ describe('checkpoints and proofs over HTTP', () => {
     })
     expect((await problem('proofs/inclusion', 400)).errors).toHaveProperty('eventId')
     expect((await problem(`proofs/inclusion?eventId=${eventId}&size=${index}`, 400)).errors.size.join()).toMatch(
-      new RegExp(`from ${index + 1} to .*the event is in the tree from`),
+      new RegExp(`from ${index + 1} to .*smaller trees do not include the event`),
     )
     expect((await problem(`proofs/inclusion?eventId=${eventId}&size=999999999`, 400)).errors.size.join()).toMatch(/must be from \d+ to \d+/)
     for (const size of ['0', '-1', '1.5', 'all', '1e3', '99999999999999999999']) {

@@ -144,7 +144,7 @@ describe('the audit export', () => {
     const { status, headers, text: page } = await world.api('get', '/v1/audit/report?roomId=export-1')
     expect([status, headers['content-type']]).toEqual([200, 'text/html; charset=utf-8'])
     expect(headers['content-security-policy']).toMatch(/^default-src 'none'; style-src 'sha256-[^']+'; base-uri/)
-    expect(page).toContain('The chain of owners is continuous')
+    expect(page).toContain('The owner trail is continuous')
     expect(page).toContain('&lt;script&gt;alert(1)&lt;/script&gt; \\u{202e}')
     expect(page).not.toContain('<script')
     for (const shown of ['anna', 'ben', '=HYPERLINK(&quot;http://evil&quot;)', ', event ']) {

@@ -46,11 +46,11 @@ describe('the owner lookup', () => {
       `The owner of room past at ${at(minutes(65))} was carla, from ${at(minutes(20))} until ${at(minutes(96))}.`,
     )
     // All events were recorded later, so the ledger knew nothing at that time.
-    expect(answer.knownThen).toEqual({ owner: null, sentence: `As known at ${at(minutes(65))}: the ledger knows no room past.` })
+    expect(answer.knownThen).toEqual({ owner: null, sentence: `As known at ${at(minutes(65))}: the ledger has no record of room past.` })
     expect(await ask('past', at(minutes(100)))).toMatchObject({
       owner: 'dora',
       until: null,
-      sentence: expect.stringMatching(/dora, from .+ on, and still is\.$/),
+      sentence: expect.stringMatching(/dora, who has owned it since .+ and still does\.$/),
     })
   })
 
@@ -65,7 +65,7 @@ describe('the owner lookup', () => {
     await steps.reconcile('lost-two').expect(200)
     const answer = await ask('lost-two', between)
     expect(answer).toMatchObject({ owner: null, candidates: ['ben', 'noah'], since: null, until: null })
-    expect(answer.sentence).toContain('is not known: ben or noah, or somebody in between whom nobody reported.')
+    expect(answer.sentence).toContain('is unknown: it was ben or noah, or somebody in between whom nobody reported.')
     expect(answer.sinceWithin.after < between && between < answer.sinceWithin.by).toBe(true)
     expect(await steps.owners('lost-two')).toMatchObject({
       continuous: false,
@@ -85,11 +85,11 @@ describe('the owner lookup', () => {
       until: null,
       sentence: expect.stringContaining('when it was created'),
     })
-    expect(await ask('nowhere', at(0))).toMatchObject({ owner: null, evidence: [], sentence: 'The ledger knows no room nowhere.' })
+    expect(await ask('nowhere', at(0))).toMatchObject({ owner: null, evidence: [], sentence: 'The ledger has no record of room nowhere.' })
     await tell('DestroyRoom', minutes(40), { RoomId: 'young', EventType: 'DestroyByUser' })
     expect(await ask('young', at(minutes(50)))).toMatchObject({
       owner: null,
-      sentence: `Nobody owned room young at ${at(minutes(50))}: it was destroyed at ${at(minutes(40))}. Its last known owner was anna.`,
+      sentence: `Nobody owned room young at ${at(minutes(50))}, because it was destroyed at ${at(minutes(40))}. Its last known owner was anna.`,
     })
   })
 

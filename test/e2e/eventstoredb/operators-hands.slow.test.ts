@@ -49,7 +49,7 @@ describe("the operators' hands in the server", () => {
     expect((await world.api('get', '/v1/broadcasts?roomId=deleted').expect(200)).body.items).toEqual([])
     for (const path of ['', '/history', '/owners']) {
       expect((await world.api('get', `/v1/rooms/deleted${path}`).expect(404)).body.detail).toMatch(
-        /deleted the record .* as the store reports/,
+        /stream of room .* was deleted in the event store/,
       )
     }
     const size = await signedSize()

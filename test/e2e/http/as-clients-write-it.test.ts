@@ -26,13 +26,13 @@ describe('requests as clients write them', () => {
     'given %s, which is no moment, then the answer shows what one looks like',
     async (time) => {
       const { body } = await get('/v1/rooms').query({ updatedSince: time }).expect(400)
-      expect(body.errors).toEqual({ updatedSince: ['updatedSince must be a time with its zone, such as 2026-03-26T17:29:16Z'] })
+      expect(body.errors).toEqual({ updatedSince: ['updatedSince must be a timestamp with a time zone, such as 2026-03-26T17:29:16Z'] })
     },
   )
 
   it.each(['%ZZ', '%FF', '%'])('given %s in an address, then 400 says what is wrong with it', async (part) => {
     const { body } = await get(`/v1/rooms/${part}`).expect(400)
-    expect(body).toMatchObject({ type: '/problems/invalid-request', detail: 'The address is not percent-encoded UTF-8.' })
+    expect(body).toMatchObject({ type: '/problems/invalid-request', detail: 'The URL is not valid percent-encoded UTF-8.' })
   })
 
   it('given a type of request among the types of a history, then it is there without include', async () => {

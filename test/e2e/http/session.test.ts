@@ -136,7 +136,7 @@ describe('a session of a browser', () => {
     await restartWith(keyEntry(world.secret, ['audit:read'], 'all'))
     await get(cookie).expect(403)
     await restartWith(keyEntry('another-secret-of-that-key', allScopes, 'all'))
-    expect((await get(cookie).expect(401)).body.detail).toBe('The session has ended: sign in again.')
+    expect((await get(cookie).expect(401)).body.detail).toBe('The session has ended. Sign in again.')
     await restartWith(keyEntry(world.secret, allScopes, 'renamed'))
     expect(await userOf(cookie)).toBeNull()
     await world.restart()

@@ -87,13 +87,13 @@ describe('signing in with an account of the issuer', () => {
     refused.push(await comeBack(address, cookiesOf(begun)))
     for (const answer of refused) {
       expect([answer.status, answer.headers['content-type'], cookiesOf(answer)]).toEqual([401, 'text/html; charset=utf-8', ''])
-      expect(answer.text).toContain('Signing in did not work.')
+      expect(answer.text).toContain('Sign-in failed.')
       expect(answer.text).not.toContain('http-equiv')
     }
   })
 
   it.each([
-    ['of another audience', () => issuer.token({ aud: 'somebody-else' }), 'The token is for another audience (aud).'],
+    ['of another audience', () => issuer.token({ aud: 'somebody-else' }), 'The token was issued for a different audience (aud).'],
     ['that nobody but the issuer can read', () => 'opaque', 'no JWT'],
   ])('given an access token %s, then the page says so', async (_, make, reason) => {
     const begun = await begin()

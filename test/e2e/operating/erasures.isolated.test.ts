@@ -87,7 +87,7 @@ describe('an account that is erased', () => {
   it('given the account owns an active room, then 409 names the room; given a reason that holds the account, then 400', async () => {
     await create('busy', ann)
     const refused = await erase({ account: ann, reason: 'asked for' }).expect(409)
-    expect(refused.body).toMatchObject({ type: '/problems/account-in-use', errors: { account: ['is in use in the room busy'] } })
+    expect(refused.body).toMatchObject({ type: '/problems/account-in-use', errors: { account: ['is in use in room busy'] } })
     await destroy('busy', ann)
     expect((await erase({ account: ann, reason: `${ann} asked` }).expect(400)).body.errors).toHaveProperty('reason')
   })

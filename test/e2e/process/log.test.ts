@@ -109,7 +109,7 @@ describe('the log of a process', () => {
       expect([secret, program.output().includes(secret)]).toEqual([secret, false])
     }
     // Why it was refused is there all the same.
-    expect(program.output()).toMatch(/"client":"127\.0\.0\.1","count":1,"msg":"Credential rejected: The API key is not known\./)
+    expect(program.output()).toMatch(/"client":"127\.0\.0\.1","count":1,"msg":"Credential rejected: The API key is invalid\./)
     expect(program.output()).toMatch(
       /"sender":"127\.0\.0\.1","count":1,"msg":"Callback rejected: Callbacks are not accepted at this path\./,
     )

@@ -97,7 +97,7 @@ describe('the key that signs', () => {
         .map((name) => join(folder, name))[0]!,
       key,
     )
-    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*another key/)
+    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*contains key .*signed with key/)
   })
 
   it('given another key, none, one of another ledger, or another name, then it does not start, and names the setting', async () => {
@@ -108,11 +108,11 @@ describe('the key that signs', () => {
 
     rmSync(key)
     createKeyFile(key)
-    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*holds another key .*rotate-key/)
+    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*contains key .*signed with key .*rotate-key/)
     expect((await rotate()).code).toBe(0)
-    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*is no statement/)
+    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*is not a valid rotation statement/)
     rmSync(key)
-    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*is not there.*bring it back/)
+    expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*does not exist.*Restore the file/)
     expect(existsSync(key)).toBe(false)
     copyFileSync(kept, key)
     expect(await refusal({ LEDGER_ORIGIN: 'another.name' })).toMatch(/LEDGER_ORIGIN is another\.name/)
@@ -150,7 +150,7 @@ describe('the key that signs', () => {
   it('given EventStoreDB and no key file, then none is made: all instances need the same', async () => {
     const double = await startDouble()
     try {
-      expect(await refusal({ EVENT_STORE_URL: double.url })).toMatch(/AUDIT_SIGNING_KEY_FILE .*is not there.*openssl genpkey/)
+      expect(await refusal({ EVENT_STORE_URL: double.url })).toMatch(/AUDIT_SIGNING_KEY_FILE .*does not exist.*openssl genpkey/)
       expect(existsSync(key)).toBe(false)
     } finally {
       await double.close()

@@ -45,7 +45,7 @@ describe('a ledger of real rooms, and a vendor that got lost', () => {
     expect(lost.says).toContain('LIVE_SDK_APP_ID, LIVE_ADMIN_ACCOUNT, LIVE_SECRET_KEY, LIVE_CALLBACK_TOKEN')
     const misspelt = await refusalOf(start({ ...rest, LIVE_BASEURL: LIVE_BASE_URL! }))
     expect(misspelt.names).toEqual(['LIVE_BASE_URL', 'LIVE_BASEURL'])
-    expect(misspelt.says).toContain('is LIVE_BASE_URL meant?')
+    expect(misspelt.says).toContain('Did you mean LIVE_BASE_URL?')
   })
 
   it('given a ledger that was begun with a vendor, when all settings of it are lost, then it is refused; with them it goes on', async () => {

@@ -168,7 +168,7 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
     const size = Number(last?.split('\n')[1])
     expect(await altered.call(`${altered.url}/v1/audit/export?size=${size}`, 'GET')).toMatchObject({
       status: 409,
-      body: { detail: `The log is not what the checkpoint of ${size} events was signed for.` },
+      body: { detail: `The log does not match the signed checkpoint of size ${size}.` },
     })
     await stop()
     expect(await sink.read('latest.txt')).toBe(last)

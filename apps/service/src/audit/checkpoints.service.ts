@@ -52,7 +52,11 @@ export class CheckpointsService {
   async findBySize(size: number): Promise<SignedCheckpoint | ApiRefusal> {
     const checkpoint = await this.checkpointStream.ofSize(size)
     if (!checkpoint) {
-      return { refused: 'bad-field', field: 'size', message: 'is not that of a checkpoint: GET /v1/audit/checkpoints lists them' }
+      return {
+        refused: 'bad-field',
+        field: 'size',
+        message: 'is not the size of any checkpoint. GET /v1/audit/checkpoints lists the checkpoints',
+      }
     }
     // After a restart, the tree may still be reading the log.
     if (this.auditLog.status().size < size && !(await this.auditLog.catchUp(catchUpTimeoutMs))) {

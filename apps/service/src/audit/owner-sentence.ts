@@ -36,7 +36,7 @@ const describeInEnglish = (ownership: OwnerLookupResult, { roomId, at, knownAt }
     if (since !== null) {
       return formatTime(since)
     }
-    return sinceWithin?.after === null ? `${formatTime(sinceWithin.by)} at the latest` : `a time ${formatBounds(sinceWithin!)}`
+    return sinceWithin?.after === null ? `${formatTime(sinceWithin.by)} or earlier` : `some time ${formatBounds(sinceWithin!)}`
   }
   const formatEnd = ({ until, untilWithin }: IntervalEnd): string =>
     until === null ? formatBounds(untilWithin!) : `at ${formatTime(until)}`
@@ -45,39 +45,42 @@ const describeInEnglish = (ownership: OwnerLookupResult, { roomId, at, knownAt }
   switch (ownership.is) {
     case 'owned': {
       const { owner, until, untilWithin } = ownership
-      const opening = `the owner of ${room} ${at === undefined ? 'is' : 'was'} ${owner}, from ${formatStart(ownership)}`
+      const opening = `the owner of ${room} ${at === undefined ? 'is' : 'was'} ${owner}`
+      const start = formatStart(ownership)
       if (until !== null) {
-        return `${opening} until ${formatTime(until)}.`
+        return `${opening}, from ${start} until ${formatTime(until)}.`
       }
       if (untilWithin) {
-        return `${opening} until a time ${formatBounds(untilWithin)}.`
+        return `${opening}, from ${start} until ${untilWithin.after === null ? `${formatTime(untilWithin.by)} at the latest` : `some time ${formatBounds(untilWithin)}`}.`
       }
-      return at === undefined || knownAt !== undefined ? `${opening} on.` : `${opening} on, and still is.`
+      return at === undefined || knownAt !== undefined
+        ? `${opening}, since ${start}.`
+        : `${opening}, who has owned it since ${start} and still does.`
     }
     case 'uncertain': {
-      const opening = `who owned ${room} is not known: `
+      const opening = `the owner of ${room} is unknown`
       const { candidates, firstHeard, by } = ownership
       if (firstHeard) {
-        return `${opening}the first owner reported after that is ${candidates[0]}, at ${formatTime(by)}.`
+        return `${opening}. The first owner reported after that time is ${candidates[0]}, at ${formatTime(by)}.`
       }
-      return `${opening}${candidates.join(' or ')}, or somebody in between whom nobody reported. What changed ${formatBounds(ownership)} was not reported.`
+      return `${opening}: it was ${candidates.join(' or ')}, or somebody in between whom nobody reported. The owner changed ${formatBounds(ownership)}, but the change was not reported.`
     }
     case 'perhaps-gone':
-      return `whether ${ownership.candidates.join(' or ')} still owned ${room} is not known: the room was destroyed ${formatBounds(ownership)}.`
+      return `it is unknown whether ${ownership.candidates.join(' or ')} still owned ${room}, because the room was destroyed ${formatBounds(ownership)}.`
     case 'destroyed': {
       const lastOwner = ownership.last === undefined ? '' : ` Its last known owner was ${ownership.last}.`
-      return `nobody owned ${room}: it was destroyed ${formatEnd(ownership.end)}.${lastOwner}`
+      return `nobody owned ${room}, because it was destroyed ${formatEnd(ownership.end)}.${lastOwner}`
     }
     case 'perhaps-back':
-      return `who owned ${room} is not known: it was destroyed ${formatEnd(ownership.end)}, and the platform reported more of it after that.`
+      return `the owner of ${room} is unknown. The room was destroyed ${formatEnd(ownership.end)}, but the vendor reported more changes to it after that.`
     case 'unnamed':
-      return `who owned ${room} is not known: nobody reported an owner.`
+      return `the owner of ${room} is unknown, because no owner was reported.`
     case 'unheard': {
       if (ownership.from === undefined) {
-        return `the ledger knows no room ${roomId}.`
+        return `the ledger has no record of room ${roomId}.`
       }
       const creation = ownership.created ? ', when it was created' : ''
-      return `no owner of ${room} is known: the ledger has nothing of it before ${formatTime(ownership.from)}${creation}.`
+      return `the owner of ${room} is unknown, because the ledger has no record of the room before ${formatTime(ownership.from)}${creation}.`
     }
   }
 }
@@ -89,7 +92,7 @@ const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }
     if (since !== null) {
       return formatTime(since)
     }
-    return sinceWithin?.after === null ? `最迟 ${formatTime(sinceWithin.by)}` : formatBounds(sinceWithin!)
+    return sinceWithin?.after === null ? `${formatTime(sinceWithin.by)} 或更早` : `${formatBounds(sinceWithin!)}的某个时间`
   }
   const formatEnd = ({ until, untilWithin }: IntervalEnd): string | undefined =>
     until === null ? untilWithin && formatBounds(untilWithin) : formatTime(until)
@@ -97,19 +100,19 @@ const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }
 
   switch (ownership.is) {
     case 'owned': {
-      const opening = `${room}的房主是 ${ownership.owner}，从 ${formatStart(ownership)}`
+      const opening = `${room}的房主是 ${ownership.owner}，始于 ${formatStart(ownership)}`
       const end = formatEnd(ownership)
       if (end !== undefined) {
-        return `${opening} 到 ${end}。`
+        return `${opening}，止于 ${end}。`
       }
-      return knownAt === undefined ? `${opening} 起，至今仍是。` : `${opening} 起。`
+      return knownAt === undefined ? `${opening}，至今仍是房主。` : `${opening}。`
     }
     case 'uncertain':
       return ownership.firstHeard
         ? `${room}的房主未知：此后首次上报的房主是 ${ownership.candidates[0]}（${formatTime(ownership.by)}）。`
-        : `${room}的房主未知：${ownership.candidates.join(' 或 ')}，或其间无人上报的其他人。${formatBounds(ownership)}的变更没有上报。`
+        : `${room}的房主未知：可能是 ${ownership.candidates.join(' 或 ')}，也可能是其间未被上报的其他人。房主在 ${formatBounds(ownership)}发生过变更，但没有上报。`
     case 'perhaps-gone':
-      return `${room}是否仍归 ${ownership.candidates.join(' 或 ')} 未知：房间在 ${formatBounds(ownership)}被解散。`
+      return `无法确定${room}是否仍归 ${ownership.candidates.join(' 或 ')} 所有：房间在 ${formatBounds(ownership)}被解散。`
     case 'destroyed': {
       const lastOwner = ownership.last === undefined ? '' : `最后已知的房主是 ${ownership.last}。`
       return `${room}没有房主：房间已在 ${formatEnd(ownership.end)} 被解散。${lastOwner}`
@@ -117,13 +120,13 @@ const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }
     case 'perhaps-back':
       return `${room}的房主未知：房间已在 ${formatEnd(ownership.end)} 被解散，但平台此后仍上报了它的变更。`
     case 'unnamed':
-      return `${room}的房主未知：无人上报过房主。`
+      return `${room}的房主未知：从未上报过房主。`
     case 'unheard': {
       if (ownership.from === undefined) {
-        return `账本中没有房间 ${roomId}。`
+        return `账本中没有房间 ${roomId} 的记录。`
       }
       const creation = ownership.created ? '，即房间创建时' : ''
-      return `${room}没有已知的房主：账本中关于它的最早记录在 ${formatTime(ownership.from)}${creation}。`
+      return `${room}的房主未知：账本中该房间的最早记录在 ${formatTime(ownership.from)}${creation}。`
     }
   }
 }

@@ -40,9 +40,9 @@ export class OidcController {
   @Get()
   async begin(@Query() { to = '/' }: BeginOidcDto, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const { flow, pendingCookie } = this.requireOidc()
-    const { address: authorizationUrl, secrets } = await flow.begin(this.redirectUri).catch((error: unknown) => {
+    const { url: authorizationUrl, secrets } = await flow.begin(this.redirectUri).catch((error: unknown) => {
       this.logFailure((error as Error).message, request.ip)
-      throw new Problem({ type: 'issuer-unavailable', detail: 'The issuer cannot be asked where to sign in at the moment.' })
+      throw new Problem({ type: 'issuer-unavailable', detail: 'Could not reach the identity provider. Try again shortly.' })
     })
     pendingCookie.write(request, reply, { ...secrets, to }, Date.now() + signInTimeoutMs)
     await reply.redirect(authorizationUrl, 302)
@@ -59,7 +59,9 @@ export class OidcController {
     pendingCookie.remove(request, reply)
     try {
       if (!pending) {
-        throw unauthorized('It took too long, or began in another browser or at another address of this service.')
+        throw unauthorized(
+          'The sign-in expired, or it was started in a different browser or at a different URL of this service. Try again.',
+        )
       }
       const token = await this.exchangeCodeForToken(query, pending, request.ip)
       const credential = await this.identify({ client: request.ip, authorization: `Bearer ${token}` })
@@ -69,7 +71,7 @@ export class OidcController {
       if (!(error instanceof Problem)) {
         throw error
       }
-      await sendResultPage(reply, error.status, `Signing in did not work. ${error.message}`, `${this.publicUrl.value}/`)
+      await sendResultPage(reply, error.status, `Sign-in failed. ${error.message}`, `${this.publicUrl.value}/`)
     }
   }
 
@@ -82,14 +84,14 @@ export class OidcController {
     })
     const isJwt = token.split('.').length === 3
     if (!isJwt) {
-      throw unauthorized('The issuer gave an access token that is no JWT: OIDC_AUDIENCE may not be known there.')
+      throw unauthorized('The identity provider returned an access token that is not a JWT. Check that OIDC_AUDIENCE is registered there.')
     }
     return token
   }
 
   private requireOidc(): OidcSignIn {
     if (!this.oidcSignIn) {
-      throw new Problem({ type: 'not-found', detail: 'Signing in with an account of the issuer needs the setting OIDC_CLIENT_ID.' })
+      throw new Problem({ type: 'not-found', detail: 'Single sign-on is not configured. Set OIDC_CLIENT_ID to enable it.' })
     }
     return this.oidcSignIn
   }

@@ -59,7 +59,7 @@ export class SessionController {
   ): Promise<SessionState> {
     this.sessions.rejectCrossSite(request)
     if ((apiKey === undefined) === (token === undefined)) {
-      throw invalidFieldProblem('apiKey', 'or token must be there, and not both')
+      throw invalidFieldProblem('apiKey', 'or token is required, but not both')
     }
     const credential = await this.identify({ client: request.ip, authorization: `Bearer ${apiKey ?? token}` })
     return this.presentSession(this.sessions.begin(request, reply, credential))

@@ -35,7 +35,7 @@ export class BroadcastsController {
       return this.downloads.send(request, reply, lines, attachmentHeaders('broadcasts.csv'))
     }
     if (bom !== undefined) {
-      throw invalidFieldProblem('bom', 'goes with format=csv alone', 'bom goes with format=csv alone.')
+      throw invalidFieldProblem('bom', 'can be used only with format=csv')
     }
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new ListBroadcastsQuery(options))))
   }

@@ -66,7 +66,7 @@ export class BeforeHookService {
     const receivedAt = this.now()
     const hook: ParsedCallback = this.read({ ...callback, receivedAt }, receivedAt)
     if (hook.kind === 'refused') {
-      throw new Problem({ type: 'invalid-request', detail: `The body cannot be used: ${hook.why}.` })
+      throw new Problem({ type: 'invalid-request', detail: `Invalid callback body: ${hook.why}.` })
     }
 
     const relayed = (await this.relay.send(original)) ?? approval

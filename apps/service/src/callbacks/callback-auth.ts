@@ -134,7 +134,7 @@ export class CallbackAuth {
     const slot = limiter.tryAcquire({ weight: expectedBodyBytes(request) })
     if (!slot.acquired) {
       logAtDebugLevel(reply.raw)
-      throw new Problem({ type: 'overloaded', detail: 'Too many callbacks at once. This one was not recorded.' })
+      throw new Problem({ type: 'overloaded', detail: 'Too many concurrent callbacks. This callback was not recorded.' })
     }
     reply.raw.once('close', slot.release)
     return slot

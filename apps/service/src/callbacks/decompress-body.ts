@@ -25,7 +25,7 @@ export const decompressBody = async (body: Buffer, contentEncoding = ''): Promis
   if (!decompress) {
     throw new Problem({
       type: 'unsupported-media-type',
-      detail: 'Content-Encoding may be gzip or deflate.',
+      detail: 'Unsupported Content-Encoding. Use gzip or deflate, or send the body uncompressed.',
       headers: { 'Accept-Encoding': 'gzip, deflate' },
     })
   }
@@ -37,7 +37,7 @@ export const decompressBody = async (body: Buffer, contentEncoding = ''): Promis
     }
     throw new Problem({
       type: 'invalid-request',
-      detail: 'The body cannot be decompressed: it is truncated, or is not what Content-Encoding says.',
+      detail: 'The body cannot be decompressed. It is truncated or does not match its Content-Encoding.',
     })
   }
 }

@@ -70,7 +70,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
       throw error
     })
     if (receipt.kind === 'refused') {
-      throw new Problem({ type: 'invalid-request', detail: `The body cannot be used: ${receipt.why}.` })
+      throw new Problem({ type: 'invalid-request', detail: `Invalid callback body: ${receipt.why}.` })
     }
     this.monitor.recordReceived(receipt, sender.command, clientIp)
 

@@ -14,6 +14,7 @@ export const createSenderVerifier = (settings: Settings['live']): SenderVerifier
   const verifyQuery = createCallbackVerifier(settings)
   return ({ ip, params, query }) => {
     if (callbackAllowedIps && !isIpInRanges(callbackAllowedIps, ip)) {
+      // `room-ledger connect` recognizes this rejection by the words "from this address".
       throw new Problem({ type: 'forbidden', detail: 'Callbacks from this address are not accepted.' })
     }
     const { pathSecret = '' } = params as { readonly pathSecret?: string }
@@ -29,12 +30,12 @@ export const createSenderVerifier = (settings: Settings['live']): SenderVerifier
 }
 
 const problemsByRefusal: Readonly<Record<Exclude<SenderRefusal['refused'], 'doubled'>, ProblemOptions>> = {
-  'other-application': { type: 'forbidden', detail: 'SdkAppid is missing, or is not that of this ledger.' },
-  'sign-missing': { type: 'unauthorized', detail: 'Sign and RequestTime are required: callback authentication is on.' },
-  'sign-stale': { type: 'unauthorized', detail: 'RequestTime is more than 60 seconds off: check both clocks.' },
+  'other-application': { type: 'forbidden', detail: 'SdkAppid is missing or does not match the application of this ledger.' },
+  'sign-missing': { type: 'unauthorized', detail: 'Sign and RequestTime are required, because callback authentication is enabled.' },
+  'sign-stale': { type: 'unauthorized', detail: 'RequestTime differs from the server time by more than 60 seconds. Check both clocks.' },
   'sign-old': {
     type: 'unauthorized',
-    detail: 'This Sign was first seen more than 60 seconds ago. The clock of its sender is ahead.',
+    detail: "This Sign was first seen more than 60 seconds ago. The sender's clock is ahead.",
   },
   'sign-wrong': { type: 'unauthorized', detail: 'Sign does not match any callback token.' },
 }
@@ -43,8 +44,8 @@ const problemFor = (refusal: SenderRefusal): Problem => {
   if (refusal.refused !== 'doubled') {
     return new Problem(problemsByRefusal[refusal.refused])
   }
-  const errors = { [refusal.parameter]: ['comes twice'] }
-  return new Problem({ type: 'invalid-request', detail: 'A query parameter comes twice.', errors })
+  const errors = { [refusal.parameter]: ['appears more than once'] }
+  return new Problem({ type: 'invalid-request', detail: 'A query parameter appears more than once.', errors })
 }
 
 /** Compares digests in constant time, so that the response time reveals neither the secret nor its length. */

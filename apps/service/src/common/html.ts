@@ -1,24 +1,24 @@
-/** Text that is HTML already. */
+/** A string of trusted HTML, which must not be escaped again. */
 export class Html {
   constructor(readonly text: string) {}
 }
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' }
 
-/** Invisible characters, and those that change the direction of the text beside them, are written out: a report must not deceive the eye. */
-const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu
-const writtenOut = (sign: string): string => `\\u{${sign.codePointAt(0)!.toString(16)}}`
+/** Invisible and bidirectional control characters are shown as escapes, so that they cannot disguise a name in a report. */
+const invisibleCharacters = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu
+const toEscapeSequence = (char: string): string => `\\u{${char.codePointAt(0)!.toString(16)}}`
 
-const escape = (text: string): string => text.replace(unseen, writtenOut).replace(/[&<>"']/g, (sign) => entities[sign]!)
+const escape = (text: string): string => text.replace(invisibleCharacters, toEscapeSequence).replace(/[&<>"']/g, (char) => entities[char]!)
 
-/** `undefined` and `false` are left out. */
+/** `undefined` and `false` render as nothing. */
 type Value = string | number | Html | readonly Html[] | undefined | false
 
-/** Puts values into HTML, each escaped unless it is HTML itself. */
+/** A template tag that escapes every value except `Html` instances. */
 export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Html =>
-  new Html(parts.map((part, place) => part + (place < values.length ? asText(values[place]!) : '')).join(''))
+  new Html(parts.map((part, index) => part + (index < values.length ? renderValue(values[index]!) : '')).join(''))
 
-const asText = (value: Value): string => {
+const renderValue = (value: Value): string => {
   if (value instanceof Html) {
     return value.text
   }

@@ -28,7 +28,7 @@ export const validateRoomId = (roomId: string): string | undefined => {
   if (Buffer.byteLength(roomId) > maxRoomIdBytes) {
     return `must be at most ${maxRoomIdBytes} bytes`
   }
-  return /\p{Cc}/u.test(roomId) || roomId === '' ? 'must not be empty or hold control characters' : undefined
+  return /\p{Cc}/u.test(roomId) || roomId === '' ? 'must not be empty or contain control characters' : undefined
 }
 
 export const RoomIdParam = (): ParameterDecorator => PathParameter('roomId', 'Room ID, percent-encoded. At most 48 bytes.', validateRoomId)

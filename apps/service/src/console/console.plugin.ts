@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import files from '@fastify/static'
+import fastifyStatic from '@fastify/static'
 import type { FastifyPluginAsync, onRequestHookHandler } from 'fastify'
 import { consoleHeaders } from '#platform'
 
-/** Addresses that the console has pages for, which it tells apart itself. All others stay unknown. */
-const pages = [
+/** The paths that the console's client-side router handles. All other paths return 404. */
+const pagePaths = [
   '/',
   '/rooms',
   '/rooms/*',
@@ -26,18 +26,18 @@ const pages = [
   '/events/*',
 ]
 
-/** @returns a reader of the page, whose files are found below the path that a proxy takes off. It is read from the disk once. */
-const pageFrom = (folder: string, basePath: string): (() => Promise<string>) => {
+/** Creates a function that returns `index.html` with the base path added to its asset URLs. The file is read only once. */
+const createPageReader = (directory: string, basePath: string): (() => Promise<string>) => {
   let page: string | undefined
-  return async () => (page ??= (await readFile(join(folder, 'index.html'), 'utf8')).replaceAll('="/', `="${basePath}/`))
+  return async () => (page ??= (await readFile(join(directory, 'index.html'), 'utf8')).replaceAll('="/', `="${basePath}/`))
 }
 
 /**
- * Answers a browser with the console where there is nothing, still with 404: the page says so, and leads on. A request to the
- * API, or with a credential of its own, gets a problem.
+ * Serves the console with status 404 when a browser opens an unknown path, so that the user sees a helpful page. Requests to the API and
+ * requests with an `Authorization` header get problem details instead.
  */
-export const createConsoleNotFoundHook = (folder: string, basePath = ''): onRequestHookHandler => {
-  const readPage = pageFrom(folder, basePath)
+export const createConsoleNotFoundHook = (directory: string, basePath = ''): onRequestHookHandler => {
+  const readPage = createPageReader(directory, basePath)
   return (request, reply, done) => {
     if (!request.is404 || request.method !== 'GET' || request.url.startsWith('/v1/')) {
       return done()
@@ -48,27 +48,27 @@ export const createConsoleNotFoundHook = (folder: string, basePath = ''): onRequ
     }
     readPage().then(
       (page) => reply.status(404).headers(consoleHeaders).type('text/html; charset=utf-8').send(page),
-      // It has not been built.
+      // The console has not been built.
       () => done(),
     )
   }
 }
 
 /**
- * Serves the console: one page for all of its addresses, and its files, whose names change with their content.
- * @param folder where its build is
- * @param basePath below which browsers reach the service; past its proxy they do without
+ * Serves the console's single page at all of its paths, and its assets, whose names contain a content hash.
+ * @param directory The console's build output.
+ * @param basePath The path under which a proxy exposes the service. Assets are also served without it, for browsers that bypass the proxy.
  */
 export const createConsolePlugin =
-  (folder: string, basePath = ''): FastifyPluginAsync =>
+  (directory: string, basePath = ''): FastifyPluginAsync =>
   async (fastify) => {
     fastify.addHook('onRequest', (_request, reply, done) => {
       void reply.headers(consoleHeaders)
       done()
     })
     for (const path of new Set(['', basePath])) {
-      await fastify.register(files, {
-        root: join(folder, 'assets'),
+      await fastify.register(fastifyStatic, {
+        root: join(directory, 'assets'),
         prefix: `${path}/assets/`,
         decorateReply: path === '',
         maxAge: '1y',
@@ -78,16 +78,16 @@ export const createConsolePlugin =
         suppressWarning: true,
       })
     }
-    const index = join(folder, 'index.html')
-    const readPage = pageFrom(folder, basePath)
-    for (const url of pages) {
+    const index = join(directory, 'index.html')
+    const readPage = createPageReader(directory, basePath)
+    for (const url of pagePaths) {
       fastify.get(url, async (_request, reply) => {
         if (!existsSync(index)) {
           return reply.status(404).type('text/plain; charset=utf-8').send('The console has not been built. Run: npm run build\n')
         }
         void reply.header('Cache-Control', 'no-cache')
         if (basePath === '') {
-          return reply.sendFile('index.html', folder, { cacheControl: false })
+          return reply.sendFile('index.html', directory, { cacheControl: false })
         }
         return reply.type('text/html; charset=utf-8').send(await readPage())
       })

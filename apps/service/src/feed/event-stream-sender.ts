@@ -46,7 +46,7 @@ export class EventStreamSender {
 
   constructor(private readonly options: EventStreamSenderOptions = {}) {
     const { maxTotal = 5_000, maxPerCredential = 2_000 } = options
-    this.quota = new CredentialQuota({ subject: 'event streams open', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
+    this.quota = new CredentialQuota({ subject: 'open event streams', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
   }
 
   get openCount(): number {

@@ -1,7 +1,7 @@
 import { PathParameter } from '../common/path-parameter.js'
 import type { SubscriberKind } from './subscriber-registry.js'
 
-const nameRule = 'must be 1 to 64 characters out of A-Z, a-z, 0-9, ".", "_" and "-"'
+const nameRule = 'must be 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens'
 
 const validateName = (name: string): string | undefined => (/^[\w.-]{1,64}$/.test(name) ? undefined : nameRule)
 

@@ -34,7 +34,7 @@ export class SchemasController {
   getSchema(@Param('type') type: string, @Param('version') version: string): Readonly<Record<string, unknown>> {
     const schema = findEventSchema(type, version)
     if (!schema) {
-      throw new Problem({ type: 'not-found', detail: 'There is no such type of event, or none of that version.' })
+      throw new Problem({ type: 'not-found', detail: 'Unknown event type or version. GET /schemas lists all schemas.' })
     }
     return { ...schema, $id: this.publicUrl.value + schema['$id'] }
   }

@@ -27,7 +27,7 @@ export class ProjectionsHealthCheck implements HealthCheck {
   async check(): Promise<HealthResult> {
     const statuses = await this.tryLoadStatuses()
     if (!statuses) {
-      return { ok: true, detail: { state: 'unknown', reason: 'the store does not answer at the moment' } }
+      return { ok: true, detail: { state: 'unknown', reason: 'the store is not responding' } }
     }
     const areAllRunning = statuses.every(({ status }) => status === 'Running')
     this.downSince = areAllRunning ? undefined : (this.downSince ?? performance.now())

@@ -10,20 +10,20 @@ export interface SigningKey {
   readonly verifier: NoteVerifier
 }
 
-type Parts = Pick<Settings, 'audit' | 'eventStore' | 'ledgerOrigin' | 'sandbox'>
+type SigningKeySettings = Pick<Settings, 'audit' | 'eventStore' | 'ledgerOrigin' | 'sandbox'>
 
 /**
- * Reads the key that signs checkpoints, makes one where a ledger begins, and checks that it is the ledger's own.
- * @throws SettingsError naming the setting, and never the content of the file
+ * Reads the checkpoint signing key, or generates one for a new ledger, and verifies that the key belongs to this ledger.
+ * @throws SettingsError that names the setting. It never includes the content of the file.
  * @throws StoreUnavailable
  */
-export const openSigningKey = async (settings: Parts, store: EventStore, logger: Logger): Promise<SigningKey> => {
+export const openSigningKey = async (settings: SigningKeySettings, store: EventStore, logger: Logger): Promise<SigningKey> => {
   const file = settings.audit.signingKeyFile
-  const read = readKeyFile(file)
-  if (!read.ok && read.problem !== 'missing') {
-    throw refuse(`${file} ${read.why}`)
+  const keyFile = readKeyFile(file)
+  if (!keyFile.ok && keyFile.problem !== 'missing') {
+    throw settingsError(`${file} ${keyFile.why}`)
   }
-  const privateKey = read.ok ? read.privateKey : await makeKey(settings, store, logger)
+  const privateKey = keyFile.ok ? keyFile.privateKey : await generateKey(settings, store, logger)
   const verifier = createNoteVerifier(settings.ledgerOrigin, createPublicKey(privateKey))
   if (process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0) {
     logger.warn({ file }, `${keySetting}: other users can access the signing key ${file}. Run: chmod 600 ${file}`)
@@ -34,30 +34,35 @@ export const openSigningKey = async (settings: Parts, store: EventStore, logger:
   }
   const { current, problem } = adopted
   if (current.name !== verifier.name) {
-    throw refuse(`is ${verifier.name}, but the checkpoints of this ledger bear the name ${current.name}: set that`, 'LEDGER_ORIGIN')
+    throw settingsError(
+      `is ${verifier.name}, but this ledger's checkpoints use the name ${current.name}. Set it to that name`,
+      'LEDGER_ORIGIN',
+    )
   }
-  const says = `${file} holds another key (${verifier.keyId}) than the one that signs this ledger's checkpoints (${current.keyId})`
-  throw refuse(
+  const mismatch = `${file} contains key ${verifier.keyId}, but this ledger's checkpoints are signed with key ${current.keyId}`
+  throw settingsError(
     problem === 'other-key'
-      ? `${says}: name that one, or let it vouch for the new one (room-ledger rotate-key, docs/how-to/rotate-the-audit-key.md)`
-      : `${says}, and ${getRotationFilePath(file)} is no statement of that one for this one (docs/how-to/rotate-the-audit-key.md)`,
+      ? `${mismatch}. Use that key, or rotate it with room-ledger rotate-key (see docs/how-to/rotate-the-audit-key.md)`
+      : `${mismatch}, and ${getRotationFilePath(file)} is not a valid rotation statement between these keys (see docs/how-to/rotate-the-audit-key.md)`,
   )
 }
 
 const keySetting = 'AUDIT_SIGNING_KEY_FILE'
-const refuse = (message: string, variable = keySetting): SettingsError => new SettingsError([{ variable, message }])
+const settingsError = (message: string, variable = keySetting): SettingsError => new SettingsError([{ variable, message }])
 
-/** Only where a ledger begins: a key that was lost is not to be replaced by another without a word. */
-const makeKey = async ({ audit, eventStore, sandbox }: Parts, store: EventStore, logger: Logger): Promise<KeyObject> => {
+/** Generates a key only for a new ledger. A lost key must never be replaced silently. */
+const generateKey = async ({ audit, eventStore, sandbox }: SigningKeySettings, store: EventStore, logger: Logger): Promise<KeyObject> => {
   const file = audit.signingKeyFile
   const current = (await readAdoptedKeys(store)).at(-1)?.verifier
   if (current) {
-    throw refuse(`${file} is not there, and the checkpoints of this ledger are signed with the key ${current.keyId}: bring it back`)
+    throw settingsError(
+      `${file} does not exist, but this ledger's checkpoints are signed with key ${current.keyId}. Restore the file from a backup`,
+    )
   }
-  // For trying out one instance is enough, and its own key with it.
+  // A sandbox runs as a single instance, so it may generate its own key.
   if (eventStore.kind === 'eventstoredb' && !sandbox) {
-    throw refuse(
-      `${file} is not there, and all instances need the same: openssl genpkey -algorithm ed25519 -out ${file} && chmod 600 ${file}`,
+    throw settingsError(
+      `${file} does not exist. All instances need the same key, so create it with: openssl genpkey -algorithm ed25519 -out ${file} && chmod 600 ${file}`,
     )
   }
   try {
@@ -65,7 +70,7 @@ const makeKey = async ({ audit, eventStore, sandbox }: Parts, store: EventStore,
     logger.info({ file }, `Created the checkpoint signing key ${file}. Keep a copy of it in a safe place`)
     return key
   } catch (error) {
-    throw refuse(`${file} cannot be made (${(error as NodeJS.ErrnoException).code ?? (error as Error).message})`)
+    throw settingsError(`${file} cannot be created (${(error as NodeJS.ErrnoException).code ?? (error as Error).message})`)
   }
 }
 
@@ -77,6 +82,6 @@ const readStatements = (file: string): string | undefined => {
     if (code === 'ENOENT') {
       return undefined
     }
-    throw refuse(`${getRotationFilePath(file)}, which lies beside it, cannot be read (${code})`)
+    throw settingsError(`${getRotationFilePath(file)}, the key's rotation file, cannot be read (${code})`)
   }
 }

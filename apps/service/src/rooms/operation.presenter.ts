@@ -18,7 +18,7 @@ export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operati
     const { statistics: _, ...vendorResponse } = vendor ?? {}
     return new Problem({
       type: 'accepted-but-not-done',
-      detail: 'The vendor said OK, but its room is not as requested. Look at the room before you ask again.',
+      detail: 'The vendor accepted the command, but the room does not show the change. Check the room before you retry.',
       vendor: vendorResponse,
       operationId,
       headers,
@@ -30,7 +30,8 @@ export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operati
   }
   return new Problem({
     type: 'not-as-requested',
-    detail: 'The vendor gave no clear answer, and its room is not as requested. Nothing was done; ask again if it is still wanted.',
+    detail:
+      "The vendor's response was inconclusive, and the room does not show the change. Nothing was applied. Send the command again if you still need it.",
     operationId,
     ...(vendor?.errorCode !== undefined && { vendor }),
     headers,

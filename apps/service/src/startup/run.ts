@@ -4,34 +4,34 @@ import type { RunningService } from './start.js'
 
 export { checkedSettings } from './verify-settings.js'
 
-/** sysexits' EX_CONFIG. */
-const badSettings = 78
-const maxStopMs = 9000
+/** EX_CONFIG from sysexits.h. */
+const invalidSettingsExitCode = 78
+const shutdownTimeoutMs = 9000
 
 const fail = (error: unknown): never => {
   process.stderr.write(`${escapeControlCharacters((error as Error).message)}\n`)
-  process.exit(error instanceof SettingsError ? badSettings : 1)
+  process.exit(error instanceof SettingsError ? invalidSettingsExitCode : 1)
 }
 
-/** Runs the service as a program: exit codes, signals, and one message when it cannot start. */
+/** Runs the service as a process. Handles signals and exit codes, and prints a single message if startup fails. */
 export const run = async (env: Environment): Promise<RunningService> => {
   makeOutputNonBlocking()
   let service: RunningService | undefined
-  let stopping = false
+  let isStopping = false
   const stop = (): void => {
-    // Nothing was accepted yet, and the files survive any exit.
+    // No request has been accepted yet, and the data files are crash-safe.
     if (!service) {
       process.exit(0)
     }
-    if (stopping) {
+    if (isStopping) {
       return
     }
-    stopping = true
-    // Force exit if shutdown takes too long: ten seconds are promised.
-    setTimeout(() => process.exit(1), maxStopMs).unref()
+    isStopping = true
+    // Shutdown is documented to take at most ten seconds, so force an exit before then.
+    setTimeout(() => process.exit(1), shutdownTimeoutMs).unref()
     void service.stop().then(() => process.exit(0), fail)
   }
-  // From the beginning: a client may have an answer, and send a signal, before all here is done.
+  // Register the handlers first, because a client may get a response and send a signal before startup has finished.
   process.on('SIGTERM', stop).on('SIGINT', stop)
   const started = start(env).catch(fail)
   process.on('SIGHUP', () => void started.then(({ reloadKeys }) => reloadKeys()))
@@ -39,7 +39,7 @@ export const run = async (env: Environment): Promise<RunningService> => {
   return service
 }
 
-/** Loading the framework takes a second: a mistake in the settings is reported before it. */
+/** Validates the settings before loading the framework, which takes a second, so that mistakes are reported immediately. */
 const start = async (env: Environment): Promise<RunningService> => {
   const settings = await checkedSettings(env)
   const { startWithSettings } = await import('./start.js')

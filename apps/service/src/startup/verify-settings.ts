@@ -13,67 +13,69 @@ import {
   type Settings,
 } from '#platform/settings'
 
-type Flaw = string | undefined
+/** An error message, or undefined if the check passed. */
+type CheckResult = string | undefined
 
 /**
- * Reads the settings, and checks them against the file system and the network: unreadable files, folders that cannot be written, hosts that
- * do not exist. Writes nothing, and asks neither store nor vendor.
- * @param madeLater variables whose files the caller makes later
- * @throws SettingsError with all problems at once
+ * Reads the settings and verifies them against the file system and the network, to catch unreadable files, unwritable directories, and
+ * invalid hosts. It leaves nothing on disk and contacts neither the store nor the vendor.
+ * @param createdLater Variables to skip, because the caller creates their files later.
+ * @throws SettingsError that lists all problems.
  */
-export const checkedSettings = async (env: Environment, madeLater: readonly string[] = []): Promise<Settings> => {
+export const checkedSettings = async (env: Environment, createdLater: readonly string[] = []): Promise<Settings> => {
   const { settings, problems } = readSettings(env)
-  const unchecked = new Set([...madeLater, ...problems.map(({ variable }) => variable)])
-  const found = [...problems]
-  for (const [variable, check] of Object.entries(checksOf(settings))) {
-    const message = unchecked.has(variable) ? undefined : await check()
+  const skipped = new Set([...createdLater, ...problems.map(({ variable }) => variable)])
+  const allProblems = [...problems]
+  for (const [variable, check] of Object.entries(createChecks(settings))) {
+    const message = skipped.has(variable) ? undefined : await check()
     if (message) {
-      found.push({ variable, message })
+      allProblems.push({ variable, message })
     }
   }
-  if (found.length > 0) {
-    throw new SettingsError(found)
+  if (allProblems.length > 0) {
+    throw new SettingsError(allProblems)
   }
   return settings
 }
 
-/** By variable. */
-const checksOf = (settings: Settings): Readonly<Record<string, () => Flaw | Promise<Flaw>>> => {
+/** Returns the checks by variable name. */
+const createChecks = (settings: Settings): Readonly<Record<string, () => CheckResult | Promise<CheckResult>>> => {
   const { apiKeysFile, audit, dataDir, eventStore, host, port, sandbox } = settings
   const { checkpointSink, signingKeyFile } = audit
   return {
     HOST: async () => {
       const error = await tryListening({ host, port: 0 })
-      return error && `${host} is no address of this machine (${error.code ?? 'unknown reason'})`
+      return error && `${host} is not an address of this machine (${error.code ?? 'unknown reason'})`
     },
-    // Another program may hold the port for a moment: `listen` reports it if it stays so.
-    PORT: async () => ((await tryListening({ host, port }))?.code === 'EACCES' ? `${port} is not for this user to listen at` : undefined),
-    API_KEYS_FILE: () => apiKeysFile && (checkFileAccess(apiKeysFile, constants.R_OK) ?? checkKeys(apiKeysFile, sandbox)),
+    // A port that is in use is not reported here, because it may be released soon. `listen` reports it if it is still in use.
+    PORT: async () =>
+      (await tryListening({ host, port }))?.code === 'EACCES' ? `${port} requires privileges that this user does not have` : undefined,
+    API_KEYS_FILE: () => apiKeysFile && (checkFileAccess(apiKeysFile, constants.R_OK) ?? checkApiKeys(apiKeysFile, sandbox)),
     AUDIT_SIGNING_KEY_FILE: () => {
-      const closed = checkFileAccess(signingKeyFile, constants.R_OK)
-      if (closed !== undefined) {
-        return closed
+      const accessProblem = checkFileAccess(signingKeyFile, constants.R_OK)
+      if (accessProblem !== undefined) {
+        return accessProblem
       }
       const key = readKeyFile(signingKeyFile)
       if (key.ok) {
         return undefined
       }
-      // It is made where a ledger begins, unless it is that of several instances.
-      const isMade = key.problem === 'missing' && eventStore.kind === 'sqlite'
-      const locked = isMade ? checkDirectoryWritable(dirname(signingKeyFile)) : undefined
-      if (key.problem === 'missing' && locked === undefined) {
+      // A new SQLite ledger generates its own key. With EventStoreDB, the operator provides one key for all instances.
+      const willBeGenerated = key.problem === 'missing' && eventStore.kind === 'sqlite'
+      const directoryProblem = willBeGenerated ? checkDirectoryWritable(dirname(signingKeyFile)) : undefined
+      if (key.problem === 'missing' && directoryProblem === undefined) {
         return undefined
       }
-      return `${signingKeyFile} ${key.why}${locked === undefined ? '' : `, and ${locked}`}`
+      return `${signingKeyFile} ${key.why}${directoryProblem === undefined ? '' : `, and ${directoryProblem}`}`
     },
     AUDIT_CHECKPOINT_SINK: () => (checkpointSink && !/^https:/i.test(checkpointSink) ? checkDirectoryWritable(checkpointSink) : undefined),
     DATA_DIR: () => checkDataDirectory(dataDir),
-    // For a server the driver reports more, and waits for one that is starting.
-    EVENT_STORE_URL: () => (eventStore.kind === 'sqlite' ? checkFile(eventStore.path) : undefined),
+    // EventStoreDB is not checked here. Its driver gives better errors, and waits for a server that is still starting.
+    EVENT_STORE_URL: () => (eventStore.kind === 'sqlite' ? checkSqliteFiles(eventStore.path) : undefined),
   }
 }
 
-const checkKeys = (file: string, isSandbox: boolean): Flaw => {
+const checkApiKeys = (file: string, isSandbox: boolean): CheckResult => {
   try {
     openApiKeys(file, { isSandbox })
     return undefined
@@ -82,15 +84,15 @@ const checkKeys = (file: string, isSandbox: boolean): Flaw => {
   }
 }
 
-/** A SQLite file with those that belong to it. */
-const checkFile = (path: string): Flaw => {
-  const closed = checkDirectoryWritable(dirname(path))
-  if (closed !== undefined) {
-    return closed
+/** Checks a SQLite database and its companion files. */
+const checkSqliteFiles = (path: string): CheckResult => {
+  const accessProblem = checkDirectoryWritable(dirname(path))
+  if (accessProblem !== undefined) {
+    return accessProblem
   }
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
-    return `${path} is a folder, not a file`
+    return `${path} is a directory, not a file`
   }
   const files = ['', '-wal', '-shm', '-lock', '-head', '-seal'].map((suffix) => path + suffix)
-  return files.map((file) => checkFileAccess(file, undefined, `${resolve(path)}*`)).find((flaw) => flaw !== undefined)
+  return files.map((file) => checkFileAccess(file, undefined, `${resolve(path)}*`)).find((problem) => problem !== undefined)
 }

@@ -3,62 +3,63 @@ import { readFileSync, statSync } from 'node:fs'
 import { isWeakHash } from '../settings/published-secrets.js'
 import { scopes, type Credential, type Scope } from './credential.js'
 
-interface Key {
+interface ApiKey {
   readonly credential: Credential
   readonly sha256: Buffer
 }
 
 /**
- * An API key as administrators see it.
+ * An API key, without its secret.
  * @schemaName KnownKey
  */
 export interface ApiKeySummary {
   readonly id: string
   readonly scopes: readonly Scope[]
   readonly mayActFor: boolean
-  /** By this instance, since its start; null: not yet. */
+  /** When the key was last used on this instance, or null if it has not been used since the instance started. */
   readonly lastUsedAt: string | null
 }
 
-/** The file of API keys cannot be used; the message names file and entry, never a secret. */
+/** The API keys file is invalid. The message names the file and the entry, and never contains a secret. */
 export class ApiKeysFileError extends Error {
-  override readonly name = 'KeysFileError'
+  override readonly name = 'ApiKeysFileError'
 }
 
 interface KeysFileOptions {
-  /** Accepts published keys, and a file that others can write: nothing behind them is real. */
+  /** Allows weak keys and a file that other users can write, because a sandbox has no real data to protect. */
   readonly isSandbox?: boolean
 }
 
-/** @throws KeysFileError */
+/** @throws ApiKeysFileError */
 export const openApiKeys = (file: string, options?: KeysFileOptions) => {
   let keys = readKeysFile(file, options)
-  const lastUsed = new Map<string, number>()
+  const lastUsedById = new Map<string, number>()
   return {
-    /** Reads the file again. @throws KeysFileError, and keeps the keys it had. */
-    reload: (): void => void (keys = readKeysFile(file, options)),
-    /** Compares hashes in constant time, and all of them: neither secret nor place in the file shows. */
+    /** @throws ApiKeysFileError if the file is invalid. The previous keys then stay in effect. */
+    reload: (): void => {
+      keys = readKeysFile(file, options)
+    },
+    /** Compares the secret with every key in constant time, so that timing reveals neither a secret nor its position in the file. */
     verify: (secret: string): Credential | undefined => {
-      // From Node's pool: a buffer with memory of its own costs more than the hash.
-      const shown = Buffer.from(hash('sha256', secret, 'binary'), 'binary')
-      const found = keys.reduce<Key | undefined>((match, key) => (timingSafeEqual(shown, key.sha256) ? key : match), undefined)
-      if (found) {
-        lastUsed.set(found.credential.id, Date.now())
+      // Going through a string uses Node's buffer pool. Allocating a separate buffer would cost more than the hash itself.
+      const secretHash = Buffer.from(hash('sha256', secret, 'binary'), 'binary')
+      const match = keys.reduce<ApiKey | undefined>((found, key) => (timingSafeEqual(secretHash, key.sha256) ? key : found), undefined)
+      if (match) {
+        lastUsedById.set(match.credential.id, Date.now())
       }
-      return found?.credential
+      return match?.credential
     },
-    /** The key of that id, as it is now; a session uses it. */
-    findById: (id: string): Key | undefined => {
-      const found = keys.find(({ credential }) => credential.id === id)
-      if (found) {
-        lastUsed.set(id, Date.now())
+    /** Returns the current key with this ID. Sessions call this method, so it counts as a use of the key. */
+    findById: (id: string): ApiKey | undefined => {
+      const key = keys.find(({ credential }) => credential.id === id)
+      if (key) {
+        lastUsedById.set(id, Date.now())
       }
-      return found
+      return key
     },
-    /** Describes the keys, without their secrets. */
     list: (): readonly ApiKeySummary[] =>
       keys.map(({ credential: { id, scopes: granted, mayActFor } }) => {
-        const usedAt = lastUsed.get(id)
+        const usedAt = lastUsedById.get(id)
         return { id, scopes: granted, mayActFor, lastUsedAt: usedAt === undefined ? null : new Date(usedAt).toISOString() }
       }),
   }
@@ -66,31 +67,32 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
 export type ApiKeys = ReturnType<typeof openApiKeys>
 
 /**
- * Reads a file of API keys, `[{"id", "sha256", "scopes", "mayActFor"?}]`.
- * @throws KeysFileError for the first entry that cannot be used, or when others than the owner could put one in.
+ * Reads an API keys file, which has the form `[{"id", "sha256", "scopes", "mayActFor"?}]`.
+ * @throws ApiKeysFileError for the first invalid entry, or if users other than the owner can write to the file.
  */
-const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {}): readonly Key[] => {
+const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {}): readonly ApiKey[] => {
   const entries = readJson(file)
   if (!isSandbox) {
-    assertNobodyElseWrites(file)
+    assertOnlyOwnerCanWrite(file)
   }
   if (!Array.isArray(entries)) {
-    throw new ApiKeysFileError(`${file} must hold a JSON array of keys`)
+    throw new ApiKeysFileError(`${file} must contain a JSON array of keys`)
   }
-  const keys = entries.map((entry, i) => readKey(entry, `${file}, entry ${i + 1}`))
-  keys.forEach(({ credential, sha256 }, i) => {
-    const before = keys.slice(0, i)
-    if (before.some((key) => key.credential.id === credential.id)) {
-      throw new ApiKeysFileError(`${file}, entry ${i + 1}: the id ${JSON.stringify(credential.id)} comes twice`)
+  const keys = entries.map((entry, index) => parseKey(entry, `${file}, entry ${index + 1}`))
+  keys.forEach(({ credential, sha256 }, index) => {
+    const location = `${file}, entry ${index + 1}`
+    const earlierKeys = keys.slice(0, index)
+    if (earlierKeys.some((key) => key.credential.id === credential.id)) {
+      throw new ApiKeysFileError(`${location}: the id ${JSON.stringify(credential.id)} is already used by another entry`)
     }
     if (!isSandbox && isWeakHash(sha256.toString('hex'))) {
       throw new ApiKeysFileError(
-        `${file}, entry ${i + 1}: its secret is empty, a single character, or printed in the documentation: make one with openssl rand -base64 24`,
+        `${location}: its secret is empty, a single character, or published in the documentation. Generate a new one with: openssl rand -base64 24`,
       )
     }
-    // Which of the two entries would an action belong to?
-    if (before.some((key) => key.sha256.equals(sha256))) {
-      throw new ApiKeysFileError(`${file}, entry ${i + 1}: its secret belongs to another entry too`)
+    // With a shared secret, an action could not be attributed to one key.
+    if (earlierKeys.some((key) => key.sha256.equals(sha256))) {
+      throw new ApiKeysFileError(`${location}: its secret is already used by another entry`)
     }
   })
   return keys
@@ -100,43 +102,39 @@ const readJson = (file: string): unknown => {
   try {
     return JSON.parse(readFileSync(file, 'utf8'))
   } catch (error) {
-    throw new ApiKeysFileError(`${file} cannot be read as JSON: ${(error as NodeJS.ErrnoException).code ?? 'not well formed'}`)
+    throw new ApiKeysFileError(`${file} cannot be read as JSON: ${(error as NodeJS.ErrnoException).code ?? 'syntax error'}`)
   }
 }
 
-/** Write access to the file gives every scope. */
-const assertNobodyElseWrites = (file: string): void => {
-  if (process.platform === 'win32') {
-    return
-  }
-  if (statSync(file).mode & 0o022) {
-    throw new ApiKeysFileError(`${file} can be written by others than its owner: chmod go-w ${file}`)
+/** Anyone who can write to the file can give themselves every scope. */
+const assertOnlyOwnerCanWrite = (file: string): void => {
+  if (process.platform !== 'win32' && statSync(file).mode & 0o022) {
+    throw new ApiKeysFileError(`${file} is writable by other users. Run: chmod go-w ${file}`)
   }
 }
 
-const known = ['id', 'sha256', 'scopes', 'mayActFor']
+const allowedFields = ['id', 'sha256', 'scopes', 'mayActFor']
 
-const readKey = (entry: unknown, where: string): Key => {
+const parseKey = (entry: unknown, location: string): ApiKey => {
   if (typeof entry !== 'object' || entry === null) {
-    throw new ApiKeysFileError(`${where} must be an object`)
+    throw new ApiKeysFileError(`${location} must be an object`)
   }
-  const unknown = Object.keys(entry).find((name) => !known.includes(name))
-  // A name may be a secret that slipped to the wrong side of the colon.
-  if (unknown !== undefined) {
-    throw new ApiKeysFileError(`${where} may hold only ${known.join(', ')}`)
+  // The message does not name the unknown field, because a secret may have been pasted there by mistake.
+  if (Object.keys(entry).some((name) => !allowedFields.includes(name))) {
+    throw new ApiKeysFileError(`${location} may contain only ${allowedFields.join(', ')}`)
   }
   const { id, sha256, scopes: granted, mayActFor = false } = entry as Record<string, unknown>
   if (typeof id !== 'string' || id === '' || Buffer.byteLength(id) > 128 || /\p{Cc}/u.test(id)) {
-    throw new ApiKeysFileError(`${where}: id must be a text of 1 to 128 bytes without control characters`)
+    throw new ApiKeysFileError(`${location}: id must be a string of 1 to 128 bytes without control characters`)
   }
   if (typeof sha256 !== 'string' || !/^[0-9a-f]{64}$/i.test(sha256)) {
-    throw new ApiKeysFileError(`${where}: sha256 must be the hex SHA-256 of the secret`)
+    throw new ApiKeysFileError(`${location}: sha256 must be the SHA-256 hash of the secret, in hex`)
   }
   if (!Array.isArray(granted) || !granted.every((scope): scope is Scope => scopes.includes(scope as Scope))) {
-    throw new ApiKeysFileError(`${where}: scopes must be a list out of ${scopes.join(', ')}`)
+    throw new ApiKeysFileError(`${location}: scopes must be an array with any of ${scopes.join(', ')}`)
   }
   if (typeof mayActFor !== 'boolean') {
-    throw new ApiKeysFileError(`${where}: mayActFor must be true or false`)
+    throw new ApiKeysFileError(`${location}: mayActFor must be true or false`)
   }
   return { credential: { kind: 'apiKey', id, scopes: granted, mayActFor }, sha256: Buffer.from(sha256, 'hex') }
 }

@@ -6,7 +6,7 @@ interface CodeFlowOptions {
   readonly client: { readonly id: string; readonly secret: string | undefined; readonly scope: string }
 }
 
-/** A secret of the browser that was sent to the issuer. */
+/** The values that the browser keeps while the user signs in at the issuer. They tie the issuer's response to that browser. */
 export interface CodeFlowSecrets {
   readonly state: string
   readonly nonce: string
@@ -15,66 +15,79 @@ export interface CodeFlowSecrets {
 
 const timeoutSeconds = 5
 
-/** An issuer that announces none takes `client_secret_basic` (OpenID Connect Discovery 1.0, section 3). */
-const methodsOf = ({ token_endpoint_auth_methods_supported: announced = ['client_secret_basic'] }: openid.ServerMetadata) =>
+/** If an issuer advertises no client authentication methods, the default is `client_secret_basic` (OpenID Connect Discovery 1.0, section 3). */
+const getAuthMethods = ({ token_endpoint_auth_methods_supported: advertised = ['client_secret_basic'] }: openid.ServerMetadata) =>
   Object.entries({ client_secret_post: openid.ClientSecretPost, client_secret_basic: openid.ClientSecretBasic })
-    .filter(([name]) => announced.includes(name))
+    .filter(([name]) => advertised.includes(name))
     .map(([, method]) => method)
 
-/** Signs people in at the issuer: authorization code flow with PKCE (RFC 6749, RFC 7636). The issuer is not asked before somebody wants to. */
+/**
+ * Signs users in at the issuer, using the authorization code flow with PKCE (RFC 6749, RFC 7636). The issuer is not contacted until the
+ * first sign-in.
+ */
 export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) => {
-  // The settings allow that for an issuer on this very machine alone.
+  // The settings allow plain HTTP only for an issuer on this machine.
   const execute = issuer.startsWith('http:') ? [openid.allowInsecureRequests] : []
-  /** One for each client authentication that the issuer announces. */
+
+  /** Returns one configuration for each client authentication method that the issuer advertises. */
   const discover = async (): Promise<readonly [openid.Configuration, ...openid.Configuration[]]> => {
-    const found = await openid.discovery(new URL(issuer), client.id, client.secret, undefined, { timeout: timeoutSeconds, execute })
-    const server = found.serverMetadata()
-    const [first = found, ...others] = (client.secret ? methodsOf(server) : []).map((method) => {
+    const discovered = await openid.discovery(new URL(issuer), client.id, client.secret, undefined, { timeout: timeoutSeconds, execute })
+    const server = discovered.serverMetadata()
+    const [first = discovered, ...others] = (client.secret ? getAuthMethods(server) : []).map((method) => {
       const configuration = new openid.Configuration(server, client.id, client.secret, method(client.secret))
       configuration.timeout = timeoutSeconds
-      execute.forEach((allow) => allow(configuration))
+      execute.forEach((configure) => configure(configuration))
       return configuration
     })
     return [first, ...others]
   }
-  let found: ReturnType<typeof discover> | undefined
-  const configurations = () =>
-    (found ??= discover().catch((error: unknown) => {
-      found = undefined
+
+  let cachedDiscovery: ReturnType<typeof discover> | undefined
+  const getConfigurations = () =>
+    (cachedDiscovery ??= discover().catch((error: unknown) => {
+      cachedDiscovery = undefined
       throw error
     }))
 
   return {
-    /** @returns where to send the browser, and what it is to keep meanwhile. @throws Error when the issuer cannot be asked */
-    begin: async (redirectUri: string): Promise<{ address: string; secrets: CodeFlowSecrets }> => {
+    /**
+     * @returns the URL to redirect the browser to, and the secrets that the browser must keep until it returns.
+     * @throws Error if the issuer is unreachable.
+     */
+    begin: async (redirectUri: string): Promise<{ url: string; secrets: CodeFlowSecrets }> => {
       const secrets = { state: openid.randomState(), nonce: openid.randomNonce(), verifier: openid.randomPKCECodeVerifier() }
-      const address = openid.buildAuthorizationUrl((await configurations())[0], {
+      const [configuration] = await getConfigurations()
+      const url = openid.buildAuthorizationUrl(configuration, {
         redirect_uri: redirectUri,
         scope: `openid ${client.scope}`,
-        // Some issuers make a token for an API only where it is named; the others ignore it.
+        // Some issuers create a token for an API only if the request names that API. The others ignore this parameter.
         audience,
         state: secrets.state,
         nonce: secrets.nonce,
         code_challenge: await openid.calculatePKCECodeChallenge(secrets.verifier),
         code_challenge_method: 'S256',
       })
-      return { address: address.href, secrets }
+      return { url: url.href, secrets }
     },
     /**
-     * @param cameBackTo the address that the issuer sent the browser to, with its query
-     * @returns the access token, which nobody has checked yet
-     * @throws Error when the issuer refuses, cannot be asked, or answers somebody else
+     * @param callbackUrl The URL that the issuer redirected the browser to, including its query.
+     * @returns the access token, which the caller must still verify.
+     * @throws Error if the issuer rejects the code, is unreachable, or sends a response that belongs to another sign-in.
      */
-    finish: async (cameBackTo: URL, { state, nonce, verifier }: CodeFlowSecrets): Promise<string> => {
+    finish: async (callbackUrl: URL, { state, nonce, verifier }: CodeFlowSecrets): Promise<string> => {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
-      const [first, ...others] = await configurations()
-      const grant = async (configuration: openid.Configuration) =>
-        (await openid.authorizationCodeGrant(configuration, cameBackTo, checks)).access_token
-      // Of all that it announces, an issuer may take from this client only what was registered for it, as Ory Hydra does.
-      return others.reduce((trying, next) => trying.catch((error) => (refusesClient(error) ? grant(next) : trying)), grant(first))
+      const [first, ...others] = await getConfigurations()
+      const exchangeCode = async (configuration: openid.Configuration) =>
+        (await openid.authorizationCodeGrant(configuration, callbackUrl, checks)).access_token
+      // Some issuers, such as Ory Hydra, advertise several methods but accept only the one registered for this client. Try each in turn.
+      return others.reduce(
+        (attempt, next) => attempt.catch((error) => (isClientRejected(error) ? exchangeCode(next) : attempt)),
+        exchangeCode(first),
+      )
     },
   }
 }
-const refusesClient = ({ status, error }: { status?: number; error?: string }): boolean => status === 401 || error === 'invalid_client'
+
+const isClientRejected = ({ status, error }: { status?: number; error?: string }): boolean => status === 401 || error === 'invalid_client'
 
 export type CodeFlow = ReturnType<typeof createCodeFlow>

@@ -1,100 +1,105 @@
 import { invalidFieldProblem, Problem } from '../problems/problem.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential } from './credential.js'
-import { createFailedAuthLimiter, type FailedAuthLimiter } from './failed-auth-limiter.js'
 import { accessTokenParameter } from './decorators.js'
+import { createFailedAuthLimiter, type FailedAuthLimiter } from './failed-auth-limiter.js'
 import type { OidcVerifier } from './oidc.js'
 
-/** The credentials in a request. */
 export interface RequestCredentials {
-  /** The address it comes from. */
+  /** The client's IP address. */
   readonly client: string
   readonly authorization?: string | undefined
-  /** The key in the query, on a route marked `@KeyInQuery()`. */
+  /** The credential in the query. Set only on routes with `@AllowKeyInQuery()`. */
   readonly keyInQuery?: string | undefined
-  /** The session of a request without another credential. An error that it throws is the answer. */
+  /** Looks up the session if the request has no other credential. If it throws, the error becomes the response. */
   readonly session?: (() => Credential | undefined) | undefined
 }
 
 export interface CredentialResolverOptions {
-  /** Routes marked `@KeyInQuery()` take a credential in the query (EVENTS_KEY_IN_QUERY). Default: no. */
+  /** Whether routes with `@AllowKeyInQuery()` accept a credential in the query (EVENTS_KEY_IN_QUERY). Default: false. */
   readonly keysInQuery?: boolean
-  /** Called with the reason when a credential is refused, unless the client gets a 429. The reason holds nothing of the credential. */
+  /** Called when a credential is rejected, unless the client gets a 429. The reason contains no part of the credential. */
   readonly onRejected?: (reason: string, client: string) => void
 }
 
-/** Finds out whose an API key, a token or a session is. */
+/** Creates a function that resolves a request's API key, token, or session to a credential. */
 export const createCredentialResolver = (
   apiKeys: ApiKeys | undefined,
   oidc: OidcVerifier | undefined,
-  failedAttempts: FailedAuthLimiter = createFailedAuthLimiter(),
-  { keysInQuery = false, onRejected: onRefused }: CredentialResolverOptions = {},
+  limiter: FailedAuthLimiter = createFailedAuthLimiter(),
+  { keysInQuery = false, onRejected }: CredentialResolverOptions = {},
 ) => {
-  const tokenOf = ({ authorization, keyInQuery, client }: RequestCredentials): string | undefined => {
+  const extractToken = ({ authorization, keyInQuery, client }: RequestCredentials): string | undefined => {
     if (keyInQuery === undefined) {
       return /^Bearer +([\x21-\x7e]+) *$/i.exec(authorization ?? '')?.[1]
     }
     if (!keysInQuery) {
-      throw failedAttempts.recordFailure(client, notInQuery())
+      throw limiter.recordFailure(client, keyInQueryDisabledProblem())
     }
     if (authorization !== undefined) {
-      throw invalidFieldProblem(accessTokenParameter, both, `${both}: which would count?`)
+      throw invalidFieldProblem(accessTokenParameter, 'cannot be combined with the Authorization header')
     }
     return keyInQuery
   }
 
-  /** @throws Problem 401; 429 for one bad credential too many; 400 for two credentials; 503 when the issuer of tokens cannot be asked; what `session` throws. */
-  return async (shown: RequestCredentials): Promise<Credential> => {
-    const { authorization, client, session } = shown
-    const refuse = (reason: string): Problem => {
-      const refusal = invalidToken(reason)
-      const answer = failedAttempts.recordFailure(client, refusal)
-      if (answer === refusal) {
-        onRefused?.(reason, client)
-      }
-      return answer
+  const reject = (reason: string, client: string): Problem => {
+    const unauthorized = invalidTokenProblem(reason)
+    const problem = limiter.recordFailure(client, unauthorized)
+    if (problem === unauthorized) {
+      onRejected?.(reason, client)
     }
-    const token = tokenOf(shown)
+    return problem
+  }
+
+  /**
+   * @throws Problem 401 for a missing or invalid credential, 429 after too many failures, 400 for two credentials, 503 if the token issuer
+   * is unreachable, or whatever `session` throws.
+   */
+  return async (credentials: RequestCredentials): Promise<Credential> => {
+    const { authorization, client, session } = credentials
+    const token = extractToken(credentials)
     if (token === undefined) {
       if (/^Bearer +[^ ]/i.test(authorization ?? '')) {
-        throw refuse('The credential is malformed.')
+        throw reject('The credential is malformed.', client)
       }
-      const signedIn = authorization === undefined ? session?.() : undefined
-      if (signedIn) {
-        return signedIn
+      const sessionCredential = authorization === undefined ? session?.() : undefined
+      if (sessionCredential) {
+        return sessionCredential
       }
-      const missing = new Problem({ type: 'unauthorized', detail: 'Send Authorization: Bearer with an API key or a token.' })
-      // A request without a credential is no failed attempt: a page before its log-in, a probe.
-      throw authorization === undefined ? missing : failedAttempts.recordFailure(client, missing)
+      const missing = new Problem({
+        type: 'unauthorized',
+        detail: 'Authentication is required. Send an API key or a token in the header Authorization: Bearer.',
+      })
+      // A request with no credential at all is not a failed attempt. Probes send such requests, and so do pages before sign-in.
+      throw authorization === undefined ? missing : limiter.recordFailure(client, missing)
     }
-    const key = apiKeys?.verify(token)
-    if (key) {
-      return key
+    const apiKey = apiKeys?.verify(token)
+    if (apiKey) {
+      return apiKey
     }
     if (!oidc || token.split('.').length !== 3) {
-      throw refuse('The API key is not known.')
+      throw reject('The API key is invalid.', client)
     }
-    const verdict = await oidc.verify(token)
-    if ('refused' in verdict) {
-      throw refuse(verdict.refused)
+    const result = await oidc.verify(token)
+    if ('refused' in result) {
+      throw reject(result.refused, client)
     }
-    return verdict
+    return result
   }
 }
 export type CredentialResolver = ReturnType<typeof createCredentialResolver>
 
-/** The header of RFC 6750, section 3. @param reason without quotes and backslashes */
-const invalidToken = (reason: string): Problem =>
+/** @param reason Goes into `WWW-Authenticate` (RFC 6750, section 3), so it must not contain quotes or backslashes. */
+const invalidTokenProblem = (reason: string): Problem =>
   new Problem({
     type: 'unauthorized',
     detail: reason,
     headers: { 'WWW-Authenticate': `Bearer error="invalid_token", error_description="${reason}"` },
   })
 
-const notInQuery = (): Problem =>
+const keyInQueryDisabledProblem = (): Problem =>
   new Problem({
     type: 'unauthorized',
-    detail: `This service takes no credential in the query, where logs would keep it, unless EVENTS_KEY_IN_QUERY=allow is set. Send Authorization: Bearer.`,
+    detail:
+      'Credentials in the query are disabled, because URLs end up in logs. Use the Authorization header, or set EVENTS_KEY_IN_QUERY=allow.',
   })
-
-const both = `${accessTokenParameter} may not come together with Authorization`

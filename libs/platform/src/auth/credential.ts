@@ -1,39 +1,36 @@
-/** `metrics:read` opens `/metrics` where METRICS_SCOPE names it, and nothing else. */
+/** `metrics:read` grants access only to `/metrics`, and only if METRICS_SCOPE is set to it. */
 export const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin', 'metrics:read'] as const
 export type Scope = (typeof scopes)[number]
 
-/** All of these scopes, or any one of them. */
+/** An array requires all of its scopes. `oneOf` requires at least one. */
 export type RequiredScopes = readonly Scope[] | { readonly oneOf: readonly [Scope, ...Scope[]] }
-/**
- * Access to a route: for any client, or for one that has the scopes.
- * @schemaName Access
- */
+/** A route is either public or restricted to credentials with the required scopes. */
 export type RouteAccess = 'public' | RequiredScopes
 
-/** The owner of a secret or a token, and its scopes. */
+/** The identity and scopes behind an API key or a token. */
 export interface Credential {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
   readonly scopes: readonly Scope[]
-  /** May name the person behind it. */
+  /** Whether the credential may send `On-Behalf-Of`. */
   readonly mayActFor: boolean
-  /** Milliseconds since 1970; an API key has no end. */
+  /** Unix milliseconds. API keys do not expire. */
   readonly expiresAt?: number
 }
 
-/** The requester, and the person that it says it acts for. */
+/** The credential that made a request, and the person it claims to act for. */
 export interface Requester {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
   readonly onBehalfOf?: string
 }
 
-/** Hidden from JSON and from copies: a requester is written into events as it is. */
-const granted = Symbol('scopes')
+/** Requesters are stored in events as they are, so their scopes are kept under a symbol that JSON and object copies skip. */
+const scopesKey = Symbol('scopes')
 
-export const attachScopes = (requester: Requester, its: readonly Scope[]): Requester =>
-  Object.defineProperty(requester, granted, { value: its })
+export const attachScopes = (requester: Requester, granted: readonly Scope[]): Requester =>
+  Object.defineProperty(requester, scopesKey, { value: granted })
 
-/** Whether the credential of a requester, as `CurrentRequester` gives it, has a scope beyond those that the route asks for. */
-export const hasScope = (requester: Requester & { readonly [granted]?: readonly Scope[] }, scope: Scope): boolean =>
-  requester[granted]?.includes(scope) ?? false
+/** Checks for a scope in addition to those that the route requires. The requester must be the object that `CurrentRequester` provides. */
+export const hasScope = (requester: Requester & { readonly [scopesKey]?: readonly Scope[] }, scope: Scope): boolean =>
+  requester[scopesKey]?.includes(scope) ?? false

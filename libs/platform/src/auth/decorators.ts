@@ -4,23 +4,26 @@ import type { FastifyRequest } from 'fastify'
 import type { Requester, Scope } from './credential.js'
 import { RouteFlags } from './route-options.js'
 
-/** Public. A route with neither this nor `RequireScopes` is closed to all. */
+/** Opens a route to all clients. A route that is neither public nor requires scopes rejects every request. */
 export const Public = () => RouteFlags({ access: 'public' })
 
-/** Needs every one of these scopes; none implies another. @example @RequireScopes('rooms:read') @Get() list() {} */
+/**
+ * Requires all of these scopes. No scope implies another.
+ * @example @RequireScopes('rooms:read') @Get() list() {}
+ */
 export const RequireScopes = (...required: readonly [Scope, ...Scope[]]) =>
   applyDecorators(RouteFlags({ access: required }), ApiSecurity('bearer', [...required]))
 
-/** Needs any one of these scopes. */
+/** Requires at least one of these scopes. */
 export const RequireAnyScope = (...oneOf: readonly [Scope, ...Scope[]]) =>
   applyDecorators(RouteFlags({ access: { oneOf } }), ...oneOf.map((scope) => ApiSecurity('bearer', [scope])))
 
-/** The name that RFC 6750, section 2.3, gives a bearer credential in a query. */
+/** The query parameter for a bearer credential (RFC 6750, section 2.3). */
 export const accessTokenParameter = 'access_token'
 
 /**
- * Lets a route be asked with the credential in the query, if EVENTS_KEY_IN_QUERY allows it: for a browser's `EventSource`, which
- * can send no header. Beside `@RequireScopes`; the route's parameters must know `access_token` too.
+ * Accepts the credential in the query if EVENTS_KEY_IN_QUERY allows it, because a browser's `EventSource` cannot send headers.
+ * Use it together with `@RequireScopes`, and declare `access_token` in the route's query DTO.
  */
 export const AllowKeyInQuery = () =>
   applyDecorators(
@@ -30,25 +33,26 @@ export const AllowKeyInQuery = () =>
       required: false,
       type: String,
       description:
-        'The API key or token, in place of the header Authorization. Refused (401) unless the setting EVENTS_KEY_IN_QUERY is `allow`.',
+        'The API key or token, instead of the `Authorization` header. The response is 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`.',
     }),
   )
 
 export interface AuthenticatedRequest extends FastifyRequest {
-  /** The owner of the credential, also if it lacks a scope. */
+  /** Set if the credential is valid, even if it lacks a required scope. */
   identified?: Requester
+  /** Set if the credential is valid and has the required scopes. */
   requester?: Requester
-  /** For an answer that lasts: rejects once the credential no longer holds, or no longer reaches so far. */
+  /** Checks the credential again during a long-lived response. Rejects if it is no longer valid or has lost a required scope. */
   reauthenticate?: () => Promise<Requester>
-  /** To be waited for before the first byte of an answer leaves, with its status. An error that it throws is the answer. */
+  /** Must be awaited before the first byte of the response is sent. If it throws, the error is sent instead. */
   recordResponse?: (status: number) => Promise<void>
 }
 
-/** The requester, identified before the body was read; only on routes that require scopes. */
+/** Provides the requester, which was identified before the body was read. Works only on routes that require scopes. */
 export const CurrentRequester = createParamDecorator((_: unknown, context: ExecutionContext): Requester => {
   const { requester } = context.switchToHttp().getRequest<AuthenticatedRequest>()
   if (!requester) {
-    throw new Error('CurrentRequester stands on a route that requires no scope')
+    throw new Error('@CurrentRequester() works only on routes that require a scope.')
   }
   return requester
 })

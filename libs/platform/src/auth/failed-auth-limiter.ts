@@ -3,43 +3,45 @@ import { toClientNetwork } from '../http/ip-addresses.js'
 import { Problem } from '../problems/problem.js'
 
 const windowMs = 60_000
-/** Per client and window. */
-const max = 100
-/** About 2 MB. Past that, the clients that failed longest ago are forgotten. */
+const maxFailuresPerWindow = 100
+/** This many clients take about 2 MB. Beyond that, the clients whose last failure is oldest are evicted. */
 const maxClients = 10_000
 
 /**
- * Limits how often a client may be wrong. Only failed attempts are counted and refused: a valid
- * credential passes at any time, so a client cannot lock out others behind the same address (a NAT, a proxy). It is therefore
- * no guard against guessing a key, which its 192 random bits are; it makes a client stop, and informs the operator.
- * @param options.onTooMany called once per client and minute
+ * Limits failed authentication attempts per client. Only failures are counted and throttled. A valid credential is always accepted, so
+ * one client cannot lock out others behind the same NAT or proxy.
+ *
+ * The limiter therefore does not prevent guessing: the 192 random bits of a key do that. Its purpose is to make a misconfigured client
+ * back off and to alert the operator.
+ *
+ * @param options.onTooMany Called at most once a minute for each client that exceeds the limit.
  */
 export const createFailedAuthLimiter = ({ onTooMany }: { readonly onTooMany?: (client: string) => void } = {}) => {
-  // With `max` the cache takes all of its memory at each start.
-  const windows = new LRUCache<string, { readonly endsAt: number; failed: number }>({ maxSize: maxClients, sizeCalculation: () => 1 })
+  // Uses `maxSize` because `max` would allocate the cache's full memory at startup.
+  const windows = new LRUCache<string, { readonly endsAt: number; failures: number }>({ maxSize: maxClients, sizeCalculation: () => 1 })
   return {
     /**
-     * Counts a credential that did not hold, and says what to answer.
-     * @param address of the client; of IPv6 the first 64 bits count, since a client has all of the rest to itself.
-     * @param refusal the answer to a client that has not failed too often.
-     * @returns that answer, or 429 with the seconds until the client's window ends.
+     * Counts a failed attempt and returns the problem to respond with.
+     * @param ip The client's IP address. For IPv6, only the first 64 bits count, because a client controls the rest.
+     * @param problem The response for a client that is within the limit.
+     * @returns `problem`, or a 429 with the seconds until the client's window ends.
      */
-    recordFailure: (address: string, refusal: Problem): Problem => {
-      const client = toClientNetwork(address)
+    recordFailure: (ip: string, problem: Problem): Problem => {
+      const client = toClientNetwork(ip)
       const now = performance.now()
-      const known = windows.get(client)
-      const window = known && known.endsAt > now ? known : { endsAt: now + windowMs, failed: 0 }
+      const lastWindow = windows.get(client)
+      const window = lastWindow && lastWindow.endsAt > now ? lastWindow : { endsAt: now + windowMs, failures: 0 }
       windows.set(client, window)
-      window.failed += 1
-      if (window.failed <= max) {
-        return refusal
+      window.failures += 1
+      if (window.failures <= maxFailuresPerWindow) {
+        return problem
       }
-      if (window.failed === max + 1) {
+      if (window.failures === maxFailuresPerWindow + 1) {
         onTooMany?.(client)
       }
       return new Problem({
         type: 'too-many-requests',
-        detail: 'Too many credentials from this address were not valid. One that is valid is taken at any time.',
+        detail: 'Too many failed authentication attempts from this IP address. Requests with a valid credential are still accepted.',
         retryAfter: (window.endsAt - now) / 1000,
       })
     },

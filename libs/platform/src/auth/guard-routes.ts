@@ -1,71 +1,87 @@
 import type { FastifyContextConfig, FastifyInstance, FastifyReply, onSendHookHandler } from 'fastify'
 import { isApiDocsRoute } from '../http/open-api.js'
 import { Problem } from '../problems/problem.js'
-import { attachScopes, type RouteAccess, type Credential, type RequiredScopes, type Requester, type Scope } from './credential.js'
-import { accessTokenParameter, type AuthenticatedRequest } from './decorators.js'
 import type { CredentialResolver, RequestCredentials } from './credential-resolver.js'
+import { attachScopes, type Credential, type Requester, type RequiredScopes, type RouteAccess, type Scope } from './credential.js'
+import { accessTokenParameter, type AuthenticatedRequest } from './decorators.js'
 import { readOnBehalfOf } from './on-behalf-of.js'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Its access by the settings too. */
-    needed?: RouteAccess
-    /** Its calls go to `RouteRules.accessLog`. */
+    /** The route's access rule after METRICS_SCOPE and DOCS_SCOPE are applied. */
+    effectiveAccess?: RouteAccess
+    /** Whether requests to the route are passed to `GuardRoutesOptions.accessLog`. */
     isRecorded?: boolean
   }
 }
 
+/** If any of these functions throws, the error becomes the response. */
 export interface GuardRoutesOptions {
-  /** For `/metrics`; default: open. */
+  /** The scope that `/metrics` requires. Default: public. */
   readonly metrics?: Scope | undefined
-  /** For `/docs` and all of its files, and for the descriptions of the API, the feed and the events; default: open. */
+  /** The scope that `/docs`, its assets, the OpenAPI and AsyncAPI documents, and the event schemas require. Default: public. */
   readonly docs?: Scope | undefined
-  /** The session of a request without another credential. An error that it throws is the answer. */
+  /** Looks up the session of a request that has no other credential. */
   readonly session?: (request: AuthenticatedRequest) => Credential | undefined
-  /** Waited for before anything more is done for a request, even to refuse it, but on unbounded routes. What it throws is answered. */
+  /** Admission control. Awaited before a request is handled or rejected, except on `unbounded` routes. */
   readonly admit?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
-  /** Waited for once it is known whose credential it is. What it throws is answered. */
+  /** Awaited after admission if the request has a valid credential. */
   readonly onIdentified?: (() => Promise<void>) | undefined
   /**
-   * For routes that need one of its scopes: `record` is waited for next, with the refusal where the credential does not reach far enough.
-   * If it sets `request.recordResponse`, the answer waits for that. Answers that leave without Fastify see to it themselves.
+   * Applies to routes that require one of `scopes`. `record` is awaited after `onIdentified`, and receives the 403 problem if the request
+   * is denied. If `record` sets `request.recordResponse`, the response waits for that function. Code that bypasses Fastify to send a
+   * response must call it directly.
    */
   readonly accessLog?: {
     readonly scopes: readonly Scope[]
-    readonly record: (request: AuthenticatedRequest, refusal?: Problem) => Promise<void>
+    readonly record: (request: AuthenticatedRequest, rejection?: Problem) => Promise<void>
   }
 }
 
 /**
- * Finds out who asks, and whether they may, before a body is read: what is refused costs next to nothing. By the route that a
- * request will reach, not by how its address is spelled.
+ * Authenticates and authorizes each request before its body is read, so that a rejected request costs almost nothing. The rules come from
+ * the matched route, so an unusual spelling of the URL cannot bypass them.
  */
-export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticator, rules: GuardRoutesOptions = {}): void => {
+export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticator, options: GuardRoutesOptions = {}): void => {
   for (const name of ['identified', 'requester', 'reauthenticate']) {
     fastify.decorateRequest(name)
   }
-  const isDescription = (url = ''): boolean => isApiDocsRoute(url) || /^\/(asyncapi\.yaml|schemas)/.test(url)
+
+  const getConfiguredScope = (url: string): Scope | undefined => {
+    if (url === '/metrics') {
+      return options.metrics
+    }
+    const isDocumentation = isApiDocsRoute(url) || /^\/(asyncapi\.yaml|schemas)/.test(url)
+    return isDocumentation ? options.docs : undefined
+  }
+
   fastify.addHook('onRoute', (route) => {
-    const scope = route.url === '/metrics' ? rules.metrics : isDescription(route.url) ? rules.docs : undefined
+    const configuredScope = getConfiguredScope(route.url)
     const { access = 'public' } = route.config ?? {}
-    const isRecorded = Array.isArray(access) && access.some((one) => rules.accessLog?.scopes.includes(one))
-    route.config = { ...route.config, needed: scope === undefined ? access : [scope], isRecorded }
+    const isRecorded = Array.isArray(access) && access.some((scope) => options.accessLog?.scopes.includes(scope))
+    route.config = { ...route.config, effectiveAccess: configuredScope === undefined ? access : [configuredScope], isRecorded }
     if (isRecorded) {
-      route.onSend = [recordAnswer, route.onSend ?? []].flat()
+      route.onSend = [awaitAccessLog, route.onSend ?? []].flat()
     }
   })
-  const identify = async (request: AuthenticatedRequest, access: RequiredScopes, isKeyInQuery = false): Promise<Problem | undefined> => {
+
+  /** Returns the problem instead of throwing it, because a rejected request must still pass admission and reach the access log. */
+  const tryAuthenticate = async (
+    request: AuthenticatedRequest,
+    requiredScopes: RequiredScopes,
+    allowsKeyInQuery = false,
+  ): Promise<Problem | undefined> => {
     const { authorization, 'on-behalf-of': onBehalfOf } = request.headers
-    const keyInQuery = isKeyInQuery ? keyIn(request.query) : undefined
-    const claim: AuthenticationRequest = {
+    const keyInQuery = allowsKeyInQuery ? readKeyFromQuery(request.query) : undefined
+    const authentication: AuthenticationRequest = {
       authorization,
       keyInQuery,
       onBehalfOf,
       client: request.ip,
-      session: () => rules.session?.(request),
-      onIdentified: (who) => (request.identified = who),
+      session: () => options.session?.(request),
+      onIdentified: (requester) => (request.identified = requester),
     }
-    request.reauthenticate = () => authenticate(claim, access)
+    request.reauthenticate = () => authenticate(authentication, requiredScopes)
     try {
       request.requester = await request.reauthenticate()
       return undefined
@@ -76,39 +92,51 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
       throw error
     }
   }
-  const admitKnown = async (request: AuthenticatedRequest, reply: FastifyReply, access: RequiredScopes, config: FastifyContextConfig) => {
-    const { keyInQuery, unbounded, isRecorded } = config
-    const refusal = await identify(request, access, keyInQuery)
+
+  const guardProtectedRoute = async (
+    request: AuthenticatedRequest,
+    reply: FastifyReply,
+    requiredScopes: RequiredScopes,
+    { keyInQuery, unbounded, isRecorded }: FastifyContextConfig,
+  ): Promise<void> => {
+    const rejection = await tryAuthenticate(request, requiredScopes, keyInQuery)
     if (!unbounded) {
-      await rules.admit?.(request, reply)
+      await options.admit?.(request, reply)
     }
-    if (request.identified && (!refusal || refusal.status === 403)) {
-      if (rules.onIdentified) {
-        await rules.onIdentified()
+    if (request.identified && (!rejection || rejection.status === 403)) {
+      if (options.onIdentified) {
+        await options.onIdentified()
       }
       if (isRecorded) {
-        await rules.accessLog!.record(request, refusal)
+        await options.accessLog!.record(request, rejection)
       }
     }
-    if (refusal) {
-      throw refusal
+    if (rejection) {
+      throw rejection
     }
   }
-  // After all hooks of the kind onRequest: a browser may read a refusal only with the headers of CORS.
-  fastify.addHook('preParsing', (request: AuthenticatedRequest, reply, _payload, done) => {
+
+  const guard = (request: AuthenticatedRequest, reply: FastifyReply): Promise<void> | void => {
     const { config } = request.routeOptions
-    const { access = 'public', needed = access, unbounded } = config
-    const admitted =
-      needed !== 'public' ? admitKnown(request, reply, needed, config) : unbounded ? undefined : rules.admit?.(request, reply)
-    if (admitted) {
-      admitted.then(() => done(), done)
+    const { access = 'public', effectiveAccess = access, unbounded } = config
+    if (effectiveAccess !== 'public') {
+      return guardProtectedRoute(request, reply, effectiveAccess, config)
+    }
+    return unbounded ? undefined : options.admit?.(request, reply)
+  }
+
+  // `preParsing` runs after all `onRequest` hooks, so rejections carry the CORS headers that a browser needs to read them.
+  fastify.addHook('preParsing', (request: AuthenticatedRequest, reply, _payload, done) => {
+    const pending = guard(request, reply)
+    if (pending) {
+      pending.then(() => done(), done)
     } else {
       done()
     }
   })
 }
 
-const recordAnswer: onSendHookHandler = (request: AuthenticatedRequest, { statusCode }, payload, done) => {
+const awaitAccessLog: onSendHookHandler = (request: AuthenticatedRequest, { statusCode }, payload, done) => {
   if (request.recordResponse) {
     request.recordResponse(statusCode).then(() => done(null, payload), done)
   } else {
@@ -116,31 +144,32 @@ const recordAnswer: onSendHookHandler = (request: AuthenticatedRequest, { status
   }
 }
 
-const keyIn = (query: unknown): string | undefined => {
-  const given = (query as Readonly<Record<string, unknown>>)[accessTokenParameter]
-  return given === undefined ? undefined : String(given)
+const readKeyFromQuery = (query: unknown): string | undefined => {
+  const value = (query as Readonly<Record<string, unknown>>)[accessTokenParameter]
+  return value === undefined ? undefined : String(value)
 }
 
 export interface AuthenticationRequest extends RequestCredentials {
   readonly onBehalfOf?: string | string[] | undefined
-  /** Called with the owner of the credential, before its scopes are checked. */
-  readonly onIdentified?: (who: Requester) => void
+  /** Called once the credential is known to be valid, before its scopes are checked. */
+  readonly onIdentified?: (requester: Requester) => void
 }
 
-/** Identifies the requester and checks the scopes. */
+/** Creates a function that identifies the requester and checks its scopes. */
 export const createAuthenticator =
-  (identify: CredentialResolver) =>
-  /** @throws Problem what `identify` throws; 403 for a scope that is missing; 400 for a bad `On-Behalf-Of`. */
-  async (claim: AuthenticationRequest, needed: RequiredScopes): Promise<Requester> => {
-    const { onBehalfOf } = claim
-    const { kind, id, scopes, mayActFor } = await identify(claim)
-    claim.onIdentified?.({ kind, id })
-    const required = 'oneOf' in needed ? [needed.oneOf.find((scope) => scopes.includes(scope)) ?? needed.oneOf[0]] : needed
+  (resolveCredential: CredentialResolver) =>
+  /** @throws Problem 403 for a missing scope, 400 for an invalid `On-Behalf-Of`, or whatever `resolveCredential` throws. */
+  async (request: AuthenticationRequest, requiredScopes: RequiredScopes): Promise<Requester> => {
+    const { onBehalfOf } = request
+    const { kind, id, scopes, mayActFor } = await resolveCredential(request)
+    request.onIdentified?.({ kind, id })
+    const required =
+      'oneOf' in requiredScopes ? [requiredScopes.oneOf.find((scope) => scopes.includes(scope)) ?? requiredScopes.oneOf[0]] : requiredScopes
     const missing = required.filter((scope) => !scopes.includes(scope))
     if (missing.length > 0) {
       throw new Problem({
         type: 'forbidden',
-        detail: `The credential lacks the scope ${missing.join(' and the scope ')}.`,
+        detail: `The credential lacks the ${missing.length === 1 ? 'scope' : 'scopes'} ${missing.join(' and ')}.`,
         headers: { 'WWW-Authenticate': `Bearer error="insufficient_scope", scope="${required.join(' ')}"` },
       })
     }
@@ -148,7 +177,7 @@ export const createAuthenticator =
       return attachScopes({ kind, id }, scopes)
     }
     if (!mayActFor) {
-      throw new Problem({ type: 'forbidden', detail: 'The credential may not act on behalf of others.' })
+      throw new Problem({ type: 'forbidden', detail: 'The credential is not allowed to act on behalf of others. Remove On-Behalf-Of.' })
     }
     return attachScopes({ kind, id, onBehalfOf: readOnBehalfOf(onBehalfOf) }, scopes)
   }

@@ -1,121 +1,128 @@
 import { createRemoteJWKSet, customFetch, decodeJwt, errors, jwtVerify, type FetchImplementation, type JWTVerifyGetKey } from 'jose'
 import { Problem } from '../problems/problem.js'
-import { readAccessToken, toRejectedToken, rejectToken, type RejectedToken } from './access-token.js'
+import { readAccessToken, rejectToken, toRejectedToken, type RejectedToken } from './access-token.js'
 import type { Credential } from './credential.js'
 
-/** Only asymmetric algorithms: with a shared-secret one anybody who can verify could also sign. */
+/** Only asymmetric algorithms are allowed. With a shared secret, anyone who can verify a token can also sign one. */
 const algorithms = ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA', 'Ed25519']
-/** Milliseconds. Keys that are known are used for ten minutes, and for an unknown one the issuer is asked twice a minute at most. */
-const waits = { discovery: 5_000, afterFailure: 1_000, untilOld: 600_000, betweenLooks: 30_000 }
-/** Seconds that the issuer's clock may be ahead: a token is often used the moment that it was made. */
-const aheadSeconds = 5
+const discoveryTimeoutMs = 5_000
+/** How long the issuer is left alone after a failed request. */
+const failureCooldownMs = 1_000
+const keyCacheMaxAgeMs = 600_000
+/** The minimum time between two fetches of the key set, however many tokens name an unknown key. */
+const refetchCooldownMs = 30_000
+/** How far the issuer's clock may be ahead. A token is often used the moment it is issued. */
+const clockToleranceSeconds = 5
 
-type RemoteKeys = ReturnType<typeof createRemoteJWKSet>
+type RemoteKeySet = ReturnType<typeof createRemoteJWKSet>
 
 /**
- * Asks an issuer where its keys are (OpenID Connect Discovery 1.0).
- * @throws Error when it cannot be asked, speaks for another issuer, or sends its keys over a less safe way than its own.
+ * Finds the URL of the issuer's key set (OpenID Connect Discovery 1.0).
+ * @throws Error if the issuer is unreachable, the document names another issuer, or the key set uses a less secure protocol than the issuer.
  */
-const discoverKeys = async (issuer: string): Promise<URL> => {
+const discoverJwksUrl = async (issuer: string): Promise<URL> => {
   const response = await fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, {
-    signal: AbortSignal.timeout(waits.discovery),
+    signal: AbortSignal.timeout(discoveryTimeoutMs),
   })
   if (!response.ok) {
-    throw new Error(`the issuer answered ${response.status}`)
+    throw new Error(`The issuer responded with status ${response.status}.`)
   }
-  const found: unknown = await response.json()
-  const { issuer: named, jwks_uri: address } = (found ?? {}) as { issuer?: unknown; jwks_uri?: unknown }
-  if (named !== issuer) {
-    throw new Error('the discovery document speaks for another issuer')
+  const document: unknown = await response.json()
+  const { issuer: claimedIssuer, jwks_uri: jwksUri } = (document ?? {}) as { issuer?: unknown; jwks_uri?: unknown }
+  if (claimedIssuer !== issuer) {
+    throw new Error('The discovery document names a different issuer.')
   }
-  const url = typeof address === 'string' ? URL.parse(address) : null
+  const url = typeof jwksUri === 'string' ? URL.parse(jwksUri) : null
   if (!url || (url.protocol !== 'https:' && url.protocol !== new URL(issuer).protocol)) {
-    throw new Error('jwks_uri cannot be used')
+    throw new Error('jwks_uri is invalid or insecure.')
   }
   return url
 }
 
-/** A `fetch` that fails at once for a while after a failure, however many tokens come in that time. */
-const fetchWithCooldown = (): FetchImplementation => {
-  let coolsDownUntil = 0
-  return async (address, options) => {
-    if (performance.now() < coolsDownUntil) {
-      throw new Error('it could not be asked a moment ago')
+/** Creates a `fetch` that fails immediately for a short time after a failure, however many tokens arrive. */
+const createFetchWithCooldown = (): FetchImplementation => {
+  let cooldownEndsAt = 0
+  return async (url, options) => {
+    if (performance.now() < cooldownEndsAt) {
+      throw new Error('The previous request to the issuer failed a moment ago.')
     }
     try {
-      const response = await fetch(address, options)
+      const response = await fetch(url, options)
       if (response.ok) {
         return response
       }
-      throw new Error(`it answered ${response.status}`)
+      throw new Error(`The issuer responded with status ${response.status}.`)
     } catch (error) {
-      coolsDownUntil = performance.now() + waits.afterFailure
+      cooldownEndsAt = performance.now() + failureCooldownMs
       throw error
     }
   }
 }
 
 /**
- * Accepts JWTs of one issuer for one audience. The issuer's keys are found by its discovery document, cached, and fetched
- * again when a token names an unknown one or its signature does not fit: some issuers replace a key and keep its name.
- * The issuer is not contacted before the first token that claims to be from it.
+ * Verifies JWTs from one issuer for one audience. The issuer is not contacted until a token claims to be from it.
+ *
+ * The issuer's keys are found through its discovery document and cached. They are fetched again if a token names an unknown key. They are
+ * also fetched again if a signature does not match, because some issuers replace a key but keep its ID.
  */
 export const createOidcVerifier = (issuer: string, audience: string) => {
-  const caching = { cacheMaxAge: waits.untilOld, cooldownDuration: waits.betweenLooks, [customFetch]: fetchWithCooldown() }
-  let keys: Promise<RemoteKeys> | undefined
-  const findKeys = (): Promise<RemoteKeys> =>
-    (keys ??= discoverKeys(issuer)
-      .then((address) => createRemoteJWKSet(address, caching))
+  const keySetOptions = { cacheMaxAge: keyCacheMaxAgeMs, cooldownDuration: refetchCooldownMs, [customFetch]: createFetchWithCooldown() }
+  let cachedKeySet: Promise<RemoteKeySet> | undefined
+  const getKeySet = (): Promise<RemoteKeySet> =>
+    (cachedKeySet ??= discoverJwksUrl(issuer)
+      .then((url) => createRemoteJWKSet(url, keySetOptions))
       .catch((error: unknown) => {
-        // The tokens of the next moment share the failure: an issuer in trouble is not asked for each of them.
-        setTimeout(() => (keys = undefined), waits.afterFailure).unref()
+        // Cache the failure briefly, so that a struggling issuer does not get a request for every token.
+        setTimeout(() => (cachedKeySet = undefined), failureCooldownMs).unref()
         throw error
       }))
 
-  /** Tells a wrong token from an unavailable issuer: a client must not discard a good token. */
-  const askIssuer = async <Result>(ask: (keys: RemoteKeys) => Promise<Result>): Promise<Result> => {
+  /** Distinguishes an invalid token from an unavailable issuer, so that clients do not discard a valid token during an outage. */
+  const withKeySet = async <Result>(use: (keySet: RemoteKeySet) => Promise<Result>): Promise<Result> => {
     try {
-      return await ask(await findKeys())
+      return await use(await getKeySet())
     } catch (error) {
-      if (error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWKSMultipleMatchingKeys) {
+      const isTokenError =
+        error instanceof errors.JWKSNoMatchingKey ||
+        error instanceof errors.JWKSMultipleMatchingKeys ||
+        error instanceof errors.JOSENotSupported
+      if (isTokenError) {
         throw error
       }
-      if (error instanceof errors.JOSENotSupported) {
-        throw error
-      }
-      throw new Problem({ type: 'issuer-unavailable', detail: 'The issuer of the token cannot be asked for its keys at the moment.' })
+      throw new Problem({ type: 'issuer-unavailable', detail: "Could not fetch the token issuer's keys. Retry with the same token." })
     }
   }
 
-  const getKey: JWTVerifyGetKey = (header, token) => askIssuer((known) => known(header, token))
-  /** @returns whether there may be other keys now */
-  const renewKeys = (): Promise<boolean> =>
-    askIssuer(async (known) => {
-      if (known.coolingDown) {
+  const getKey: JWTVerifyGetKey = (header, token) => withKeySet((keySet) => keySet(header, token))
+
+  /** Returns false if the keys were fetched too recently to fetch them again. */
+  const reloadKeys = (): Promise<boolean> =>
+    withKeySet(async (keySet) => {
+      if (keySet.coolingDown) {
         return false
       }
-      await known.reload()
+      await keySet.reload()
       return true
     })
 
   return {
     /**
-     * @returns the credential, or why the token is not taken.
-     * @throws Problem 503 when the issuer's keys are not known and cannot be had.
+     * @returns the credential, or the reason why the token is rejected.
+     * @throws Problem 503 if the issuer's keys are not cached and cannot be fetched.
      */
     verify: async (token: string): Promise<Credential | RejectedToken> => {
       try {
         if (decodeJwt(token).iss !== issuer) {
-          return rejectToken('The token is of another issuer (iss).')
+          return rejectToken('The token is from a different issuer (iss).')
         }
-        const rules = { issuer, audience, algorithms, requiredClaims: ['exp', 'sub'], clockTolerance: aheadSeconds }
-        const { payload, protectedHeader } = await jwtVerify(token, getKey, rules).catch(async (error: unknown) => {
-          if (error instanceof errors.JWSSignatureVerificationFailed && (await renewKeys())) {
-            return jwtVerify(token, getKey, rules)
+        const options = { issuer, audience, algorithms, requiredClaims: ['exp', 'sub'], clockTolerance: clockToleranceSeconds }
+        const { payload, protectedHeader } = await jwtVerify(token, getKey, options).catch(async (error: unknown) => {
+          if (error instanceof errors.JWSSignatureVerificationFailed && (await reloadKeys())) {
+            return jwtVerify(token, getKey, options)
           }
           throw error
         })
-        // jose applies its tolerance to the expiry as well as to the beginning.
+        // The clock tolerance is meant only for `nbf`, but jose also applies it to `exp`.
         if (payload.exp! * 1000 <= Date.now()) {
           return rejectToken('The token has expired (exp).')
         }

@@ -2,20 +2,25 @@ import { isUtf8 } from 'node:buffer'
 import { invalidFieldProblem } from '../problems/problem.js'
 
 const maxBytes = 128
-const rule = `must be 1 to ${maxBytes} bytes of printable UTF-8 (percent-encoded or not) or Latin-1`
 
 /**
- * Reads the name in `On-Behalf-Of`: percent-encoded UTF-8, which any browser can send for any name; UTF-8 as it is, as curl
- * sends it; else Latin-1. Node hands every header value over as Latin-1. At most 128 bytes, of an encoded name when decoded.
+ * Reads the name in `On-Behalf-Of`, which may be up to 128 bytes after percent-decoding. Node decodes all header values as Latin-1.
+ *
+ * Three encodings are accepted, in this order: percent-encoded UTF-8 (which browsers can send for any name), raw UTF-8 (which curl
+ * sends), and Latin-1.
+ *
  * @throws Problem 400
  */
 export const readOnBehalfOf = (header: string | readonly string[]): string => {
-  const sent = String(header)
-  const isEncoded = /^[^%]*(%[\da-f]{2}[^%]*)+$/i.test(sent)
-  const bytes = Buffer.from(isEncoded ? sent.replace(/%(..)/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16))) : sent, 'latin1')
-  const name = (isUtf8(bytes) ? bytes.toString() : isEncoded ? '' : sent).trim()
+  const value = String(header)
+  const isPercentEncoded = /^[^%]*(%[\da-f]{2}[^%]*)+$/i.test(value)
+  const latin1 = isPercentEncoded ? value.replace(/%(..)/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16))) : value
+  const bytes = Buffer.from(latin1, 'latin1')
+  // A percent-encoded name must be UTF-8, so it has no Latin-1 fallback.
+  const fallback = isPercentEncoded ? '' : value
+  const name = (isUtf8(bytes) ? bytes.toString() : fallback).trim()
   if (name === '' || bytes.length > maxBytes || /[\p{Cc}\p{Zl}\p{Zp}]/u.test(name)) {
-    throw invalidFieldProblem('On-Behalf-Of', rule)
+    throw invalidFieldProblem('On-Behalf-Of', `must be 1 to ${maxBytes} bytes of printable UTF-8 (optionally percent-encoded) or Latin-1`)
   }
   return name
 }

@@ -4,7 +4,7 @@ import type { RouteAccess } from './credential.js'
 export interface RouteSettings {
   readonly access?: RouteAccess
   readonly keyInQuery?: boolean
-  /** Exempt from the limit on requests in work: it has a limit of its own, or needs none. */
+  /** Exempts the route from the limit on requests in flight, because it has its own limit or needs none. */
   readonly unbounded?: boolean
   /** The handler receives the body as a Buffer and validates the body and the query itself. */
   readonly rawBody?: boolean
@@ -14,26 +14,30 @@ declare module 'fastify' {
   interface FastifyContextConfig extends RouteSettings {}
 }
 
-const marksOf = new WeakMap<object, RouteSettings>()
+const settingsByHandler = new WeakMap<object, RouteSettings>()
+
+const setRouteSettings = (handler: object, settings: RouteSettings): void => {
+  settingsByHandler.set(handler, settings)
+  RouteConfig(settings)(handler as () => void)
+}
 
 /**
- * Marks a route, or all routes of a controller, where Fastify's hooks find it, in `request.routeOptions.config`: they run before
- * a body is read, guards of Nest's run after. Marks of a method override those of its class.
+ * Adds settings to a route, or to all routes of a controller. A method's settings override those of its class.
+ *
+ * The settings are stored in `request.routeOptions.config` so that Fastify hooks can use them. Those hooks run before the body is read,
+ * whereas Nest guards run after.
  */
 export const RouteFlags =
-  (marks: RouteSettings): ClassDecorator & MethodDecorator =>
+  (settings: RouteSettings): ClassDecorator & MethodDecorator =>
   (target: object, _name?: string | symbol, method?: PropertyDescriptor): void => {
-    const set = (handler: object, all: RouteSettings): void => {
-      marksOf.set(handler, all)
-      RouteConfig(all)(handler as () => void)
-    }
     if (method) {
-      return set(method.value, { ...marksOf.get(method.value), ...marks })
+      setRouteSettings(method.value, { ...settingsByHandler.get(method.value), ...settings })
+      return
     }
-    // Decorators of a class come after those of its methods.
+    // Class decorators run after method decorators, so any existing settings take precedence.
     for (const { value } of Object.values(Object.getOwnPropertyDescriptors((target as { prototype: object }).prototype))) {
       if (typeof value === 'function' && value !== target) {
-        set(value, { ...marks, ...marksOf.get(value) })
+        setRouteSettings(value, { ...settings, ...settingsByHandler.get(value) })
       }
     }
   }

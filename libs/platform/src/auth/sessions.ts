@@ -8,107 +8,113 @@ import type { Credential, Scope } from './credential.js'
 import { createSealedCookie } from './sealed-cookie.js'
 
 const maxSessionMs = 12 * 3_600_000
-const reading = ['GET', 'HEAD', 'OPTIONS']
+const safeMethods = ['GET', 'HEAD', 'OPTIONS']
 
-/** Maximum sessions that were ended early and are remembered. Only a client that has a session can end it. */
-const maxEnded = 100_000
+/** How many signed-out sessions are remembered. Anonymous clients cannot fill this list, because signing out requires a valid session. */
+const maxRevokedSessions = 100_000
 
-/** The owner of a session. Never holds a secret or a token. */
-type Holder =
+/** The owner of a session, as stored in the cookie. It never contains a secret or a token. */
+type SessionOwner =
   | { readonly kind: 'apiKey'; readonly id: string; readonly proof: string }
   | { readonly kind: 'oidc'; readonly id: string; readonly scopes: readonly Scope[]; readonly issuer: string }
 
 export interface Session extends Credential {
-  /** Milliseconds since 1970. */
+  /** Unix milliseconds. */
   readonly expiresAt: number
 }
 
-interface SessionsOptions extends Pick<Settings, 'oidc' | 'publicUrl'> {
-  /** The same on all instances of the service. */
+interface SessionManagerOptions extends Pick<Settings, 'oidc' | 'publicUrl'> {
+  /** Must be the same on all instances. */
   readonly secret: Uint8Array
   readonly apiKeys: ApiKeys | undefined
 }
 
 /**
- * Sessions of browsers, kept by the browsers in a sealed cookie: they survive a restart and hold on every instance. That of an API
- * key ends when the key is removed or gets another secret, that of a token when the token does; each after 12 hours. Signing
- * out ends a session on this instance until its next start, so that a copy of the cookie does not work there.
+ * Manages browser sessions. Each session is stored in a sealed cookie, so it survives restarts and works on every instance.
+ *
+ * A session lasts at most 12 hours. It ends earlier if its API key is removed or gets a new secret, or if its token expires. Signing out
+ * also revokes copies of the cookie, but only on this instance and only until it restarts.
  */
-export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: SessionsOptions) => {
-  const cookie = createSealedCookie<Holder & { readonly session: string }>({
+export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: SessionManagerOptions) => {
+  const cookie = createSealedCookie<SessionOwner & { readonly session: string }>({
     name: 'room-ledger-session',
     sameSite: 'Strict',
     secret,
     publicUrl,
   })
-  // With `max` the cache takes all of its memory, and 20 ms, at each start.
-  const ended = new LRUCache<string, true>({ maxSize: maxEnded, sizeCalculation: () => 1 })
-  const trusted = JSON.stringify([oidc?.issuer, oidc?.audience])
+  // Uses `maxSize` because `max` would allocate the cache's full memory at startup, which takes 20 ms.
+  const revokedSessions = new LRUCache<string, true>({ maxSize: maxRevokedSessions, sizeCalculation: () => 1 })
+  const trustedIssuer = JSON.stringify([oidc?.issuer, oidc?.audience])
 
-  /** Of an API key as it is now; undefined once there is none of that id. */
-  const proofOf = (id: string): string | undefined => {
+  /** The fingerprint changes when the key gets a new secret. It is undefined if the key no longer exists. */
+  const getKeyFingerprint = (id: string): string | undefined => {
     const key = apiKeys?.findById(id)
     return key && hash('sha256', key.sha256)
   }
-  const holderOf = ({ kind, id, scopes }: Credential): Holder =>
-    kind === 'apiKey' ? { kind, id, proof: proofOf(id)! } : { kind, id, scopes, issuer: trusted }
-  const credentialOf = (holder: Holder): Credential | undefined => {
-    if (holder.kind === 'apiKey') {
-      return holder.proof === proofOf(holder.id) ? apiKeys!.findById(holder.id)!.credential : undefined
+
+  const toSessionOwner = ({ kind, id, scopes }: Credential): SessionOwner =>
+    kind === 'apiKey' ? { kind, id, proof: getKeyFingerprint(id)! } : { kind, id, scopes, issuer: trustedIssuer }
+
+  const toCredential = (owner: SessionOwner): Credential | undefined => {
+    if (owner.kind === 'apiKey') {
+      return owner.proof === getKeyFingerprint(owner.id) ? apiKeys!.findById(owner.id)!.credential : undefined
     }
-    const { kind, id, scopes, issuer } = holder
-    return oidc && issuer === trusted ? { kind, id, scopes, mayActFor: false } : undefined
+    const { kind, id, scopes, issuer } = owner
+    return oidc && issuer === trustedIssuer ? { kind, id, scopes, mayActFor: false } : undefined
   }
 
   const find = (request: FastifyRequest): Session | undefined => {
-    const opened = cookie.read(request)
-    if (!opened || ended.has(opened.value.session)) {
+    const content = cookie.read(request)
+    if (!content || revokedSessions.has(content.value.session)) {
       return undefined
     }
-    const credential = credentialOf(opened.value)
-    return credential && { ...credential, expiresAt: opened.until }
+    const credential = toCredential(content.value)
+    return credential && { ...credential, expiresAt: content.until }
   }
 
   return {
-    /** The session of a request, as long as it holds. */
+    /** Returns the request's session, or undefined if it has no valid session. */
     find,
     /**
-     * The same for a request that relies on it.
-     * @returns undefined when it has no cookie of a session
-     * @throws Problem 401 when the session has ended; 403 for a change that no page of this service asks for
+     * Authenticates a request by its session.
+     * @returns undefined if the request has no session cookie.
+     * @throws Problem 401 if the session has ended, or 403 for a write that does not come from one of this service's pages.
      */
     authenticate: (request: FastifyRequest): Session | undefined => {
       if (!cookie.isSent(request)) {
         return undefined
       }
       const session = find(request)
-      // No failed attempt: a browser goes on sending its cookie by itself, and nobody can guess one.
+      // This does not count as a failed attempt. Browsers keep sending cookies automatically, and a cookie cannot be guessed.
       if (!session) {
-        throw new Problem({ type: 'unauthorized', detail: 'The session has ended: sign in again.' })
+        throw new Problem({ type: 'unauthorized', detail: 'The session has ended. Sign in again.' })
       }
-      if (!reading.includes(request.method) && sentBy(request, publicUrl) !== 'own') {
+      if (!safeMethods.includes(request.method) && classifyOrigin(request, publicUrl) !== 'same-origin') {
         throw new Problem({
           type: 'forbidden',
-          detail: 'With the cookie of a session only pages of this service may change something: Origin, or Sec-Fetch-Site, must say so.',
+          detail: 'Cross-site request blocked. Writes with a session cookie need a same-origin Origin or Sec-Fetch-Site header.',
         })
       }
       return session
     },
-    /** Refuses a request from a page of another service: it could sign the user in as somebody else. @throws Problem 403 */
+    /**
+     * Rejects a request from another site's page, which could otherwise sign the user in as someone else.
+     * @throws Problem 403
+     */
     rejectCrossSite: (request: FastifyRequest): void => {
-      if (sentBy(request, publicUrl) === 'foreign') {
-        throw new Problem({ type: 'forbidden', detail: 'Only pages of this service may begin or end a session in a browser.' })
+      if (classifyOrigin(request, publicUrl) === 'cross-origin') {
+        throw new Problem({ type: 'forbidden', detail: "Cross-site request blocked. Sign in and out from this service's own pages." })
       }
     },
     begin: (request: FastifyRequest, reply: FastifyReply, credential: Credential): Session => {
       const expiresAt = Math.min(Date.now() + maxSessionMs, credential.expiresAt ?? Infinity)
-      cookie.write(request, reply, { ...holderOf(credential), session: randomUUID() }, expiresAt)
+      cookie.write(request, reply, { ...toSessionOwner(credential), session: randomUUID() }, expiresAt)
       return { ...credential, expiresAt }
     },
     end: (request: FastifyRequest, reply: FastifyReply): void => {
-      const opened = cookie.read(request)
-      if (opened) {
-        ended.set(opened.value.session, true, { ttl: opened.until - Date.now() })
+      const content = cookie.read(request)
+      if (content) {
+        revokedSessions.set(content.value.session, true, { ttl: content.until - Date.now() })
       }
       cookie.remove(request, reply)
     },
@@ -117,22 +123,22 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
 export type SessionManager = ReturnType<typeof createSessionManager>
 
 /**
- * Tells if a request comes from a page of this service (`own`) or of another (`foreign`). `unknown`: no header says so,
- * as with clients that are not browsers. `Sec-Fetch-Site` counts more than `Origin`: a proxy may have changed `Host`.
- * @param publicUrl how others reach the service, where that is set
+ * Determines whether a request comes from one of this service's pages. Clients other than browsers send neither header, so their origin is
+ * `unknown`. `Sec-Fetch-Site` takes precedence over `Origin`, which is compared with a `Host` header that a proxy may have changed.
  */
-const sentBy = ({ headers, host }: FastifyRequest, publicUrl: string | undefined): 'own' | 'foreign' | 'unknown' => {
+const classifyOrigin = ({ headers, host }: FastifyRequest, publicUrl: string | undefined): 'same-origin' | 'cross-origin' | 'unknown' => {
   const { origin, 'sec-fetch-site': site } = headers
   if (site !== undefined) {
-    return site === 'same-origin' ? 'own' : 'foreign'
+    return site === 'same-origin' ? 'same-origin' : 'cross-origin'
   }
   if (origin === undefined) {
     return 'unknown'
   }
   const page = URL.parse(origin)
   if (!page) {
-    return 'foreign'
+    return 'cross-origin'
   }
-  // Only the host: a proxy that ends TLS may not say that it did.
-  return page.host === host?.toLowerCase() || page.origin === (publicUrl && new URL(publicUrl).origin) ? 'own' : 'foreign'
+  // The scheme is not compared with the request's, because a proxy that terminates TLS may not report it.
+  const isSameOrigin = page.host === host?.toLowerCase() || page.origin === (publicUrl && new URL(publicUrl).origin)
+  return isSameOrigin ? 'same-origin' : 'cross-origin'
 }

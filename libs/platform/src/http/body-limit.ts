@@ -1,2 +1,2 @@
-/** Bytes of a request's body. */
+/** The maximum size of a request body. */
 export const maxBodyBytes = 256 * 1024

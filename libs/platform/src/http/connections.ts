@@ -3,38 +3,38 @@ import type { Socket } from 'node:net'
 import type { FastifyServerOptions } from 'fastify'
 
 export interface SlowReaderLimits {
-  /** Bytes that wait for clients to read them, of all connections together. Default: 64 MiB. */
+  /** The maximum number of response bytes that clients have not read yet, across all connections. Default: 64 MiB. */
   readonly bytes?: number
-  /** Milliseconds for a client to take an answer that is complete. Default: one minute. */
+  /** How long a client has to read a finished response. Default: one minute. */
   readonly timeoutMs?: number
 }
 
 interface Connection {
-  /** The request in work, and how much of its body has not been parsed. */
+  /** The request in flight. */
   request?: IncomingMessage | undefined
-  bodyLeft: number
+  unparsedBodyBytes: number
 }
 
-/** Milliseconds between two looks at what may be closed. */
-const lookEveryMs = 100
-/** Milliseconds for the last answer to arrive, and for the client to end its side. */
-const lastAnswerMs = 3_000
+/** During shutdown, connections are checked at this interval to see whether they can be closed. */
+const closeCheckIntervalMs = 100
+/** How long a closing connection stays open, so that the last response can arrive and the client can close its side. */
+const lingerMs = 3_000
 
 /**
- * The connections of a service, none of which its client can keep for as long as it likes. Each has one request in work: the next is
- * parsed once the answer has been sent.
+ * Manages the service's connections so that no client can keep one open indefinitely. Each connection has at most one request in flight.
+ * The next request is parsed after the response has been sent.
  */
 export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
   const connections = new Map<Socket, Connection>()
-  const boundUnread = createUnreadBound(limits)
+  const limitSlowReader = createSlowReaderLimiter(limits)
 
-  const follow = (server: Server): void => {
+  const trackConnections = (server: Server): void => {
     server.on('connection', (socket) => {
-      const connection: Connection = { bodyLeft: 0 }
+      const connection: Connection = { unparsedBodyBytes: 0 }
       connections.set(socket, connection)
-      parseOneAtATime(socket, connection)
+      parseOneRequestAtATime(socket, connection)
       socket.once('close', () => connections.delete(socket))
-      // Node calls this after an answer with `Connection: close`. Its own would cut off a client that is still sending.
+      // Node calls this after a response with `Connection: close`. The built-in version would cut off a client that is still sending.
       socket.destroySoon = () => endConnection(socket)
     })
     server.prependListener('request', (request, response) => {
@@ -44,11 +44,11 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
         return
       }
       connection.request = request
-      connection.bodyLeft = Number(request.headers['content-length'] ?? 0)
-      response.on('prefinish', () => boundUnread(socket, response))
+      connection.unparsedBodyBytes = Number(request.headers['content-length'] ?? 0)
+      response.on('prefinish', () => limitSlowReader(socket, response))
       response.on('close', () => {
         connection.request = undefined
-        // In the next round of the event loop, so that other connections have theirs in between.
+        // Resume in the next iteration of the event loop, so that other connections are served in between.
         if (socket.isPaused()) {
           setImmediate(() => socket.resume())
         }
@@ -57,130 +57,133 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
   }
 
   return {
-    /** For `new FastifyAdapter({ serverFactory })`. */
+    /** Pass this function to `new FastifyAdapter({ serverFactory })`. */
     serverFactory: (listener: RequestListener, options: FastifyServerOptions): Server => {
       const { http, requestTimeout, keepAliveTimeout, connectionTimeout } = options as FastifyServerOptions & { http?: object }
-      // A request that Node answers itself would not be counted.
+      // Node must not reject a missing `Host` header itself, because that request would not be tracked.
       const server = createServer({ ...http, requestTimeout, keepAliveTimeout, requireHostHeader: false }, listener)
       server.setTimeout(connectionTimeout)
-      follow(server)
+      trackConnections(server)
       return server
     },
     /**
-     * For the end of the service: closes what is silent or half sent, now and as it comes, and all the rest after a while.
-     * @param patienceMs for requests that are in work, and for their answers to be read
-     * @returns to be called when all are closed
+     * Starts closing connections for shutdown. A connection is closed as soon as it is idle or has only part of a request. All others are
+     * closed after the grace period.
+     * @param gracePeriodMs The time for requests in flight to finish and for clients to read the responses.
+     * @returns a function to call once all connections are closed.
      */
-    close: (patienceMs: number): (() => void) => {
-      const begun = performance.now()
-      const look = (): void => {
-        const isLate = performance.now() - begun > patienceMs
+    close: (gracePeriodMs: number): (() => void) => {
+      const startedAt = performance.now()
+      const closeEligibleConnections = (): void => {
+        const isGracePeriodOver = performance.now() - startedAt > gracePeriodMs
         for (const [socket, { request }] of connections) {
-          if (isLate || !request?.complete) {
+          if (isGracePeriodOver || !request?.complete) {
             socket.destroy()
           }
         }
       }
-      look()
-      const looking = setInterval(look, lookEveryMs)
-      return () => clearInterval(looking)
+      closeEligibleConnections()
+      const timer = setInterval(closeEligibleConnections, closeCheckIntervalMs)
+      return () => clearInterval(timer)
     },
   }
 }
 export type ConnectionManager = ReturnType<typeof createConnectionManager>
 
 /**
- * Ends a connection for good, whatever the client does. What it still sends is taken in and thrown away for a moment: with
- * something unread the system would send a reset, and the client might lose the answer.
+ * Closes a connection regardless of what the client does. Incoming data is read and discarded for a short time. If unread data remained,
+ * the operating system would send a TCP reset, and the client might lose the response.
  */
-export const endConnection = (socket: Socket, last = ''): void => {
-  socket.end(last)
-  const timer = setTimeout(() => socket.destroy(), lastAnswerMs).unref()
+export const endConnection = (socket: Socket, finalData = ''): void => {
+  socket.end(finalData)
+  const timer = setTimeout(() => socket.destroy(), lingerMs).unref()
   socket.once('close', () => clearTimeout(timer)).resume()
 }
 
 /**
- * A client that sends thousands of requests at once, or reads no answer, costs one request and 64 KiB of text. Node alone parses all
- * that comes in one read, and begins to answer each. Its parser cannot be stopped within a chunk, so it is given a piece at a time,
- * which ends where a request may end.
+ * Limits a client that pipelines thousands of requests, or never reads its responses, to one parsed request and 64 KiB of buffered input.
+ *
+ * By default, Node parses everything that arrives in one read and starts handling every request in it. Its parser cannot pause within a
+ * chunk, so this function feeds it slices that end wherever a request could end.
  */
-const parseOneAtATime = (socket: Socket, connection: Connection): void => {
+const parseOneRequestAtATime = (socket: Socket, connection: Connection): void => {
   const [parse] = socket.listeners('data') as ((chunk: Buffer) => void)[]
   if (!parse) {
     return
   }
   socket.removeListener('data', parse)
   socket.on('data', (chunk: Buffer) => {
-    let from = 0
-    while (from < chunk.length) {
-      // Nothing follows the last answer, and Node may have given the parser to another connection.
+    let start = 0
+    while (start < chunk.length) {
+      // The last response has been sent, and Node may have reassigned the parser to another connection.
       if (!socket.writable) {
         return
       }
-      const { request, bodyLeft } = connection
-      // Node pauses too, where a body is read slowly.
+      const { request, unparsedBodyBytes } = connection
+      // Node also pauses the socket if a body is consumed slowly.
       if (request?.complete || socket.isPaused()) {
         break
       }
-      const isBody = request !== undefined && bodyLeft > 0
-      const to = isBody ? Math.min(from + bodyLeft, chunk.length) : endOfPiece(chunk, from)
+      const isInBody = request !== undefined && unparsedBodyBytes > 0
+      const end = isInBody ? Math.min(start + unparsedBodyBytes, chunk.length) : findSliceEnd(chunk, start)
       if (request) {
-        connection.bodyLeft -= to - from
+        connection.unparsedBodyBytes -= end - start
       }
-      parse(to - from === chunk.length ? chunk : chunk.subarray(from, to))
-      from = to
+      parse(end - start === chunk.length ? chunk : chunk.subarray(start, end))
+      start = end
     }
-    if (from === chunk.length) {
+    if (start === chunk.length) {
       return
     }
     socket.pause()
-    socket.unshift(chunk.subarray(from))
+    socket.unshift(chunk.subarray(start))
   })
 }
 
 const endOfHeaders = Buffer.from('\r\n\r\n')
 const lineFeed = 0x0a
 
-/** Headers end with an empty line, and so does a body in chunks. */
-const endOfPiece = (chunk: Buffer, from: number): number => {
-  // The empty line may have begun in the chunk before.
-  for (let at = from; at < 3; at += 1) {
-    if (chunk[at] === lineFeed) {
-      return at + 1
+/** Finds the end of the next empty line. Both the headers and a chunked body end with an empty line. */
+const findSliceEnd = (chunk: Buffer, start: number): number => {
+  // The delimiter may have started in the previous chunk.
+  for (let index = start; index < 3; index += 1) {
+    if (chunk[index] === lineFeed) {
+      return index + 1
     }
   }
-  const end = chunk.indexOf(endOfHeaders, from)
-  return end === -1 ? chunk.length : end + endOfHeaders.length
+  const index = chunk.indexOf(endOfHeaders, start)
+  return index === -1 ? chunk.length : index + endOfHeaders.length
 }
 
 /**
- * Cuts off clients that do not read their answers: each after a while, and when too much waits altogether, those that have kept
- * theirs waiting longest. Answers that are still being written (streams, exports) look after their readers themselves.
- * @returns to be called with each answer that is complete
+ * Disconnects a client that does not read its response within the timeout. If the unread bytes of all clients exceed the limit, the
+ * clients with the oldest responses are disconnected first. Streams and exports, which are still being written, handle slow readers
+ * themselves.
+ * @returns a function to call for each finished response.
  */
-const createUnreadBound = ({ bytes: maxBytes = 64 * 1024 * 1024, timeoutMs: patienceMs = 60_000 }: SlowReaderLimits) => {
-  const unread = new Map<Socket, { readonly bytes: number; readonly timer: NodeJS.Timeout }>()
-  let total = 0
-  const forget = (socket: Socket): void => {
-    const { bytes = 0, timer } = unread.get(socket) ?? {}
+const createSlowReaderLimiter = ({ bytes: maxBytes = 64 * 1024 * 1024, timeoutMs = 60_000 }: SlowReaderLimits) => {
+  const unreadResponses = new Map<Socket, { readonly bytes: number; readonly timer: NodeJS.Timeout }>()
+  let totalBytes = 0
+  const untrack = (socket: Socket): void => {
+    const { bytes = 0, timer } = unreadResponses.get(socket) ?? {}
     clearTimeout(timer)
-    total -= bytes
-    unread.delete(socket)
+    totalBytes -= bytes
+    unreadResponses.delete(socket)
   }
   return (socket: Socket, response: ServerResponse): void => {
     const bytes = socket.writableLength
-    // Nearly always the network has taken all of it.
+    // In almost all cases, the operating system has already accepted the whole response.
     if (bytes === 0) {
       return
     }
-    unread.set(socket, { bytes, timer: setTimeout(() => socket.destroy(), patienceMs).unref() })
-    total += bytes
-    response.once('close', () => forget(socket))
-    for (const [oldest] of unread) {
-      if (total <= maxBytes) {
+    unreadResponses.set(socket, { bytes, timer: setTimeout(() => socket.destroy(), timeoutMs).unref() })
+    totalBytes += bytes
+    response.once('close', () => untrack(socket))
+    for (const [oldest] of unreadResponses) {
+      if (totalBytes <= maxBytes) {
         break
       }
-      forget(oldest)
+      untrack(oldest)
       oldest.destroy()
     }
   }

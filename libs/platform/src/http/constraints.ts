@@ -1,9 +1,12 @@
 import { ValidateBy, ValidateIf } from 'class-validator'
 
-/** May be absent. `null` is not absence: it is checked like any other value, and fails. */
+/** Allows a field to be omitted. Unlike with `@IsOptional()`, `null` is validated like any other value and fails. */
 export const Optional = () => ValidateIf((_, value) => value !== undefined)
 
-/** At most so many bytes of UTF-8: the vendor counts bytes, not characters. @example @IsString() @MaxBytes(48) roomId: string */
+/**
+ * Limits the length of a string in UTF-8 bytes, because the vendor counts bytes rather than characters.
+ * @example @IsString() @MaxBytes(48) roomId: string
+ */
 export const MaxBytes = (limit: number) =>
   ValidateBy({
     name: 'maxBytes',
@@ -14,12 +17,12 @@ export const MaxBytes = (limit: number) =>
     },
   })
 
-/** Neither control characters nor halves of surrogate pairs: such a text could not be logged, sent in a header, or stored as UTF-8. */
+/** Rejects control characters and lone surrogates, which cannot safely be logged, sent in a header, or stored as UTF-8. */
 export const NoControlCharacters = () =>
   ValidateBy({
     name: 'noControlCharacters',
     validator: {
       validate: (value) => typeof value === 'string' && value.isWellFormed() && !/\p{Cc}/u.test(value),
-      defaultMessage: () => '$property must not hold control characters',
+      defaultMessage: () => '$property must not contain control characters',
     },
   })

@@ -1,40 +1,40 @@
-const element = /[ \t]*(?:(?:W\/)?"([^"]*)"[ \t]*)?(?:,|$)/y
+const listElement = /[ \t]*(?:(?:W\/)?"([^"]*)"[ \t]*)?(?:,|$)/y
 
 /**
- * What proxies that compress make of a tag: Apache `"4-gzip"` (mod_deflate, mod_brotli), Jetty `"4--gzip"`. nginx makes it weak
- * (`W/"4"`). None of them undoes that when the client sends it back.
+ * Proxies that compress a response also change its ETag. Apache (mod_deflate, mod_brotli) sends `"4-gzip"`, Jetty sends `"4--gzip"`, and
+ * nginx makes the tag weak (`W/"4"`). None of them undoes the change when the client sends the tag back.
  */
-const coding = /--?(gzip|br|zstd|deflate)$/
+const compressionSuffix = /--?(gzip|br|zstd|deflate)$/
 
 /**
- * Reads `If-Match` or `If-None-Match`: `*`, or a list of entity tags (RFC 9110, section 8.8.3).
- * @returns what stands between the quotes, as it was before a proxy compressed the answer; undefined for what is neither
+ * Parses `If-Match` or `If-None-Match`, which is either `*` or a list of entity tags (RFC 9110, section 8.8.3).
+ * @returns the tags without their quotes and compression suffixes, or undefined if the header is malformed.
  */
 export const parseEntityTags = (header: string): '*' | readonly string[] | undefined => {
   if (header.trim() === '*') {
     return '*'
   }
   const tags: string[] = []
-  element.lastIndex = 0
-  while (element.lastIndex < header.length) {
-    const found = element.exec(header)
-    if (!found) {
+  listElement.lastIndex = 0
+  while (listElement.lastIndex < header.length) {
+    const match = listElement.exec(header)
+    if (!match) {
       return undefined
     }
-    // A list may have empty elements.
-    if (found[1] !== undefined) {
-      tags.push(found[1].replace(coding, ''))
+    // HTTP allows empty list elements.
+    if (match[1] !== undefined) {
+      tags.push(match[1].replace(compressionSuffix, ''))
     }
   }
   return tags.length > 0 ? tags : undefined
 }
 
 /**
- * Whether a client already has what the tag names.
- * @param header `If-None-Match`; one that cannot be read is as good as none.
- * @param etag as it is sent, with its quotes.
+ * Checks whether the client already has the response with this ETag.
+ * @param header The value of `If-None-Match`. A malformed value never matches.
+ * @param etag The current ETag, including its quotes.
  */
 export const matchesIfNoneMatch = (header: string, etag: string): boolean => {
-  const known = parseEntityTags(header)
-  return known === '*' || (known?.some((value) => `"${value}"` === etag) ?? false)
+  const tags = parseEntityTags(header)
+  return tags === '*' || (tags?.some((tag) => `"${tag}"` === etag) ?? false)
 }

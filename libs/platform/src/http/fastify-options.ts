@@ -9,29 +9,31 @@ import { endConnection } from './connections.js'
 import { toRedactedPath } from './paths.js'
 import { getSecurityHeaders } from './security-headers.js'
 
-/** A client's time limits, in milliseconds; a pace of 26 KB/s suffices for the largest body. */
-const maxMs = { headers: 5_000, request: 10_000, silence: 120_000 }
+const headersTimeoutMs = 5_000
+/** A client can send the largest allowed body in this time at 26 KB/s. */
+const requestTimeoutMs = 10_000
+/** Applies to a connection with no traffic in either direction. It is longer than any response may be delayed. */
+const idleTimeoutMs = 120_000
 
 /**
- * For `new FastifyAdapter({ ...fastifyOptions })`: what Fastify and Node answer before any filter of Nest's is reached (an
- * address that is no address, a request that is no HTTP, or never ends) are problem details too.
+ * Options for `new FastifyAdapter({ ...fastifyOptions })`. Fastify and Node reject some requests before any Nest filter runs, such as
+ * those with an invalid URL, malformed HTTP, or a body that never ends. These options turn those responses into problem details too.
  */
 export const fastifyOptions = {
-  // A room id may be 48 bytes, each of which may come as three characters; accounts and consumers are shorter.
+  // A room ID has up to 48 bytes, and each byte may be percent-encoded as three characters. Accounts and consumer names are shorter.
   routerOptions: { maxParamLength: 512 },
-  // Its own answer is no problem; see `checkRequests`.
+  // Fastify's built-in 503 is not problem+json. `registerRequestChecks` sends ours.
   return503OnClosing: false,
-  // Ends connections that send a byte at a time. Node checks each second; its default is 30.
   http: {
     maxHeaderSize: 16 * 1024,
-    headersTimeout: maxMs.headers,
+    headersTimeout: headersTimeoutMs,
+    // The timeouts close connections that trickle in one byte at a time. By default, Node enforces them only every 30 seconds.
     connectionsCheckingInterval: 1_000,
-    // `checkRequests` asks for it: Node's own answer is no problem.
+    // Node's built-in 400 is not problem+json. `registerRequestChecks` requires the header instead.
     requireHostHeader: false,
   },
-  requestTimeout: maxMs.request,
-  // A connection on which nothing at all goes to and fro; longer than any answer may be held back.
-  connectionTimeout: maxMs.silence,
+  requestTimeout: requestTimeoutMs,
+  connectionTimeout: idleTimeoutMs,
   frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply): void => {
     void reply.headers(getSecurityHeaders())
     void sendProblem(reply, toProblem(error), toRedactedPath(request.url))
@@ -40,25 +42,30 @@ export const fastifyOptions = {
     if (socket.destroyed) {
       return
     }
-    // The client has gone: there is nothing to answer.
+    // The client has disconnected, so it cannot receive a response.
     if (error.code === 'ECONNRESET' || !socket.writable) {
-      return void socket.destroy()
+      socket.destroy()
+      return
     }
-    const problem = new Problem(unreadable[error.code ?? ''] ?? noHttp)
+    const problem = new Problem(problemsByErrorCode[error.code ?? ''] ?? malformedRequest)
     const requestId = randomUUID()
     const body = JSON.stringify(problem.toBody('/', requestId))
-    endConnection(
-      socket,
-      `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}\r\nContent-Type: ${problemMediaType}\r\nContent-Length: ${Buffer.byteLength(body)}\r\nCache-Control: no-store\r\nX-Request-Id: ${requestId}\r\nConnection: close\r\n\r\n${body}`,
-    )
+    const head = [
+      `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}`,
+      `Content-Type: ${problemMediaType}`,
+      `Content-Length: ${Buffer.byteLength(body)}`,
+      'Cache-Control: no-store',
+      `X-Request-Id: ${requestId}`,
+      'Connection: close',
+    ]
+    endConnection(socket, `${head.join('\r\n')}\r\n\r\n${body}`)
   },
 }
 
-const noHttp: ProblemOptions = { type: 'invalid-request', detail: 'This is no well-formed HTTP request.' }
+const malformedRequest: ProblemOptions = { type: 'invalid-request', detail: 'Malformed HTTP request.' }
 
-/** By the codes of Node's errors. */
-const unreadable: Readonly<Record<string, ProblemOptions>> = {
-  ERR_HTTP_REQUEST_TIMEOUT: { type: 'request-timeout', detail: 'The request did not come in whole in time.' },
-  CONNECT: { type: 'invalid-request', detail: 'This is no proxy.' },
-  HPE_HEADER_OVERFLOW: { type: 'headers-too-large', detail: 'Address and headers may be 16 KiB together.' },
+const problemsByErrorCode: Readonly<Record<string, ProblemOptions>> = {
+  ERR_HTTP_REQUEST_TIMEOUT: { type: 'request-timeout', detail: 'Timed out waiting for the rest of the request.' },
+  CONNECT: { type: 'invalid-request', detail: 'CONNECT is not supported, because this service is not a proxy.' },
+  HPE_HEADER_OVERFLOW: { type: 'headers-too-large', detail: 'The URL and headers together must not exceed 16 KiB.' },
 }

@@ -1,17 +1,17 @@
 import { BlockList, isIP, isIPv6 } from 'node:net'
 
-/** Whether an address is in one of the ranges. What is no address (a proxy may pass on anything) is in none. */
+/** Returns false for a string that is not an IP address, because a proxy may forward any value. */
 export const isIpInRanges = (ranges: BlockList, address: string): boolean =>
   isIP(address) !== 0 && ranges.check(address, isIPv6(address) ? 'ipv6' : 'ipv4')
 
 /**
- * Who an address stands for when clients are counted: itself, and of IPv6 its first 64 bits, as `2001:db8:0:1::/64`.
- * @param address as a socket or a proxy names it; `::ffff:192.0.2.1` is 192.0.2.1. What is no address stands for itself.
+ * Returns the key that identifies a client in rate limits: an IPv4 address, or the /64 network of an IPv6 address, such as
+ * `2001:db8:0:1::/64`. An IPv4-mapped address such as `::ffff:192.0.2.1` counts as IPv4. Any other string is returned unchanged.
  */
 export const toClientNetwork = (address: string): string => {
-  const mapped = /^::ffff:([\d.]+)$/i.exec(address)?.[1]
-  if (mapped !== undefined) {
-    return mapped
+  const mappedIpv4 = /^::ffff:([\d.]+)$/i.exec(address)?.[1]
+  if (mappedIpv4 !== undefined) {
+    return mappedIpv4
   }
   if (!isIPv6(address)) {
     return address

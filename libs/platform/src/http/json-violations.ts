@@ -2,42 +2,44 @@ import { isSafeNumber } from 'lossless-json'
 import { scanJson } from '#formats'
 import { isPrototypeKey } from './prototype-keys.js'
 
-/** A flaw in a JSON text that parses, and its place, e.g. `category[2]`. */
+/** Something that is valid JSON but is not allowed in a request body. */
 export interface JsonViolation {
+  /** The location in the body, such as `category[2]`. */
   readonly path: string
   readonly message: string
 }
 
-/** Deeper than any body of ours, and shallow enough for whatever walks through it later. */
-const deepest = 32
+/** This is deeper than any valid body, and shallow enough for later code to traverse recursively. */
+const maxDepth = 32
 
+/** An object or array that the scanner has entered but not yet left. */
 interface Level {
-  /** Undefined in an array. */
+  /** The keys seen so far, or undefined in an array. */
   readonly keys: Set<string> | undefined
   key: string
   index: number
 }
 
 /**
- * Finds what `JSON.parse` passes over in silence: a key that comes twice, a number that would lose digits, half a surrogate
- * pair, a key that objects have by nature (`__proto__`, `constructor`, …), nesting beyond 32.
- * @param text valid JSON.
+ * Finds the first problem that `JSON.parse` would silently accept: a duplicate key, a number that would lose digits, a lone surrogate, a
+ * prototype key such as `__proto__` or `constructor`, or more than 32 levels of nesting.
+ * @param json Must be valid JSON.
  */
-export const findJsonViolation = (text: string): JsonViolation | undefined => {
+export const findJsonViolation = (json: string): JsonViolation | undefined => {
   const levels: Level[] = []
-  let flaw: JsonViolation | undefined
-  let from = 0
-  scanJson(text, (char, at, depth) => {
-    if (flaw) {
+  let violation: JsonViolation | undefined
+  let tokenStart = 0
+  scanJson(json, (char, offset, depth) => {
+    if (violation) {
       return
     }
     const level = levels.at(-1)
-    const message = level && flawOf(level, text.slice(from, at).trim(), char === ':')
-    from = at + 1
+    const message = level && checkToken(level, json.slice(tokenStart, offset).trim(), char === ':')
+    tokenStart = offset + 1
     if (message) {
-      flaw = { path: placeOf(levels), message }
-    } else if (depth > deepest) {
-      flaw = { path: placeOf(levels), message: `nests deeper than ${deepest} levels` }
+      violation = { path: formatPath(levels), message }
+    } else if (depth > maxDepth) {
+      violation = { path: formatPath(levels), message: `is nested deeper than ${maxDepth} levels` }
     } else if (char === '{' || char === '[') {
       levels.push({ keys: char === '{' ? new Set() : undefined, key: '', index: 0 })
     } else if (char === '}' || char === ']') {
@@ -46,29 +48,30 @@ export const findJsonViolation = (text: string): JsonViolation | undefined => {
       level.index += 1
     }
   })
-  return flaw
+  return violation
 }
 
-/** @param found a key or a plain value as it is written; empty behind an object or a list */
-const flawOf = (level: Level, found: string, isKey: boolean): string | undefined => {
+/** @param token The source text of a key or a primitive value. It is empty after an object or an array. */
+const checkToken = (level: Level, token: string, isKey: boolean): string | undefined => {
   if (isKey) {
-    return takeKey(level, JSON.parse(found) as string)
+    return addKey(level, JSON.parse(token) as string)
   }
-  if (found.startsWith('"')) {
-    const isTorn = found.includes('\\u') && !(JSON.parse(found) as string).isWellFormed()
-    return isTorn ? 'holds half a surrogate pair' : undefined
+  if (token.startsWith('"')) {
+    const hasLoneSurrogate = token.includes('\\u') && !(JSON.parse(token) as string).isWellFormed()
+    return hasLoneSurrogate ? 'contains an unpaired surrogate' : undefined
   }
-  return /^[-\d]/.test(found) && !isSafeNumber(found) ? 'is a number that would lose digits; send it as text' : undefined
+  return /^[-\d]/.test(token) && !isSafeNumber(token) ? 'is a number that would lose digits. Send it as a string' : undefined
 }
 
-const takeKey = (level: Level, key: string): string | undefined => {
+/** Returns a message if the key is not allowed. */
+const addKey = (level: Level, key: string): string | undefined => {
   level.key = key
   if (level.keys?.has(key)) {
-    return 'comes twice'
+    return 'appears more than once'
   }
   level.keys?.add(key)
-  return isPrototypeKey(key) ? 'is not known here' : undefined
+  return isPrototypeKey(key) ? 'is not recognized' : undefined
 }
 
-const placeOf = (levels: readonly Level[]): string =>
-  levels.reduce((place, { keys, key, index }) => (keys ? `${place}${place && '.'}${key.slice(0, 80)}` : `${place}[${index}]`), '') || 'body'
+const formatPath = (levels: readonly Level[]): string =>
+  levels.reduce((path, { keys, key, index }) => (keys ? `${path}${path && '.'}${key.slice(0, 80)}` : `${path}[${index}]`), '') || 'body'

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify'
 
-/** Makes each `Location` that is a path a whole address: for a service below a path, which only the proxy's clients know. */
+/** Turns every `Location` path into an absolute URL. Clients need this if a proxy serves the service under a base path. */
 export const useAbsoluteLocations = (fastify: FastifyInstance, publicUrl: string): void => {
   fastify.addHook('onSend', (_request, reply, _payload, done) => {
     const location = reply.getHeader('location')

@@ -1,36 +1,37 @@
 import type { FastifyRequest } from 'fastify'
 
-/**
- * The path below which others reach the service, such as `/ledger`; empty as a rule. A proxy takes it off, so no request has it.
- * @param publicUrl `PUBLIC_URL`
- */
+/** Returns the path of `PUBLIC_URL`, such as `/ledger`. It is usually empty. The proxy strips it, so incoming requests never include it. */
 export const getBasePath = (publicUrl: string | undefined): string =>
   publicUrl === undefined ? '' : new URL(publicUrl).pathname.replace(/\/$/, '')
 
-const authority = /^[a-z][a-z\d+.-]*:\/\/[^/]*/i
-const callbackSecret = /^(\/callbacks\/live)\/.*/
-const oddCallback = /^(\/callbacks)\/.*%.*/
-const oddBeginning = /^\/[^/]*%.*/
+const schemeAndHost = /^[a-z][a-z\d+.-]*:\/\/[^/]*/i
+const callbackPathWithSecret = /^(\/callbacks\/live)\/.*/
+const encodedCallbackPath = /^(\/callbacks)\/.*%.*/
+const encodedFirstSegment = /^\/[^/]*%.*/
 
 /**
- * A request's path as it may be logged and shown: no query (it may hold a signature), no path secret. A callback's path
- * spelled with escapes is cut at once: routers read through them, this does not.
- * @param url as it came: a path, or a whole address, which HTTP allows too.
+ * Returns a request's path in a form that is safe to log and display. It omits the query, which may contain a signature, and the callback
+ * path secret. The router decodes percent-escapes but this function does not, so it also truncates any path whose escapes could hide a
+ * callback path.
+ * @param url The request target as received. HTTP allows either a path or an absolute URL.
  */
 export const toRedactedPath = (url: string): string =>
-  (url.replace(authority, '').split('?')[0] || '/').replace(callbackSecret, '$1/…').replace(oddCallback, '$1/…').replace(oddBeginning, '/…')
+  (url.replace(schemeAndHost, '').split('?')[0] || '/')
+    .replace(callbackPathWithSecret, '$1/…')
+    .replace(encodedCallbackPath, '$1/…')
+    .replace(encodedFirstSegment, '/…')
 
-const notInPath = /%(?![\da-f]{2})|[^\w.~!$&'()*+,;=:@/%-]/gi
+const invalidPathCharacters = /%(?![\da-f]{2})|[^\w.~!$&'()*+,;=:@/%-]/gi
 
 /**
- * A path as a URI reference (RFC 3986): what may not stand there is percent-encoded. Two slashes at the beginning become one:
- * they would name a host.
+ * Converts a path to a valid URI reference (RFC 3986) by percent-encoding invalid characters. Leading slashes are collapsed into one,
+ * because `//` would introduce a host name.
  */
 export const toUriReference = (path: string): string =>
   path
     .replace(/^\/{2,}/, '/')
-    // Node gives the bytes of an address as a character each.
-    .replace(notInPath, (char) =>
+    // Node represents each byte of a URL as one character.
+    .replace(invalidPathCharacters, (char) =>
       char <= '\xff' ? `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}` : encodeURIComponent(char),
     )
 

@@ -1,11 +1,11 @@
 /**
- * Reads `Prefer` (RFC 7240), e.g. `respond-async, wait=10`: names in lower case, values without quotes, of a name that comes
- * twice the first. What cannot be read is left out: a preference is never a reason to refuse.
+ * Parses a `Prefer` header (RFC 7240), such as `respond-async, wait=10`. Names are lowercased and values are unquoted. If a name is
+ * repeated, the first value wins. Malformed entries are skipped, because a preference must never cause a request to fail.
  */
 export const parsePreferHeader = (header: string | undefined): ReadonlyMap<string, string> => {
   const preferences = new Map<string, string>()
-  for (const [part] of (header ?? '').matchAll(/(?:"[^"]*"|[^",])+/g)) {
-    const [, name = '', value = ''] = /^\s*([^\s=;]+)\s*(?:=\s*"?([^";]*))?/.exec(part) ?? []
+  for (const [entry] of (header ?? '').matchAll(/(?:"[^"]*"|[^",])+/g)) {
+    const [, name = '', value = ''] = /^\s*([^\s=;]+)\s*(?:=\s*"?([^";]*))?/.exec(entry) ?? []
     if (name !== '' && !preferences.has(name.toLowerCase())) {
       preferences.set(name.toLowerCase(), value.trim())
     }

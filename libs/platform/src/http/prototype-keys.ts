@@ -1,5 +1,5 @@
 /**
- * Whether a key is one that every object has by nature, or that leads to those (`prototype`). No field of ours is called so;
- * libraries on the way drop some of them in silence, and the client must learn of it.
+ * Checks whether a key is `prototype` or is inherited from `Object.prototype`. No field of the API has such a name. Some libraries drop
+ * these keys silently, so they must be rejected explicitly for the client to notice.
  */
 export const isPrototypeKey = (key: string): boolean => key === 'prototype' || key in Object.prototype

@@ -8,33 +8,40 @@ import { getSecurityHeaders, setHstsHeader } from './security-headers.js'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** The headers of every answer of the route. */
+    /** The headers that every response of the route has. */
     headers?: Readonly<Record<string, string>>
   }
 }
 
 /**
- * What every request meets before its route: the usual headers of its answer, and a refusal where HTTP is misused, where the service is
- * stopping, or where the address has no such method. Each has an id, in the log, in problem reports and in the answer: the caller's own
- * `X-Request-Id`, if it is a sane one. To be called before any route is registered.
- * @param onUnknown called for an address at which nothing answers: it answers, or goes on to the 404
+ * Registers the hooks that run before every route. Call it before registering any route.
+ *
+ * The hooks set the default response headers. They reject a request if it misuses HTTP, if its path does not support its method, or if
+ * the service is shutting down. They also assign the request ID that appears in the log, in problem details, and in the response. The
+ * client's own `X-Request-Id` is used if it is valid.
+ *
+ * @param onNotFound Called if no route matches the path. It either responds or continues to the default 404.
  */
 export const registerRequestChecks = (
   fastify: FastifyInstance,
-  onUnknown: onRequestHookHandler = (_request, _reply, done) => done(),
+  onNotFound: onRequestHookHandler = (_request, _reply, done) => done(),
 ): void => {
   const findMethods = createMethodFinder(fastify)
   let isClosing = false
-  fastify.addHook('preClose', async () => void (isClosing = true))
-  answerForNode(fastify)
-  fastify.setGenReqId(({ headers }) => {
-    const given = headers['x-request-id']
-    return typeof given === 'string' && /^[\w.:-]{1,64}$/.test(given) ? given : randomUUID()
+  fastify.addHook('preClose', async () => {
+    isClosing = true
   })
-  fastify.addHook('onRoute', (route) => void (route.config = { ...route.config, headers: getSecurityHeaders(route.url) }))
+  overrideNodeRejections(fastify)
+  fastify.setGenReqId(({ headers }) => {
+    const clientRequestId = headers['x-request-id']
+    return typeof clientRequestId === 'string' && /^[\w.:-]{1,64}$/.test(clientRequestId) ? clientRequestId : randomUUID()
+  })
+  fastify.addHook('onRoute', (route) => {
+    route.config = { ...route.config, headers: getSecurityHeaders(route.url) }
+  })
   fastify.addHook('onRequest', (request, reply, done) => {
     const { headers } = request.raw
-    // Before anything asks for the client's address: Fastify expects plain ones.
+    // This must happen before anything reads `request.ip`, because Fastify expects bare IP addresses.
     const forwardedFor = headers['x-forwarded-for']
     if (forwardedFor !== undefined) {
       headers['x-forwarded-for'] = normalizeForwardedFor(String(forwardedFor))
@@ -43,7 +50,7 @@ export const registerRequestChecks = (
     if (request.protocol === 'https') {
       setHstsHeader(request.raw, reply.raw, () => undefined)
     }
-    // Fastify's own answer would be no problem, so it is off (`fastifyOptions`).
+    // Fastify's built-in 503 is not problem+json, so `fastifyOptions` turns it off.
     if (isClosing) {
       throw new Problem({ type: 'not-ready', detail: 'The service is stopping.' })
     }
@@ -51,37 +58,36 @@ export const registerRequestChecks = (
     if (request.is404) {
       checkMethod(request, findMethods)
     }
-    checkDoubled(request)
+    checkDuplicates(request)
     if (request.is404) {
-      onUnknown.call(fastify, request, reply, done)
+      onNotFound.call(fastify, request, reply, done)
     } else {
       done()
     }
   })
   fastify.addHook('onSend', ({ raw: { complete, headers } }, reply, _payload, done) => {
-    // The rest of a body that has not come in whole, perhaps without end, would have to be read before the next request.
-    const isCut = !complete && (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0)
-    if (isCut || !fastify.server.listening) {
+    // To reuse the connection, the server would first have to read the rest of the body, which may never end.
+    const hasUnreadBody = !complete && (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0)
+    if (hasUnreadBody || !fastify.server.listening) {
       void reply.header('Connection', 'close')
     }
     done()
   })
 }
 
-/** Has requests that Node would refuse by itself, without a word, answered as all others are. */
-const answerForNode = ({ server }: FastifyInstance): void => {
-  // An expectation that is not known may be ignored (RFC 9110, section 10.1.1).
+/** Gives a normal response to requests that Node would otherwise reject without an explanation. */
+const overrideNodeRejections = ({ server }: FastifyInstance): void => {
+  // A server may ignore an unknown `Expect` header (RFC 9110, section 10.1.1).
   server.on('checkExpectation', (request, response) => server.emit('request', request, response))
   server.on('connect', (_request, socket) =>
     fastifyOptions.clientErrorHandler(Object.assign(new Error('CONNECT'), { code: 'CONNECT' }), socket as Socket),
   )
 }
 
-/** @param name in lower case */
-const countHeaders = (rawHeaders: readonly string[], name: string): number => {
+const countHeaders = (rawHeaders: readonly string[], lowerCaseName: string): number => {
   let count = 0
   for (let index = 0; index < rawHeaders.length; index += 2) {
-    if (rawHeaders[index]!.length === name.length && rawHeaders[index]!.toLowerCase() === name) {
+    if (rawHeaders[index]!.length === lowerCaseName.length && rawHeaders[index]!.toLowerCase() === lowerCaseName) {
       count += 1
     }
   }
@@ -89,61 +95,61 @@ const countHeaders = (rawHeaders: readonly string[], name: string): number => {
 }
 
 const checkHost = ({ raw: { rawHeaders, httpVersion } }: FastifyRequest): void => {
-  const hosts = countHeaders(rawHeaders, 'host')
-  if (hosts === 1 || (hosts === 0 && httpVersion !== '1.1')) {
+  const hostCount = countHeaders(rawHeaders, 'host')
+  if (hostCount === 1 || (hostCount === 0 && httpVersion !== '1.1')) {
     return
   }
   throw new Problem({
     type: 'invalid-request',
-    detail: 'Send one header Host.',
-    errors: { Host: ['must come once'] },
-    // Another server on the way may take the request to end elsewhere.
+    detail: 'Send exactly one Host header.',
+    errors: { Host: ['must appear exactly once'] },
+    // A proxy may disagree about where this request ends, so the connection is not safe to reuse.
     headers: { Connection: 'close' },
   })
 }
 
-/** Headers with a single value. Of some Node keeps the first and drops the others, of the rest it makes one text with commas. */
-const singleHeaders = ['Authorization', 'On-Behalf-Of', 'Idempotency-Key'].map((name) => [name.toLowerCase(), name] as const)
+/** If a header is repeated, Node either keeps the first value or joins the values with commas. Neither is safe for these headers. */
+const singleValueHeaders = ['Authorization', 'On-Behalf-Of', 'Idempotency-Key'].map((name) => [name.toLowerCase(), name] as const)
 
-/** Refuses a query parameter that comes twice, and a header that decides who asks, or for what: which of the two would count? */
-const checkDoubled = ({ raw, query }: FastifyRequest): void => {
-  const given = query as Readonly<Record<string, unknown>>
-  for (const parameter in given) {
-    if (Array.isArray(given[parameter])) {
-      throw invalidFieldProblem(parameter, 'comes twice', `The query parameter ${parameter} comes twice.`)
+/** Rejects a repeated query parameter or single-value header, because it is unclear which value the client meant. */
+const checkDuplicates = ({ raw, query }: FastifyRequest): void => {
+  const parameters = query as Readonly<Record<string, unknown>>
+  for (const name in parameters) {
+    if (Array.isArray(parameters[name])) {
+      throw invalidFieldProblem(name, 'appears more than once', `The query parameter ${name} appears more than once.`)
     }
   }
-  for (const [key, name] of singleHeaders) {
-    if (countHeaders(raw.rawHeaders, key) > 1) {
-      throw invalidFieldProblem(name, 'comes twice', `The header ${name} comes twice.`)
+  for (const [lowerCaseName, name] of singleValueHeaders) {
+    if (countHeaders(raw.rawHeaders, lowerCaseName) > 1) {
+      throw invalidFieldProblem(name, 'appears more than once', `The ${name} header appears more than once.`)
     }
   }
 }
 
-/** Answers 405 with `Allow` where an address is known and the method is not. */
+/** Throws a 405 with an `Allow` header if the path exists but does not support the method. */
 const checkMethod = ({ method, url }: FastifyRequest, findMethods: (path: string) => readonly string[]): void => {
   const allowed = findMethods(url.split('?')[0]!).join(', ')
   if (allowed === '') {
     return
   }
-  const detail = `${method} is not possible here; possible: ${allowed}.`
+  const detail = `This path does not support ${method}. Allowed methods: ${allowed}.`
   throw new Problem({ type: 'method-not-allowed', detail, headers: { Allow: allowed } })
 }
 
-/** Fastify's router knows only address and method together. @returns gives the methods of an address */
+/** Creates a function that lists the methods of a path. Fastify's router can only look up a path and a method together. */
 const createMethodFinder = (fastify: FastifyInstance): ((path: string) => readonly string[]) => {
-  // The values of a parameter do not matter here, nor how long they are.
+  // Parameter values do not matter here, so their length is not limited.
   const router = createRouter({ maxParamLength: Infinity })
   const methods = new Set<HTTPMethod>()
   fastify.addHook('onRoute', ({ method, url }) => {
-    // A route for all addresses, such as the answer to preflights, makes none of them known.
+    // A wildcard route, such as the one for CORS preflights, does not mean that every path exists.
     if (url === '*' || url === '/*') {
       return
     }
-    for (const one of [method].flat() as HTTPMethod[]) {
-      methods.add(one)
-      if (!router.hasRoute(one, url)) {
-        router.on(one, url, () => undefined)
+    for (const routeMethod of [method].flat() as HTTPMethod[]) {
+      methods.add(routeMethod)
+      if (!router.hasRoute(routeMethod, url)) {
+        router.on(routeMethod, url, () => undefined)
       }
     }
   })
@@ -151,8 +157,8 @@ const createMethodFinder = (fastify: FastifyInstance): ((path: string) => readon
 }
 
 /**
- * Some proxies write ports, brackets and quotes: `203.0.113.5:4711, "[2001:db8::5]:80"` → `203.0.113.5, 2001:db8::5`; what is no
- * address is `unknown`.
+ * Removes the ports, brackets, and quotes that some proxies add to `X-Forwarded-For`. For example,
+ * `203.0.113.5:4711, "[2001:db8::5]:80"` becomes `203.0.113.5, 2001:db8::5`. An entry that is not an IP address becomes `unknown`.
  */
 export const normalizeForwardedFor = (header: string): string =>
   header

@@ -3,56 +3,59 @@ import type { AuthenticatedRequest } from '../auth/decorators.js'
 import { Problem } from '../problems/problem.js'
 import { toClientNetwork } from './ip-addresses.js'
 
-/** Milliseconds of a round of the event loop that are meant for requests. */
-const usualRoundMs = 2
-const maxTogether = 32
+/** How much of each event loop iteration (a round) may be spent on starting requests. */
+const defaultRoundMs = 2
+const maxBatchSize = 32
 
 /**
- * Lets a few requests begin in each round of the event loop, clients in turn: a client that asks for a thousand things at once waits for
- * itself, and callbacks and health checks come in between. As many begin as would have fitted into the round before. They begin
- * together, which takes a third less time than one after another.
- * @returns resolves when it is the client's turn
+ * Starts a small batch of requests in each iteration of the event loop, taking clients in round-robin order. A client that sends a thousand
+ * requests at once therefore delays only itself, and callbacks and health checks run in between.
+ *
+ * The batch size adapts to how many requests would have fit into the previous round. Starting them together takes a third less time than
+ * starting them one by one.
+ *
+ * @returns a function that resolves when the client's request may start.
  */
-export const createFairScheduler = (roundMs = usualRoundMs): ((client: string) => Promise<void>) => {
-  const waiting = new Map<string, (() => void)[]>()
-  let together = 1
-  const beginNext = (): void => {
-    const [client, queue] = waiting.entries().next().value!
+export const createFairScheduler = (roundMs = defaultRoundMs): ((client: string) => Promise<void>) => {
+  const queuesByClient = new Map<string, (() => void)[]>()
+  let batchSize = 1
+  const startNext = (): void => {
+    const [client, queue] = queuesByClient.entries().next().value!
     queue.shift()!()
-    // Behind all others.
-    waiting.delete(client)
+    // Move the client to the back of the rotation.
+    queuesByClient.delete(client)
     if (queue.length > 0) {
-      waiting.set(client, queue)
+      queuesByClient.set(client, queue)
     }
   }
-  const planRound = (): void => {
-    let begun = 0
-    let begunAt = 0
+  const scheduleRound = (): void => {
+    let startedCount = 0
+    let startedAt = 0
     setImmediate(() => {
-      begunAt = performance.now()
-      for (; begun < together && waiting.size > 0; begun += 1) {
-        beginNext()
+      startedAt = performance.now()
+      for (; startedCount < batchSize && queuesByClient.size > 0; startedCount += 1) {
+        startNext()
       }
-      if (waiting.size > 0) {
-        planRound()
+      if (queuesByClient.size > 0) {
+        scheduleRound()
       }
     })
-    // Node calls this in the same round, when they have done all that they do without waiting.
+    // This runs in the same round, after the batch has finished all of its synchronous work.
     setImmediate(() => {
-      const fitting = Math.floor((begun * roundMs) / (performance.now() - begunAt))
-      together = Math.min(fitting || 1, Math.max(together, 2 * begun), maxTogether)
+      const fittingCount = Math.floor((startedCount * roundMs) / (performance.now() - startedAt))
+      batchSize = Math.min(fittingCount || 1, Math.max(batchSize, 2 * startedCount), maxBatchSize)
     })
   }
   return (client) =>
     new Promise((resolve) => {
-      if (waiting.size === 0) {
-        planRound()
+      if (queuesByClient.size === 0) {
+        scheduleRound()
       }
-      const queue = waiting.get(client)
+      const queue = queuesByClient.get(client)
       if (queue) {
         queue.push(resolve)
       } else {
-        waiting.set(client, [resolve])
+        queuesByClient.set(client, [resolve])
       }
     })
 }

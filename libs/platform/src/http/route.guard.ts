@@ -5,39 +5,39 @@ import type { AuthenticatedRequest } from '../auth/decorators.js'
 import { Problem } from '../problems/problem.js'
 
 /**
- * Closed by default: a route says which scopes it needs, or that it is public. The requester was identified before the body was read
- * (`guardRoutes`).
+ * Denies access by default: a route must either require scopes or be marked public. `guardRoutes` has already authenticated the request.
  *
- * Refuses a query, or fields of a body, where a route declares none: the pipe that knows which names are allowed looks only at
- * what is declared. A parameter at the wrong address would otherwise be ignored.
+ * The guard also rejects query parameters and body fields on a route that declares none. The validation pipe sees only declared arguments,
+ * so a parameter sent to the wrong endpoint would otherwise be ignored.
  */
 @Injectable()
 export class RouteGuard implements CanActivate {
   canActivate(context: ExecutionContext): true {
     const { requester, routeOptions, query, body } = context.switchToHttp().getRequest<AuthenticatedRequest>()
     if (!requester && routeOptions.config.access !== 'public') {
-      throw new Problem({ type: 'forbidden', detail: 'No credential has access to this address.' })
+      throw new Problem({ type: 'forbidden', detail: 'This endpoint is not accessible with any credential.' })
     }
     if (routeOptions.config.rawBody) {
       return true
     }
-    const given = [Object.keys(query ?? {}), Object.keys(body ?? {})] as const
-    if (given[0].length + given[1].length === 0) {
+    const queryParameters = Object.keys(query ?? {})
+    const bodyFields = Object.keys(body ?? {})
+    if (queryParameters.length + bodyFields.length === 0) {
       return true
     }
     const declared = Object.keys((Reflect.getMetadata(ROUTE_ARGS_METADATA, context.getClass(), context.getHandler().name) ?? {}) as object)
-    const takes = (kind: RouteParamtypes): boolean => declared.some((key) => key.startsWith(`${kind}:`))
-    if (!takes(RouteParamtypes.QUERY)) {
-      refuse(given[0], 'is not known here: this call takes no query')
+    const accepts = (kind: RouteParamtypes): boolean => declared.some((key) => key.startsWith(`${kind}:`))
+    if (!accepts(RouteParamtypes.QUERY)) {
+      rejectIfAny(queryParameters, 'is not recognized: this endpoint accepts no query parameters')
     }
-    if (!takes(RouteParamtypes.BODY)) {
-      refuse(given[1], 'is not known here: this call takes no body')
+    if (!accepts(RouteParamtypes.BODY)) {
+      rejectIfAny(bodyFields, 'is not recognized: this endpoint accepts no body')
     }
     return true
   }
 }
 
-const refuse = (names: readonly string[], message: string): void => {
+const rejectIfAny = (names: readonly string[], message: string): void => {
   if (names.length === 0) {
     return
   }

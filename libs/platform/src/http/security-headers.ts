@@ -2,24 +2,21 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import helmet from 'helmet'
 import { isApiDocsRoute } from './open-api.js'
 
-/** Nothing of what the API answers is a page that runs: should a browser take it for one all the same, it finds every door shut. */
-const nothing = { defaultSrc: ["'none'"], baseUri: ["'none'"], formAction: ["'none'"], frameAncestors: ["'none'"] }
+/** API responses are not pages. If a browser renders one anyway, this policy lets it load and run nothing. */
+const denyAllPolicy = { defaultSrc: ["'none'"], baseUri: ["'none'"], formAction: ["'none'"], frameAncestors: ["'none'"] }
 
-/**
- * The page of the API runs scripts of this very address, none that stand in it. Its styles are another matter: Swagger UI
- * writes them into its elements.
- */
-const apiPage = {
-  ...nothing,
+/** Allows same-origin scripts but no inline scripts. Inline styles are allowed because Swagger UI needs them. */
+const apiDocsPolicy = {
+  ...denyAllPolicy,
   scriptSrc: ["'self'"],
   styleSrc: ["'self'", "'unsafe-inline'"],
   imgSrc: ["'self'", 'data:'],
   connectSrc: ["'self'"],
 }
 
-/** The console runs nothing that stands in the page itself, and asks no other host: covers of rooms lie at others, and stay away. */
-const consolePage = {
-  ...nothing,
+/** The console uses no inline code and contacts no other host. This also blocks rooms' cover images, which are hosted elsewhere. */
+const consolePolicy = {
+  ...denyAllPolicy,
   scriptSrc: ["'self'"],
   styleSrc: ["'self'"],
   imgSrc: ["'self'", 'data:'],
@@ -30,33 +27,34 @@ const consolePage = {
   formAction: ["'self'"],
 }
 
-/** The headers of helmet, computed once: computing them costs more than most requests do. */
-const headersWith = (directives: typeof nothing): Readonly<Record<string, string>> => {
+/** Runs helmet once and captures its headers, because running it costs more than handling most requests. */
+const buildHeaders = (directives: typeof denyAllPolicy): Readonly<Record<string, string>> => {
   const headers: Record<string, string> = {}
-  const set = helmet({
+  const middleware = helmet({
     contentSecurityPolicy: { useDefaults: false, directives },
     xFrameOptions: { action: 'deny' },
-    // Set below, once it is known that the client came by TLS.
+    // `setHstsHeader` adds this header to requests that arrived over TLS.
     strictTransportSecurity: false,
     xPoweredBy: false,
   })
-  // In lower case, as Fastify keeps them: it would make each name anew for each answer.
-  const answer = { setHeader: (name: string, value: string) => void (headers[name.toLowerCase()] = value) }
-  set({} as IncomingMessage, answer as unknown as ServerResponse, () => undefined)
-  // Most answers are for one credential alone and change by the second. A route whose answer may be kept says so itself.
+  // Fastify stores header names in lowercase. Converting them here saves a new string for each header of each response.
+  const fakeResponse = { setHeader: (name: string, value: string) => void (headers[name.toLowerCase()] = value) }
+  middleware({} as IncomingMessage, fakeResponse as unknown as ServerResponse, () => undefined)
+  // Most responses are specific to one credential and change constantly. A cacheable route overrides this header.
   return { ...headers, 'cache-control': 'no-store' }
 }
 
-const usual = headersWith(nothing)
-const onApiPage = headersWith(apiPage)
-/** For the files of the console, in the place of the usual headers. */
-export const consoleHeaders = { ...headersWith(consolePage), 'referrer-policy': 'same-origin' }
+const defaultHeaders = buildHeaders(denyAllPolicy)
+const apiDocsHeaders = buildHeaders(apiDocsPolicy)
+/** Replaces the default headers for the console's pages and assets. */
+export const consoleHeaders = { ...buildHeaders(consolePolicy), 'referrer-policy': 'same-origin' }
 
-/** Of the answers of a route; without one, of what Fastify answers before any route is found. */
-export const getSecurityHeaders = (route?: string): Readonly<Record<string, string>> => (isApiDocsRoute(route) ? onApiPage : usual)
+/** @param route Omit it for a response that Fastify sends before a route is matched. */
+export const getSecurityHeaders = (route?: string): Readonly<Record<string, string>> =>
+  isApiDocsRoute(route) ? apiDocsHeaders : defaultHeaders
 
 /**
- * HSTS goes out only with what was asked for over TLS, as a trusted proxy says: the service itself speaks none, and on plain HTTP
- * browsers ignore the header.
+ * Call this only if a trusted proxy reports that the request arrived over TLS. The service does not terminate TLS itself, and browsers
+ * ignore HSTS over plain HTTP.
  */
 export const setHstsHeader = helmet.strictTransportSecurity()

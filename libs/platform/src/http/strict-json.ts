@@ -5,19 +5,21 @@ import { maxBodyBytes } from './body-limit.js'
 import { findJsonViolation } from './json-violations.js'
 
 /**
- * Reads bodies: JSON objects in strict UTF-8, without double keys, numbers that would lose digits, or keys that every object
- * has by nature. Anything else is 400, 413 or 415. No body at all is undefined: whether a route needs one is for the route. At an
- * unknown address any body will do: the answer is 404.
+ * Registers the body parser and the response serializer.
  *
- * Writes answers; a `JsonText` is sent as it is.
+ * A body must be a JSON object in valid UTF-8, with no duplicate keys, prototype keys, or numbers that would lose digits. Anything else
+ * gets a 400, 413, or 415. An empty body is parsed as undefined, and the route decides whether it needs one. The body of a request to an
+ * unknown path is not validated, so that the response is always 404.
+ *
+ * The serializer sends a `SerializedJson` unchanged, because it is already serialized.
  */
 export const registerStrictJson = (fastify: FastifyInstance): void => {
-  fastify.setReplySerializer((answer) => {
-    if (!(answer instanceof SerializedJson)) {
-      return JSON.stringify(answer)
+  fastify.setReplySerializer((payload) => {
+    if (!(payload instanceof SerializedJson)) {
+      return JSON.stringify(payload)
     }
-    const { text } = answer
-    // Fastify sends a `Buffer` too, though its types name only text. This one shares the memory of the bytes.
+    const { text } = payload
+    // Fastify accepts a Buffer here, although its types allow only strings. Wrapping the bytes in a Buffer does not copy them.
     return typeof text === 'string' ? text : (Buffer.from(text.buffer, text.byteOffset, text.length) as unknown as string)
   })
   fastify.removeAllContentTypeParsers()
@@ -27,7 +29,7 @@ export const registerStrictJson = (fastify: FastifyInstance): void => {
       return
     }
     try {
-      done(null, request.is404 ? undefined : readJson(request.headers, body as Buffer))
+      done(null, request.is404 ? undefined : parseBody(request.headers, body as Buffer))
     } catch (error) {
       done(error as Error)
     }
@@ -39,7 +41,7 @@ interface BodyHeaders {
   readonly 'content-encoding'?: string | undefined
 }
 
-const readJson = (headers: BodyHeaders, body: Buffer): unknown => {
+const parseBody = (headers: BodyHeaders, body: Buffer): unknown => {
   if (body.length === 0) {
     return undefined
   }
@@ -47,35 +49,35 @@ const readJson = (headers: BodyHeaders, body: Buffer): unknown => {
     throw new Problem({ type: 'unsupported-media-type', detail: 'Send Content-Type: application/json.' })
   }
   if (!/^(identity)?$/i.test(headers['content-encoding'] ?? '')) {
-    throw new Problem({ type: 'unsupported-media-type', detail: 'Send the body as it is, without Content-Encoding.' })
+    throw new Problem({ type: 'unsupported-media-type', detail: 'Send the body uncompressed, without Content-Encoding.' })
   }
-  const text = decode(body)
-  const value = parse(text)
+  const json = decodeUtf8(body)
+  const value = parseJson(json)
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw unusable('body', 'must be a JSON object')
+    throw invalidBodyProblem('body', 'must be a JSON object')
   }
-  const flaw = findJsonViolation(text)
-  if (flaw) {
-    throw unusable(flaw.path, flaw.message)
+  const violation = findJsonViolation(json)
+  if (violation) {
+    throw invalidBodyProblem(violation.path, violation.message)
   }
   return value
 }
 
-const decode = (body: Buffer): string => {
+const decodeUtf8 = (body: Buffer): string => {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(body)
   } catch {
-    throw unusable('body', 'is not valid UTF-8')
+    throw invalidBodyProblem('body', 'is not valid UTF-8')
   }
 }
 
-const parse = (text: string): unknown => {
+const parseJson = (json: string): unknown => {
   try {
-    return JSON.parse(text)
+    return JSON.parse(json)
   } catch (error) {
-    throw unusable('body', `is not JSON: ${(error as Error).message}`)
+    throw invalidBodyProblem('body', `is not valid JSON: ${(error as Error).message}`)
   }
 }
 
-const unusable = (place: string, message: string): Problem =>
-  invalidFieldProblem(place, message, `${place === 'body' ? 'The body' : place} ${message}.`)
+const invalidBodyProblem = (path: string, message: string): Problem =>
+  invalidFieldProblem(path, message, `${path === 'body' ? 'The body' : path} ${message}.`)

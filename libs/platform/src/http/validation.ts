@@ -4,17 +4,17 @@ import { LRUCache } from 'lru-cache'
 import { invalidFieldProblem, Problem } from '../problems/problem.js'
 import { isPrototypeKey } from './prototype-keys.js'
 
-/** Valid queries that are held for each type, and characters of one. */
-const maxQueries = 200
-const maxQueryText = 500
+const maxCachedQueriesPerDto = 200
+/** In characters of the query's JSON form. */
+const maxCachedQueryLength = 500
 
 /**
- * Nest's pipe over class-validator, as strict as the contract. What is unknown is an error, in a query too, since a mistyped
- * filter would silently widen a result. Nothing is converted but what a DTO converts itself.
+ * A strict version of Nest's `ValidationPipe`. Unknown fields are errors. So are unknown query parameters, because a mistyped filter would
+ * silently widen the result. Values are converted only where a DTO asks for it.
  */
 class StrictValidationPipe extends ValidationPipe {
-  /** Queries that were found valid, by what they are to be: clients send the same few again and again. */
-  private readonly valid = new WeakMap<object, LRUCache<string, object>>()
+  /** Caches valid queries by DTO class, because clients tend to repeat the same few queries. */
+  private readonly queryCaches = new WeakMap<object, LRUCache<string, object>>()
 
   constructor() {
     super({ transform: true, whitelist: true, forbidNonWhitelisted: true, forbidUnknownValues: true, exceptionFactory: toProblem })
@@ -22,25 +22,25 @@ class StrictValidationPipe extends ValidationPipe {
 
   override async transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
     const { type, metatype } = metadata
-    // Text already, and checked by a pipe of its own.
+    // A path parameter is already a string, and has its own validation pipe.
     if (type === 'param' && metatype === String) {
       return value
     }
     if (type !== 'query' || !metatype || !this.toValidate(metadata)) {
       return this.check(value, metadata)
     }
-    if (!this.valid.has(metatype)) {
-      this.valid.set(metatype, new LRUCache({ max: maxQueries }))
+    if (!this.queryCaches.has(metatype)) {
+      this.queryCaches.set(metatype, new LRUCache({ max: maxCachedQueriesPerDto }))
     }
-    const known = this.valid.get(metatype)!
-    const text = JSON.stringify(value)
-    const before = known.get(text)
-    if (before) {
-      return before
+    const cache = this.queryCaches.get(metatype)!
+    const cacheKey = JSON.stringify(value)
+    const cached = cache.get(cacheKey)
+    if (cached) {
+      return cached
     }
     const query = Object.freeze((await this.checkQuery(value as object, metadata)) as object)
-    if (text.length <= maxQueryText) {
-      known.set(text, query)
+    if (cacheKey.length <= maxCachedQueryLength) {
+      cache.set(cacheKey, query)
     }
     return query
   }
@@ -60,31 +60,32 @@ class StrictValidationPipe extends ValidationPipe {
   }
 
   private async check(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
-    if (this.toValidate(metadata)) {
-      if (metadata.type === 'body' && value === undefined && isOptional(metadata.metatype)) {
-        return super.transform({}, metadata)
-      }
-      // Nest would take a body that is not there for an empty one.
-      if (metadata.type === 'body' && (typeof value !== 'object' || value === null)) {
-        // The query is checked at the same time: a parameter that is not known is named first.
-        await setImmediate()
-        throw invalidFieldProblem('body', 'is required', 'A JSON body is required.')
-      }
-      // class-validator takes what every object has by nature (`constructor`, `toString`, …) for known.
-      const natural = Object.keys(value ?? {}).filter(isPrototypeKey)
-      if (natural.length > 0) {
-        throw new Problem({
-          type: 'invalid-request',
-          detail: `${natural[0]} is not known here.`,
-          errors: Object.fromEntries(natural.map((name) => [name, [`${name} is not known here`]])),
-        })
-      }
+    if (!this.toValidate(metadata)) {
+      return super.transform(value, metadata)
+    }
+    if (metadata.type === 'body' && value === undefined && isOptional(metadata.metatype)) {
+      return super.transform({}, metadata)
+    }
+    // Nest would treat a missing body as an empty object.
+    if (metadata.type === 'body' && (typeof value !== 'object' || value === null)) {
+      // The query is validated concurrently. Yield, so that an unknown query parameter is reported first.
+      await setImmediate()
+      throw invalidFieldProblem('body', 'is required', 'A JSON body is required.')
+    }
+    // class-validator treats inherited keys, such as `constructor` and `toString`, as known fields.
+    const prototypeKeys = Object.keys(value ?? {}).filter(isPrototypeKey)
+    if (prototypeKeys.length > 0) {
+      throw new Problem({
+        type: 'invalid-request',
+        detail: `${prototypeKeys[0]} is not recognized.`,
+        errors: Object.fromEntries(prototypeKeys.map((name) => [name, [`${name} is not recognized`]])),
+      })
     }
     return super.transform(value, metadata)
   }
 }
 
-/** A body of which nothing is required says so, and need not be sent: `static readonly isOptional = true`. */
+/** A DTO with no required fields can declare `static readonly isOptional = true`, which lets clients omit the body. */
 const isOptional = (type: ArgumentMetadata['metatype']): boolean => (type as { readonly isOptional?: boolean }).isOptional === true
 
 /** A blank position is a client's bug, not a cleared filter. Dropping it would silently restart the read from the beginning. */
@@ -96,29 +97,29 @@ const isBlank = (value: unknown): boolean => typeof value === 'string' && value.
 const keepsBlankValues = (type: ArgumentMetadata['metatype']): boolean =>
   (type as { readonly keepsBlankValues?: boolean }).keepsBlankValues === true
 
-const toProblem = (problems: readonly ValidationError[]): Problem => {
-  const fields = problems.flatMap((problem) => flatten(problem, ''))
-  const [[, [first = 'The request is malformed']] = ['', []]] = fields
-  return new Problem({ type: 'invalid-request', detail: `${first}.`, errors: Object.fromEntries(fields) })
+const toProblem = (errors: readonly ValidationError[]): Problem => {
+  const fields = errors.flatMap((error) => flattenErrors(error, ''))
+  const firstMessage = fields[0]?.[1][0] ?? 'The request is malformed'
+  return new Problem({ type: 'invalid-request', detail: `${firstMessage}.`, errors: Object.fromEntries(fields) })
 }
 
 type FieldMessages = readonly [field: string, messages: readonly string[]]
 
-const flatten = ({ property, value, constraints, children = [] }: ValidationError, above: string): readonly FieldMessages[] => {
-  const field = above + (property || 'body')
-  // A missing field breaks all its rules at once, and none of them says that it is missing.
+const flattenErrors = ({ property, value, constraints, children = [] }: ValidationError, prefix: string): readonly FieldMessages[] => {
+  const field = prefix + (property || 'body')
+  // A missing field fails all of its constraints, but none of their messages says that it is missing.
   if (property && value === undefined && constraints) {
     return [[field, [`${field} is required`]]]
   }
-  const below = children.flatMap((child) => flatten(child, `${field}.`))
-  const own = Object.values(constraints ?? {}).map((message) =>
-    message.replace(/^property (.*) should not exist$/s, '$1 is not known here'),
+  const nested = children.flatMap((child) => flattenErrors(child, `${field}.`))
+  const messages = Object.values(constraints ?? {}).map((message) =>
+    message.replace(/^property (.*) should not exist$/s, '$1 is not recognized'),
   )
-  if (own.length === 0) {
-    return below.length > 0 ? below : [[field, [`${field} is not valid`]]]
+  if (messages.length === 0) {
+    return nested.length > 0 ? nested : [[field, [`${field} is not valid`]]]
   }
-  return [[field, own], ...below]
+  return [[field, messages], ...nested]
 }
 
-/** For `app.useGlobalPipes`; failures are `invalid-request` with `errors` by field (`inner.size` for one within another). */
+/** Pass this pipe to `app.useGlobalPipes`. It throws `invalid-request` with `errors` by field. Nested fields are named like `inner.size`. */
 export const validationPipe: ValidationPipe = new StrictValidationPipe()

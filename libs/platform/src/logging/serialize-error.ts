@@ -17,7 +17,7 @@ type LoggedError = Partial<Omit<SerializedError, 'cause'>> & {
 const maxCauses = 3
 
 /** A stack begins with the message, which can span several lines. */
-const framesOf = ({ stack, message }: LoggedError): string | undefined => {
+const getStackFrames = ({ stack, message }: LoggedError): string | undefined => {
   if (typeof stack !== 'string') {
     return undefined
   }
@@ -30,7 +30,7 @@ const serializeWithoutMessage = (error: LoggedError, depth: number): SerializedE
   const hasCause = typeof cause === 'object' && cause !== null && depth < maxCauses
   return {
     type: error instanceof Error ? error.constructor.name : (error.type ?? 'Object'),
-    stack: framesOf(error),
+    stack: getStackFrames(error),
     code: typeof code === 'string' || typeof code === 'number' ? code : undefined,
     cause: hasCause ? serializeWithoutMessage(cause, depth + 1) : undefined,
   }

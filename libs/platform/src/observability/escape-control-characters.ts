@@ -1,11 +1,11 @@
 /**
- * Characters that a terminal obeys, or does not show: control characters but the line feed, changes of direction and all else that only
- * formats, line separators, halves of surrogate pairs.
+ * Matches characters that a terminal interprets or hides: control characters other than the line feed, format characters such as
+ * bidirectional overrides, line and paragraph separators, and lone surrogates.
  */
-const unseen = /[^\P{Cc}\n]|[\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu
+const unsafeCharacters = /[^\P{Cc}\n]|[\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu
 
-const escapeUnits = (text: string): string =>
-  Array.from({ length: text.length }, (_, at) => `\\u${text.charCodeAt(at).toString(16).padStart(4, '0')}`).join('')
+const escapeCodeUnits = (text: string): string =>
+  Array.from({ length: text.length }, (_, index) => `\\u${text.charCodeAt(index).toString(16).padStart(4, '0')}`).join('')
 
-/** A text that may hold anything, as it may reach a terminal: `\u202e` in place of the character, which JSON reads as the same. */
-export const escapeControlCharacters = (text: string): string => text.replace(unseen, escapeUnits)
+/** Makes untrusted text safe to print to a terminal, using escapes such as `\u202e`. Escaped JSON still parses to the same value. */
+export const escapeControlCharacters = (text: string): string => text.replace(unsafeCharacters, escapeCodeUnits)

@@ -12,16 +12,17 @@ export interface HealthResult {
   readonly detail: object
 }
 
-/** Something that must be well for the service to be ready; an informational one is only shown. */
+/** A check that must pass for the service to be ready. */
 export interface HealthCheck {
   readonly name: string
+  /** An informational check is reported, but does not affect readiness. */
   readonly informational?: boolean
-  /** Five seconds without an answer count as not ok. What it throws is logged, not shown: anybody may ask. */
+  /** The check fails if it throws or takes over five seconds. The error is logged but not returned, because the endpoint is public. */
   check(): Promise<HealthResult>
 }
 
 export const HEALTH_CHECKS = Symbol('health checks')
-const patienceMs = 5000
+const checkTimeoutMs = 5000
 
 @ApiTags('operating')
 @Public()
@@ -33,51 +34,52 @@ export class HealthController {
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
-  /** The process answers: nothing more. */
   @RouteFlags({ unbounded: true })
   @Get('live')
-  @ApiOperation({ summary: 'Whether the process answers' })
+  @ApiOperation({ summary: 'Check whether the process is alive' })
   getLiveness() {
     return { status: 'ok' }
   }
 
   @Get('ready')
-  @ApiOperation({ summary: 'Whether the service can do its work, and how its parts are' })
+  @ApiOperation({ summary: 'Check whether the service is ready, with the health of each component' })
   async getReadiness(): Promise<HealthCheckResult & Readonly<Record<string, unknown>>> {
     try {
-      const result = await this.health.check(this.checks.map((check) => () => this.indicate(check)))
-      return { ...statesIn(result), ...result }
+      const result = await this.health.check(this.checks.map((check) => () => this.runCheck(check)))
+      return { ...collectStates(result), ...result }
     } catch (error) {
       if (!(error instanceof ServiceUnavailableException)) {
         throw error
       }
-      throw notReady(error.getResponse() as HealthCheckResult)
+      throw notReadyProblem(error.getResponse() as HealthCheckResult)
     }
   }
 
-  private async indicate(check: HealthCheck): Promise<HealthIndicatorResult> {
+  private async runCheck(check: HealthCheck): Promise<HealthIndicatorResult> {
     const { name, informational = false } = check
-    const { ok, detail } = await withTimeout(patienceMs, () => check.check()).catch((error: unknown) => {
-      this.logger.warn({ context: 'health', err: error, check: name }, 'health check failed')
-      return { ok: false, detail: { error: 'failed; the log says why' } }
+    const { ok, detail } = await withTimeout(checkTimeoutMs, () => check.check()).catch((error: unknown) => {
+      this.logger.warn({ context: 'health', err: error, check: name }, 'Health check failed')
+      return { ok: false, detail: { error: 'The check failed. See the log for details.' } }
     })
     const status = ok || informational ? 'up' : 'down'
     return { [name]: { ...detail, ...(informational && { reachable: ok }), status } } as HealthIndicatorResult
   }
 }
 
-/** A state also stands at the top, as in `drift: held`. */
-const statesIn = ({ details }: HealthCheckResult): Readonly<Record<string, unknown>> =>
+/** Collects the `state` of each check for the top level of the response, as in `drift: held`. */
+const collectStates = ({ details }: HealthCheckResult): Readonly<Record<string, unknown>> =>
   Object.fromEntries(Object.entries(details).flatMap(([name, { state }]) => (typeof state === 'string' ? [[name, state]] : [])))
 
-const notReady = ({ error = {} }: HealthCheckResult): Problem =>
-  new Problem({
+const notReadyProblem = ({ error: failures = {} }: HealthCheckResult): Problem => {
+  const names = Object.keys(failures)
+  return new Problem({
     type: 'not-ready',
-    detail: `Not well: ${Object.keys(error).join(', ') || 'the service is shutting down'}.`,
-    errors: Object.fromEntries(Object.entries(error).map(([name, indicated]) => [name, [describe(indicated)]])),
+    detail: names.length > 0 ? `Failing health checks: ${names.join(', ')}.` : 'The service is stopping.',
+    errors: Object.fromEntries(Object.entries(failures).map(([name, result]) => [name, [describeFailure(result)]])),
   })
+}
 
-const describe = (indicated: object = {}): string => {
-  const detail = Object.fromEntries(Object.entries(indicated).filter(([name]) => name !== 'status'))
+const describeFailure = (result: object = {}): string => {
+  const detail = Object.fromEntries(Object.entries(result).filter(([name]) => name !== 'status'))
   return Object.keys(detail).length > 0 ? `is down: ${JSON.stringify(detail)}` : 'is down'
 }

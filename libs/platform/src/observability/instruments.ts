@@ -1,6 +1,6 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client'
-import { withTimeout } from './with-timeout.js'
 import { getDroppedLines } from './non-blocking-output.js'
+import { withTimeout } from './with-timeout.js'
 
 export const metricsRegistry = new Registry()
 collectDefaultMetrics({ register: metricsRegistry })
@@ -21,15 +21,15 @@ metricsRegistry.registerMetric(
 )
 
 /**
- * Declares a counter in the service's one registry, once, where a module loads.
- * @example export const callbacksReceived = counter('callbacks_total', 'Callbacks by what became of them', ['result'])
+ * Registers a counter. Each name can be registered only once, so call this at the top level of a module.
+ * @example const callbacksTotal = registerCounter('callbacks_total', 'Callbacks received, by result', ['result'])
  */
 export const registerCounter = <Label extends string>(name: string, help: string, labelNames: readonly Label[]): Counter<Label> =>
   new Counter({ name, help, labelNames, registers: [metricsRegistry] })
 
 /**
- * Declares a distribution of seconds, once, where a module loads.
- * @param buckets upper bounds, in seconds
+ * Registers a histogram of durations. Each name can be registered only once, so call this at the top level of a module.
+ * @param buckets The upper bounds, in seconds.
  */
 export const registerHistogram = <Label extends string>(
   name: string,
@@ -43,20 +43,20 @@ export interface GaugeSample<Label extends string> {
   readonly value: number
 }
 
-/** Milliseconds: a look at the metrics must not hang on what is asked for a value. */
-const patienceMs = 2_000
+/** Keeps a slow source from stalling the whole scrape. */
+const readTimeoutMs = 2_000
 
 /**
- * Declares a value that goes up and down. A name that is declared again replaces the former: the metrics show the
- * service that started last in a process.
- * @param read called whenever the metrics are read. While it fails, or takes longer than 2 s, there is no value.
+ * Registers a gauge. Registering a name again replaces the earlier gauge, so if a process starts several services, the metrics show the
+ * latest one.
+ * @param read Called on every scrape. If it fails or takes longer than 2 s, the gauge has no value in that scrape.
  */
 export const registerGauge = (name: string, help: string, read: () => number | Promise<number>): void =>
   registerLabeledGauge(name, help, [], async () => [{ labels: {}, value: await read() }])
 
 /**
- * The same with one value for each of several things, distinguished by labels.
- * @example gauges('room_ledger_projection_lag', 'Events behind', ['projection'], async () => [{ labels: { projection: 'owner-trail' }, value: 3 }])
+ * Works like `registerGauge`, with one value for each combination of labels.
+ * @example registerLabeledGauge('lag', 'Events behind', ['projection'], async () => [{ labels: { projection: 'owner-trail' }, value: 3 }])
  */
 export const registerLabeledGauge = <Label extends string>(
   name: string,
@@ -65,20 +65,20 @@ export const registerLabeledGauge = <Label extends string>(
   read: () => Promise<readonly GaugeSample<Label>[]>,
 ): void => {
   metricsRegistry.removeSingleMetric(name)
-  const declared: Gauge<Label> = new Gauge({
+  const gauge: Gauge<Label> = new Gauge({
     name,
     help,
     labelNames,
     registers: [metricsRegistry],
     collect: async () => {
-      const samples = await withTimeout(patienceMs, read).catch(() => [])
-      // An old value would look like a present one.
-      declared.reset()
+      const samples = await withTimeout(readTimeoutMs, read).catch(() => [])
+      // Clear the previous values, because a stale value would look current.
+      gauge.reset()
       if (labelNames.length === 0) {
-        declared.remove()
+        gauge.remove()
       }
       for (const { labels, value } of samples) {
-        declared.set(labels, value)
+        gauge.set(labels, value)
       }
     },
   })

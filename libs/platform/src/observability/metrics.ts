@@ -9,7 +9,7 @@ import { metricsRegistry } from './instruments.js'
 export class MetricsController {
   @Get()
   @Header('Content-Type', metricsRegistry.contentType)
-  @ApiOperation({ summary: 'Metrics for Prometheus' })
+  @ApiOperation({ summary: 'Get metrics in the Prometheus format' })
   getMetrics(): Promise<string> {
     return metricsRegistry.metrics()
   }

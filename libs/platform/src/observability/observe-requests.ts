@@ -5,18 +5,18 @@ import { describeRequest } from '../http/paths.js'
 import { registerCounter, registerHistogram } from './instruments.js'
 
 const labelNames = ['method', 'route', 'status'] as const
-const total = registerCounter('http_requests_total', 'Requests by route, method and status', labelNames)
+const total = registerCounter('http_requests_total', 'HTTP requests, by route, method, and status', labelNames)
 const duration = registerHistogram(
   'http_request_duration_seconds',
-  'How long requests took, by route, method and status',
+  'Duration of HTTP requests, by route, method, and status',
   labelNames,
   [0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10],
 )
 
-const quiet = new WeakSet<object>()
+const debugLevelResponses = new WeakSet<object>()
 
-/** Its answer is logged at `debug` even where it is a 5xx: thousands of refusals are logged as one count. */
-export const logAtDebugLevel = (response: ServerResponse): void => void quiet.add(response)
+/** Logs this response at `debug` even if it is a 5xx. Use it for mass rejections that are logged as a single count instead. */
+export const logAtDebugLevel = (response: ServerResponse): void => void debugLevelResponses.add(response)
 
 /**
  * Measures each request and logs it at `debug`, or at `error` for a 5xx response. The metric label is the route pattern, so that IDs and
@@ -27,7 +27,7 @@ export const observeRequests = (fastify: FastifyInstance, logger: Logger): void 
     const labels = { method: request.method, route: request.routeOptions.url ?? 'none', status: String(statusCode) }
     total.inc(labels)
     duration.observe(labels, elapsedTime / 1000)
-    const level = statusCode >= 500 && !quiet.has(raw) ? 'error' : 'debug'
+    const level = statusCode >= 500 && !debugLevelResponses.has(raw) ? 'error' : 'debug'
     if (logger.isLevelEnabled(level)) {
       logger[level](
         { req: describeRequest(request), res: { statusCode }, responseTime: Math.round(elapsedTime) },

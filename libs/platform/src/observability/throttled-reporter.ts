@@ -1,24 +1,25 @@
-const minuteMs = 60_000
+const intervalMs = 60_000
 
 /**
- * Reports what may happen thousands of times: each reason at most once a minute, with the count since the last report.
- * @param report gets a reason, where the last one came from, and how many there were
- * @param now milliseconds on a monotonic clock
- * @returns takes reasons out of a limited set: each is remembered
+ * Throttles reports of something that may happen thousands of times. Each reason is reported at most once a minute.
+ * @param report Receives the reason, the source of the latest occurrence, and the number of occurrences since the last report.
+ * @param now Returns milliseconds on a monotonic clock.
+ * @returns a function that records an occurrence. Reasons are never evicted, so they must come from a limited set.
  */
 export const createThrottledReporter = (
-  report: (reason: string, from: string, count: number) => void,
+  report: (reason: string, source: string, count: number) => void,
   now: () => number = () => performance.now(),
 ) => {
-  const reasons = new Map<string, { reportedAt: number; count: number }>()
-  return (reason: string, from: string): void => {
-    const known = reasons.get(reason) ?? { reportedAt: -Infinity, count: 0 }
-    reasons.set(reason, known)
-    known.count += 1
-    if (now() - known.reportedAt < minuteMs) {
+  const stateByReason = new Map<string, { reportedAt: number; count: number }>()
+  return (reason: string, source: string): void => {
+    const state = stateByReason.get(reason) ?? { reportedAt: -Infinity, count: 0 }
+    stateByReason.set(reason, state)
+    state.count += 1
+    if (now() - state.reportedAt < intervalMs) {
       return
     }
-    report(reason, from, known.count)
-    Object.assign(known, { reportedAt: now(), count: 0 })
+    report(reason, source, state.count)
+    state.reportedAt = now()
+    state.count = 0
   }
 }

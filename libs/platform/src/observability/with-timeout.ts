@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** @throws Error when the work has no result within so many milliseconds; it goes on all the same */
-export const withTimeout = async <Result>(ms: number, work: () => Promise<Result>): Promise<Result> =>
+/** @throws Error if the task does not finish in time. The task itself is not canceled. */
+export const withTimeout = async <Result>(timeoutMs: number, task: () => Promise<Result>): Promise<Result> =>
   Promise.race([
-    work(),
-    delay(ms, undefined, { ref: false }).then(() => {
-      throw new Error(`no answer within ${ms} ms`)
+    task(),
+    delay(timeoutMs, undefined, { ref: false }).then(() => {
+      throw new Error(`Timed out after ${timeoutMs} ms.`)
     }),
   ])

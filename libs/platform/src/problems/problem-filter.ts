@@ -5,7 +5,7 @@ import { LOGGER, type Logger } from '../logging/index.js'
 import { sendProblem } from './send-problem.js'
 import { toProblem } from './to-problem.js'
 
-/** Turns everything that is thrown into problem details; an unexpected error is logged, and answered with 500 without its message. */
+/** Converts every thrown value to problem details. An unexpected error is logged, and the client gets a 500 without its message. */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
   constructor(@Inject(LOGGER) private readonly logger: Logger) {}
@@ -16,13 +16,13 @@ export class ProblemFilter implements ExceptionFilter {
     const reply = http.getResponse<FastifyReply>()
     const problem = toProblem(error)
     if (problem.options.type === 'internal-error') {
-      this.logger.error({ context: 'http', err: error, requestId: request.id, req: describeRequest(request) }, 'unforeseen error')
+      this.logger.error({ context: 'http', err: error, requestId: request.id, req: describeRequest(request) }, 'Unexpected error')
     }
-    // Too late for an answer of our own: a reader of half a stream must not take it for the whole.
     if (reply.raw.headersSent) {
+      // It is too late to send a problem. Destroy the connection, so that the client does not mistake a partial response for a complete one.
       reply.raw.destroy()
-    } else {
-      sendProblem(reply, problem, toRedactedPath(request.url))
+      return
     }
+    sendProblem(reply, problem, toRedactedPath(request.url))
   }
 }

@@ -1,138 +1,182 @@
-const kind = (status: number, title: string, meaning: string) => ({ status, title, meaning })
+const define = (status: number, title: string, meaning: string) => ({ status, title, meaning })
 
 /** All problem types of the service. The slugs are part of the public contract. */
 export const problemTypes = {
-  'invalid-request': kind(
+  'invalid-request': define(
     400,
-    'The request is malformed',
-    'A field, parameter or header is missing, unknown or out of bounds; `errors` names each.',
+    'Invalid request',
+    'A field, parameter, or header is missing, unknown, or invalid. `errors` lists each one.',
   ),
-  unauthorized: kind(401, 'No valid credential', 'The credential, or the signature of a callback, is missing, wrong or out of date.'),
-  forbidden: kind(403, 'Not allowed', 'The credential lacks the scope, or the sender is not allowed here.'),
-  'not-found': kind(404, 'Not known', 'There is nothing with that name or at that address.'),
-  'room-not-at-vendor': kind(404, 'The vendor has no such room', 'The vendor says the room does not exist or was dissolved (100004).'),
-  'room-not-known-at': kind(404, 'The room was not known then', 'The requested time is before the first fact of the room.'),
-  'method-not-allowed': kind(405, 'Method not allowed', 'The address exists, but not with this method: see `Allow`.'),
-  'request-timeout': kind(
+  unauthorized: define(401, 'Authentication failed', 'The credential or the callback signature is missing, invalid, or expired.'),
+  forbidden: define(403, 'Forbidden', 'The credential lacks a required scope, or the sender is not allowed to use this endpoint.'),
+  'not-found': define(404, 'Not found', 'The requested resource or path does not exist.'),
+  'room-not-at-vendor': define(
+    404,
+    'Room not found at the vendor',
+    'The vendor reports that the room does not exist or was destroyed (100004).',
+  ),
+  'room-not-known-at': define(404, 'Room not known at that time', 'The requested time is before the first recorded fact about the room.'),
+  'method-not-allowed': define(
+    405,
+    'Method not allowed',
+    'The path does not support this method. The `Allow` header lists the supported methods.',
+  ),
+  'request-timeout': define(
     408,
-    'The request took too long',
-    'The request did not arrive completely within 10 seconds, or its headers within 5. The connection is closed.',
+    'Request timeout',
+    'The headers did not arrive within 5 seconds, or the whole request did not arrive within 10 seconds. The connection is closed.',
   ),
-  'room-id-taken': kind(409, 'The room id is taken', 'The vendor already has a room or group with that id (100003, 100010, 100011).'),
-  'vendor-not-permitted': kind(
+  'room-id-taken': define(409, 'Room ID already in use', 'The vendor already has a room or group with this ID (100003, 100010, 100011).'),
+  'vendor-not-permitted': define(
     409,
-    'The vendor does not permit it',
-    'The operator is neither owner nor administrator of the room, or it is not a live room (100006).',
+    'Not permitted by the vendor',
+    'The acting account is not the owner or an administrator of the room, or the room is not a live room (100006).',
   ),
-  'room-destroyed': kind(409, 'The room is destroyed', 'Its life has ended; create it again.'),
-  'room-record-deleted': kind(
+  'room-destroyed': define(409, 'Room destroyed', 'The room has been destroyed. Create it again before you change it.'),
+  'room-record-deleted': define(
     409,
-    'The record of the room was deleted',
-    'Somebody deleted it at the event store, which records nothing under that room id any more. Use another one.',
+    'Room stream deleted',
+    "The room's stream was deleted in the event store, so nothing more can be recorded under this room ID. Use a different room ID.",
   ),
-  'vendor-refused': kind(409, 'The vendor refused', "The room's state at the vendor does not allow it; see `vendor`."),
-  'not-as-requested': kind(409, 'Not carried out', 'The vendor gave no clear answer, and its room is not as requested.'),
-  'cursor-of-another-ledger': kind(
+  'vendor-refused': define(
     409,
-    'The cursor is of another ledger',
-    'Check the address of the service, or begin again with `after=start`.',
+    'Rejected by the vendor',
+    "The room's state at the vendor does not allow this request. See `vendor` for details.",
   ),
-  'cursor-not-in-ledger': kind(
+  'not-as-requested': define(
     409,
-    'The ledger does not hold what the cursor names',
-    'The ledger was restored from an older backup. Events that you have read since then are no longer in it.',
+    'Change not applied',
+    "The vendor's response was inconclusive, and the room does not show the requested change.",
   ),
-  'consumer-exists': kind(
+  'cursor-of-another-ledger': define(
     409,
-    'The consumer exists with other settings',
-    'The settings of a consumer cannot change, and it belongs to the credential that created it. Use another name, or delete it first.',
+    'Cursor from a different ledger',
+    'The cursor was issued by a different ledger. Check the URL of the service, or start over with `after=start`.',
   ),
-  'webhook-exists': kind(
+  'cursor-not-in-ledger': define(
     409,
-    'The webhook exists with other settings',
-    'The settings of a webhook cannot change, and it belongs to the credential that created it. Use another name, or delete it first.',
+    'Cursor not in the ledger',
+    'The ledger was restored from a backup that is older than this cursor. Events that you read after that backup are no longer in the ledger.',
   ),
-  'ack-backwards': kind(409, 'Acknowledged further already', 'The consumer has already acknowledged a later event.'),
-  'ack-beyond-delivery': kind(409, 'Not delivered yet', 'A consumer can acknowledge only events that it has received.'),
-  'account-in-use': kind(
+  'consumer-exists': define(
     409,
-    'The account is in use',
-    'It owns an active room, stands in the id of one, or a command that has not ended names it: the next callback would bring the name back. Give those rooms to another account or destroy them first.',
+    'Consumer already exists',
+    'A consumer with this name has different settings or belongs to another credential. Settings cannot be changed. Use a different name, or delete the consumer first.',
   ),
-  'drift-not-held': kind(
+  'webhook-exists': define(
     409,
-    'Nothing to decide',
-    'The comparison with the vendor is not held, or the decision was already made: see `GET /v1/drift`.',
+    'Webhook already exists',
+    'A webhook with this name has different settings or belongs to another credential. Settings cannot be changed. Use a different name, or delete the webhook first.',
   ),
-  'ledger-inconsistent': kind(
+  'ack-backwards': define(409, 'Later event already acknowledged', 'The consumer has already acknowledged a later event.'),
+  'ack-beyond-delivery': define(409, 'Event not delivered yet', 'A consumer can acknowledge only events that it has received.'),
+  'account-in-use': define(
     409,
-    'The log is not what was signed',
-    'The store does not continue an earlier checkpoint: a backup was restored, or events were altered. No checkpoint is signed until an operator has resolved this.',
+    'Account in use',
+    "The account owns an active room, appears in an active room's ID, or is named in an unfinished operation, so the next callback would record it again. Transfer or destroy those rooms first.",
   ),
-  'precondition-failed': kind(412, 'The room has changed', '`If-Match` does not name the newest fact of the room.'),
-  'payload-too-large': kind(413, 'The body is too large', 'Bodies are limited to 256 KiB.'),
-  'unsupported-media-type': kind(415, 'The body is not JSON', 'Send `Content-Type: application/json`.'),
-  'idempotency-key-reused': kind(422, 'The Idempotency-Key is taken', 'The key was used for another request.'),
-  'address-not-allowed': kind(
+  'drift-not-held': define(
+    409,
+    'Drift scan not on hold',
+    'The drift scan is not on hold, or a decision has already been made. See `GET /v1/drift`.',
+  ),
+  'ledger-inconsistent': define(
+    409,
+    'Log does not match a checkpoint',
+    'The log is inconsistent with an earlier signed checkpoint, because a backup was restored or events were altered. No checkpoints are signed until an operator resolves this.',
+  ),
+  'precondition-failed': define(412, 'Room has changed', "`If-Match` does not match the room's current revision."),
+  'payload-too-large': define(413, 'Request body too large', 'Request bodies are limited to 256 KiB.'),
+  'unsupported-media-type': define(415, 'Unsupported media type', 'Send the body as JSON, with `Content-Type: application/json`.'),
+  'idempotency-key-reused': define(422, 'Idempotency key reused', 'The `Idempotency-Key` was already used for a different request.'),
+  'address-not-allowed': define(
     422,
-    'Events cannot be sent there',
-    'The address must begin with https:// and must not be private, unless `DELIVERY_ALLOW` lists it.',
+    'Webhook URL not allowed',
+    'The URL must start with https:// and must not point to a private network, unless `DELIVERY_ALLOW` lists its host or network.',
   ),
-  'still-not-recognised': kind(422, 'The callback is still not recognised', 'This version of the service does not recognise it either.'),
-  'vendor-refused-parameters': kind(422, 'The vendor refused the parameters', 'See `vendor` for its code and message.'),
-  'too-many-requests': kind(
+  'still-not-recognised': define(
+    422,
+    'Callback still not recognized',
+    'The current version of the service does not recognize the callback either, so it stays in quarantine.',
+  ),
+  'vendor-refused-parameters': define(422, 'Parameters rejected by the vendor', "See `vendor` for the vendor's error code and message."),
+  'too-many-requests': define(
     429,
     'Too many requests',
-    'The limit of this service was reached. Nothing was done. Try again after `Retry-After` seconds.',
+    'The request exceeded a limit of this service and was not processed. Retry after `Retry-After` seconds.',
   ),
-  'too-many-consumers': kind(
+  'too-many-consumers': define(
     429,
-    'There are too many consumers',
-    'The limit is 1,000, and 100 for each credential. Delete those that are no longer used.',
+    'Too many consumers',
+    'The limit is 1,000 consumers in total and 100 per credential. Delete consumers that you no longer use.',
   ),
-  'headers-too-large': kind(
+  'headers-too-large': define(
     431,
-    'The headers are too long',
-    'Address and headers together are limited to 16 KiB. The connection is closed.',
+    'Request headers too large',
+    'The URL and headers together are limited to 16 KiB. The connection is closed.',
   ),
-  'vendor-throttled': kind(429, 'The vendor throttles', 'Retries did not help. Try again after `Retry-After` seconds.'),
-  'internal-error': kind(500, 'Internal error', 'A defect of this service. The log has details under the request id.'),
-  'vendor-configuration': kind(
-    502,
-    'The vendor application is misconfigured',
-    'Credential, package or domain of the vendor application: an operator must fix it.',
+  'vendor-throttled': define(
+    429,
+    'Rate limited by the vendor',
+    'The vendor kept throttling the request despite retries. Retry after `Retry-After` seconds.',
   ),
-  'vendor-refused-unknown': kind(
-    502,
-    'The vendor refused with an unknown code',
-    'The vendor does not document this code. `vendor` has the code, the message and the request id for its support.',
+  'internal-error': define(
+    500,
+    'Internal error',
+    'The service hit an unexpected error. Search its log for the request ID to find the details.',
   ),
-  'vendor-unclear': kind(502, 'The vendor gave no clear answer', 'It could not be reached, or its answer could not be read.'),
-  'accepted-but-not-done': kind(
+  'vendor-configuration': define(
     502,
-    'The vendor said OK and did not do it',
-    'No callback came, and two checks of the room, at least 5 seconds apart, did not show the change. `vendor` has the OK.',
+    'Vendor application misconfigured',
+    'An operator must fix the credentials, plan, or domain of the vendor application.',
   ),
-  'forward-target-unreachable': kind(
+  'vendor-refused-unknown': define(
     502,
-    'The forward target is unreachable',
+    'Unknown vendor error',
+    "The vendor returned an undocumented error code. `vendor` has the code, the message, and the request ID to give to the vendor's support.",
+  ),
+  'vendor-unclear': define(
+    502,
+    'No usable response from the vendor',
+    'The vendor could not be reached, or its response could not be understood.',
+  ),
+  'accepted-but-not-done': define(
+    502,
+    'Accepted by the vendor but not applied',
+    "The vendor accepted the command, but no callback arrived, and two checks of the room at least 5 seconds apart did not show the change. `vendor` has the vendor's response.",
+  ),
+  'forward-target-unreachable': define(
+    502,
+    'Forward target unreachable',
     'The first target in `LIVE_CALLBACK_FORWARD_URL` sent no valid response to a before-hook. The hook is not retried.',
   ),
-  'forward-target-timeout': kind(
+  'forward-target-timeout': define(
     504,
-    'The forward target timed out',
+    'Forward target timed out',
     'The first target in `LIVE_CALLBACK_FORWARD_URL` did not respond to a before-hook within 1.9 s. The hook is not retried.',
   ),
-  'not-caught-up': kind(503, 'Not caught up yet', 'The answer would lack something: `minPosition`, or a part of a room. Try again.'),
-  'not-ready': kind(503, 'Not ready', 'The service is starting or stopping, or something that it needs is missing; `errors` names it.'),
-  'issuer-unavailable': kind(503, 'Token issuer unavailable', 'The token cannot be checked at the moment. Try again with the same token.'),
-  'vendor-away': kind(
+  'not-caught-up': define(
+    503,
+    'Not caught up yet',
+    "The read model has not reached `minPosition` or is missing some of a room's events. Retry shortly.",
+  ),
+  'not-ready': define(
+    503,
+    'Not ready',
+    'The service is starting or stopping, or a dependency is unavailable. `errors` lists any failing checks.',
+  ),
+  'issuer-unavailable': define(503, 'Token issuer unavailable', 'The token cannot be verified right now. Retry with the same token.'),
+  'vendor-away': define(
     503,
     'Vendor unavailable',
-    'The vendor could not be reached recently, so it was not called. Nothing was written. Try again after `Retry-After` seconds.',
+    'Recent calls to the vendor failed, so this one was not attempted. Nothing was written. Retry after `Retry-After` seconds.',
   ),
-  overloaded: kind(503, 'Overloaded', 'Too many requests at once. Nothing was written. Try again after `Retry-After` seconds.'),
-  'store-unavailable': kind(
+  overloaded: define(
+    503,
+    'Overloaded',
+    'The service has too many concurrent requests. Nothing was written. Retry after `Retry-After` seconds.',
+  ),
+  'store-unavailable': define(
     503,
     'Store unavailable',
     'The store is unavailable, so a write may or may not have taken effect. Retry after `Retry-After` seconds. Retrying is safe: for a command, use the same `Idempotency-Key`.',

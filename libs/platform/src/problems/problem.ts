@@ -4,21 +4,22 @@ import { problemTypes, type ProblemType } from './problem-types.js'
 export interface ProblemOptions {
   readonly type: ProblemType
   readonly detail: string
-  /** Field → messages. */
+  /** Error messages by field name. */
   readonly errors?: Readonly<Record<string, readonly string[]>> | undefined
   readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string; readonly requestId?: string } | undefined
   readonly operationId?: string | undefined
-  /** Seconds. */
+  /** In seconds. */
   readonly retryAfter?: number | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
 /**
- * An answer that is not the one hoped for, as RFC 9457 describes it. Thrown at the HTTP layer only.
- * @example throw new Problem({ type: 'not-found', detail: 'The ledger does not know that room.' })
+ * An error response in the RFC 9457 problem details format. Only the HTTP layer throws it.
+ * @example throw new Problem({ type: 'not-found', detail: 'Room "live-42" was not found.' })
  */
 export class Problem extends Error {
   readonly status: number
+
   constructor(readonly options: ProblemOptions) {
     super(options.detail)
     this.name = 'Problem'
@@ -26,8 +27,8 @@ export class Problem extends Error {
   }
 
   /**
-   * @param instance the path that was asked for, without its query: a query may hold a signature.
-   * @param requestId as it stands in `X-Request-Id` and in the log.
+   * @param instance The requested path. It must not include the query, which may contain a signature.
+   * @param requestId The same ID as in `X-Request-Id` and in the log.
    */
   toBody(instance: string, requestId: string): object {
     const { type, detail, errors, vendor, operationId } = this.options
@@ -36,6 +37,9 @@ export class Problem extends Error {
   }
 }
 
-/** 400 for one field, parameter or header. @example throw invalid('limit', 'must be a whole number') */
+/**
+ * Creates a 400 problem for one field, parameter, or header.
+ * @example throw invalidFieldProblem('limit', 'must be a whole number')
+ */
 export const invalidFieldProblem = (field: string, message: string, detail = `${field} ${message}.`): Problem =>
   new Problem({ type: 'invalid-request', detail, errors: { [field]: [message] } })

@@ -5,53 +5,53 @@ import { Public } from '../auth/decorators.js'
 import { Problem } from './problem.js'
 import { problemTypes, type ProblemType } from './problem-types.js'
 
-/** The target of a problem's `type`: its meaning, as a page for a browser and as JSON for the rest. */
+/** Serves the URL in a problem's `type`. Browsers get the explanation as HTML, and other clients get it as JSON. */
 @ApiTags('definitions')
 @Public()
 @Controller('problems')
 export class ProblemsController {
   @Get()
-  @ApiOperation({ summary: 'Types of problems' })
+  @ApiOperation({ summary: 'List problem types' })
   listProblemTypes() {
-    return { items: Object.keys(problemTypes).map(describe), nextCursor: null }
+    return { items: Object.keys(problemTypes).map(describeProblemType), nextCursor: null }
   }
 
   @Get(':slug')
-  @ApiOperation({ summary: 'What a type of problem means; a page for browsers' })
+  @ApiOperation({ summary: 'Get the explanation of a problem type, as JSON or HTML' })
   getProblemType(
-    @Param('slug') named: string,
+    @Param('slug') requestedSlug: string,
     @Headers('accept') accept: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ) {
-    const slug = earlierNames[named] ?? named
-    if (!isType(slug)) {
-      throw new Problem({ type: 'not-found', detail: 'There is no such type of problem.' })
+    const slug = legacySlugs[requestedSlug] ?? requestedSlug
+    if (!isProblemType(slug)) {
+      throw new Problem({ type: 'not-found', detail: 'Unknown problem type. GET /problems lists all types.' })
     }
-    // The answer may vary by origin already.
+    // CORS may already have set `Vary: Origin`.
     void reply.header('Vary', [reply.getHeader('Vary') ?? [], 'Accept'].flat().join(', '))
     if (!accept?.includes('text/html')) {
-      return describe(slug)
+      return describeProblemType(slug)
     }
     void reply.header('Content-Type', 'text/html; charset=utf-8')
-    return problemPage(slug)
+    return renderProblemPage(slug)
   }
 }
 
-/** Of release 9db1f1e. */
-const earlierNames: Readonly<Record<string, ProblemType>> = { 'still-unfit': 'still-not-recognised' }
-const isType = (slug: string): slug is ProblemType => Object.hasOwn(problemTypes, slug)
-const describe = (slug: string) => ({ type: `/problems/${slug}`, ...problemTypes[slug as ProblemType] })
+/** Slugs that release 9db1f1e used. Their URLs must keep working. */
+const legacySlugs: Readonly<Record<string, ProblemType>> = { 'still-unfit': 'still-not-recognised' }
+const isProblemType = (slug: string): slug is ProblemType => Object.hasOwn(problemTypes, slug)
+const describeProblemType = (slug: string) => ({ type: `/problems/${slug}`, ...problemTypes[slug as ProblemType] })
 
-/** One type for a browser. Nothing in it comes from a request. */
-const problemPage = (slug: ProblemType): string => {
+/** The page contains no request data, so minimal escaping is enough. */
+const renderProblemPage = (slug: ProblemType): string => {
   const { status, title, meaning } = problemTypes[slug]
-  const text = meaning
+  const meaningHtml = meaning
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replace(/`([^`]+)`/g, '<code>$1</code>')
   return [
     '<!doctype html>',
     `<html lang="en"><head><meta charset="utf-8"><title>${title}</title></head>`,
-    `<body><h1>${title}</h1><p>${text}</p><p>HTTP status ${status}, <code>/problems/${slug}</code></p></body></html>`,
+    `<body><h1>${title}</h1><p>${meaningHtml}</p><p>HTTP status ${status}, <code>/problems/${slug}</code></p></body></html>`,
   ].join('\n')
 }

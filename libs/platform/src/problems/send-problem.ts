@@ -3,15 +3,15 @@ import { Problem } from './problem.js'
 
 export const problemMediaType = 'application/problem+json'
 
-/** Seconds; 429 and 503 always say when to come again. */
-const defaultRetryAfter = 1
+/** Every 429 and 503 response has a `Retry-After` header, even if the problem does not set one. */
+const defaultRetryAfterSeconds = 1
 
-/** Answers with a problem. @param instance the path asked for, without query and secrets. */
+/** @param instance The requested path, without its query or any secrets. */
 export const sendProblem = (reply: FastifyReply, problem: Problem, instance: string): FastifyReply => {
   const { retryAfter, headers } = problem.options
-  const comeAgain = retryAfter ?? (problem.status === 429 || problem.status === 503 ? defaultRetryAfter : undefined)
-  if (comeAgain !== undefined) {
-    reply.header('Retry-After', String(Math.ceil(comeAgain)))
+  const retryAfterSeconds = retryAfter ?? (problem.status === 429 || problem.status === 503 ? defaultRetryAfterSeconds : undefined)
+  if (retryAfterSeconds !== undefined) {
+    reply.header('Retry-After', String(Math.ceil(retryAfterSeconds)))
   }
   if (problem.status === 401) {
     reply.header('WWW-Authenticate', 'Bearer')
@@ -19,7 +19,7 @@ export const sendProblem = (reply: FastifyReply, problem: Problem, instance: str
   for (const [name, value] of Object.entries(headers ?? {})) {
     reply.header(name, value)
   }
-  // A string, so that neither Nest nor Fastify serialises it a second time under another type.
+  // Send a string, so that neither Nest nor Fastify serializes the body again with a different content type.
   return reply
     .status(problem.status)
     .header('Content-Type', problemMediaType)

@@ -1,9 +1,9 @@
 import { HttpException } from '@nestjs/common'
-import { Problem, type ProblemOptions } from './problem.js'
-import { problemTypes } from './problem-types.js'
+import { Problem } from './problem.js'
+import { problemTypes, type ProblemType } from './problem-types.js'
 
-/** Statuses that Nest and Fastify raise by themselves. */
-const byStatus: Readonly<Record<number, ProblemOptions['type']>> = {
+/** The problem types for errors that Nest and Fastify throw themselves. */
+const typesByStatus: Readonly<Record<number, ProblemType>> = {
   401: 'unauthorized',
   403: 'forbidden',
   404: 'not-found',
@@ -14,41 +14,42 @@ const byStatus: Readonly<Record<number, ProblemOptions['type']>> = {
   503: 'not-ready',
 }
 
-/** Names of the errors of an unavailable store. A write that fails with one of them may still have taken effect. */
-const storeErrors: readonly unknown[] = ['StoreUnavailable', 'ConcurrencyExhausted']
+/** The errors that mean the store is unavailable. A write that fails with one of them may still have taken effect. */
+const storeErrorNames: readonly unknown[] = ['StoreUnavailable', 'ConcurrencyExhausted']
 
 /**
- * Turns any error into an answer. Messages of the framework are left out if they repeat the address with its query; messages of an
- * unforeseen error always are.
+ * Converts any error to a problem. The message of an unexpected error is never exposed. A framework message is dropped if it might repeat
+ * the URL, whose query may contain a secret.
  */
 export const toProblem = (error: unknown): Problem => {
   if (error instanceof Problem) {
     return error
   }
   const { name, code, statusCode, message } = (error ?? {}) as Readonly<Record<string, unknown>>
-  if (storeErrors.includes(name)) {
+  if (storeErrorNames.includes(name)) {
     return new Problem({ type: 'store-unavailable', detail: problemTypes['store-unavailable'].meaning })
   }
   if (name === 'StreamDeleted') {
     return new Problem({ type: 'room-record-deleted', detail: problemTypes['room-record-deleted'].meaning })
   }
   if (code === 'FST_ERR_BAD_URL') {
-    return new Problem({ type: 'invalid-request', detail: 'The address is not percent-encoded UTF-8.' })
+    return new Problem({ type: 'invalid-request', detail: 'The URL is not valid percent-encoded UTF-8.' })
   }
-  const status = error instanceof HttpException ? error.getStatus() : typeof statusCode === 'number' ? statusCode : 500
-  const type = byStatus[status] ?? (status >= 400 && status < 500 ? 'invalid-request' : 'internal-error')
-  return new Problem({ type, detail: detailFor(type, status, message) })
+  const fastifyStatus = typeof statusCode === 'number' ? statusCode : 500
+  const status = error instanceof HttpException ? error.getStatus() : fastifyStatus
+  const type = typesByStatus[status] ?? (status >= 400 && status < 500 ? 'invalid-request' : 'internal-error')
+  return new Problem({ type, detail: chooseDetail(type, status, message) })
 }
 
-const detailFor = (type: ProblemOptions['type'], status: number, message: unknown): string => {
+const chooseDetail = (type: ProblemType, status: number, message: unknown): string => {
   if (type === 'internal-error') {
-    return 'Something went wrong here; it has been logged.'
+    return 'An unexpected error occurred. It has been logged with this request ID.'
   }
   if (type === 'not-found') {
-    return 'Nothing answers at this address and method.'
+    return 'No endpoint matches this method and path.'
   }
   if (status === 414) {
-    return 'The address is too long.'
+    return 'The URL is too long.'
   }
   if (type === 'invalid-request' && typeof message === 'string' && !message.includes('/')) {
     return message

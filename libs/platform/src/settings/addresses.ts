@@ -1,49 +1,51 @@
 import { BlockList, isIP } from 'node:net'
 
-/** @returns the ranges (CIDR, or single addresses) as one list to check against; undefined when one of them is not well formed. */
+/** Parses CIDR ranges and single IP addresses into one list. Returns undefined if any entry is malformed. */
 export const parseIpRanges = (ranges: readonly string[]): BlockList | undefined => {
   const list = new BlockList()
   for (const range of ranges) {
-    const [address = '', bits, ...rest] = range.split('/')
+    const [address = '', prefix, ...rest] = range.split('/')
     const version = isIP(address)
-    const max = version === 6 ? 128 : 32
-    const length = bits === undefined ? max : /^\d{1,3}$/.test(bits) ? Number(bits) : Infinity
-    if (version === 0 || rest.length > 0 || length > max) {
+    const maxPrefixLength = version === 6 ? 128 : 32
+    const prefixLength = prefix === undefined ? maxPrefixLength : Number(prefix)
+    const isValidPrefix = prefix === undefined || (/^\d{1,3}$/.test(prefix) && prefixLength <= maxPrefixLength)
+    if (version === 0 || rest.length > 0 || !isValidPrefix) {
       return undefined
     }
-    list.addSubnet(address, length, version === 6 ? 'ipv6' : 'ipv4')
+    list.addSubnet(address, prefixLength, version === 6 ? 'ipv6' : 'ipv4')
   }
   return list
 }
 
-/** All IPv4 addresses, as IPv6 has them: `::ffff:0:0/96`. */
-const mappedBits = 96
+/** IPv6 maps all IPv4 addresses into `::ffff:0:0/96`. */
+const mappedIpv4PrefixLength = 96
 
 /**
- * True if a range fixes enough bits.
- * @param range well formed
- * @param min bits, for each version; a range of IPv6 that holds IPv4 addresses is measured as one of IPv4
+ * Checks that a range is not too wide. An IPv6 range that contains IPv4-mapped addresses is held to the IPv4 minimum.
+ * @param range Must be well-formed.
+ * @param min The minimum prefix length for each IP version, in bits.
  */
 export const hasMinPrefixLength = (range: string, min: { readonly ipv4: number; readonly ipv6: number }): boolean => {
-  const [address = '', length] = range.split('/')
-  if (length === undefined) {
+  const [address = '', prefix] = range.split('/')
+  if (prefix === undefined) {
     return true
   }
-  const bits = Number(length)
+  const prefixLength = Number(prefix)
   if (isIP(address) === 4) {
-    return bits >= min.ipv4
+    return prefixLength >= min.ipv4
   }
-  const inRange = new BlockList()
-  inRange.addSubnet(address, bits, 'ipv6')
+  const subnet = new BlockList()
+  subnet.addSubnet(address, prefixLength, 'ipv6')
   const isMapped = new URL(`http://[${address}]`).hostname.startsWith('[::ffff:')
-  return bits >= (isMapped || inRange.check('::ffff:0:0', 'ipv6') ? mappedBits + min.ipv4 : min.ipv6)
+  const containsIpv4 = isMapped || subnet.check('::ffff:0:0', 'ipv6')
+  return prefixLength >= (containsIpv4 ? mappedIpv4PrefixLength + min.ipv4 : min.ipv6)
 }
 
-/** True if an address is on this machine: no other party can listen or answer. */
+/** Checks whether a URL points to this machine, where nobody on the network can intercept the traffic. */
 export const isLoopback = ({ hostname }: URL): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
 
-/** The address at which this machine reaches a service with these settings `HOST` and `PORT`. */
+/** Returns the URL at which this machine can reach a service that listens on the given `HOST` and `PORT`. */
 export const getLocalUrl = (host: string, port: number): string => {
-  const name = host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
-  return `http://${name.includes(':') ? `[${name}]` : name}:${port}`
+  const hostname = host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
+  return `http://${hostname.includes(':') ? `[${hostname}]` : hostname}:${port}`
 }

@@ -5,15 +5,15 @@ import { SettingsError } from './settings-error.js'
 export type Environment = Readonly<Record<string, string | undefined>>
 
 /**
- * The environment, with what it leaves open filled in from a `.env` file. An empty variable counts as unset, here as everywhere.
- * @param file as people have it: UTF-8 or UTF-16, with or without a byte order mark, any line ends, quotes, `export`. It need not exist.
- * @throws SettingsError when it cannot be read, or names a variable in a line that sets none: a setting would be lost without a word.
+ * Fills in unset variables from a `.env` file. An empty variable counts as unset.
+ * @param file May be missing. It may use UTF-8 or UTF-16, a byte order mark, any line endings, quotes, and `export`.
+ * @throws SettingsError if the file is unreadable, or if a line names a variable without assigning it, which would silently lose a setting.
  */
 export const withEnvFile = (env: Environment, file: string): Environment => {
   const text = readText(file)
-  const unset = [...text.matchAll(/^[ \t]*(?:export\s+)?([A-Z]+(?:_[A-Z]+)+)\b(?![ \t]*=)/gm)].map(([, name]) => name!)
-  if (unset.length > 0) {
-    throw new SettingsError(unset.map((variable) => ({ variable, message: `is in ${file} without a value: write ${variable}=VALUE` })))
+  const unassigned = [...text.matchAll(/^[ \t]*(?:export\s+)?([A-Z]+(?:_[A-Z]+)+)\b(?![ \t]*=)/gm)].map(([, name]) => name!)
+  if (unassigned.length > 0) {
+    throw new SettingsError(unassigned.map((variable) => ({ variable, message: `has no value in ${file}. Write it as ${variable}=VALUE` })))
   }
   return { ...parseEnv(text), ...Object.fromEntries(Object.entries(env).filter(([, value]) => value?.trim())) }
 }
@@ -30,27 +30,36 @@ const readText = (file: string): string => {
   }
 }
 
-/** Names and most values are ASCII: in UTF-16 every other byte is then 0, and which one shows the order. The decoder drops the mark. */
+/**
+ * Variable names and most values are ASCII, so in UTF-16 every other byte is 0. The position of the zero reveals the byte order even
+ * without a byte order mark. `TextDecoder` strips the mark.
+ */
 const decode = (bytes: Buffer): string => {
   const [first, second] = bytes
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
-  return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes)
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
+    return new TextDecoder('utf-16le').decode(bytes)
+  }
+  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
+    return new TextDecoder('utf-16be').decode(bytes)
+  }
+  return new TextDecoder('utf-8').decode(bytes)
 }
 
-/** They are about any vendor, a sandbox too. */
-const limits = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS']
+/** These variables also apply to the sandbox, so they do not imply a real vendor. */
+const limitVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS']
 
-/** The variables that are set and say that there is a vendor, whether their names are right or not. */
+/** Lists the variables that are set and imply a real vendor, including misspelled ones. */
 export const listVendorVariables = (env: Environment): readonly string[] =>
-  Object.keys(env).filter((name) => /^\W*LIVE_/i.test(name) && !limits.includes(name) && !isKubernetesVariable(name) && env[name]?.trim())
+  Object.keys(env).filter(
+    (name) => /^\W*LIVE_/i.test(name) && !limitVariables.includes(name) && !isKubernetesVariable(name) && env[name]?.trim(),
+  )
 
 /**
- * True if a vendor is set. Only without one may a stand-in take its place: a lost or misspelt variable must not turn the record of real
- * rooms over to an empty vendor.
+ * Checks whether any vendor variable is set. The sandbox may replace the vendor only if none is. Otherwise, one missing or misspelled
+ * variable would connect a ledger of real rooms to an empty sandbox.
  */
 export const isVendorConfigured = (env: Environment): boolean => listVendorVariables(env).length > 0
 
-/** Kubernetes gives each container variables for all services beside it: `EVENTSTORE_SERVICE_HOST`, `LIVE_PORT_80_TCP_ADDR`. */
+/** Kubernetes injects variables for every service in the namespace, such as `EVENTSTORE_SERVICE_HOST` and `LIVE_PORT_80_TCP_ADDR`. */
 export const isKubernetesVariable = (name: string): boolean =>
   /_(SERVICE_(HOST|PORT(_\w+)?)|PORT(_\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)$/.test(name)

@@ -1,24 +1,24 @@
 export type EventStoreSettings =
   | { readonly kind: 'sqlite'; readonly path: string }
-  /** The connection string holds a password: it goes to the driver and nowhere else. */
+  /** The connection string contains a password, so pass it only to the driver. */
   | { readonly kind: 'eventstoredb'; readonly connectionString: string }
 
-/** Completes "EVENT_STORE_URL …". What was given is not repeated: it may hold a password. */
+/** Follows the name of the variable or flag in an error. It does not repeat the invalid value, which may contain a password. */
 export const invalidEventStoreUrlMessage =
   'must be sqlite:PATH, or an EventStoreDB connection string such as esdb://user:password@host:2113?tls=true'
 
-/** Reads where a store is, as `EVENT_STORE_URL` and the command line name it. @returns undefined when it is neither form */
-export const parseEventStoreUrl = (address: string): EventStoreSettings | undefined => {
-  const path = /^sqlite:(?!:memory:)(.+)$/.exec(address)?.[1]
+/** Parses the location of a store from `EVENT_STORE_URL` or the command line. Returns undefined if the URL is invalid. */
+export const parseEventStoreUrl = (url: string): EventStoreSettings | undefined => {
+  const path = /^sqlite:(?!:memory:)(.+)$/.exec(url)?.[1]
   if (path !== undefined) {
     return { kind: 'sqlite', path }
   }
-  return /^esdb(\+discover)?:\/\/./.test(address) ? { kind: 'eventstoredb', connectionString: address } : undefined
+  return /^esdb(\+discover)?:\/\/./.test(url) ? { kind: 'eventstoredb', connectionString: url } : undefined
 }
 
-/** The store, as it may be shown to a user. */
+/** Describes a store in a form that is safe to display. */
 export const describeEventStore = (eventStore: EventStoreSettings): string =>
-  eventStore.kind === 'sqlite' ? `sqlite:${eventStore.path}` : hostsOf(eventStore.connectionString)
+  eventStore.kind === 'sqlite' ? `sqlite:${eventStore.path}` : redactConnectionString(eventStore.connectionString)
 
-/** A connection string without what may be secret: its options can hold anything. */
-const hostsOf = (connectionString: string): string => connectionString.replace(/^([^:]+:\/\/)(?:.*@)?([^/?]*).*$/s, '$1$2')
+/** Keeps only the scheme and the hosts. The options are removed as well as the credentials, because they may contain secrets too. */
+const redactConnectionString = (connectionString: string): string => connectionString.replace(/^([^:]+:\/\/)(?:.*@)?([^/?]*).*$/s, '$1$2')

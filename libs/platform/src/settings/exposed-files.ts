@@ -2,32 +2,40 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Settings } from './load-settings.js'
 
-/** Files of the service in its folder; all others belong to the user. */
-const kept = /\.db($|-)|\.pem($|\.)|^sandbox/
+/** Matches the service's own files in the data directory. All other files there belong to the user. */
+const serviceFileNames = /\.db($|-)|\.pem($|\.)|^sandbox/
 
-/** True for folders such as /etc or a home: they hold folders of others, who may need access. A volume has `lost+found`. */
-const isShared = (folder: string, own: readonly (string | undefined)[]): boolean =>
-  existsSync(folder) &&
-  readdirSync(folder, { withFileTypes: true }).some((entry) => entry.isDirectory() && !own.includes(resolve(folder, entry.name)))
+/** A directory that contains unrelated subdirectories, such as /etc or a home directory, is shared. Other users may need access to it. */
+const isSharedDirectory = (directory: string, ownSubdirectories: readonly (string | undefined)[]): boolean =>
+  existsSync(directory) &&
+  readdirSync(directory, { withFileTypes: true }).some(
+    (entry) => entry.isDirectory() && !ownSubdirectories.includes(resolve(directory, entry.name)),
+  )
 
-/** Lists files of the service that other users can access: its folder, ledger, keys, and derived files. Modes are those of chmod. */
+const listFiles = (directory: string, namePattern: RegExp): string[] =>
+  (existsSync(directory) ? readdirSync(directory) : []).filter((name) => namePattern.test(name)).map((name) => join(directory, name))
+
+/**
+ * Checks the data directory, the ledger, the keys, and the derived files, and lists those that other users can access. Each result has
+ * the current and the recommended chmod mode.
+ */
 export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 'dataDir' | 'eventStore' | 'audit'>) => {
   if (process.platform === 'win32') {
     return []
   }
-  const keptIn = (folder: string, names = kept): string[] =>
-    (existsSync(folder) ? readdirSync(folder) : []).filter((name) => names.test(name)).map((name) => join(folder, name))
-  const store = eventStore.kind === 'sqlite' ? ['', '-wal', '-shm', '-lock', '-head'].map((suffix) => eventStore.path + suffix) : []
-  const derived = join(dataDir, 'derived')
-  const sink = audit.checkpointSink && resolve(audit.checkpointSink)
-  const own = isShared(dataDir, [resolve(derived), resolve(dataDir, 'lost+found'), sink]) ? [] : [dataDir, ...keptIn(dataDir)]
-  const paths = [...own, derived, ...keptIn(derived, /./), ...store, audit.signingKeyFile]
+  const storeFiles = eventStore.kind === 'sqlite' ? ['', '-wal', '-shm', '-lock', '-head'].map((suffix) => eventStore.path + suffix) : []
+  const derivedDir = join(dataDir, 'derived')
+  const sinkDir = audit.checkpointSink && resolve(audit.checkpointSink)
+  // The root of a mounted volume always contains `lost+found`, which does not make it shared.
+  const isShared = isSharedDirectory(dataDir, [resolve(derivedDir), resolve(dataDir, 'lost+found'), sinkDir])
+  const dataPaths = isShared ? [] : [dataDir, ...listFiles(dataDir, serviceFileNames)]
+  const paths = [...dataPaths, derivedDir, ...listFiles(derivedDir, /./), ...storeFiles, audit.signingKeyFile]
   return [...new Set(paths.map((path) => resolve(path)))].flatMap((path) => {
-    const found = statSync(path, { throwIfNoEntry: false })
-    // A folder like /tmp (sticky) is meant for all.
-    if (!found || !(found.mode & 0o077) || found.mode & 0o1000) {
+    const stats = statSync(path, { throwIfNoEntry: false })
+    // A directory with the sticky bit, such as /tmp, is meant to be shared.
+    if (!stats || !(stats.mode & 0o077) || stats.mode & 0o1000) {
       return []
     }
-    return [{ path, mode: found.mode & 0o777, wanted: found.isDirectory() ? 0o700 : 0o600 }]
+    return [{ path, mode: stats.mode & 0o777, wanted: stats.isDirectory() ? 0o700 : 0o600 }]
   })
 }

@@ -1,92 +1,94 @@
 import { accessSync, constants, existsSync, lstatSync, mkdtempSync, readdirSync, rmdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown reason'
+const getErrorCode = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown reason'
 
 /**
- * The remedy for a refusal of the file system; empty if neither owner, mode nor mount is the reason.
- * @param all names what probably needs the same
+ * Explains how to fix a file system error. Returns an empty string unless the cause is the owner, the mode, an attribute, or the mount.
+ * @param fixTarget The path or glob to use in the suggested command, if related files probably need the same fix.
  */
-const remedyFor = (path: string, code: string, all = resolve(path)): string => {
+const suggestFix = (path: string, code: string, fixTarget = resolve(path)): string => {
   if (code === 'EROFS') {
-    return ': its file system is read-only. Mount it for writing, or name another place'
+    return ': the file system is read-only. Mount it read-write, or use a different path'
   }
   if (code === 'EPERM') {
-    return ': it is protected from changes (lsattr shows it). Lift that, or name another place'
+    return ': a file attribute prevents changes (see lsattr). Remove the attribute, or use a different path'
   }
   if (code !== 'EACCES') {
     return ''
   }
-  let closed = resolve(path)
-  while (!existsSync(closed)) {
-    closed = dirname(closed)
+  let blockingPath = resolve(path)
+  while (!existsSync(blockingPath)) {
+    blockingPath = dirname(blockingPath)
   }
-  const named = closed === resolve(path) ? all : closed
-  const [user, owner] = [process.geteuid?.(), statSync(closed).uid]
+  const target = blockingPath === resolve(path) ? fixTarget : blockingPath
+  const user = process.geteuid?.()
+  const owner = statSync(blockingPath).uid
   if (user === owner) {
-    return `: its mode forbids it. Run chmod -R u+rwX ${named}`
+    return `: its permissions do not allow it. Run chmod -R u+rwX ${target}`
   }
-  return `: ${closed} belongs to user ${owner}, and the service runs as user ${user}. Run chown -R ${user} ${named}, or name another place`
+  return `: ${blockingPath} belongs to user ${owner}, but the service runs as user ${user}. Run chown -R ${user} ${target}, or use a different path`
 }
 
 /**
- * @param mode what the process needs of `constants`. Default: to read and write
- * @param all what the remedy is for, where other files probably need the same
- * @returns why a file that is there cannot be used, and what helps; undefined when it can, or where there is none
+ * @param mode The access that the process needs, as for `fs.access`. Default: read and write.
+ * @param fixTarget The path or glob to use in the suggested command, if related files probably need the same fix.
+ * @returns why the file is inaccessible and how to fix it, or undefined if the file is accessible or does not exist.
  */
-export const checkFileAccess = (path: string, mode = constants.R_OK | constants.W_OK, all?: string): string | undefined => {
+export const checkFileAccess = (path: string, mode = constants.R_OK | constants.W_OK, fixTarget?: string): string | undefined => {
   try {
     accessSync(path, mode)
     return undefined
   } catch (error) {
-    const code = codeOf(error)
+    const code = getErrorCode(error)
     if (code === 'ENOENT' || code === 'ENOTDIR') {
       return undefined
     }
-    return `${path} cannot be ${mode & constants.W_OK ? 'read and written' : 'read'} (${code})${remedyFor(path, code, all)}`
+    return `${path} cannot be ${mode & constants.W_OK ? 'read and written' : 'read'} (${code})${suggestFix(path, code, fixTarget)}`
   }
 }
 
 /**
- * Makes an empty folder there, or in the nearest one that exists, and removes it: modes do not tell. The superuser passes every check
- * of them, also where nothing can be made (`/proc`), and there a recursive `mkdir` of Node never returns.
- * @returns why nothing can be written in the folder, or made where there is none yet, and what helps; undefined when it can
+ * Tests a directory, or its nearest existing ancestor, by creating and removing a subdirectory. Checking permissions is not enough. The
+ * superuser passes that check even where nothing can be created, such as in `/proc`, and Node's recursive `mkdir` never returns there.
+ * @returns why the directory cannot be written to or created and how to fix it, or undefined if it is writable.
  */
-export const checkDirectoryWritable = (folder: string): string | undefined => {
-  let there = resolve(folder)
-  let missing: string | undefined
-  while (!existsSync(there) && dirname(there) !== there) {
-    ;[missing, there] = [there, dirname(there)]
+export const checkDirectoryWritable = (directory: string): string | undefined => {
+  let existingPath = resolve(directory)
+  let missingPath: string | undefined
+  while (!existsSync(existingPath) && dirname(existingPath) !== existingPath) {
+    missingPath = existingPath
+    existingPath = dirname(existingPath)
   }
   try {
-    if (!statSync(there).isDirectory()) {
-      return `${there} is no folder`
+    if (!statSync(existingPath).isDirectory()) {
+      return `${existingPath} is not a directory`
     }
-    if (missing !== undefined && lstatSync(missing, { throwIfNoEntry: false })) {
-      return `${missing} is a link that leads nowhere`
+    if (missingPath !== undefined && lstatSync(missingPath, { throwIfNoEntry: false })) {
+      return `${missingPath} is a broken symbolic link`
     }
-    rmdirSync(mkdtempSync(join(there, '.room-ledger-')))
+    rmdirSync(mkdtempSync(join(existingPath, '.room-ledger-')))
     return undefined
   } catch (error) {
-    const code = codeOf(error)
-    return `nothing can be written in ${there} (${code})${remedyFor(there, code)}`
+    const code = getErrorCode(error)
+    return `${existingPath} is not writable (${code})${suggestFix(existingPath, code)}`
   }
 }
 
-/** Files of the service beside ledger and key; earlier releases kept the derived files there. */
-const kept = /^(directory|audit|projections)\.db|^sandbox/
+/** Matches the service's files in the data directory, other than the ledger and the key. Earlier releases kept derived files there too. */
+const serviceFileNames = /^(directory|audit|projections)\.db|^sandbox/
 
-/** The same of the service's folder with what is kept in it. */
+/** Checks the data directory and the service's files in it. Returns the first problem, or undefined if there is none. */
 export const checkDataDirectory = (dataDir: string): string | undefined => {
-  const derived = join(dataDir, 'derived')
-  const closed = checkDirectoryWritable(dataDir) ?? checkDirectoryWritable(derived)
-  if (closed !== undefined || !existsSync(dataDir)) {
-    return closed
+  const derivedDir = join(dataDir, 'derived')
+  const directoryProblem = checkDirectoryWritable(dataDir) ?? checkDirectoryWritable(derivedDir)
+  if (directoryProblem !== undefined || !existsSync(dataDir)) {
+    return directoryProblem
   }
-  const files = readdirSync(dataDir).filter((name) => kept.test(name))
-  const below = existsSync(derived) ? readdirSync(derived) : []
+  const serviceFiles = readdirSync(dataDir).filter((name) => serviceFileNames.test(name))
+  const derivedFiles = existsSync(derivedDir) ? readdirSync(derivedDir) : []
   return [
-    ...files.map((name) => checkFileAccess(join(dataDir, name))),
-    ...below.map((name) => checkFileAccess(join(derived, name), undefined, resolve(derived))),
-  ].find((flaw) => flaw !== undefined)
+    ...serviceFiles.map((name) => checkFileAccess(join(dataDir, name))),
+    ...derivedFiles.map((name) => checkFileAccess(join(derivedDir, name), undefined, resolve(derivedDir))),
+  ].find((problem) => problem !== undefined)
 }

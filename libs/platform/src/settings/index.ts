@@ -1,4 +1,4 @@
-// Exports for programs that run without the framework, which takes a second to load.
+// Settings and other startup code. This entry point does not import Nest, which takes a second to load.
 export { ApiKeysFileError, openApiKeys, type ApiKeys, type ApiKeySummary } from '../auth/api-keys.js'
 export { getLocalUrl } from './addresses.js'
 export { maxBodyBytes } from '../http/body-limit.js'

@@ -1,119 +1,127 @@
-import { listVendorVariables } from './environment.js'
 import { isLoopback } from './addresses.js'
-import { publishedSecrets, findSecretWeakness } from './published-secrets.js'
+import { listVendorVariables } from './environment.js'
+import { findSecretWeakness, publishedSecrets } from './published-secrets.js'
 import type { SettingsReader } from './settings-reader.js'
 
-/** Highest id that fits the vendor's 32 bits. */
+/** The vendor's application IDs are unsigned 32-bit integers. */
 const maxAppId = 4_294_967_295
 
+/** The vendor's limit for a callback token (Tencent Cloud document 647/69528). */
+const maxTokenBytes = 128
+
 /**
- * `SANDBOX`: `allow` says that a sandbox is meant, and `beside` that `serve` has started one because no vendor was named.
- * A sandbox may have published secrets.
+ * Reads `SANDBOX`. `allow` means that the user chose a sandbox. `beside` means that `serve` started one because no vendor was configured.
+ * Both modes allow published secrets.
  */
-export const readSandboxMode = ({ text, complain }: SettingsReader): 'allow' | 'beside' | undefined => {
-  const value = text('SANDBOX')
+export const readSandboxMode = ({ string, report }: SettingsReader): 'allow' | 'beside' | undefined => {
+  const value = string('SANDBOX')
   if (value === undefined || value === 'allow' || value === 'beside') {
     return value
   }
-  complain('SANDBOX', 'must be allow, or unset')
+  report('SANDBOX', 'must be either allow or unset')
   return undefined
 }
 
-/** The vendor takes no longer one (tc 647/69528). */
-const maxTokenBytes = 128
-
-/** The vendor's application and its callbacks: `LIVE_*`. */
+/** Reads the `LIVE_*` variables, which configure the vendor application and its callbacks. */
 export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => {
-  const { text, integer, choice, list, ranges, complain } = reader
-  const address = readVendorAddress(reader, isSandbox)
+  const { string, integer, choice, list, ipRanges, report } = reader
+  const vendorUrl = readVendorUrl(reader, isSandbox)
   for (const variable of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY']) {
-    if (text(variable) === undefined) {
-      complain(variable, 'is required with LIVE_BASE_URL')
+    if (string(variable) === undefined) {
+      report(variable, 'is required with LIVE_BASE_URL')
     }
   }
 
   const callbackTokens = list('LIVE_CALLBACK_TOKEN')
-  const unsigned = choice('LIVE_CALLBACK_UNSIGNED', '', ['', 'allow'])
-  if (callbackTokens.length === 0 && unsigned !== 'allow') {
-    complain(
+  const allowsUnsigned = choice('LIVE_CALLBACK_UNSIGNED', '', ['', 'allow']) === 'allow'
+  if (callbackTokens.length === 0 && !allowsUnsigned) {
+    report(
       'LIVE_CALLBACK_TOKEN',
-      'is required: switch callback authentication on at the vendor, or set LIVE_CALLBACK_UNSIGNED=allow to take unsigned callbacks',
+      'is required. Enable callback authentication at the vendor, or set LIVE_CALLBACK_UNSIGNED=allow to accept unsigned callbacks',
     )
   }
-  const callbackPathSecret = text('LIVE_CALLBACK_PATH_SECRET')
-  const secretKey = text('LIVE_SECRET_KEY') ?? ''
-  const refuseWeak = (variable: string, secrets: readonly string[]): void => {
-    const weakness = isSandbox ? undefined : secrets.map(findSecretWeakness).find((one) => one !== undefined)
+  const callbackPathSecret = string('LIVE_CALLBACK_PATH_SECRET')
+  const secretKey = string('LIVE_SECRET_KEY') ?? ''
+  const reportWeakSecrets = (variable: string, secrets: readonly string[]): void => {
+    const weakness = isSandbox ? undefined : secrets.map(findSecretWeakness).find((message) => message !== undefined)
     if (weakness !== undefined) {
-      complain(variable, weakness)
+      report(variable, weakness)
     }
   }
-  refuseWeak('LIVE_CALLBACK_TOKEN', callbackTokens)
+  reportWeakSecrets('LIVE_CALLBACK_TOKEN', callbackTokens)
   if (callbackTokens.some((token) => Buffer.byteLength(token) > maxTokenBytes)) {
-    complain('LIVE_CALLBACK_TOKEN', `must have at most ${maxTokenBytes} bytes: the vendor takes no more`)
+    report('LIVE_CALLBACK_TOKEN', `must be at most ${maxTokenBytes} bytes, which is the vendor's limit`)
   }
-  // A sandbox that was started by hand has that key, and is on this machine.
-  if (address && !isLoopback(address) && publishedSecrets.has(secretKey)) {
-    refuseWeak('LIVE_SECRET_KEY', [secretKey])
+  // The published key is allowed for a loopback URL, because a manually started sandbox uses it.
+  if (vendorUrl && !isLoopback(vendorUrl) && publishedSecrets.has(secretKey)) {
+    reportWeakSecrets('LIVE_SECRET_KEY', [secretKey])
   }
-  if (callbackPathSecret !== undefined && !/^[\w.~=+-]{1,128}$/.test(callbackPathSecret)) {
-    complain('LIVE_CALLBACK_PATH_SECRET', 'must be at most 128 letters, digits or any of . _ ~ = + - (it is part of an address)')
-  } else if (callbackPathSecret !== undefined) {
-    refuseWeak('LIVE_CALLBACK_PATH_SECRET', [callbackPathSecret])
+  if (callbackPathSecret !== undefined) {
+    if (/^[\w.~=+-]{1,128}$/.test(callbackPathSecret)) {
+      reportWeakSecrets('LIVE_CALLBACK_PATH_SECRET', [callbackPathSecret])
+    } else {
+      report(
+        'LIVE_CALLBACK_PATH_SECRET',
+        'must be at most 128 characters and contain only letters, digits, and . _ ~ = + - (it is part of a URL)',
+      )
+    }
   }
 
   return {
-    baseUrl: address?.href.replace(/\/+$/, '') ?? '',
+    baseUrl: vendorUrl?.href.replace(/\/+$/, '') ?? '',
     sdkAppId: integer('LIVE_SDK_APP_ID', 0, 1, maxAppId),
-    adminAccount: text('LIVE_ADMIN_ACCOUNT') ?? '',
+    adminAccount: string('LIVE_ADMIN_ACCOUNT') ?? '',
     secretKey,
     timeoutMs: integer('LIVE_TIMEOUT_MS', 5000, 100, 60_000),
-    /** Calls a second and vendor API. */
+    /** Calls per second to each vendor API. */
     rateLimit: integer('LIVE_RATE_LIMIT', 200, 1, 10_000),
-    /** Empty = callbacks are taken unsigned, which a setting must allow explicitly. */
+    /** If empty, unsigned callbacks are accepted. LIVE_CALLBACK_UNSIGNED must allow that explicitly. */
     callbackTokens,
     callbackPathSecret,
     callbackKeep: list('LIVE_CALLBACK_KEEP'),
-    callbackAllowedIps: ranges('LIVE_CALLBACK_ALLOWED_IPS'),
-    /** Backends that get every callback too. */
+    callbackAllowedIps: ipRanges('LIVE_CALLBACK_ALLOWED_IPS'),
+    /** The backends that every callback is forwarded to. */
     callbackForwardUrls: readForwardUrls(reader),
   }
 }
 
-/** They may have a query of their own, and be on any network: the operator has chosen them. */
-const readForwardUrls = ({ list, complain }: SettingsReader): readonly string[] => {
+/** The operator chooses these URLs, so they may have a query and may point to any network. */
+const readForwardUrls = ({ list, report }: SettingsReader): readonly string[] => {
   const urls = list('LIVE_CALLBACK_FORWARD_URL')
-  const isUsable = (url: string): boolean => {
+  const isValid = (url: string): boolean => {
     const { protocol = '', username, password, hash } = URL.parse(url) ?? {}
     return /^https?:$/.test(protocol) && !username && !password && !hash && !/\s/.test(url)
   }
-  if (!urls.every(isUsable) || new Set(urls).size < urls.length) {
-    complain(
+  if (!urls.every(isValid) || new Set(urls).size < urls.length) {
+    report(
       'LIVE_CALLBACK_FORWARD_URL',
-      'must be a comma-separated list of different addresses that begin with https:// or http://, without user or #',
+      'must be a comma-separated list of distinct https:// or http:// URLs, without credentials or a fragment',
     )
   }
-  return urls.filter(isUsable)
+  return urls.filter(isValid)
 }
 
-const readVendorAddress = ({ env, url, text, complain }: SettingsReader, isSandbox: boolean): URL | undefined => {
-  const address = url('LIVE_BASE_URL')
-  if (text('LIVE_BASE_URL') === undefined) {
-    const others = listVendorVariables(env).join(', ')
-    if (others === '') {
-      complain('LIVE_BASE_URL', 'is required to run the service by itself; `npm start` without it runs a sandbox too')
+const readVendorUrl = ({ env, url, string, report }: SettingsReader, isSandbox: boolean): URL | undefined => {
+  const vendorUrl = url('LIVE_BASE_URL')
+  if (string('LIVE_BASE_URL') === undefined) {
+    const otherVariables = listVendorVariables(env).join(', ')
+    if (otherVariables === '') {
+      report('LIVE_BASE_URL', 'is required to run the service on its own. To run it with a sandbox instead, use `npm start`')
     } else {
-      complain('LIVE_BASE_URL', `is required with ${others}: name the vendor, or unset them all to run a sandbox of it`)
+      report('LIVE_BASE_URL', `is required with ${otherVariables}. Set it to the vendor's URL, or unset those variables to use a sandbox`)
     }
   }
-  if (!address || isLoopback(address)) {
-    return address
+  if (!vendorUrl || isLoopback(vendorUrl)) {
+    return vendorUrl
   }
-  if (isSandbox && address.protocol === 'https:') {
-    complain('SANDBOX', 'must be unset: LIVE_BASE_URL begins with https://, as the vendor does and no sandbox')
+  if (isSandbox && vendorUrl.protocol === 'https:') {
+    report('SANDBOX', 'must be unset, because an https:// LIVE_BASE_URL points to the real vendor, not a sandbox')
   }
-  if (!isSandbox && address.protocol === 'http:') {
-    complain('LIVE_BASE_URL', 'must begin with https://: http:// is for this very machine, or for a sandbox elsewhere with SANDBOX=allow')
+  if (!isSandbox && vendorUrl.protocol === 'http:') {
+    report(
+      'LIVE_BASE_URL',
+      'must start with https://. Plain HTTP is allowed only for localhost, or for a remote sandbox with SANDBOX=allow',
+    )
   }
-  return address
+  return vendorUrl
 }

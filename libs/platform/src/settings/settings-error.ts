@@ -6,24 +6,25 @@ export interface SettingProblem {
   readonly message: string
 }
 
-/** Settings that cannot be used: all of them at once, by name, and never with the value of a secret. */
+/** Lists all invalid settings by name. The message never contains the value of a secret. */
 export class SettingsError extends Error {
   override readonly name = 'SettingsError'
+
   constructor(readonly problems: readonly SettingProblem[]) {
     const lines = problems.map(({ variable, message }) => `  ${variable} ${message}\n`)
-    super(`The settings cannot be used:\n${lines.join('')}See docs/reference/settings.md.`)
+    super(`Invalid settings:\n${lines.join('')}See docs/reference/settings.md.`)
   }
 }
 
-/** A port that another program has. One sentence, since one variable is all there is to change. */
+/** The message is a single sentence, because only one variable needs to change. */
 class PortInUseError extends SettingsError {
   constructor(variable: string, port: number) {
     super([{ variable, message: 'is in use' }])
-    this.message = `Port ${port} is in use by another program: set ${variable} to another port, or to 0 for any free one.`
+    this.message = `Port ${port} is in use by another program: set ${variable} to a different port, or to 0 to pick a free one.`
   }
 }
 
-/** Listens for a moment. @returns the error, if that fails */
+/** Opens a listening socket and closes it again. Returns the error if listening fails. */
 export const tryListening = async (options: ListenOptions): Promise<NodeJS.ErrnoException | undefined> => {
   const probe = createServer()
   try {
@@ -37,9 +38,8 @@ export const tryListening = async (options: ListenOptions): Promise<NodeJS.Errno
 }
 
 /**
- * Checks that no other program listens at a port.
- * @param port 0, any free one, needs no check
- * @throws PortInUseError that names the variable; an Error if listening fails for another reason
+ * Checks that no other program is listening on a port. Port 0 selects any free port, so it needs no check.
+ * @throws PortInUseError that names the variable, or the original error if listening fails for another reason.
  */
 export const assertFreePort = async (variable: string, host: string, port: number): Promise<void> => {
   const error = port === 0 ? undefined : await tryListening({ host, port })

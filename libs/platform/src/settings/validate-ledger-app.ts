@@ -2,32 +2,34 @@ import type { Settings } from './load-settings.js'
 import type { SettingProblem } from './settings-error.js'
 
 /**
- * A ledger belongs to the vendor and the application that it was begun with: any other knows none of its rooms, and the walk for
- * drift would write down that they are all gone.
- * @returns the wrong setting; undefined when the ledger is that of the settings
+ * Checks that the settings point to the vendor and application that the ledger was created for. Any other application has none of the
+ * ledger's rooms, so the drift scan would record all of them as gone.
+ * @returns the setting that does not match, or undefined if the settings match the ledger.
  */
 export const validateLedgerApp = (
   { sdkAppId, isSandbox }: { readonly sdkAppId: number; readonly isSandbox: boolean | undefined },
   { live, sandbox }: Pick<Settings, 'live' | 'sandbox'>,
 ): SettingProblem | undefined => {
-  const isOther = sdkAppId !== live.sdkAppId
-  if (sandbox && (isSandbox === false || (isSandbox === undefined && isOther))) {
+  const isDifferentApp = sdkAppId !== live.sdkAppId
+  const hasRealRooms = isSandbox === false || (isSandbox === undefined && isDifferentApp)
+  if (sandbox && hasRealRooms) {
     return {
       variable: 'LIVE_BASE_URL',
-      message: `names no real vendor, but the ledger at EVENT_STORE_URL records real rooms (application ${sdkAppId}): name the vendor, or another ledger`,
+      message: `does not point to the real vendor, but the ledger at EVENT_STORE_URL records real rooms (application ${sdkAppId}). Configure the vendor, or use a different ledger`,
     }
   }
   if (!sandbox && isSandbox === true) {
     return {
       variable: 'EVENT_STORE_URL',
-      message: 'names a ledger that was begun with a sandbox, whose rooms are not real: begin another one for the vendor (DATA_DIR too)',
+      message:
+        'points to a ledger that was created with a sandbox, so its rooms are not real. Use a new ledger and a new DATA_DIR for the real vendor',
     }
   }
-  if (!isOther) {
-    return undefined
+  if (isDifferentApp) {
+    return {
+      variable: 'LIVE_SDK_APP_ID',
+      message: `is ${live.sdkAppId}, but the ledger at EVENT_STORE_URL belongs to application ${sdkAppId}. Use that ID, or use a different ledger`,
+    }
   }
-  return {
-    variable: 'LIVE_SDK_APP_ID',
-    message: `is ${live.sdkAppId}, but the ledger at EVENT_STORE_URL records rooms of the application ${sdkAppId}: set that, or name another ledger`,
-  }
+  return undefined
 }

@@ -48,7 +48,7 @@ class ThingQuery {
   @Optional() @IsString() q?: string
 }
 
-/** Stands for the service's controllers: it gives back what got through to it. */
+/** A stand-in for the service's controllers. Each route echoes its validated input. */
 @Controller('v1/things')
 @Public()
 export class ThingsController {
@@ -75,19 +75,23 @@ export interface TestAppOptions {
 export interface RunningApp {
   readonly app: NestFastifyApplication
   readonly http: ReturnType<typeof request>
-  /** What was logged so far, line by line. */
+  /** Returns the parsed log lines so far. */
   readonly logged: () => readonly Record<string, unknown>[]
-  /** The same as text, to look for what must not be there. */
+  /** Returns the log as one string, for checking that something does not appear in it. */
   readonly log: () => string
 }
 
 @Module({})
 class TestModule {}
 
-const nobody: Authenticator = () => Promise.reject(new Error('no authenticator in this test'))
+const noAuthenticator: Authenticator = () => Promise.reject(new Error('no authenticator in this test'))
 
-/** A small real application, put together as the service is. */
-export const startApp = async ({ controllers = [], authenticator = nobody, checks = [] }: TestAppOptions = {}): Promise<RunningApp> => {
+/** Starts a small application that is wired like the real service. */
+export const startApp = async ({
+  controllers = [],
+  authenticator = noAuthenticator,
+  checks = [],
+}: TestAppOptions = {}): Promise<RunningApp> => {
   const lines: string[] = []
   const logger = createLogger('debug', { write: (line: string) => void lines.push(line) })
   const module = {

@@ -7,74 +7,74 @@ import { exportJWK, exportPKCS8, exportSPKI, generateKeyPair, importPKCS8, SignJ
 
 type Algorithm = 'RS256' | 'ES256' | 'EdDSA'
 
-/** The client that people sign in through. */
+/** The client registration that users sign in through. */
 export const oidcClientEnv = { OIDC_CLIENT_ID: 'console', OIDC_CLIENT_SECRET: 'the-secret-of-the-console' }
 
-/** Takes the secret in one place and not in both (RFC 6749, section 2.3). */
-const isClient = (method: string, form: URLSearchParams, authorization: string | undefined): boolean => {
+/** Accepts the client secret only through the given method, and never through both (RFC 6749, section 2.3). */
+const isClientAuthenticated = (method: string, form: URLSearchParams, authorization: string | undefined): boolean => {
   const { OIDC_CLIENT_ID: id, OIDC_CLIENT_SECRET: secret } = oidcClientEnv
   if (method === 'client_secret_post') {
     return authorization === undefined && form.get('client_id') === id && form.get('client_secret') === secret
   }
-  const [name, word] = Buffer.from(authorization?.replace('Basic ', '') ?? '', 'base64')
+  const [name, password] = Buffer.from(authorization?.replace('Basic ', '') ?? '', 'base64')
     .toString()
     .split(':')
     .map(decodeURIComponent)
-  return name === id && word === secret && !form.has('client_secret')
+  return name === id && password === secret && !form.has('client_secret')
 }
 
-/** An OpenID Connect issuer as far as the ledger sees one: a discovery document, keys, and people who sign in. */
+/** Starts a fake OpenID Connect issuer with a discovery document, a key set, and the authorization code flow. */
 export const startIssuer = async () => {
-  const pairs = new Map(
+  const keyPairs = new Map(
     await Promise.all(
       (['RS256', 'ES256', 'EdDSA'] as const).map(async (alg) => [alg, await generateKeyPair(alg, { extractable: true })] as const),
     ),
   )
-  const publish = async (kid: string, alg: Algorithm) => ({ ...(await exportJWK(pairs.get(alg)!.publicKey)), kid, alg, use: 'sig' })
-  let keys: JWK[] = await Promise.all([...pairs.keys()].map((alg) => publish(alg, alg)))
+  const publish = async (kid: string, alg: Algorithm) => ({ ...(await exportJWK(keyPairs.get(alg)!.publicKey)), kid, alg, use: 'sig' })
+  let keys: JWK[] = await Promise.all([...keyPairs.keys()].map((alg) => publish(alg, alg)))
   const state = {
     away: false,
     speaksFor: undefined as string | undefined,
     asked: 0,
-    /** Client authentications: what the discovery document says, and the one that is taken. */
+    /** The client authentication methods that the discovery document advertises, and the one that is accepted. */
     announced: undefined as readonly string[] | undefined,
     taken: 'client_secret_basic',
   }
-  /** Code → what it was given out for, and what for it is given in its turn. */
-  const codes = new Map<string, { asked: URLSearchParams; answer: object }>()
+  /** For each authorization code, the request that it was issued for and the tokens that it is exchanged for. */
+  const codes = new Map<string, { params: URLSearchParams; tokens: object }>()
   const server = createServer(async (request, response) => {
     state.asked += 1
     if (state.away) {
       return void response.writeHead(503).end()
     }
     response.setHeader('Content-Type', 'application/json')
-    // Everybody is signed in as ann, without a form.
+    // Every user is signed in as ann, without a login form.
     if (request.url?.startsWith('/authorize')) {
       return void response.writeHead(302, { Location: (await signIn(`${url}${request.url}`, await token())).href }).end()
     }
     if (request.url === '/token') {
       const form = new URLSearchParams(await text(request))
-      if (!isClient(state.taken, form, request.headers.authorization)) {
+      if (!isClientAuthenticated(state.taken, form, request.headers.authorization)) {
         return void response.writeHead(401, { 'WWW-Authenticate': 'Basic' }).end(JSON.stringify({ error: 'invalid_client' }))
       }
-      const { asked, answer } = codes.get(form.get('code') ?? '') ?? {}
+      const { params, tokens } = codes.get(form.get('code') ?? '') ?? {}
       codes.delete(form.get('code') ?? '')
-      const isRight =
-        asked?.get('code_challenge') === createHash('sha256').update(form.get('code_verifier')!).digest('base64url') &&
-        asked.get('redirect_uri') === form.get('redirect_uri')
-      if (!isRight) {
+      const isValidGrant =
+        params?.get('code_challenge') === createHash('sha256').update(form.get('code_verifier')!).digest('base64url') &&
+        params.get('redirect_uri') === form.get('redirect_uri')
+      if (!isValidGrant) {
         return void response.writeHead(400).end(JSON.stringify({ error: 'invalid_grant' }))
       }
-      return void response.end(JSON.stringify({ token_type: 'Bearer', expires_in: 60, ...answer }))
+      return void response.end(JSON.stringify({ token_type: 'Bearer', expires_in: 60, ...tokens }))
     }
-    const places = {
+    const endpoints = {
       jwks_uri: `${url}/keys`,
-      // For a browser another site than 127.0.0.1.
+      // Browsers treat localhost and 127.0.0.1 as different sites.
       authorization_endpoint: `${url.replace('127.0.0.1', 'localhost')}/authorize`,
       token_endpoint: `${url}/token`,
       token_endpoint_auth_methods_supported: state.announced,
     }
-    const body = request.url?.startsWith('/.well-known/') ? { issuer: state.speaksFor ?? url, ...places } : { keys }
+    const body = request.url?.startsWith('/.well-known/') ? { issuer: state.speaksFor ?? url, ...endpoints } : { keys }
     response.end(JSON.stringify(body))
   })
   server.listen(0, '127.0.0.1')
@@ -82,22 +82,22 @@ export const startIssuer = async () => {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 
   /**
-   * Somebody signs in at the address that the browser was sent to.
-   * @param accessToken what the service will get
-   * @returns where the browser is sent back to
+   * Simulates a user who signs in at the authorization URL.
+   * @param accessToken The token that the service will receive.
+   * @returns the URL that the browser is redirected back to.
    */
-  const signIn = async (address: string, accessToken: string): Promise<URL> => {
-    const asked = new URL(address).searchParams
+  const signIn = async (authorizationUrl: string, accessToken: string): Promise<URL> => {
+    const params = new URL(authorizationUrl).searchParams
     const now = Math.floor(Date.now() / 1000)
-    const claims = { iss: url, aud: asked.get('client_id')!, sub: 'ann', iat: now, exp: now + 60, nonce: asked.get('nonce') }
-    const idToken = await new SignJWT(claims).setProtectedHeader({ alg: 'RS256', kid: 'RS256' }).sign(pairs.get('RS256')!.privateKey)
+    const claims = { iss: url, aud: params.get('client_id')!, sub: 'ann', iat: now, exp: now + 60, nonce: params.get('nonce') }
+    const idToken = await new SignJWT(claims).setProtectedHeader({ alg: 'RS256', kid: 'RS256' }).sign(keyPairs.get('RS256')!.privateKey)
     const code = randomUUID()
-    codes.set(code, { asked, answer: { access_token: accessToken, id_token: idToken } })
-    const back = new URL(asked.get('redirect_uri')!)
-    back.search = String(new URLSearchParams({ code, state: asked.get('state')!, session_state: 'what-keycloak-adds' }))
-    return back
+    codes.set(code, { params, tokens: { access_token: accessToken, id_token: idToken } })
+    const callbackUrl = new URL(params.get('redirect_uri')!)
+    callbackUrl.search = String(new URLSearchParams({ code, state: params.get('state')!, session_state: 'what-keycloak-adds' }))
+    return callbackUrl
   }
-  /** A token as the issuer would give it out; claims given as undefined are left out. */
+  /** Issues a token. Claims that are set to undefined are omitted. */
   const token = (
     claims: JWTPayload = {},
     alg: Algorithm = 'ES256',
@@ -106,25 +106,25 @@ export const startIssuer = async () => {
   ): Promise<string> => {
     const now = Math.floor(Date.now() / 1000)
     const payload = { iss: url, aud: 'room-ledger', sub: 'ann', iat: now, exp: now + 60, scope: 'rooms:read', ...claims }
-    return new SignJWT(payload).setProtectedHeader({ alg, kid, ...header }).sign(pairs.get(alg)!.privateKey)
+    return new SignJWT(payload).setProtectedHeader({ alg, kid, ...header }).sign(keyPairs.get(alg)!.privateKey)
   }
 
   return {
     url,
     state,
     publicKey: keys[0]!,
-    publicKeyPem: await exportSPKI(pairs.get('RS256')!.publicKey),
-    /** A token signed in a way that is sound and not asked for, by a key that says nothing of ways. */
+    publicKeyPem: await exportSPKI(keyPairs.get('RS256')!.publicKey),
+    /** Issues a token with a secure algorithm that the service does not allow, using a key that declares no algorithm. */
     tokenOfOtherAlgorithm: async (): Promise<string> => {
-      keys = [...keys, { ...(await exportJWK(pairs.get('RS256')!.publicKey)), kid: 'any', use: 'sig' }]
-      const key = await importPKCS8(await exportPKCS8(pairs.get('RS256')!.privateKey), 'RS512')
+      keys = [...keys, { ...(await exportJWK(keyPairs.get('RS256')!.publicKey)), kid: 'any', use: 'sig' }]
+      const key = await importPKCS8(await exportPKCS8(keyPairs.get('RS256')!.privateKey), 'RS512')
       const now = Math.floor(Date.now() / 1000)
       const payload = { iss: url, aud: 'room-ledger', sub: 'ann', exp: now + 60, scope: 'rooms:read' }
       return new SignJWT(payload).setProtectedHeader({ alg: 'RS512', kid: 'any' }).sign(key)
     },
-    /** From now on there is one key only, an ES256 one that nobody has seen. @returns its id. */
+    /** Replaces all keys with a single new ES256 key, and returns its ID. */
     rotate: async (kid = 'rotated'): Promise<string> => {
-      pairs.set('ES256', await generateKeyPair('ES256', { extractable: true }))
+      keyPairs.set('ES256', await generateKeyPair('ES256', { extractable: true }))
       keys = [await publish(kid, 'ES256')]
       return kid
     },

@@ -29,7 +29,7 @@ export class ExportAccessesHandler implements IQueryHandler<ExportAccessesQuery>
       return refusal
     }
     if (cursor !== undefined) {
-      return invalidField('cursor', 'goes with format=json alone')
+      return invalidField('cursor', 'can be used only with format=json')
     }
     return writeAccessesCsv(this.accessLog.listAll(filter), limit)
   }

@@ -25,7 +25,7 @@ export class ExportEventsQuery extends Query<StartedExport | ApiRefusal> {
   }
 }
 
-const afterNotInExport = invalidField('after', 'is the id of no event of this export')
+const afterNotInExport = invalidField('after', 'is not the ID of an event in this export')
 
 @QueryHandler(ExportEventsQuery)
 export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
@@ -53,7 +53,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     const { size, note } = checkpoint
     // The export could contain erased events without the record of their erasure, which would look like tampering.
     if (format === 'ndjson' && requestedSize !== undefined && (await this.hasErasureAfter(size))) {
-      return invalidField('size', 'is from before the last erasure: leave it out')
+      return invalidField('size', 'is from before the last erasure. Omit it to export at a new checkpoint')
     }
     if (after !== undefined && !this.isInTree(after, size)) {
       return afterNotInExport
@@ -101,13 +101,13 @@ const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEven
     return invalidRoomId
   }
   if (bom !== undefined && format !== 'csv') {
-    return invalidField('bom', 'goes with format=csv alone')
+    return invalidField('bom', 'can be used only with format=csv')
   }
   if (after !== undefined && format === 'csv') {
-    return invalidField('after', 'goes with format=ndjson alone')
+    return invalidField('after', 'can be used only with format=ndjson')
   }
   if (after !== undefined && size === undefined) {
-    return invalidField('after', 'needs size: that of the export to go on with')
+    return invalidField('after', 'requires size, which must be the size of the export to resume')
   }
   return checkTimeRange({ from, to })
 }

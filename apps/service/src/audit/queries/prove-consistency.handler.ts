@@ -36,7 +36,7 @@ export class ProveConsistencyHandler implements IQueryHandler<ProveConsistencyQu
 
   async execute({ fromSize: from, toSize }: ProveConsistencyQuery): Promise<ConsistencyProof | ApiRefusal> {
     if (from === undefined) {
-      return { refused: 'out-of-range', field: 'from', message: 'is required: the size of an earlier checkpoint' }
+      return { refused: 'out-of-range', field: 'from', message: 'is required. Set it to the size of an earlier checkpoint' }
     }
     const to = toSize ?? (await this.checkpoints.findSizeIncluding(0))
     if (isRefusal(to)) {

@@ -52,7 +52,7 @@ export class ProveInclusionHandler implements IQueryHandler<ProveInclusionQuery>
     const refusal = checkTreeSize('size', size, {
       min: index + 1,
       max: this.auditLog.status().size,
-      reasonForMin: 'the event is in the tree from that size on',
+      reasonForMin: 'smaller trees do not include the event',
     })
     if (refusal) {
       return refusal

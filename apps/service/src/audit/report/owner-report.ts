@@ -37,14 +37,14 @@ const computeVerificationCode = ({ room: { roomId, status, info }, owners, ends,
     .replace(/(?<=.)(?=(.{4})+$)/g, '-')
 
 const glossary = {
-  callback: 'The streaming platform reported it by itself.',
-  check: 'The ledger asked the platform, and found it so.',
-  late: 'Recorded more than a minute after it happened, or after a newer change.',
-  gap: 'At least one change of owner before this one was never reported. Nobody knows how many there were.',
-  inferred: 'No event made this account the owner; a later one names it as the owner before.',
-  'time of receipt': 'The platform gave no usable time: it had happened by then.',
-  event: 'An entry of the ledger: its place in the log, and its id.',
-  life: 'A room id can be used again after the room was destroyed. Each use is a life.',
+  callback: 'The vendor, which hosts the room, reported the change.',
+  check: 'The ledger found the change by checking the room with the vendor.',
+  late: 'Recorded more than a minute after it happened, or after a newer change was recorded.',
+  gap: 'At least one owner change before this one was never reported. The number of missing changes is unknown.',
+  inferred: 'No event shows this account becoming the owner, but a later event names it as the previous owner.',
+  'time of receipt': 'The vendor sent no usable timestamp. The change happened at or before the time shown.',
+  event: 'An entry in the ledger, identified by its position in the log and its ID.',
+  life: 'One use of a room ID, from creation to destruction. An ID can be reused after its room is destroyed.',
 }
 
 /** Renders a room's owner trail as a printable page. The page has no scripts and loads no other resources. */
@@ -72,9 +72,9 @@ export const renderOwnerReport = (report: OwnerReport): ReportPage => {
   const describeField = (field: string, value: unknown): string => {
     const candidates = uncertain.find((entry) => entry.field === field)?.candidates
     if (candidates) {
-      return `not certain: ${candidates.join(' or ')}, or another in between that nobody reported`
+      return `uncertain: ${candidates.join(' or ')}, or ${field === 'owner' ? 'somebody in between whom' : 'another value in between that'} nobody reported`
     }
-    return value === '' ? 'none' : String(value ?? 'not known')
+    return value === '' ? 'none' : String(value ?? 'unknown')
   }
   const reproduceQuery = new URLSearchParams({ roomId, ...(at !== undefined && { at }), knownAt: lastRecordedAt })
   const lives = [...Map.groupBy([...owners, ...ends], ({ life }) => life)].toSorted(([a], [b]) => a - b)
@@ -91,33 +91,33 @@ export const renderOwnerReport = (report: OwnerReport): ReportPage => {
 <header><p>Room Ledger: owner audit trail</p><h1>Owners of room <bdi>${String(info.roomName || roomId)}</bdi></h1></header>
 <p class="answer"><bdi>${sentence}</bdi></p>
 ${renderDefinitions({
-  'Room id': roomId,
+  'Room ID': roomId,
   Name: describeField('roomName', info.roomName),
   Status: describeField('status', status),
   [status === 'destroyed' ? 'Last owner' : 'Owner']: describeField('owner', owner),
   'State at': formatTimes(at ?? generatedAt),
   'As known at': formatTimes(knownAt ?? generatedAt),
   'Time zone': zone,
-  'Made at': formatTimes(generatedAt),
-  'Made for': generatedFor,
+  'Generated at': formatTimes(generatedAt),
+  'Generated for': generatedFor,
 })}
 ${renderVerdict(owners.length, gaps.length)}
 ${notes.length > 0 && html`<ul>${notes.map((note) => html`<li><bdi>${formatTimes(note)}</bdi></li>`)}</ul>`}
 <table>
-<thead><tr><th scope="col">Owner</th><th scope="col">When</th><th scope="col">Who, and why</th><th scope="col">Recorded</th></tr></thead>
+<thead><tr><th scope="col">Owner</th><th scope="col">When</th><th scope="col">Changed by, and why</th><th scope="col">Recorded</th></tr></thead>
 ${lives.map(
   ([life, rows]) => html`<tbody>
 ${lives.length > 1 && html`<tr><th colspan="4" scope="rowgroup">Life ${life}</th></tr>`}
 ${rows.map((row) => ('end' in row ? renderEndRow(row, formatTimes) : renderOwnerRow(row, formatTimes)))}</tbody>
 `,
 )}</table>
-<section><h2>What the words mean</h2>${renderDefinitions(glossary)}</section>
+<section><h2>Glossary</h2>${renderDefinitions(glossary)}</section>
 <section>
-<h2>How to check this page</h2>
-<p>Verification code <strong>${code}</strong>. Anyone who may read the audit gets this page again, with the same code, at
+<h2>How to verify this report</h2>
+<p>Verification code <strong>${code}</strong>. Anyone with audit access can reproduce this report, with the same code, at
 <code>/v1/audit/report?${reproduceQuery.toString().replaceAll('%3A', ':')}</code>.</p>
-<p>To prove it without the service, take the export <code>/v1/audit/export?roomId=${encodeURIComponent(roomId)}</code>, the program
-<code>/verify.mjs</code> and the ledger's public key: <code>node verify.mjs EXPORT --key KEY</code>. The page was made at this signed checkpoint:</p>
+<p>To verify it without the service, download the export <code>/v1/audit/export?roomId=${encodeURIComponent(roomId)}</code>, the verifier
+<code>/verify.mjs</code>, and the ledger's public key. Then run <code>node verify.mjs EXPORT --key KEY</code>. The report is covered by this signed checkpoint:</p>
 <pre>${checkpoint
     .trim()
     .split('\n')
@@ -140,7 +140,7 @@ const renderVerdict = (ownerCount: number, gapCount: number): Html => {
     return html`<p class="verdict broken">No owner is recorded.</p>`
   }
   if (gapCount === 0) {
-    return html`<p class="verdict">The chain of owners is continuous: each owner took over from the one before.</p>`
+    return html`<p class="verdict">The owner trail is continuous: each owner took over directly from the previous one.</p>`
   }
-  return html`<p class="verdict broken">The chain of owners has ${gapCount} ${gapCount === 1 ? 'gap' : 'gaps'}: at least one change of owner was not reported ${gapCount === 1 ? 'there' : 'at each'}.</p>`
+  return html`<p class="verdict broken">The owner trail has ${gapCount} ${gapCount === 1 ? 'gap' : 'gaps'}, where at least one owner change was not reported.</p>`
 }

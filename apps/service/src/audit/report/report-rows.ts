@@ -30,10 +30,10 @@ export const renderOwnerRow = (item: OwnerRow, formatTimes: TimeFormatter): Html
   const endText = until ?? (untilWithin && describeTimeBounds(untilWithin))
   return html`<tr>
 <th scope="row"><bdi>${to}</bdi>
-${(from !== null || link === 'first') && html`<small>${from === null ? 'first owner known' : html`after <bdi>${from}</bdi>`}</small>`}
+${(from !== null || link === 'first') && html`<small>${from === null ? 'first known owner' : html`after <bdi>${from}</bdi>`}</small>`}
 ${(link === 'gap' || isInferred) && html`<mark>${link}</mark>`}</th>
 <td>from: ${markUpTimes(formatTimes(startText))}<br>${endText === undefined ? 'still owner' : html`until: ${markUpTimes(formatTimes(endText))}`}</td>
-<td>${isInferred ? 'Not reported: a later event names this owner.' : renderAttribution(item)}</td>
+<td>${isInferred ? 'Not reported. A later event names this account as the previous owner.' : renderAttribution(item)}</td>
 <td>${renderEvidence(item, since, formatTimes)}</td>
 </tr>
 `
@@ -42,9 +42,9 @@ ${(link === 'gap' || isInferred) && html`<mark>${link}</mark>`}</th>
 export const renderEndRow = ({ end, destroyed }: EndRow, formatTimes: TimeFormatter): Html => {
   const occurredAt = 'until' in end ? end.until : null
   return html`<tr>
-<th scope="row">Room destroyed${destroyed && html` <small>cause: ${destroyed.cause ?? 'not known'}</small>`}</th>
+<th scope="row">Room destroyed${destroyed && html` <small>cause: ${destroyed.cause ?? 'unknown'}</small>`}</th>
 <td>${markUpTimes(formatTimes('until' in end ? end.until : describeTimeBounds(end.untilWithin)))}</td>
-<td>${destroyed ? renderAttribution(destroyed) : 'Not reported: the room was created again.'}</td>
+<td>${destroyed ? renderAttribution(destroyed) : 'Not reported. The room was created again later.'}</td>
 <td>${destroyed && renderEvidence(destroyed, occurredAt, formatTimes)}</td>
 </tr>
 `
@@ -69,7 +69,7 @@ const renderActor = ({ actor: { kind, id }, source }: Evidence): Html | string =
   if (source !== 'callback') {
     return 'found by a check'
   }
-  return id === 'unknown' ? 'by whom is not known' : 'by the platform'
+  return id === 'unknown' ? 'by an unknown actor' : 'by the vendor'
 }
 
 const durationUnits: readonly (readonly [name: string, ms: number])[] = [
@@ -93,6 +93,6 @@ const renderEvidence = (evidence: Evidence, occurredAt: string | null, formatTim
   const isLate = late || delayMs > defaultLateCallbackMs
   return html`${formatTimes(recordedAt)}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
 <small>${delayMs > 0 && `${formatDuration(delayMs)} later, `}by ${source === 'callback' ? 'callback' : 'check'}${index !== undefined && `, event ${index + 1}`}</small>
-${claimedAt !== undefined && html`<small>The platform's time, ${formatTimes(claimedAt)}, cannot be true.</small>`}
+${claimedAt !== undefined && html`<small>The vendor's timestamp, ${formatTimes(claimedAt)}, is implausible.</small>`}
 <small><code>${eventId}</code></small>`
 }

@@ -47,7 +47,7 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     }
     const periods = by === 'day' ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]
     if (!periods) {
-      return { refused: 'bad-field', field: 'from', message: `must lie at most ${maxDays} days before the end` }
+      return { refused: 'bad-field', field: 'from', message: `must be at most ${maxDays} days before the end of the period` }
     }
 
     // One extra item shows whether there is another page.

@@ -36,7 +36,7 @@ export const OptionalTime = (description: string): PropertyDecorator =>
   OptionalField(
     { type: String, format: 'date-time', description },
     // `toUtc` turns an invalid time into null, which this rule rejects.
-    IsString({ message: '$property must be a time with its zone, such as 2026-03-26T17:29:16Z' }),
+    IsString({ message: '$property must be a timestamp with a time zone, such as 2026-03-26T17:29:16Z' }),
     Transform(({ value }: { value: unknown }) => toUtcTimestamp(value)),
   )
 
@@ -47,7 +47,7 @@ export const OptionalPastTime = (description: string): PropertyDecorator =>
       name: 'isPast',
       validator: {
         validate: (value) => typeof value !== 'string' || Date.parse(value) - Date.now() <= maxVendorClockLeadMs,
-        defaultMessage: () => `$property must not lie more than ${maxVendorClockLeadMs / 1000} s in the future`,
+        defaultMessage: () => `$property must not be more than ${maxVendorClockLeadMs / 1000} s in the future`,
       },
     }),
     OptionalTime(description),
@@ -67,7 +67,7 @@ export const QueryTimeZone = (description: string): PropertyDecorator =>
       validator: {
         validate: isUnambiguousTimeZone,
         defaultMessage: () =>
-          '$property must be an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00; abbreviations such as CST mean several zones',
+          '$property must be an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Abbreviations such as CST are ambiguous',
       },
     }),
     // A plus sign that was not percent-encoded arrives as a space.

@@ -5,10 +5,10 @@ import { Problem, type ProblemOptions, type ProblemType } from '#platform'
 import type { CheckpointRefusalKind } from '#audit'
 import { toVendorFailureProblem } from './vendor-problem.js'
 
-/** Details of the refusals of the feed, the webhooks and the audit. */
-interface More {
+/** The refusals of the feed, webhooks, and audit, in addition to those of the ledger, with the details of each. */
+interface ServiceRefusals {
   'nothing-to-change': object
-  /** `field`: what holds the place. */
+  /** `field` is the name of the field that contains the cursor. */
   'bad-place': { readonly field: string; readonly problem: Extract<LocateCursorResult, { ok: false }>['problem'] }
   'unknown-consumer': { readonly name: string }
   'consumer-of-another': { readonly name: string }
@@ -32,39 +32,44 @@ interface More {
   'room-unknown-everywhere': { readonly roomId: string }
 }
 /** Why a use case refused a request. */
-export type ApiRefusal = Refusal | { readonly [Kind in keyof More]: { readonly refused: Kind } & More[Kind] }[keyof More]
+export type ApiRefusal =
+  | Refusal
+  | { readonly [Kind in keyof ServiceRefusals]: { readonly refused: Kind } & ServiceRefusals[Kind] }[keyof ServiceRefusals]
 
-const unknownReader = (kind: string, name: string): ProblemOptions => ({
+const subscriberNotFound = (kind: string, name: string): ProblemOptions => ({
   type: 'not-found',
-  detail: `There is no ${kind} ${JSON.stringify(name)}.`,
+  detail: `The ${kind} ${JSON.stringify(name)} was not found.`,
 })
 
-const readerOfAnother = (kind: string, name: string): ProblemOptions => ({
+const subscriberForbidden = (kind: string, name: string): ProblemOptions => ({
   type: 'forbidden',
-  detail: `The ${kind} ${JSON.stringify(name)} belongs to another credential: only that one, or one with the scope admin, may use it.`,
+  detail: `The ${kind} ${JSON.stringify(name)} belongs to another credential. Use that credential, or one with the admin scope.`,
 })
 
-const invalid = (field: string, message: string, detail = `${field} ${message}.`): ProblemOptions => ({
+const invalidField = (field: string, message: string, detail = `${field} ${message}.`): ProblemOptions => ({
   type: 'invalid-request',
   detail,
   errors: { [field]: [message] },
 })
 
-const places: Readonly<
+const cursorProblems: Readonly<
   Record<Extract<LocateCursorResult, { ok: false }>['problem'], { readonly type: ProblemType; readonly message: string }>
 > = {
-  unreadable: { type: 'invalid-request', message: 'must be a cursor of this feed, start, now or a time' },
-  'another-ledger': { type: 'cursor-of-another-ledger', message: 'is a cursor of another ledger' },
-  'not-in-ledger': { type: 'cursor-not-in-ledger', message: 'names an event that this ledger does not hold' },
+  unreadable: { type: 'invalid-request', message: 'must be a cursor from this feed, start, now, or a timestamp' },
+  'another-ledger': { type: 'cursor-of-another-ledger', message: 'is a cursor from a different ledger' },
+  'not-in-ledger': { type: 'cursor-not-in-ledger', message: 'points to an event that is not in this ledger' },
 }
 
 const skipProblems: Readonly<Record<SkipFailureReason, string>> = {
-  lost: 'cannot be skipped: this ledger does not hold the place that deliveries have reached; move that first',
-  'too-far': `is too far ahead: events of more than ${maxStreamsPassedBySkip} other rooms wait before it`,
+  lost: 'cannot be skipped, because the current delivery position is not in this ledger. Move the position first',
+  'too-far': `is too far ahead: more than ${maxStreamsPassedBySkip} other rooms have undelivered events before it`,
 }
 
-/** Rooms that a problem names. */
-const maxNamed = 100
+/** The maximum number of rooms that one problem lists. */
+const maxListedRooms = 100
+
+const describeTimes = (at: string | undefined, knownAt: string | undefined): string =>
+  [at !== undefined && `occurred by ${at}`, knownAt !== undefined && `was recorded by ${knownAt}`].filter(Boolean).join(' and ')
 
 /** Maps every refusal to the problem that the client gets. */
 const problems: {
@@ -73,107 +78,108 @@ const problems: {
   'unknown-room': ({ roomId, isDeleted }) => ({
     type: 'not-found',
     detail: isDeleted
-      ? `Somebody deleted the record of the room ${JSON.stringify(roomId)} at the event store, as the store reports. The ledger has nothing of it any more.`
-      : `The ledger does not know a room ${JSON.stringify(roomId)}.`,
+      ? `The stream of room ${JSON.stringify(roomId)} was deleted in the event store, so the ledger no longer has any record of the room.`
+      : `Room ${JSON.stringify(roomId)} was not found in the ledger.`,
   }),
   'room-not-known-at': ({ roomId, standpoint: { at, knownAt } }) => ({
     type: 'room-not-known-at',
-    detail:
-      `Nothing of the room ${JSON.stringify(roomId)}` +
-      (at === undefined ? '' : ` had happened by ${at}`) +
-      (at === undefined || knownAt === undefined ? '' : ' that') +
-      (knownAt === undefined ? '' : ` was known by ${knownAt}`) +
-      (at === undefined ? '.' : ', as far as the ledger knows.'),
+    detail: `The ledger has no fact about room ${JSON.stringify(roomId)} that ${describeTimes(at, knownAt)}.`,
   }),
   'unknown-operation': ({ operationId }) => ({
     type: 'not-found',
-    detail: `The ledger does not know an operation ${JSON.stringify(operationId)}.`,
+    detail: `Operation ${JSON.stringify(operationId)} was not found.`,
   }),
   'no-anomaly': ({ eventId }) => ({
     type: 'not-found',
-    detail: `The event ${JSON.stringify(eventId)} shows no anomaly. Name the last of its \`eventIds\`.`,
+    detail: `No anomaly was found for event ${JSON.stringify(eventId)}. Identify an anomaly by the last of its \`eventIds\`.`,
   }),
-  'bad-cursor': () => invalid('cursor', 'is not valid for this list'),
-  'bad-position': () => invalid('minPosition', 'is not a position of this ledger'),
+  'bad-cursor': () => invalidField('cursor', 'is not valid for this list'),
+  'bad-position': () => invalidField('minPosition', 'is not a position in this ledger'),
   'not-caught-up': () => ({
     type: 'not-caught-up',
-    detail: 'The answer would not be whole yet: what it is read from is behind the ledger. Try again.',
+    detail: 'The read model has not caught up yet. Retry shortly.',
     retryAfter: 1,
   }),
-  'reason-required': () => invalid('reason', 'is required', 'This ledger requires a reason for every command.'),
-  'nothing-to-change': () => invalid('body', 'must hold at least one info field', 'Name at least one field to change.'),
+  'reason-required': () => invalidField('reason', 'is required', 'This ledger requires a reason for every command.'),
+  'nothing-to-change': () => invalidField('body', 'must contain at least one field to change', 'Include at least one field to change.'),
   'idempotency-key-reused': () => ({
     type: 'idempotency-key-reused',
-    detail: 'This Idempotency-Key was used for another request, or on behalf of another person.',
-    errors: { 'Idempotency-Key': ['was used for another request'] },
+    detail: 'This Idempotency-Key was already used for a different request, or on behalf of a different person.',
+    errors: { 'Idempotency-Key': ['was already used for a different request'] },
   }),
-  'not-in-quarantine': ({ eventId }) => ({ type: 'not-found', detail: `No callback ${JSON.stringify(eventId)} is in quarantine.` }),
-  'still-not-recognised': ({ why }) => ({ type: 'still-not-recognised', detail: `It is still not recognised: ${why}.` }),
+  'not-in-quarantine': ({ eventId }) => ({ type: 'not-found', detail: `Callback ${JSON.stringify(eventId)} is not in quarantine.` }),
+  'still-not-recognised': ({ why }) => ({ type: 'still-not-recognised', detail: `The callback is still not recognized: ${why}.` }),
   'precondition-failed': ({ revision }) => ({
     type: 'precondition-failed',
-    detail: revision < 0 ? 'The ledger does not know this room.' : `The room is at revision ${revision}.`,
+    detail: revision < 0 ? 'The room was not found in the ledger.' : `The room is at revision ${revision}.`,
     ...(revision >= 0 && { headers: { ETag: `"${revision}"` } }),
   }),
   'by-vendor': ({ failure }) => toVendorFailureProblem(failure),
   'account-in-use': ({ roomIds }) => ({
     type: 'account-in-use',
-    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxNamed).join(', ')}${roomIds.length > maxNamed ? ' …' : ''}.`,
-    errors: { account: roomIds.slice(0, maxNamed).map((roomId) => `is in use in the room ${roomId}`) },
+    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}.`,
+    errors: { account: roomIds.slice(0, maxListedRooms).map((roomId) => `is in use in room ${roomId}`) },
   }),
-  'reason-names-account': () => invalid('reason', 'must not hold the account: it is kept for good'),
-  'unknown-erasure': ({ erasureId }) => ({ type: 'not-found', detail: `There is no erasure ${JSON.stringify(erasureId)}.` }),
+  'reason-names-account': () => invalidField('reason', 'must not contain the account, because it is stored permanently'),
+  'unknown-erasure': ({ erasureId }) => ({ type: 'not-found', detail: `Erasure ${JSON.stringify(erasureId)} was not found.` }),
   'drift-not-held': ({ state, decision }) => ({
     type: 'drift-not-held',
     detail:
       state === 'held'
-        ? 'Other rooms are missing by now than those that were asked about: see GET /v1/drift.'
-        : `The walk for drift is ${state}: there is nothing to ${decision}.`,
+        ? 'The set of missing rooms has changed since the hold that you specified. See GET /v1/drift.'
+        : `The state of the drift scan is ${state}, so there is nothing to ${decision}.`,
   }),
   'room-unknown-everywhere': ({ roomId }) => ({
     type: 'not-found',
-    detail: `Neither the vendor nor the ledger knows a room ${JSON.stringify(roomId)}.`,
+    detail: `Room ${JSON.stringify(roomId)} was not found at the vendor or in the ledger.`,
   }),
 
-  'bad-place': ({ field, problem }) => ({ ...invalid(field, places[problem].message), type: places[problem].type }),
-  'unknown-consumer': ({ name }) => unknownReader('consumer', name),
-  'consumer-of-another': ({ name }) => readerOfAnother('consumer', name),
-  // The same text for every owner: the settings of others are not shown.
+  'bad-place': ({ field, problem }) => ({ ...invalidField(field, cursorProblems[problem].message), type: cursorProblems[problem].type }),
+  'unknown-consumer': ({ name }) => subscriberNotFound('consumer', name),
+  'consumer-of-another': ({ name }) => subscriberForbidden('consumer', name),
+  // The message is the same whoever owns the consumer, so that it does not reveal another credential's settings.
   'consumer-exists': ({ name }) => ({
     type: 'consumer-exists',
-    detail: `The consumer ${JSON.stringify(name)} exists with another from or other types, or belongs to another credential.`,
+    detail: `The consumer ${JSON.stringify(name)} already exists with a different from or types, or belongs to another credential.`,
   }),
   'too-many-consumers': ({ ofOne }) => ({
     type: 'too-many-consumers',
-    detail: ofOne ? `One credential may have ${maxConsumersPerOwner} consumers.` : `There are ${maxConsumers} consumers already.`,
+    detail: ofOne
+      ? `Too many consumers for this credential (limit: ${maxConsumersPerOwner}).`
+      : `Too many consumers (limit: ${maxConsumers}).`,
     retryAfter: 60,
   }),
-  'unknown-webhook': ({ name }) => unknownReader('webhook', name),
-  'webhook-of-another': ({ name }) => readerOfAnother('webhook', name),
+  'unknown-webhook': ({ name }) => subscriberNotFound('webhook', name),
+  'webhook-of-another': ({ name }) => subscriberForbidden('webhook', name),
   'webhook-exists': ({ name }) => ({
     type: 'webhook-exists',
-    detail: `The webhook ${JSON.stringify(name)} has other settings, or belongs to another credential. Delete it first, or use another name.`,
+    detail: `The webhook ${JSON.stringify(name)} already exists with different settings, or belongs to another credential. Delete it first, or use a different name.`,
   }),
-  'unknown-forward': ({ name }) => ({ type: 'not-found', detail: `There is no backend ${JSON.stringify(name)}.` }),
-  'not-skipped': ({ field, problem }) => invalid(field, skipProblems[problem]),
-  'bad-address': ({ message }) => ({ ...invalid('url', message), type: 'address-not-allowed' }),
+  'unknown-forward': ({ name }) => ({ type: 'not-found', detail: `The backend ${JSON.stringify(name)} was not found.` }),
+  'not-skipped': ({ field, problem }) => invalidField(field, skipProblems[problem]),
+  'bad-address': ({ message }) => ({ ...invalidField('url', message), type: 'address-not-allowed' }),
   'ack-backwards': () => ({ type: 'ack-backwards', detail: 'cursor is before the last event that the consumer acknowledged.' }),
   'ack-beyond-delivery': () => ({ type: 'ack-beyond-delivery', detail: 'cursor is after the last event that the consumer received.' }),
 
   'no-checkpoint': ({ kind, reason }) => {
-    const detail = `No checkpoint is signed: ${reason}.`
+    const detail = `Cannot sign a checkpoint: ${reason}.`
     if (kind === 'inconsistent') {
       return { type: 'ledger-inconsistent', detail }
     }
     return { type: kind === 'behind' ? 'not-caught-up' : 'not-ready', detail, retryAfter: 5 }
   },
-  'tree-behind': () => ({ type: 'not-caught-up', detail: 'The tree has not read the whole log yet. Try again.', retryAfter: 5 }),
+  'tree-behind': () => ({
+    type: 'not-caught-up',
+    detail: 'The Merkle tree has not caught up with the log yet. Retry shortly.',
+    retryAfter: 5,
+  }),
   'tree-altered': ({ size }) => ({
     type: 'ledger-inconsistent',
-    detail: `The log is not what the checkpoint of ${size} events was signed for.`,
+    detail: `The log does not match the signed checkpoint of size ${size}.`,
   }),
-  'not-under-tree': ({ eventId }) => ({ type: 'not-found', detail: `The event ${JSON.stringify(eventId)} is not in the tree.` }),
-  'out-of-range': ({ field, message }) => invalid(field, message, 'The requested size is out of range.'),
-  'bad-field': ({ field, message }) => invalid(field, message),
+  'not-under-tree': ({ eventId }) => ({ type: 'not-found', detail: `The event ${JSON.stringify(eventId)} is not in the Merkle tree.` }),
+  'out-of-range': ({ field, message }) => invalidField(field, message, 'The requested size is out of range.'),
+  'bad-field': ({ field, message }) => invalidField(field, message),
 }
 
 /**

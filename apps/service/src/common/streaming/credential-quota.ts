@@ -2,7 +2,7 @@ import { ConcurrencyLimiter } from '#async'
 import { Problem, type Requester } from '#platform'
 
 export interface CredentialQuotaOptions {
-  /** What is limited, in the plural. It completes the message "One credential may have 3 …". */
+  /** What is limited, in the plural. It completes the message "Too many …". */
   readonly subject: string
   readonly maxTotal: number
   readonly maxPerCredential: number
@@ -32,8 +32,12 @@ export class CredentialQuota {
     }
     const { subject, maxTotal, maxPerCredential, retryAfterSeconds: retryAfter } = this.options
     if (slot.limit === 'maxPerKey') {
-      throw new Problem({ type: 'too-many-requests', detail: `One credential may have ${maxPerCredential} ${subject}.`, retryAfter })
+      throw new Problem({
+        type: 'too-many-requests',
+        detail: `Too many ${subject} for this credential (limit: ${maxPerCredential}).`,
+        retryAfter,
+      })
     }
-    throw new Problem({ type: 'overloaded', detail: `There are ${maxTotal} ${subject}: no more are taken.`, retryAfter })
+    throw new Problem({ type: 'overloaded', detail: `Too many ${subject} (limit: ${maxTotal}). Retry shortly.`, retryAfter })
   }
 }

@@ -35,7 +35,7 @@ export class DownloadSender {
 
   constructor(private readonly options: DownloadSenderOptions) {
     const { maxTotal = 12, maxPerCredential = 3 } = options
-    this.quota = new CredentialQuota({ subject: 'exports under way', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
+    this.quota = new CredentialQuota({ subject: 'concurrent exports', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
   }
 
   get inFlight(): number {

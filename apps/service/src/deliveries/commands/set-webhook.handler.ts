@@ -67,7 +67,7 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
   private validateUrl(url: string): ApiRefusal | undefined {
     // `https://[fe80::1%25eth0]` cannot be parsed either, but `addressProblem` has the better message for it: the IP address is private.
     if (!URL.canParse(url) && !/^https?:/i.test(url)) {
-      return { refused: 'bad-field', field: 'url', message: 'must be an address such as https://example.com/events' }
+      return { refused: 'bad-field', field: 'url', message: 'must be a URL such as https://example.com/events' }
     }
     const message = validateTargetUrl(url, this.settings.deliveryAllow)
     return message ? { refused: 'bad-address', message } : undefined

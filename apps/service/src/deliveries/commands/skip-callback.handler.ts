@@ -24,7 +24,7 @@ export class SkipCallbackHandler implements ICommandHandler<SkipCallbackCommand>
       return { refused: 'unknown-forward', name: backendName }
     }
     if (problem === 'callback') {
-      return { refused: 'bad-field', field: 'callback', message: 'must be one that the ledger holds, or now' }
+      return { refused: 'bad-field', field: 'callback', message: 'must identify a recorded callback, or be now' }
     }
     return problem && { refused: 'not-skipped', field: 'callback', problem }
   }

@@ -45,7 +45,11 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
       return { refused: 'bad-place', field: 'cursor', problem: 'unreadable' }
     }
     if (roomId !== undefined && event.roomId !== roomId) {
-      return { refused: 'bad-field', field: 'cursor', message: `must be of an event of the room ${roomId}: the webhook has no others` }
+      return {
+        refused: 'bad-field',
+        field: 'cursor',
+        message: `must point to an event of room ${roomId}, because the webhook receives only that room's events`,
+      }
     }
 
     const skippedEvent = { stream: toRoomStreamName(event.roomId), revision: event.revision, position: place.position, cursor }

@@ -8,7 +8,9 @@ import { maxCursorLength } from '../resolve-cursor.js'
 @ApiSchema({ name: 'AckBody' })
 export class EventCursorDto {
   @RequiredString(maxCursorLength, 'The `cursor` of a page or event that the consumer has received.')
-  @Matches(/^[\w-]*$/, { message: 'cursor must be one that the consumer was given' })
-  @NotEquals(nowCursor, { message: 'cursor must name an event: what is there now may not have been given out' })
+  @Matches(/^[\w-]*$/, { message: 'cursor must be a cursor that the consumer has received' })
+  @NotEquals(nowCursor, {
+    message: 'cursor must identify an event. The value now is not allowed, because the latest events may not have been delivered',
+  })
   cursor: string
 }

@@ -8,9 +8,9 @@ import type { EventStore } from '#store'
 import { getDerivedFileOptions, createProjectorFactory, type ReadSideSettings } from './thread.js'
 
 /**
- * Starts the thread that follows the log: what rebuilds, indexes and hashes must not make callbacks wait.
+ * Starts the worker thread that maintains the read models, so that rebuilding, indexing, and hashing never delay a callback.
  * @throws StoreUnavailable
- * @throws Error when another process has a file open, or nothing can be written there
+ * @throws Error if another process has a derived file open, or if the directory is not writable.
  */
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
   const { follower, stop } = await startProjectorThread(() => spawn(settings), logger)
@@ -20,20 +20,21 @@ export const startReadSide = async (settings: ReadSideSettings, store: EventStor
       ...getDerivedFileOptions('audit', settings, store, logger),
       streams: evidenceStreams,
     }),
-    /** To be called when all readers have stopped. */
+    /** Call this after all readers have stopped. */
     stop,
   }
 }
-/** The derived files, as the main thread sees them: it only reads, and the other thread writes. */
+/** The main thread's view of the read models. It only reads them, and the worker thread writes them. */
 export type ReadSide = Awaited<ReturnType<typeof startReadSide>>
 
-/** A thread loads built files alone: from the sources, as tests run them, the followers share the thread with what asks. */
-const spawn = (readSide: ReadSideSettings): ProjectorThread => (import.meta.url.endsWith('.ts') ? besideUs(readSide) : inThread(readSide))
+/** A worker thread can load only compiled files. When tests run the TypeScript sources, the projectors run on the calling thread instead. */
+const spawn = (readSide: ReadSideSettings): ProjectorThread =>
+  import.meta.url.endsWith('.ts') ? runOnCurrentThread(readSide) : runInWorker(readSide)
 
-const inThread = (readSide: ReadSideSettings): ProjectorThread => {
+const runInWorker = (readSide: ReadSideSettings): ProjectorThread => {
   const worker = new Worker(new URL('./thread.js', import.meta.url), {
     workerData: { readSide },
-    // A batch leaves only garbage, so a larger young generation would only take memory.
+    // Each batch produces only short-lived garbage, so a larger young generation would just waste memory.
     resourceLimits: { maxYoungGenerationSizeMb: 16 },
   })
   let failure: Error | undefined
@@ -41,7 +42,7 @@ const inThread = (readSide: ReadSideSettings): ProjectorThread => {
   return { port: worker, ended: new Promise((resolve) => worker.once('exit', () => resolve(failure))), end: () => worker.terminate() }
 }
 
-const besideUs = (readSide: ReadSideSettings): ProjectorThread => {
+const runOnCurrentThread = (readSide: ReadSideSettings): ProjectorThread => {
   const { port1, port2 } = new MessageChannel()
   serveProjectors(port2, createProjectorFactory(readSide))
   return { port: port1, ended: new Promise((resolve) => port1.once('close', () => resolve(undefined))), end: async () => port1.close() }

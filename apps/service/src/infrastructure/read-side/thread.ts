@@ -9,33 +9,35 @@ import { openEventLog } from '#ledger/open'
 import { openAuditLogWriter } from '#audit'
 import type { EventLog } from '#store'
 
-/** The settings that the thread needs. */
+/** The settings that the worker thread needs. */
 export type ReadSideSettings = Pick<Settings, 'eventStore' | 'dataDir'>
 
-/** What both threads open a derived file with. */
+/** Returns the options that both threads use to open a derived file. */
 export const getDerivedFileOptions = (name: string, { dataDir }: ReadSideSettings, store: EventLog, logger: Logger) => ({
   file: derivedFilePath(dataDir, name),
   store,
   logger,
 })
 
-/** Opens all that follows the log: the search index and the tree. */
+/** Creates the function that opens both projectors: the room index and the Merkle tree. */
 export const createProjectorFactory =
   (settings: ReadSideSettings): OpenProjectors =>
   async (logDestination, changed) => {
     // The main thread applies LOG_LEVEL.
     const logger = createLogger('trace', logDestination)
-    await using opening = new AsyncDisposableStack()
-    const store = opening.adopt(await openEventLog(settings.eventStore, logger), (opened) => opened.close())
-    const at = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), changed: () => changed(name) })
-    const directory = opening.adopt(await openIndexWriter({ ...at('directory'), deniesRoom: isRoomNotFound }), (opened) => opened.stop())
-    const audit = await openAuditLogWriter({ ...at('audit'), streams: evidenceStreams })
-    opening.move()
+    await using cleanup = new AsyncDisposableStack()
+    const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
+    const getOptions = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), changed: () => changed(name) })
+    const directory = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), deniesRoom: isRoomNotFound }), (resource) =>
+      resource.stop(),
+    )
+    const audit = await openAuditLogWriter({ ...getOptions('audit'), streams: evidenceStreams })
+    cleanup.move()
     return { projectors: { directory, audit }, store }
   }
 
-const given = workerData as { readonly readSide?: ReadSideSettings } | null
-// Loaded as a thread of its own; tests load it beside what asks.
-if (given?.readSide && parentPort) {
-  serveProjectors(parentPort, createProjectorFactory(given.readSide))
+const workerOptions = workerData as { readonly readSide?: ReadSideSettings } | null
+// Start only if this module is a worker's entry point. The main thread imports it too.
+if (workerOptions?.readSide && parentPort) {
+  serveProjectors(parentPort, createProjectorFactory(workerOptions.readSide))
 }

@@ -6,73 +6,73 @@ import { defaultResource, detectResources, envDetector, resourceFromAttributes }
 import { BatchSpanProcessor, RandomIdGenerator, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace'
 import type { Logger } from 'pino'
 
-/** The promised end of the service leaves no more for a collector that hangs. */
-const lastFlushMs = 1000
-/** An export with its repetitions. */
+/** The shutdown deadline leaves only this much time for an unresponsive collector. */
+const finalFlushTimeoutMs = 1000
+/** The timeout for one export, including its retries. */
 const timeoutMillis = 5000
 
 /**
- * Sends spans to a collector in batches; spans that it cannot take are dropped.
- * @param endpoint its base address: `/v1/traces` is added, as OpenTelemetry says
+ * Sends spans to a collector in batches. Spans that the collector does not accept are dropped.
+ * @param endpoint The collector's base URL. `/v1/traces` is appended, as the OpenTelemetry specification requires.
  */
 export const openTracer = (endpoint: string, logger: Logger) => {
   const random = new RandomIdGenerator()
-  let chosen: SpanContext | undefined
+  let fixedIds: SpanContext | undefined
   const exporter = new OTLPTraceExporter({ url: `${endpoint.replace(/\/+$/, '')}/v1/traces`, timeoutMillis })
   const provider = new TracerProvider({
     resource: defaultResource()
       .merge(resourceFromAttributes({ 'service.name': 'room-ledger' }))
-      // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES.
+      // Applies OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES.
       .merge(detectResources({ detectors: [envDetector] })),
     idGenerator: {
-      generateTraceId: () => chosen?.traceId ?? random.generateTraceId(),
-      generateSpanId: () => chosen?.spanId ?? random.generateSpanId(),
+      generateTraceId: () => fixedIds?.traceId ?? random.generateTraceId(),
+      generateSpanId: () => fixedIds?.spanId ?? random.generateSpanId(),
     },
-    spanProcessors: [new BatchSpanProcessor({ exporter: warningOnce(exporter, logger) })],
+    spanProcessors: [new BatchSpanProcessor({ exporter: withFailureLogging(exporter, logger) })],
   })
   const tracer = provider.getTracer('room-ledger')
   return {
     tracer,
-    /** Begins a trace with ids that are given, not random. */
+    /** Starts a trace with the given IDs instead of random ones. */
     startRoot: (context: SpanContext, name: string, options: SpanOptions): Span => {
-      chosen = context
+      fixedIds = context
       try {
         return tracer.startSpan(name, { ...options, root: true })
       } finally {
-        chosen = undefined
+        fixedIds = undefined
       }
     },
-    /** Sends the remaining spans, for a second at the most. */
+    /** Flushes the remaining spans, waiting at most one second. */
     close: (): Promise<unknown> =>
-      Promise.race([provider.shutdown().catch(() => undefined), delay(lastFlushMs, undefined, { ref: false })]),
+      Promise.race([provider.shutdown().catch(() => undefined), delay(finalFlushTimeoutMs, undefined, { ref: false })]),
   }
 }
 
 /**
- * The trace of an operation begins here. It follows from the operation's id, which every event of that operation carries: so any instance
- * can name it, at any time.
+ * Returns the root span context of an operation's trace. It is derived from the operation ID, which every event of the operation carries,
+ * so any instance can link to the trace at any time.
  */
 export const getOperationSpanContext = (operationId: string): SpanContext => {
   const traceId = operationId.replaceAll('-', '')
   return { traceId, spanId: traceId.slice(16), traceFlags: TraceFlags.SAMPLED, isRemote: true }
 }
 
-/** Reports a collector that cannot be reached when that begins and when it ends, not for each batch. */
-const warningOnce = (exporter: SpanExporter, logger: Logger): SpanExporter => {
-  let isAway = false
+/** Logs when exports start failing and when they recover, rather than once per batch. */
+const withFailureLogging = (exporter: SpanExporter, logger: Logger): SpanExporter => {
+  let isFailing = false
   return {
     export: (spans, done) =>
       exporter.export(spans, (result) => {
         const failed = result.code !== ExportResultCode.SUCCESS
         const { code } = (result.error ?? {}) as { code?: string | number }
-        if (failed && !isAway) {
+        if (failed && !isFailing) {
           // Only the code is logged, because the error may quote the collector's URL or response.
           logger.warn({ code }, `Could not send traces to OTEL_EXPORTER_OTLP_ENDPOINT (${code ?? 'no response'}). Dropping them`)
         }
-        if (!failed && isAway) {
+        if (!failed && isFailing) {
           logger.info('Sending traces to OTEL_EXPORTER_OTLP_ENDPOINT again')
         }
-        isAway = failed
+        isFailing = failed
         done(result)
       }),
     shutdown: () => exporter.shutdown(),

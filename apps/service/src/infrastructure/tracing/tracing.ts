@@ -7,61 +7,64 @@ import { getCommandPath, type LiveEngineSettings } from '#live-engine'
 import { toRedactedPath } from '#platform'
 import { getOperationSpanContext, openTracer } from './tracer.js'
 
-type Answered = Parameters<NonNullable<LiveEngineSettings['onAttempt']>>
+type VendorCall = Parameters<NonNullable<LiveEngineSettings['onAttempt']>>
 
-/** Data of a request until its spans are made, at its end. */
-interface InWork {
-  readonly calls: (readonly [endedAt: number, ...Answered])[]
-  /** The operation that a callback's fact belongs to. */
+/** The data collected during a request. Its spans are created when the request ends. */
+interface RequestTrace {
+  readonly calls: (readonly [endedAt: number, ...VendorCall])[]
+  /** The ID of the operation that a callback's fact belongs to. */
   causedBy?: string
   hasEnded?: true
 }
 
 export type Tracing = ReturnType<typeof createTracing>
 
-/** Traces of the requests that change something, with the vendor calls that they make; a callback's links to its command's. */
-export const createTracing = (endpoint: string, vendor: string, logger: Logger) => {
+/** Traces write requests and the vendor calls that they make. A callback's trace links to the trace of the command that caused it. */
+export const createTracing = (endpoint: string, vendorUrl: string, logger: Logger) => {
   const { tracer, startRoot, close } = openTracer(endpoint, logger)
   const propagator = new W3CTraceContextPropagator()
-  const requests = new AsyncLocalStorage<InWork>()
-  const { hostname, port, protocol } = new URL(vendor)
-  /** OpenTelemetry's conventions require these for every call to a server (HTTP client spans). */
+  const requests = new AsyncLocalStorage<RequestTrace>()
+  const { hostname, port, protocol } = new URL(vendorUrl)
+  /** OpenTelemetry's semantic conventions require these attributes on every HTTP client span. */
   const server = { 'server.address': hostname, 'server.port': Number(port) || (protocol === 'https:' ? 443 : 80) }
 
-  const startRequest = (request: FastifyRequest, reply: FastifyReply, { calls, causedBy }: InWork, startTime: number): Span => {
-    const operationId = causedBy ?? operationIn(reply)
+  const startRequestSpan = (request: FastifyRequest, reply: FastifyReply, { calls, causedBy }: RequestTrace, startTime: number): Span => {
+    const operationId = causedBy ?? findOperationId(reply)
     const operation = operationId === undefined ? undefined : getOperationSpanContext(operationId)
-    // A repetition with the same Idempotency-Key makes no call.
-    const isCause = causedBy === undefined && calls.length > 0
-    const attributes = { ...attributesOf(request, reply), ...(operationId !== undefined && { 'room_ledger.operation_id': operationId }) }
+    // A retry with the same Idempotency-Key makes no vendor call, so it does not start the operation's trace.
+    const startedOperation = causedBy === undefined && calls.length > 0
+    const attributes = {
+      ...getRequestAttributes(request, reply),
+      ...(operationId !== undefined && { 'room_ledger.operation_id': operationId }),
+    }
     const options = { kind: SpanKind.SERVER, startTime, attributes }
     const name = `${request.method} ${request.routeOptions.url}`
     const caller = propagator.extract(ROOT_CONTEXT, request.headers, defaultTextMapGetter)
-    if (!operation || !isCause) {
+    if (!operation || !startedOperation) {
       return tracer.startSpan(name, { ...options, links: operation ? [{ context: operation }] : [] }, caller)
     }
     if (!trace.getSpanContext(caller)) {
       return startRoot(operation, name, options)
     }
     const span = tracer.startSpan(name, options, caller)
-    // Callbacks cannot know the caller's trace: they find the way to it here.
+    // Callbacks know only the operation ID. This span links the operation's trace to the caller's trace.
     startRoot(operation, 'operation', { startTime, links: [{ context: span.spanContext() }] }).end()
     return span
   }
 
-  const record = (request: FastifyRequest, reply: FastifyReply, work: InWork): void => {
+  const createSpans = (request: FastifyRequest, reply: FastifyReply, requestTrace: RequestTrace): void => {
     const endTime = Date.now()
-    const span = startRequest(request, reply, work, endTime - reply.elapsedTime)
-    const within = trace.setSpan(ROOT_CONTEXT, span)
-    for (const [endedAt, api, outcome, tookMs] of work.calls) {
+    const span = startRequestSpan(request, reply, requestTrace, endTime - reply.elapsedTime)
+    const parentContext = trace.setSpan(ROOT_CONTEXT, span)
+    for (const [endedAt, api, outcome, durationMs] of requestTrace.calls) {
       const path = getCommandPath(api)
       const attributes = {
         'http.request.method': 'POST',
-        'url.full': vendor + path,
+        'url.full': vendorUrl + path,
         ...server,
         ...(outcome !== 'ok' && { 'error.type': outcome }),
       }
-      const call = tracer.startSpan(`POST ${path}`, { kind: SpanKind.CLIENT, startTime: endedAt - tookMs, attributes }, within)
+      const call = tracer.startSpan(`POST ${path}`, { kind: SpanKind.CLIENT, startTime: endedAt - durationMs, attributes }, parentContext)
       if (outcome !== 'ok') {
         call.setStatus({ code: SpanStatusCode.ERROR })
       }
@@ -74,45 +77,45 @@ export const createTracing = (endpoint: string, vendor: string, logger: Logger) 
   }
 
   return {
-    /** To be called before there are routes. A request that is refused before its body is read leaves no trace. */
+    /** Call this before registering routes. A request that is rejected before its body is read is not traced. */
     traceRequests: (fastify: FastifyInstance): void => {
-      // Not earlier: reading a body loses the context.
+      // An earlier hook would not work, because the async context is lost while the body is read.
       fastify.addHook('preValidation', (request, reply, done) => {
         if (request.is404 || /^(GET|HEAD|OPTIONS)$/.test(request.method)) {
           return done()
         }
-        const work: InWork = { calls: [] }
+        const requestTrace: RequestTrace = { calls: [] }
         reply.raw.once('close', () => {
-          work.hasEnded = true
-          record(request, reply, work)
+          requestTrace.hasEnded = true
+          createSpans(request, reply, requestTrace)
         })
-        requests.run(work, done)
+        requests.run(requestTrace, done)
       })
     },
-    /** Notes an answer of the vendor, if the call was made for a request. */
-    recordVendorCall: (...answered: Answered): void => {
-      const work = requests.getStore()
-      // Work that a request has started may go on for good.
-      if (work && !work.hasEnded) {
-        work.calls.push([Date.now(), ...answered])
+    /** Records a vendor call if it was made on behalf of a request. */
+    recordVendorCall: (...vendorCall: VendorCall): void => {
+      const requestTrace = requests.getStore()
+      // Background work that a request started may continue indefinitely, so stop collecting when the request ends.
+      if (requestTrace && !requestTrace.hasEnded) {
+        requestTrace.calls.push([Date.now(), ...vendorCall])
       }
     },
-    /** Notes, while a callback is in work, which operation caused it. */
+    /** Links the callback in flight to the operation that caused it. */
     linkToOperation: (operationId: string): void => {
-      const work = requests.getStore()
-      if (work) {
-        work.causedBy = operationId
+      const requestTrace = requests.getStore()
+      if (requestTrace) {
+        requestTrace.causedBy = operationId
       }
     },
     close,
   }
 }
 
-/** The answer to a command names its operation. */
-const operationIn = (reply: FastifyReply): string | undefined =>
+/** The response to a command has the operation's URL in its `Location` header. */
+const findOperationId = (reply: FastifyReply): string | undefined =>
   /\/v1\/operations\/([\da-f-]{36})$/.exec(String(reply.getHeader('location')))?.[1]
 
-const attributesOf = (request: FastifyRequest, { statusCode }: FastifyReply) => ({
+const getRequestAttributes = (request: FastifyRequest, { statusCode }: FastifyReply) => ({
   'http.request.method': request.method,
   'http.route': request.routeOptions.url,
   'http.response.status_code': statusCode,
