@@ -65,19 +65,19 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   }
   const parsed = <T>(result: SerializedJson<T> | Refusal): T | Refusal => (result instanceof SerializedJson ? result.parse() : result)
   /** Returns the facts that had been recorded by `knownAt`. */
-  const getKnownFacts = ({ events, standpoint: { knownAt } }: RandomLedger): RecordedFact[] =>
+  const getKnownFacts = ({ events, asOf: { knownAt } }: RandomLedger): RecordedFact[] =>
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
   /** Returns the expected refusal if the room never existed or had no known facts at that time. Otherwise, returns undefined. */
   const getExpectedRefusal = (sample: RandomLedger): string | undefined => {
     if (!referenceRoom(sample.events.filter(isFact))) {
       return 'unknown-room'
     }
-    return referenceHistory(getKnownFacts(sample), sample.standpoint.at).length === 0 ? 'room-not-known-at' : undefined
+    return referenceHistory(getKnownFacts(sample), sample.asOf.at).length === 0 ? 'room-not-known-at' : undefined
   }
   const check = async (assertSample: (sample: RandomLedger) => Promise<void>) => {
     for (const sample of all) {
       await assertSample(sample).catch((error: unknown) => {
-        throw new Error(`seed ${seed}, ${sample.roomId} from ${JSON.stringify(sample.standpoint)}:\n${JSON.stringify(sample.events)}`, {
+        throw new Error(`seed ${seed}, ${sample.roomId} from ${JSON.stringify(sample.asOf)}:\n${JSON.stringify(sample.events)}`, {
           cause: error,
         })
       })
@@ -87,8 +87,8 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   it('returns the same room as the reference model', async () => {
     const rooms = new GetRoomHandler(ledger, alwaysConsistent)
     await check(async (sample) => {
-      const result = await unwrap(rooms.execute(new GetRoomQuery(sample.roomId, sample.standpoint)))
-      const expected = referenceRoom(getKnownFacts(sample), sample.standpoint.at)
+      const result = await unwrap(rooms.execute(new GetRoomQuery(sample.roomId, sample.asOf)))
+      const expected = referenceRoom(getKnownFacts(sample), sample.asOf.at)
       const { cause: destroyCause, ...room } = { cause: undefined, ...expected?.room }
       const expectedResult = expected ? { ...room, destroyCause } : (getExpectedRefusal(sample) ?? 'room-not-known-at')
       expect({ result }).toMatchObject({ result: expectedResult })
@@ -99,8 +99,8 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   it('returns the same owner trail as the reference model', async () => {
     const owners = new GetOwnerTrailHandler(projections, ledger, directory, createPageCache(), alwaysConsistent)
     await check(async (sample) => {
-      const result = await unwrap(owners.execute(new GetOwnerTrailQuery(sample.roomId, sample.standpoint)).then(parsed))
-      const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.standpoint.at)
+      const result = await unwrap(owners.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parsed))
+      const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.asOf.at)
       expect({ result }).toMatchObject({ result: getExpectedRefusal(sample) ?? { items, gaps, continuous: gaps.length === 0 } })
     })
   })
@@ -122,10 +122,10 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
       return items as { eventId: string; changes: object[] }[]
     }
     await check(async (sample) => {
-      const { at: T = '9', knownAt: K = '9' } = sample.standpoint
+      const { at: T = '9', knownAt: K = '9' } = sample.asOf
       const calls = sample.events.filter((event) => !isFact(event) && event.metadata.recordedAt <= K && event.metadata.occurredAt <= T)
-      const entries = referenceHistory(getKnownFacts(sample), sample.standpoint.at)
-      const result = await unwrap(readAll(sample.roomId, sample.standpoint))
+      const entries = referenceHistory(getKnownFacts(sample), sample.asOf.at)
+      const result = await unwrap(readAll(sample.roomId, sample.asOf))
       const shown = Array.isArray(result) ? result.map((entry) => ({ ...entry, changes: toSortedJson(entry.changes) })) : result
       const expected = [...entries, ...calls.map(({ id, revision }) => ({ eventId: id, revision, changes: [] }))]
         .toSorted((a, b) => a.revision - b.revision)
@@ -149,9 +149,9 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
       } while (cursor !== null)
       return items as { roomId: string; life: number; eventId: string; certain?: boolean }[]
     }
-    await check(async ({ group, standpoint, roomId }) => {
+    await check(async ({ group, asOf, roomId }) => {
       const account = `${['anna', 'ben', 'carla'][Number(roomId.slice(-1)) % 3]}-${group}`
-      const result = (await readAll(account, standpoint)).map(({ roomId: room, life, eventId, certain }) => ({
+      const result = (await readAll(account, asOf)).map(({ roomId: room, life, eventId, certain }) => ({
         room,
         life,
         eventId,
@@ -160,11 +160,11 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
       const expected = all
         .filter((other) => other.group === group)
         .flatMap((other) => {
-          const facts = getKnownFacts({ ...other, standpoint })
+          const facts = getKnownFacts({ ...other, asOf })
           const owned =
-            standpoint.at === undefined
+            asOf.at === undefined
               ? referenceTrail(facts).items.filter(({ to }) => to === account)
-              : referenceOwned(facts, account, standpoint.at)
+              : referenceOwned(facts, account, asOf.at)
           return owned.map((item) => ({
             room: other.roomId,
             life: item.life,

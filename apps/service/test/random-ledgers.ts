@@ -11,7 +11,7 @@ export interface RandomLedger {
   readonly group: number
   readonly roomId: string
   readonly events: readonly RoomEvent[]
-  readonly standpoint: AsOf
+  readonly asOf: AsOf
 }
 
 const moment = fc.integer({ min: -1, max: 3501 })
@@ -58,12 +58,12 @@ const arbitraryLedger = (n: number): fc.Arbitrary<RandomLedger> => {
       const time = (name: 'occurredAt' | 'recordedAt') =>
         fc.oneof(moment.map(at), ...(events.length > 0 ? [fc.constantFrom(...events.map(({ metadata }) => metadata[name]))] : []))
       const [happened, recorded] = [time('occurredAt'), time('recordedAt')]
-      const standpoint = fc.oneof(
+      const asOf = fc.oneof(
         happened.map((T) => ({ at: T })),
         recorded.map((K) => ({ knownAt: K })),
         fc.tuple(happened, recorded).map(([T, K]) => ({ at: T, knownAt: K })),
       )
-      return standpoint.map((from) => ({ roomId, group, events, standpoint: from }))
+      return asOf.map((from) => ({ roomId, group, events, asOf: from }))
     })
   })
 }

@@ -19,8 +19,8 @@ describe('the limit on failed authentication attempts', () => {
     const { fail, advance } = setUp()
     expect(fail('192.0.2.1', 100)).toBe(unauthorized)
     advance(45_000)
-    const { status, options: parts } = fail()
-    expect([status, parts.type, parts.retryAfter]).toEqual([429, 'too-many-requests', 15])
+    const { status, options } = fail()
+    expect([status, options.type, options.retryAfter]).toEqual([429, 'too-many-requests', 15])
   })
 
   it('resets after one minute, however often the client failed', () => {

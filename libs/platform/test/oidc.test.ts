@@ -132,7 +132,7 @@ describe('OIDC token verification', () => {
     await expect(verifier.verify(await issuer.token())).rejects.toMatchObject({
       name: 'Problem',
       status: 503,
-      parts: { type: 'issuer-unavailable' },
+      options: { type: 'issuer-unavailable' },
     })
     issuer.state.away = false
     const verdict = () => issuer.token().then((token) => verifier.verify(token).catch(() => undefined))

@@ -9,8 +9,8 @@ const getRejection = (work: () => unknown): unknown => {
     work()
     return undefined
   } catch (error) {
-    const { status, options: parts } = error as Problem
-    return [status, parts.type]
+    const { status, options } = error as Problem
+    return [status, options.type]
   }
 }
 

@@ -19,13 +19,13 @@ export const presentRoom = (roomId: string, state: RoomState, uncertain: readonl
   uncertain.length > 0 ? toResponse(roomId, state, uncertain) : toCachedResponse(state, roomId)
 
 /** Returns the room as it was at a point in time, given its full current state. */
-export const roomAsOf = (roomId: string, currentState: RoomState, standpoint: AsOf): PresentedRoom | Refusal => {
-  const { state, uncertain } = getRoomStateAsOf(currentState, standpoint)
+export const roomAsOf = (roomId: string, currentState: RoomState, asOf: AsOf): PresentedRoom | Refusal => {
+  const { state, uncertain } = getRoomStateAsOf(currentState, asOf)
   const room = presentRoom(roomId, state, uncertain)
   if (room) {
     return room
   }
-  return currentState.life ? { refused: 'room-not-known-at', roomId, standpoint } : { refused: 'unknown-room', roomId }
+  return currentState.life ? { refused: 'room-not-known-at', roomId, standpoint: asOf } : { refused: 'unknown-room', roomId }
 }
 
 export const serializeRoom = memoizeByObject((room: PresentedRoom) => new SerializedJson(room))

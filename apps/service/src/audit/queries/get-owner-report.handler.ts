@@ -33,14 +33,14 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
   ) {}
 
   async execute({ lookup, requester }: GetOwnerReportQuery): Promise<ReportPage | ApiRefusal> {
-    const { roomId, zone = 'UTC', ...standpoint } = lookup
-    const { at, knownAt } = standpoint
+    const { roomId, zone = 'UTC', ...asOf } = lookup
+    const { at, knownAt } = asOf
     const refusal = checkRoomId(roomId)
     if (refusal) {
       return refusal
     }
     const currentState = await this.ledger.load(roomId)
-    const room = roomAsOf(roomId, currentState, standpoint)
+    const room = roomAsOf(roomId, currentState, asOf)
     if (isRefusal(room)) {
       return room
     }
@@ -56,13 +56,13 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     }
 
     const generatedAt = new Date().toISOString()
-    const ownership = findOwnerAt(currentState.facts, { ...standpoint, at: at ?? generatedAt })
+    const ownership = findOwnerAt(currentState.facts, { ...asOf, at: at ?? generatedAt })
     return renderOwnerReport({
-      ...standpoint,
+      ...asOf,
       ...trail,
       room,
       owners: trail.items.map((item) => ({ ...item, index: this.auditLog.indexOf(item.eventId) })),
-      sentence: describeOwner(ownership, { roomId, ...standpoint }, createTimeFormatter(zone)),
+      sentence: describeOwner(ownership, { roomId, ...asOf }, createTimeFormatter(zone)),
       ends: this.buildEndRows(currentState, knownAt),
       lastRecordedAt: findLastRecordedAt(currentState, knownAt),
       zone,
