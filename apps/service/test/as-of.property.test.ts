@@ -162,9 +162,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
         .flatMap((other) => {
           const facts = getKnownFacts({ ...other, asOf })
           const owned =
-            asOf.at === undefined
-              ? referenceTrail(facts).items.filter(({ to }) => to === account)
-              : referenceOwned(facts, account, asOf.at)
+            asOf.at === undefined ? referenceTrail(facts).items.filter(({ to }) => to === account) : referenceOwned(facts, account, asOf.at)
           return owned.map((item) => ({
             room: other.roomId,
             life: item.life,

@@ -94,7 +94,7 @@ describe('signing in with an account of the issuer', () => {
 
   it.each([
     ['of another audience', () => issuer.token({ aud: 'somebody-else' }), 'The token was issued for a different audience (aud).'],
-    ['that nobody but the issuer can read', () => 'opaque', 'no JWT'],
+    ['that nobody but the issuer can read', () => 'opaque', 'not a JWT'],
   ])('given an access token %s, then the page says so', async (_, make, reason) => {
     const begun = await begin()
     const back = await comeBack(await issuer.signIn(begun.headers['location']!, await make()), cookiesOf(begun)).expect(401)

@@ -37,13 +37,13 @@ export const authProviders: Provider[] = [
     useFactory: async ({ oidc, keysInQuery }: Settings, apiKeys: ApiKeys | undefined, rootLogger: Logger): Promise<CredentialResolver> => {
       const logger = rootLogger.child({ context: 'auth' })
       const issuer = oidc && (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience)
-      const failedAttempts = createFailedAuthLimiter({
+      const failedAuthLimiter = createFailedAuthLimiter({
         onTooMany: (client) => logger.warn({ client }, 'Too many invalid credentials from one client'),
       })
-      const onRefused = createThrottledReporter((reason, client, count) =>
+      const onRejected = createThrottledReporter((reason, client, count) =>
         logger.warn({ reason, client, count }, `Credential rejected: ${reason}`),
       )
-      return createCredentialResolver(apiKeys, issuer, failedAttempts, { keysInQuery, onRejected: onRefused })
+      return createCredentialResolver(apiKeys, issuer, failedAuthLimiter, { keysInQuery, onRejected })
     },
   },
   {
