@@ -1,8 +1,8 @@
 /** Each limit is optional. */
 export interface ConcurrencyLimits {
-  /** The most slots in use, over all keys. */
+  /** The maximum number of slots in use across all keys. */
   readonly maxTotal?: number
-  /** The most slots in use for one key. Set it below `maxTotal`, so that one key cannot lock the others out. */
+  /** The maximum number of slots in use for one key. Set it below `maxTotal`, so that one key cannot lock the others out. */
   readonly maxPerKey?: number
   /** The largest combined weight of the slots in use, such as bytes. A heavier slot is granted only when no other slot is in use. */
   readonly maxWeight?: number
@@ -11,7 +11,7 @@ export interface ConcurrencyLimits {
 /** Permission to run one piece of work. */
 export interface Slot {
   readonly acquired: true
-  /** Gives the slot back, as soon as all work passed to `holdDuring` has finished. Further calls do nothing. */
+  /** Frees the slot as soon as all work passed to `holdDuring` has finished. Further calls do nothing. */
   readonly release: () => void
   /** Keeps the slot in use until `work` settles, even if it is released earlier, for example because the client disconnected. */
   readonly holdDuring: <Result>(work: Promise<Result>) => Promise<Result>
@@ -40,7 +40,7 @@ export class ConcurrencyLimiter {
     return this.#inFlight
   }
 
-  /** Takes a slot, which the caller must release, or reports the limit that prevents it. */
+  /** Acquires a slot, which the caller must release, or reports the limit that prevents it. */
   tryAcquire({ key = '', weight = 0 }: { readonly key?: string; readonly weight?: number } = {}): Slot | LimitReached {
     const inFlightForKey = this.#inFlightByKey.get(key) ?? 0
     if (inFlightForKey >= this.#limits.maxPerKey) {

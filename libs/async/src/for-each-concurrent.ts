@@ -4,7 +4,7 @@ const defaultConcurrency = 500
 /**
  * Runs `task` for each item, at most `concurrency` at a time.
  *
- * @throws the error of a failed task, once no task is running any more
+ * @throws the error of a failed task, after all running tasks have finished
  */
 export const forEachConcurrent = async <Item>(
   items: readonly Item[],

@@ -1,3 +1,7 @@
+/**
+ * Small, dependency-free building blocks for asynchronous code: retry backoff, concurrency limits, per-key locking and batching, and
+ * periodic background tasks. Each file can be read on its own; `keyed-mutex.ts` is a good place to start.
+ */
 export { Backoff, backoffDelay, type BackoffPolicy } from './backoff.js'
 export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReached, type Slot } from './concurrency-limiter.js'
 export { forEachConcurrent } from './for-each-concurrent.js'

@@ -1,47 +1,50 @@
-/** Texts that a spreadsheet takes for a formula, also behind blanks, quotes and invisible characters. */
-const formula = /^[\s"'\p{Cf}]*[=+\-@\uFF1D\uFF0B\uFF0D\uFF20|%]|^[ "']*[\t\r\n]/u
+/** Matches strings that a spreadsheet would evaluate as a formula, even after leading whitespace, quotes, or invisible characters. */
+const formulaPattern = /^[\s"'\p{Cf}]*[=+\-@\uFF1D\uFF0B\uFF0D\uFF20|%]|^[ "']*[\t\r\n]/u
 
 const month =
   'jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sept?(?:ember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?'
-/** A text that a spreadsheet takes for a number, a date, a time or a truth value, and shows otherwise: `0042` would become 42. */
-const misread = new RegExp(`^(?=.*\\p{Nd})(?:[\\p{Nd} \u00A0.,:/'%$€£¥()+-]|e[+-]?\\p{Nd}|[ap]m|${month})+$|^(?:true|false)$`, 'iu')
-/** Excel takes no longer text in a formula. */
-const maxInFormula = 255
+/** Matches strings that a spreadsheet would convert to a number, date, time, or boolean. For example, `0042` would become 42. */
+const autoConvertedPattern = new RegExp(
+  `^(?=.*\\p{Nd})(?:[\\p{Nd} \u00A0.,:/'%$€£¥()+-]|e[+-]?\\p{Nd}|[ap]m|${month})+$|^(?:true|false)$`,
+  'iu',
+)
+/** The longest string literal that Excel allows in a formula. */
+const maxFormulaStringLength = 255
 
 /**
- * The content of a cell. What a spreadsheet would run begins with an apostrophe. What it would misread is written as a formula that
- * gives just that text, `="0042"`: the one form that Excel, LibreOffice and Gnumeric all show as it was.
+ * Escapes a string for spreadsheets. A string that would be evaluated gets a leading apostrophe. A string that would be converted is
+ * wrapped in a formula such as `="0042"`, which is the only form that Excel, LibreOffice, and Gnumeric all display unchanged.
  */
-const contentOf = (text: string): string => {
-  if (misread.test(text) && text.length <= maxInFormula) {
+const escapeForSpreadsheet = (text: string): string => {
+  if (autoConvertedPattern.test(text) && text.length <= maxFormulaStringLength) {
     return `="${text}"`
   }
-  return formula.test(text) ? `'${text}` : text
+  return formulaPattern.test(text) ? `'${text}` : text
 }
 
-/** The text that a cell was written for, by the content of the cell. */
+/** Recovers the original string from the content of a cell, by reversing the spreadsheet escaping. */
 export const decodeCsvCell = (content: string): string => {
   if (/^="[^]*"$/.test(content)) {
     return content.slice(2, -1)
   }
-  return content.startsWith("'") && contentOf(content.slice(1)) === content ? content.slice(1) : content
+  return content.startsWith("'") && escapeForSpreadsheet(content.slice(1)) === content ? content.slice(1) : content
 }
 
-/** RFC 4180: a cell with commas, quotes or line breaks stands in quotes. */
+/** Quotes a cell as in RFC 4180 if it contains a comma, quote, or line break, or if it starts or ends with whitespace. */
 const quote = (cell: string): string => (/[",\r\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)
 
 /**
- * A line of CSV with its end, for programs and spreadsheets: docs/reference/export-format.md says how a program reads it.
- * @param cells texts are protected; numbers and truth values stay what they are, objects are written as JSON, and nothing as nothing
+ * Formats one CSV row, including the line ending. docs/reference/export-format.md explains how a program should read the cells.
+ * @param cells strings are escaped for spreadsheets, objects are written as JSON, and `null` and `undefined` become empty cells
  */
-export const formatCsvRow = (cells: readonly unknown[]): string => `${cells.map((cell) => quote(textOf(cell))).join(',')}\r\n`
+export const formatCsvRow = (cells: readonly unknown[]): string => `${cells.map((cell) => quote(formatCell(cell))).join(',')}\r\n`
 
-const textOf = (cell: unknown): string => {
+const formatCell = (cell: unknown): string => {
   if (cell === null || cell === undefined) {
     return ''
   }
   if (typeof cell === 'string') {
-    return contentOf(cell)
+    return escapeForSpreadsheet(cell)
   }
-  return typeof cell === 'object' ? contentOf(JSON.stringify(cell)) : String(cell)
+  return typeof cell === 'object' ? escapeForSpreadsheet(JSON.stringify(cell)) : String(cell)
 }

@@ -1,6 +1,9 @@
-/** JSON beyond `JSON.parse`, and CSV for programs and spreadsheets. Runs in a browser too. */
-export { formatCsvRow, decodeCsvCell } from './csv.js'
-export { SerializedJson } from './serialized-json.js'
+/**
+ * Text format helpers that work in both Node and browsers. `csv.ts` writes CSV that is safe to open in a spreadsheet. The other files handle
+ * JSON in ways that `JSON.parse` cannot, such as reading a long number without losing digits; start with `scan-json.ts`.
+ */
+export { decodeCsvCell, formatCsvRow } from './csv.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'
+export { SerializedJson } from './serialized-json.js'
 export { tryParseJson } from './try-parse-json.js'

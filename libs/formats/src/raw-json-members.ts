@@ -1,28 +1,26 @@
 import { scanJson } from './scan-json.js'
 
 /**
- * Names and the texts of their values, as they are written: parsed, a number may lose digits, and a key that comes twice would not
- * show.
- * @param text valid JSON of an object
+ * Returns each top-level key of a JSON object with the source text of its value. Unlike `JSON.parse`, this preserves duplicate keys and
+ * every digit of a long number.
+ * @param text a valid JSON object
  */
 export const readRawJsonMembers = (text: string): readonly (readonly [name: string, value: string])[] => {
   const members: (readonly [string, string])[] = []
   let name: string | undefined
-  let from = 0
-  scanJson(text, (char, at, level) => {
-    if (level !== 1) {
+  let tokenStart = 0
+  scanJson(text, (char, index, depth) => {
+    if (depth !== 1) {
       return
     }
-    const part = text.slice(from, at).trim()
+    const token = text.slice(tokenStart, index).trim()
     if (char === ':') {
-      name = JSON.parse(part) as string
+      name = JSON.parse(token) as string
     } else if (name !== undefined) {
-      members.push([name, part])
-    }
-    if (char !== ':') {
+      members.push([name, token])
       name = undefined
     }
-    from = at + 1
+    tokenStart = index + 1
   })
   return members
 }

@@ -1,37 +1,37 @@
 /**
- * Walks through a JSON text and names each bracket, comma and colon outside of quotes, in their order. What lies between two of
- * them is a key, a plain value or white space, as it is written.
+ * Visits each bracket, brace, comma, and colon outside of strings, in order. The text between two visits is a key, a primitive value, or
+ * whitespace.
  *
- * @param text valid JSON; of anything else the calls mean nothing, but it ends.
- * @param visit called with the character, its index, and how deep it stands: 1 for the outermost brackets and what is between them.
+ * @param text valid JSON. For other input, the visits are meaningless, but the scan still terminates.
+ * @param visit receives the character, its index, and its nesting depth. The outermost brackets and their direct contents have depth 1.
  */
-export const scanJson = (text: string, visit: (char: string, at: number, level: number) => void): void => {
-  let level = 0
-  for (let at = 0; at < text.length; at += 1) {
-    const char = text[at]!
+export const scanJson = (text: string, visit: (char: string, index: number, depth: number) => void): void => {
+  let depth = 0
+  for (let index = 0; index < text.length; index += 1) {
+    const char = text[index]!
     switch (char) {
       case '"':
-        at = endOfText(text, at)
+        index = findClosingQuote(text, index)
         break
       case '{':
       case '[':
-        level += 1
-        visit(char, at, level)
+        depth += 1
+        visit(char, index, depth)
         break
       case '}':
       case ']':
-        visit(char, at, level)
-        level -= 1
+        visit(char, index, depth)
+        depth -= 1
         break
       case ',':
       case ':':
-        visit(char, at, level)
+        visit(char, index, depth)
     }
   }
 }
 
-/** Index of the quote that closes the text which begins there. */
-const endOfText = (text: string, start: number): number => {
+/** Returns the index of the quote that closes the string at `start`, or the length of the text if the string is unterminated. */
+const findClosingQuote = (text: string, start: number): number => {
   let end = text.indexOf('"', start + 1)
   while (isEscaped(text, end)) {
     end = text.indexOf('"', end + 1)
@@ -39,10 +39,10 @@ const endOfText = (text: string, start: number): number => {
   return end < 0 ? text.length : end
 }
 
-const isEscaped = (text: string, at: number): boolean => {
-  let slashes = 0
-  while (text[at - 1 - slashes] === '\\') {
-    slashes += 1
+const isEscaped = (text: string, index: number): boolean => {
+  let backslashes = 0
+  while (text[index - 1 - backslashes] === '\\') {
+    backslashes += 1
   }
-  return slashes % 2 === 1
+  return backslashes % 2 === 1
 }

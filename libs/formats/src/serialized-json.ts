@@ -1,14 +1,14 @@
-/** Characters from which bytes are sent faster than a text, which is copied twice on its way to the socket. */
-const long = 8 * 1024
+/** From this many characters on, a buffer is faster to send than a string, which is copied twice on its way to the socket. */
+const minBufferLength = 8 * 1024
 
-/** A value as JSON, to be sent again and again. The text takes a third of the value's memory, and is not written anew for each answer. */
+/** A value that is serialized once so that it can be sent in many responses. The JSON uses about a third of the memory of the value. */
 export class SerializedJson<Value> {
-  /** A long one as UTF-8. */
+  /** The JSON as a string, or as UTF-8 bytes if it is long. */
   readonly text: string | Uint8Array
 
   constructor(value: Value) {
     const text = JSON.stringify(value)
-    this.text = text.length < long ? text : new TextEncoder().encode(text)
+    this.text = text.length < minBufferLength ? text : new TextEncoder().encode(text)
   }
 
   parse(): Value {

@@ -1,4 +1,4 @@
-/** The value of a JSON text; undefined where it is not JSON. */
+/** Parses JSON, or returns undefined if the text is not valid JSON. */
 export const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text)

@@ -96,7 +96,7 @@ describe('following the log', () => {
     await recordRoom(store, 'r1')
     await record(store, 'r2', roomEvent(created('r2', 'anna'), 0, { schema: 2 }))
     await eventually(() => directory.messages.length > 0)
-    expect(directory.messages[0]).toContain('update Room Ledger')
+    expect(directory.messages[0]).toContain('Upgrade Room Ledger')
     expect(itemsOf(directory.listRooms({ limit: 9 }))).toMatchObject([{ roomId: 'r1' }])
     expect(directory.status().caughtUp).toBe(false)
     // Every try asks anew; none of those that failed goes on reading.

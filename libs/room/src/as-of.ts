@@ -1,141 +1,135 @@
 /**
- * The state of a room at a moment. Facts that report a value become spans of time, and a change that no callback reported is only known to
- * lie within bounds.
+ * Reconstructs a room at a point in time. Facts that report a value are turned into time spans. If no callback reported a change, its time
+ * is known only within bounds.
  */
 import type { RecordedFact, RoomInfo } from './events.js'
 import { isSameValue } from './evidence.js'
-import { foldLife, foldOperations, findLastRecordedFact } from './room.js'
+import { FullHistoryRequired, type Life, type RoomState, type TimeBounds } from './room-state.js'
+import { findLastRecordedFact, foldLife, foldOperations } from './room.js'
 import {
+  getChangeLowerBound,
   getReportedInfo,
   isReconciledDestroy,
-  getChangeLowerBound,
   maxVendorClockLeadMs,
-  summarizeFact,
   placeFacts,
+  summarizeFact,
   type FactSummary,
   type PlacedFact,
 } from './timeline.js'
-import { type Life, FullHistoryRequired, type RoomState, type TimeBounds } from './room-state.js'
 
-/** From where one looks back. Times are RFC 3339 UTC with milliseconds, both inclusive; absent: now. */
+/** The two time filters of a historical query. Both are inclusive, use RFC 3339 UTC with milliseconds, and default to now. */
 export interface AsOf {
-  /** Only events up to then, by the vendor's clock if it gave a time. */
+  /** Includes only events that occurred by this time, according to the vendor's timestamp if there is one. */
   readonly at?: string | undefined
-  /** Only events that were recorded by then. By time and not by revision: the clocks of two instances may differ. */
+  /** Includes only events that were recorded by this time. Each event is filtered by time, not revision, because instance clocks may differ. */
   readonly knownAt?: string | undefined
 }
 
-/** True if an event recorded then was known. */
+/** True if an event with this recording time passes the `knownAt` filter. */
 export const wasRecordedAsOf = (recordedAt: string, { knownAt }: AsOf): boolean => knownAt === undefined || recordedAt <= knownAt
 
-/** True if an event of that time had happened. */
+/** True if an event with this event time passes the `at` filter. */
 export const hadOccurredAsOf = (time: string, { at }: AsOf): boolean => at === undefined || time <= at
 
 /**
- * A field of which nobody knows what it was at the moment asked about: one of the candidates, which are in order.
+ * A field whose value at the requested time is unknown. The candidate values are in chronological order.
  * @schemaName Uncertain
  */
 export interface UncertainField extends TimeBounds {
-  /** By its name in the history (`owner`, `roomName`, …), or `status`. */
+  /** `status`, or the name that the field has in the room history, such as `owner` or `roomName`. */
   readonly field: string
   readonly candidates: readonly unknown[]
 }
 
-/** A room as it was, and what of it is not certain. */
+/** A room's state at a point in time, with the fields that are uncertain at that time. */
 export interface RoomStateAsOf {
   readonly state: RoomState
   readonly uncertain: readonly UncertainField[]
 }
 
 /**
- * The room as it is seen from there: the facts known by then in their order, and of those what had happened; requests and outcomes
- * too. Takes time in proportion to the room's events.
- * @throws PastNeeded
+ * Reconstructs a room from the facts that were recorded by `knownAt`. These facts are ordered first and then filtered by `at`. Requests
+ * and outcomes pass through the same two filters. The running time is proportional to the number of events.
+ * @throws FullHistoryRequired if a filter is set and the state is compacted
  */
-export const getRoomStateAsOf = (state: RoomState, standpoint: AsOf): RoomStateAsOf => {
-  const { at, knownAt } = standpoint
+export const getRoomStateAsOf = (state: RoomState, asOf: AsOf): RoomStateAsOf => {
+  const { at, knownAt } = asOf
   if (at === undefined && knownAt === undefined) {
     return { state, uncertain: [] }
   }
   if (state.snapshot) {
     throw new FullHistoryRequired()
   }
-  const known = placeFacts(
-    state.facts.filter(({ metadata }) => wasRecordedAsOf(metadata.recordedAt, standpoint)),
-    summarizeFact,
-  )
-  const seen = known.filter((placed) => hadOccurredAsOf(placed.at, standpoint))
-  const facts = new Set(seen.map(({ fact }) => fact))
-  const sorted = state.facts.filter((fact) => facts.has(fact))
+  const recorded = state.facts.filter(({ metadata }) => wasRecordedAsOf(metadata.recordedAt, asOf))
+  const known = placeFacts(recorded, summarizeFact)
+  const occurred = known.filter((placed) => hadOccurredAsOf(placed.at, asOf))
+  const occurredFacts = new Set(occurred.map(({ fact }) => fact))
+  const facts = state.facts.filter((fact) => occurredFacts.has(fact))
   const calls = state.calls.filter(
-    ({ metadata }) => wasRecordedAsOf(metadata.recordedAt, standpoint) && hadOccurredAsOf(metadata.occurredAt, standpoint),
+    ({ metadata }) => wasRecordedAsOf(metadata.recordedAt, asOf) && hadOccurredAsOf(metadata.occurredAt, asOf),
   )
-  const life = foldLife(seen)
-  const past = { ...state, sorted, life, operations: foldOperations(sorted, calls), calls, ...findLastRecordedFact(sorted) }
+  const life = foldLife(occurred)
+  const earlierState = { ...state, facts, life, operations: foldOperations(facts, calls), calls, ...findLastRecordedFact(facts) }
   if (!life || at === undefined) {
-    return { state: past, uncertain: [] }
+    return { state: earlierState, uncertain: [] }
   }
   const lives = groupIntoLives(known)
-  const uncertain = uncertainAt(lives, life, at)
+  const currentLife = lives.find((span) => span.life === life.life)!
+  const uncertain = findUncertainFields(lives, life, at)
   const isOwnerKnown = !uncertain.some(({ field }) => field === 'owner')
-  const owner = isOwnerKnown
-    ? ownerAt(
-        lives.find((one) => one.life === life.life)!,
-        at,
-      )
-    : null
-  return { state: { ...past, life: { ...life, owner } }, uncertain }
+  const owner = isOwnerKnown ? findOwnerInLife(currentLife, at) : null
+  return { state: { ...earlierState, life: { ...life, owner } }, uncertain }
 }
 
-/** One life of a room, as far as its beginning and its end are known. */
+/** The facts of one life, with what is known about its start and end. */
 export interface LifeSpan<T> {
   readonly life: number
-  /** The facts that had an effect, in the order in which they count. */
+  /** The facts that took effect, in event-time order. */
   readonly placed: readonly PlacedFact<T>[]
-  /** It did not begin before; `null`: nobody knows since when it lasted. */
+  /** The earliest time at which the life can have begun, or `null` if there is no known lower bound. */
   readonly earliestStart: string | null
-  readonly end: End
+  readonly end: SpanEnd
 }
 
-/** How a span ends: at a moment, or within bounds; undefined: it lasts. */
-type End = { readonly until: string } | { readonly untilWithin: TimeBounds } | undefined
+/** The end of a span: an exact time, bounds, or undefined if the span is ongoing. */
+type SpanEnd = { readonly until: string } | { readonly untilWithin: TimeBounds } | undefined
 
-/** The lives that placed facts lead to. */
+/** Groups placed facts by life, and works out when each life began and ended. */
 export const groupIntoLives = <T>(placed: readonly PlacedFact<T>[]): readonly LifeSpan<T>[] => {
   const lives: LifeSpan<T>[] = []
-  let goneAt: string | null = null
-  for (const [life, all] of Map.groupBy(placed, (one) => one.life)) {
+  let lastAbsentAt: string | null = null
+  for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
     if (life === 0) {
       continue
     }
-    const effective = all.filter(({ summary: moment, afterDestroy }) => !afterDestroy && moment.exists !== false)
-    const { summary: moment, at } = effective[0]!
-    const last = lives.at(-1)
-    // Its destroy was lost: it ended after the last that was heard of it, and before the next one began.
-    if (last && !last.end) {
-      lives[lives.length - 1] = { ...last, end: endBetween(last.placed.at(-1)!.at, at) }
+    const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
+    const { summary, at } = effective[0]!
+    const previous = lives.at(-1)
+    // The previous life's destroy was lost. That life ended after its last fact and before this life began.
+    if (previous && !previous.end) {
+      lives[lives.length - 1] = { ...previous, end: endBetween(previous.placed.at(-1)!.at, at) }
     }
-    lives.push({ life, placed: effective, earliestStart: moment.type === 'RoomCreated' ? at : goneAt, end: endOf(effective) })
-    goneAt = all.findLast((one) => one.summary.type === 'RoomDestroyed' || one.summary.exists === false)?.at ?? null
+    lives.push({ life, placed: effective, earliestStart: summary.type === 'RoomCreated' ? at : lastAbsentAt, end: getLifeEnd(effective) })
+    lastAbsentAt = facts.findLast((fact) => fact.summary.type === 'RoomDestroyed' || fact.summary.exists === false)?.at ?? null
   }
   return lives
 }
 
-const endBetween = (after: string, by: string): End => (after < by ? { untilWithin: { after, by } } : { until: by })
+const endBetween = (after: string, by: string): SpanEnd => (after < by ? { untilWithin: { after, by } } : { until: by })
 
-const endOf = <T>(effective: readonly PlacedFact<T>[]): End => {
-  const { summary: moment, at } = effective.at(-1)!
-  if (moment.type !== 'RoomDestroyed') {
+const getLifeEnd = <T>(effective: readonly PlacedFact<T>[]): SpanEnd => {
+  const { summary, at } = effective.at(-1)!
+  if (summary.type !== 'RoomDestroyed') {
     return undefined
   }
-  if (!isReconciledDestroy(moment)) {
+  if (!isReconciledDestroy(summary)) {
     return { until: at }
   }
   const previous = effective.at(-2)
-  return { untilWithin: { after: previous ? getChangeLowerBound(moment, previous.at) : null, by: at } }
+  return { untilWithin: { after: previous ? getChangeLowerBound(summary, previous.at) : null, by: at } }
 }
 
-/** A stretch of time, `[since, until)`. Where one of them is `null`, its bounds stand beside it, if it has any. */
+/** The half-open interval `[since, until)`. If an endpoint is `null`, `sinceWithin` or `untilWithin` gives its bounds, if there are any. */
 export interface TimeInterval {
   readonly since: string | null
   readonly sinceWithin?: TimeBounds
@@ -143,187 +137,203 @@ export interface TimeInterval {
   readonly untilWithin?: TimeBounds
 }
 
+/** An interval during which a field had one value. */
 export interface ValueSpan<V, T> extends TimeInterval {
   readonly value: V
-  /** The value before: as the fact names it, else the one before in this order. `null` where only a look shows the change. */
+  /** The previous value as the fact reports it, or else the value of the previous span. It is `null` if no callback reported the change. */
   readonly from: V | null
   /**
-   * `inferred`: no fact made it so; one only names it. `gap`: the fact names another value before than the order has, or only a
-   * look shows the change: nobody reported what came before.
+   * How this span follows the previous one.
+   * - `inferred`: no fact set this value. A fact only mentions it, as a previous or final value.
+   * - `gap`: a change is missing. Either the fact reports a different previous value than the timeline has, or only a check found the value.
    */
   readonly link: 'first' | 'continuous' | 'gap' | 'inferred'
   /** The fact that reports the value. */
   readonly reportedBy: PlacedFact<T>
 }
 
-/** The owners of a room in one of its lives, and their times, as far as they are known. */
-export const getOwnerSpans = <T>(life: LifeSpan<T>): readonly ValueSpan<string, T>[] => spansOf(life, ({ summary: moment }) => moment.to)
+/** Returns the known owners in one life of a room, with the interval of each. */
+export const getOwnerSpans = <T>(life: LifeSpan<T>): readonly ValueSpan<string, T>[] => buildValueSpans(life, ({ summary }) => summary.to)
 
-/** @param valueIn the value that a fact reports, if any */
-const spansOf = <V, T>(
-  { placed, earliestStart: floor, end }: LifeSpan<T>,
-  valueIn: (placed: PlacedFact<T>) => V | undefined,
+/** @param getValue returns the value that a fact reports for the field, if any */
+const buildValueSpans = <V, T>(
+  { placed, earliestStart, end }: LifeSpan<T>,
+  getValue: (placed: PlacedFact<T>) => V | undefined,
 ): readonly ValueSpan<V, T>[] => {
   const spans: ValueSpan<V, T>[] = []
-  /** The last moment at which the last span's value was known to hold. */
-  let lastKnown = floor
-  for (const by of placed) {
-    const value = valueIn(by)
+  /** The last time at which the value of the latest span was known to apply. */
+  let lastKnownAt = earliestStart
+  for (const reportedBy of placed) {
+    const value = getValue(reportedBy)
     if (value === undefined) {
       continue
     }
-    const { summary: moment, at } = by
-    const isChange = reportsChange(moment)
-    // Only changes of owners name the value before. What reconciliation took for it is not the vendor's word.
-    const named = isChange ? (moment.from as V | undefined) : undefined
-    const shown = spans.at(-1)
-    if (shown && !isChange && isSameValue(value, shown.value)) {
-      lastKnown = at
+    const { summary, at } = reportedBy
+    const isChange = reportsChange(summary)
+    // Only owner changes report a previous value. If reconciliation recorded the change, `from` is the ledger's assumption, so ignore it.
+    const reportedFrom = isChange ? (summary.from as V | undefined) : undefined
+    const latest = spans.at(-1)
+    if (latest && !isChange && isSameValue(value, latest.value)) {
+      lastKnownAt = at
       continue
     }
-    if (shown && named !== undefined && isSameValue(value, shown.value) && isFoundBefore(by, named, shown, spans.at(-2))) {
-      // As it was before that look.
+    if (
+      latest &&
+      reportedFrom !== undefined &&
+      isSameValue(value, latest.value) &&
+      explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))
+    ) {
+      // The callback replaces the span that the check started.
       spans.pop()
-      lastKnown = shown.sinceWithin?.after ?? null
+      lastKnownAt = latest.sinceWithin?.after ?? null
     }
-    const last = spans.at(-1)
-    if (last && lastKnown !== null && isFoundChangeOf(moment, last.value)) {
-      lastKnown = getChangeLowerBound(moment, lastKnown)
+    const previous = spans.at(-1)
+    if (previous && lastKnownAt !== null && isReconciledChangeFrom(summary, previous.value)) {
+      lastKnownAt = getChangeLowerBound(summary, lastKnownAt)
     }
-    const within: TimeBounds = { after: lastKnown, by: at }
-    const isGap = named !== undefined && !(last && isSameValue(named, last.value))
-    if (last) {
-      endSpan(last, isGap || !isChange ? { untilWithin: within } : { until: at })
+    const bounds: TimeBounds = { after: lastKnownAt, by: at }
+    const isGap = reportedFrom !== undefined && !(previous && isSameValue(reportedFrom, previous.value))
+    const isChangeMissing = isGap || !isChange
+    if (previous) {
+      setSpanEnd(previous, isChangeMissing ? { untilWithin: bounds } : { until: at })
     }
     if (isGap) {
       spans.push({
-        value: named,
+        value: reportedFrom,
         from: null,
         since: null,
-        sinceWithin: within,
+        sinceWithin: bounds,
         until: at,
         untilWithin: undefined,
         link: 'inferred',
-        reportedBy: by,
+        reportedBy,
       })
     }
-    const isInferred = moment.type === 'RoomDestroyed'
     spans.push({
       value,
-      from: named ?? (isChange && last ? last.value : null),
+      from: reportedFrom ?? (isChange && previous ? previous.value : null),
       since: isChange ? at : null,
-      sinceWithin: isChange ? undefined : within,
+      sinceWithin: isChange ? undefined : bounds,
       until: null,
       untilWithin: undefined,
-      link: isInferred ? 'inferred' : !last ? 'first' : isGap || !isChange ? 'gap' : 'continuous',
-      reportedBy: by,
+      link: getLink(summary, previous === undefined, isChangeMissing),
+      reportedBy,
     })
-    lastKnown = at
+    lastKnownAt = at
   }
   const last = spans.at(-1)
   if (end && last) {
-    endSpan(last, end)
+    setSpanEnd(last, end)
   }
   return spans
 }
 
-/** True if a change is missing between a span and the one before it in the same life. */
-export const followsGap = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'link' | 'from'>, before: unknown): boolean =>
-  before !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
+const getLink = ({ type }: FactSummary, isFirst: boolean, isChangeMissing: boolean): ValueSpan<unknown, unknown>['link'] => {
+  if (type === 'RoomDestroyed') {
+    return 'inferred'
+  }
+  if (isFirst) {
+    return 'first'
+  }
+  return isChangeMissing ? 'gap' : 'continuous'
+}
 
-/** True if a fact reports a change at its moment. Looks and destroys only show what holds by then. */
+/** True if a change is missing between a span and the previous span of the same life. */
+export const followsGap = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'link' | 'from'>, previous: unknown): boolean =>
+  previous !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
+
+/** True if a fact gives the exact time of a change. Checks and destroys show only that a value had been set by their time. */
 const reportsChange = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
-/** True if reconciliation recorded a fact as a change of this value. A late fact may have put another owner before the change. */
-const isFoundChangeOf = ({ type, source, from }: FactSummary, value: unknown): boolean =>
+/** True if reconciliation recorded the fact as a change from `value`. A late fact may since have put a different owner before the change. */
+const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unknown): boolean =>
   source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))
 
-/** True if a change is the very one whose result a look had shown shortly before: the vendor's clock is ahead of ours. */
-const isFoundBefore = <V, T>(
+/** True if a callback reports a change that a check saw shortly before. This order is possible when the vendor's clock is ahead of ours. */
+const explainsCheck = <V, T>(
   { at }: PlacedFact<T>,
-  named: V,
-  { reportedBy: look }: ValueSpan<V, T>,
-  before: ValueSpan<V, T> | undefined,
+  reportedFrom: V,
+  { reportedBy: check }: ValueSpan<V, T>,
+  spanBeforeCheck: ValueSpan<V, T> | undefined,
 ): boolean =>
-  !reportsChange(look.summary) &&
-  look.summary.type !== 'RoomDestroyed' &&
-  (!before || isSameValue(named, before.value)) &&
-  Date.parse(at) - Date.parse(look.at) <= maxVendorClockLeadMs
+  !reportsChange(check.summary) &&
+  check.summary.type !== 'RoomDestroyed' &&
+  (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) &&
+  Date.parse(at) - Date.parse(check.at) <= maxVendorClockLeadMs
 
-/** Ends a span that is still being worked out, wherever it ended before. */
-const endSpan = (span: { until: string | null; untilWithin?: TimeBounds }, end: NonNullable<End>): void => {
+/** Sets the end of a span that is still being built, replacing any earlier end. */
+const setSpanEnd = (span: { until: string | null; untilWithin?: TimeBounds }, end: NonNullable<SpanEnd>): void => {
   span.until = 'until' in end ? end.until : null
   span.untilWithin = 'until' in end ? undefined : end.untilWithin
 }
 
-/** True if a moment lies inside bounds: after the last one that is known, before the first. */
+/** True if a time is strictly between the bounds. The state is known at each bound, but not in between. */
 export const isWithinBounds = (at: string, { after, by }: TimeBounds): boolean => (after === null || after < at) && at < by
 
-/** The owner at a moment of that life; `null` where it is not known. */
-const ownerAt = <T>(life: LifeSpan<T>, at: string): string | null =>
+/** Returns the owner at a time within a life, or `null` if the owner is unknown. */
+const findOwnerInLife = <T>(life: LifeSpan<T>, at: string): string | null =>
   getOwnerSpans(life).findLast(({ since, sinceWithin }) => (since ?? sinceWithin!.by) <= at)?.value ?? null
 
 type Lives = readonly LifeSpan<RecordedFact>[]
 
 /**
- * The uncertain fields of a room at a moment.
- * @param lives all that is known of it, also of later
- * @param life the one that it was in at that moment
+ * Finds the fields of a room whose value is unknown at a given time.
+ * @param lives all known lives of the room, including facts after `at`
+ * @param life the state of the room at `at`
  */
-const uncertainAt = (lives: Lives, life: Life, at: string): readonly UncertainField[] => {
-  const own = lives.find((one) => one.life === life.life)!
+const findUncertainFields = (lives: Lives, life: Life, at: string): readonly UncertainField[] => {
+  const currentLife = lives.find((span) => span.life === life.life)!
+  const attributes = getObservedFields(currentLife).flatMap((field) => {
+    const spans = buildValueSpans(currentLife, ({ fact }) => getReportedInfo(fact)[field])
+    return findUncertainPeriods(field, spans)
+  })
   const fields = [
-    ...lives.flatMap(uncertainStatus),
-    ...unknownsIn('owner', getOwnerSpans(own)),
-    ...uncertainRebirth(lives, life),
-    // Of a field that nobody had reported before, nobody knows that it ever was otherwise.
-    ...fieldsSeenIn(own)
-      .flatMap((field) =>
-        unknownsIn(
-          field,
-          spansOf(own, ({ fact }) => getReportedInfo(fact)[field]),
-        ),
-      )
-      .filter(({ candidates }) => candidates.length > 1),
+    ...lives.flatMap(findUncertainStatus),
+    ...findUncertainPeriods('owner', getOwnerSpans(currentLife)),
+    ...findUncertainOwnerBetweenLives(lives, life),
+    // If an attribute was never reported before, there is no evidence that it ever had another value.
+    ...attributes.filter(({ candidates }) => candidates.length > 1),
   ]
-  return fields.filter((unknown) => isWithinBounds(at, unknown))
+  return fields.filter((field) => isWithinBounds(at, field))
 }
 
-/** Before each span whose beginning lies within bounds, it is not known which value held. */
-const unknownsIn = <V, T>(field: string, spans: readonly ValueSpan<V, T>[]): readonly UncertainField[] =>
+/** If the start of a span is known only within bounds, the field's value is uncertain within those bounds. */
+const findUncertainPeriods = <V, T>(field: string, spans: readonly ValueSpan<V, T>[]): readonly UncertainField[] =>
   spans.flatMap(({ value, sinceWithin }, index) => {
-    const before = spans[index - 1]
-    return sinceWithin ? [{ field, candidates: before ? [before.value, value] : [value], ...sinceWithin }] : []
+    const previous = spans[index - 1]
+    return sinceWithin ? [{ field, candidates: previous ? [previous.value, value] : [value], ...sinceWithin }] : []
   })
 
-/** A room that a look found gone, or there again, was destroyed or created within bounds. */
-const uncertainStatus = (span: LifeSpan<RecordedFact>): readonly UncertainField[] => {
-  const { end, earliestStart: floor, placed } = span
-  const begun = isFoundAgain(span) ? [{ field: 'status', candidates: ['destroyed', 'active'], after: floor, by: placed[0]!.at }] : []
-  return end && 'untilWithin' in end ? [...begun, { field: 'status', candidates: ['active', 'destroyed'], ...end.untilWithin }] : begun
+/** The status is uncertain if the room was recreated or destroyed at a time that is known only within bounds. */
+const findUncertainStatus = (span: LifeSpan<RecordedFact>): readonly UncertainField[] => {
+  const { end, earliestStart, placed } = span
+  const atStart = isReusedWithoutCreate(span)
+    ? [{ field: 'status', candidates: ['destroyed', 'active'], after: earliestStart, by: placed[0]!.at }]
+    : []
+  return end && 'untilWithin' in end ? [...atStart, { field: 'status', candidates: ['active', 'destroyed'], ...end.untilWithin }] : atStart
 }
 
 /** True if the room ID was reused without a create: only a reconciliation check or a second destroy revealed this life. */
-const isFoundAgain = ({ life, placed }: LifeSpan<unknown>): boolean => life > 1 && placed[0]!.summary.type !== 'RoomCreated'
+const isReusedWithoutCreate = ({ life, placed }: LifeSpan<unknown>): boolean => life > 1 && placed[0]!.summary.type !== 'RoomCreated'
 
 /** Between the end of a life and the first fact of a life without a create, the owner may be that of either life. */
-const uncertainRebirth = (lives: Lives, { life, owner }: Life): readonly UncertainField[] => {
-  const next = lives.find((one) => one.life === life + 1)
-  if (!next || !isFoundAgain(next)) {
+const findUncertainOwnerBetweenLives = (lives: Lives, { life, owner }: Life): readonly UncertainField[] => {
+  const next = lives.find((span) => span.life === life + 1)
+  if (!next || !isReusedWithoutCreate(next)) {
     return []
   }
   const lastOwner = owner === null ? [] : [owner]
-  const [found] = getOwnerSpans(next)
-  if (found?.sinceWithin) {
-    return found.value === owner ? [] : [{ field: 'owner', candidates: [...lastOwner, found.value], ...found.sinceWithin }]
+  const [nextOwner] = getOwnerSpans(next)
+  if (nextOwner?.sinceWithin) {
+    return nextOwner.value === owner ? [] : [{ field: 'owner', candidates: [...lastOwner, nextOwner.value], ...nextOwner.sinceWithin }]
   }
-  // No fact names the first owner of the next life.
+  // No fact reports the first owner of the next life.
   return owner === null ? [] : [{ field: 'owner', candidates: lastOwner, after: next.earliestStart, by: next.placed[0]!.at }]
 }
 
-/** Fields that something else than a callback of a change reported: only they can have changed unseen. */
-const fieldsSeenIn = ({ placed }: LifeSpan<RecordedFact>): readonly (keyof RoomInfo)[] => {
-  const seen = placed.filter(({ summary: moment }) => !reportsChange(moment))
-  return [...new Set(seen.flatMap(({ fact }) => Object.keys(getReportedInfo(fact)) as (keyof RoomInfo)[]))]
+/** Returns the attributes that a check or a destroy reported. Only these can reveal a change that had no callback. */
+const getObservedFields = ({ placed }: LifeSpan<RecordedFact>): readonly (keyof RoomInfo)[] => {
+  const observations = placed.filter(({ summary }) => !reportsChange(summary))
+  return [...new Set(observations.flatMap(({ fact }) => Object.keys(getReportedInfo(fact)) as (keyof RoomInfo)[]))]
 }

@@ -1,64 +1,64 @@
-/** One row for each life of a room: its length, its owners, and the vendor's totals. */
-import { groupIntoLives, getOwnerSpans, type LifeSpan, type ValueSpan } from './as-of.js'
+/** Builds one broadcast for each life of a room, with its duration, its owners, and the vendor's statistics. */
+import { getOwnerSpans, groupIntoLives, type LifeSpan, type ValueSpan } from './as-of.js'
 import type { RecordedFact, Statistics } from './events.js'
-import { foldLife, getLifeStatistics } from './room.js'
-import { maxTimestamp, summarizeFact, placeFacts, type PlacedFact } from './timeline.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
+import { foldLife, getLifeStatistics } from './room.js'
+import { maxTimestamp, placeFacts, summarizeFact, type PlacedFact } from './timeline.js'
 
 export interface Broadcast {
   readonly roomId: string
   readonly life: number
-  /** The last name that was heard of. */
+  /** The last known name of the room. */
   readonly roomName: string | null
   readonly status: 'live' | 'ended'
   readonly startedAt: string | null
   readonly startedWithin?: TimeBounds
   readonly endedAt: string | null
   readonly endedWithin?: TimeBounds
-  /** `null` while it is live, and where the start or the end is only known within bounds. @fraction */
+  /** The duration. It is `null` while the broadcast is live, or if its start or end is known only within bounds. @fraction */
   readonly seconds: number | null
   /** The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. @fraction */
   readonly secondsAtLeast: number
-  /** As the vendor sent it; `Superseded`: the destroy was lost, and the room id was used again; `null`: nobody said. */
+  /** The vendor's reason for the destroy, or `null` if none was reported. `Superseded` means that the destroy was lost and the room ID was reused. */
   readonly cause: string | null
   readonly owners: readonly OwnerTime[]
   readonly statistics: Statistics | null
   readonly statisticsSource: 'callback' | 'command' | null
-  /** Its start, its end or one of its owners is only known within bounds. */
+  /** Whether the start, the end, or an owner's period is known only within bounds. */
   readonly uncertain: boolean
-  /** When something was last recorded that this row may depend on. */
+  /** The latest recording time of the events that this broadcast may depend on. */
   readonly recordedAt: string
 }
 
 /** A broadcast without `secondsAtLeast`, which depends on the current time while the broadcast is live. */
 export type StoredBroadcast = Omit<Broadcast, 'secondsAtLeast'>
 
-/** One for each life of the room. Takes time in proportion to its facts. */
+/** Builds one broadcast for each life of a room. The running time is proportional to the number of facts. */
 export const buildBroadcasts = (
   roomId: string,
-  { facts: sorted, operations, snapshot: past }: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
+  { facts, operations, snapshot }: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
 ): readonly StoredBroadcast[] => {
-  const placed = placeFacts(sorted, summarizeFact, past?.from)
-  const byLife = Map.groupBy(placed, ({ life }) => life)
-  const mayMatter = changesAmong(placed)
-  // An earlier fact that comes late may move the lives after it: so each row is as new as all facts up to its end.
-  let recordedAt = past ? toldUntil(past, sorted) : ''
-  // Of the life before the one that lasted when the past ended, only its end is held: its row stays as it is.
-  const spans = groupIntoLives(placed).filter(({ life }) => life >= (past?.life?.life ?? 0))
+  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  const factsByLife = Map.groupBy(placed, ({ life }) => life)
+  const relevantFacts = findRelevantFacts(placed)
+  // A late fact may renumber the lives after it, so a broadcast's `recordedAt` also covers the facts of all earlier lives.
+  let recordedAt = snapshot ? getSnapshotRecordedAt(snapshot, facts) : ''
+  // Compaction retains only the end of the life before the snapshot's life, so that broadcast is not rebuilt.
+  const spans = groupIntoLives(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
   return spans.map((span, index) => {
-    const own = byLife.get(span.life)!
-    const next = spans[index + 1]?.placed[0]
-    for (const { fact } of [...own, ...(next ? [next] : [])]) {
-      if (mayMatter.has(fact) && fact.metadata.recordedAt > recordedAt) {
+    const lifeFacts = factsByLife.get(span.life)!
+    const nextLifeStart = spans[index + 1]?.placed[0]
+    for (const { fact } of [...lifeFacts, ...(nextLifeStart ? [nextLifeStart] : [])]) {
+      if (relevantFacts.has(fact) && fact.metadata.recordedAt > recordedAt) {
         recordedAt = fact.metadata.recordedAt
       }
     }
-    const begun = past?.life?.life === span.life ? past : undefined
-    const life = foldLife(own, begun)!
+    const lifeSnapshot = snapshot?.life?.life === span.life ? snapshot : undefined
+    const life = foldLife(lifeFacts, lifeSnapshot)!
     const { info, destroyCause } = life
-    const start = startOf(span)
-    const end = endOf(span)
-    const owners = ownerTimes(span, begun)
+    const start = getStart(span)
+    const end = getEnd(span)
+    const owners = buildOwnerTimes(span, lifeSnapshot)
     return {
       roomId,
       life: span.life,
@@ -77,95 +77,98 @@ export const buildBroadcasts = (
   })
 }
 
-const telling = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUpdated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
+const broadcastFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUpdated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
 
-/** True if a fact that comes in its order can change a row. A late one always can: it may have been the last of a life. */
-export const affectsBroadcasts = ({ type }: RecordedFact): boolean => telling.has(type)
+/** True if a fact that arrives in order can change a broadcast. A late fact of any type can, because it may be the last fact of a life. */
+export const affectsBroadcasts = ({ type }: RecordedFact): boolean => broadcastFactTypes.has(type)
 
-const changesAmong = (placed: readonly PlacedFact<RecordedFact>[]): ReadonlySet<RecordedFact> => {
-  const changes = new Set<RecordedFact>()
-  let firstRecorded = Infinity
-  for (const { fact, beginsLife: begins } of placed.toReversed()) {
-    if (begins || affectsBroadcasts(fact) || firstRecorded < fact.revision) {
-      changes.add(fact)
+/** Returns the facts that may have changed a broadcast: those that begin a life, have a relevant type, or arrived late. */
+const findRelevantFacts = (placed: readonly PlacedFact<RecordedFact>[]): ReadonlySet<RecordedFact> => {
+  const relevant = new Set<RecordedFact>()
+  let lowestLaterRevision = Infinity
+  for (const { fact, beginsLife } of placed.toReversed()) {
+    if (beginsLife || affectsBroadcasts(fact) || lowestLaterRevision < fact.revision) {
+      relevant.add(fact)
     }
-    firstRecorded = Math.min(firstRecorded, fact.revision)
+    lowestLaterRevision = Math.min(lowestLaterRevision, fact.revision)
   }
-  return changes
+  return relevant
 }
 
-type Start = Pick<Broadcast, 'startedAt' | 'startedWithin'>
-type End = Pick<Broadcast, 'endedAt' | 'endedWithin'>
+type BroadcastStart = Pick<Broadcast, 'startedAt' | 'startedWithin'>
+type BroadcastEnd = Pick<Broadcast, 'endedAt' | 'endedWithin'>
 
-const startOf = ({ placed, earliestStart: floor }: LifeSpan<RecordedFact>): Start => {
-  const { summary: moment, at } = placed[0]!
-  return moment.type === 'RoomCreated' ? { startedAt: at } : { startedAt: null, startedWithin: { after: floor, by: at } }
+const getStart = ({ placed, earliestStart }: LifeSpan<RecordedFact>): BroadcastStart => {
+  const { summary, at } = placed[0]!
+  return summary.type === 'RoomCreated' ? { startedAt: at } : { startedAt: null, startedWithin: { after: earliestStart, by: at } }
 }
 
-const endOf = ({ end }: LifeSpan<RecordedFact>): End =>
+const getEnd = ({ end }: LifeSpan<RecordedFact>): BroadcastEnd =>
   end && 'untilWithin' in end ? { endedAt: null, endedWithin: end.untilWithin } : { endedAt: end?.until ?? null }
 
-/** The same for those before: a fact that says nothing of broadcasts counts once a newer one had been recorded before it. */
-const toldUntil = ({ until, last, toldAt }: RoomSnapshot, sorted: readonly RecordedFact[]): string =>
-  sorted.some(({ revision, metadata }) => revision < last.factRevision && metadata.occurredAt > until)
+/**
+ * Returns the `recordedAt` contribution of the facts in a snapshot. If a newer fact was recorded before the snapshot's last fact, that
+ * last fact was late, so it counts whatever its type.
+ */
+const getSnapshotRecordedAt = ({ until, last, toldAt }: RoomSnapshot, facts: readonly RecordedFact[]): string =>
+  facts.some(({ revision, metadata }) => revision < last.factRevision && metadata.occurredAt > until)
     ? maxTimestamp(toldAt, last.heardAt)
     : toldAt
 
-/** When something was last recorded that the rows of these facts show. */
-export const getBroadcastsRecordedAt = (placed: readonly PlacedFact<RecordedFact>[], before = ''): string =>
-  // A look at a room that never existed is on none.
-  [...changesAmong(placed.filter(({ life }) => life > 0))].reduce(
-    (newest, { metadata }) => maxTimestamp(newest, metadata.recordedAt),
-    before,
-  )
+/** Returns the latest recording time of the facts that affect broadcasts, or `previous` if that is later. */
+export const getBroadcastsRecordedAt = (placed: readonly PlacedFact<RecordedFact>[], previous = ''): string => {
+  // A check of a room that never existed belongs to no broadcast.
+  const relevantFacts = findRelevantFacts(placed.filter(({ life }) => life > 0))
+  return [...relevantFacts].reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), previous)
+}
 
-/** The owners of a life before its last one, whose time may still end. */
-export const getFormerOwners = (span: LifeSpan<RecordedFact>, past: RoomSnapshot | undefined): readonly OwnerTime[] =>
-  ownerTimes(span, past, false)
+/** Returns the owners of a life except the last one, whose period may still change. */
+export const getFormerOwners = (span: LifeSpan<RecordedFact>, snapshot: RoomSnapshot | undefined): readonly OwnerTime[] =>
+  buildOwnerTimes(span, snapshot, false)
 
 /**
- * Whole owners' times add up to the broadcast: what lies within the bounds of a change belongs to nobody known.
- * @param past of this very life
- * @param withLast whether the last owner counts too
+ * Divides a broadcast into owner periods that add up to its duration. The time within the bounds of an unreported change gets a period
+ * with an unknown owner.
+ * @param snapshot the room's snapshot, only if it was taken during this life
  */
-const ownerTimes = (span: LifeSpan<RecordedFact>, past: RoomSnapshot | undefined, withLast = true): readonly OwnerTime[] => {
-  const spans = getOwnerSpans(span)
-  const start = startOf(span).startedAt
-  const end = endOf(span).endedAt
-  // Earlier ones are in the past.
-  const first = past
-    ? Math.max(
-        0,
-        spans.findLastIndex(({ reportedBy: by }) => by.at <= past.until),
-      )
-    : 0
-  const times = [...(past?.owners ?? [])]
-  const add = (account: string | null, since: string | null, until: string | null, isEndLost = false): void => {
-    if (since === null || until === null || since < until || isEndLost) {
+const buildOwnerTimes = (
+  span: LifeSpan<RecordedFact>,
+  snapshot: RoomSnapshot | undefined,
+  includeLastOwner = true,
+): readonly OwnerTime[] => {
+  const owners = getOwnerSpans(span)
+  const start = getStart(span).startedAt
+  const end = getEnd(span).endedAt
+  // The snapshot already has the periods of the owners before its last one.
+  const lastSnapshotOwnerIndex = snapshot ? owners.findLastIndex(({ reportedBy }) => reportedBy.at <= snapshot.until) : 0
+  const firstIndex = Math.max(0, lastSnapshotOwnerIndex)
+  const times = [...(snapshot?.owners ?? [])]
+  const addPeriod = (account: string | null, since: string | null, until: string | null, keepIfEmpty = false): void => {
+    if (since === null || until === null || since < until || keepIfEmpty) {
       times.push({ account, since, until, seconds: secondsBetween(since, until) })
     }
   }
-  let reached = first > 0 ? endKnownOf(spans[first - 1]!) : start
-  for (const owner of spans.slice(first, withLast ? undefined : -1)) {
+  let coveredUntil = firstIndex > 0 ? getLastKnownTime(owners[firstIndex - 1]!) : start
+  for (const owner of owners.slice(firstIndex, includeLastOwner ? undefined : -1)) {
     const { value, since, sinceWithin, untilWithin } = owner
     const knownSince = since ?? sinceWithin!.by
     const isPredecessor = owner.link === 'inferred' && owner.reportedBy.summary.type === 'OwnerChanged'
-    const isKnownFromFirstFact = reached === null && knownSince === span.placed[0]!.at && !isPredecessor
+    const isKnownFromFirstFact = coveredUntil === null && knownSince === span.placed[0]!.at && !isPredecessor
     if (!isKnownFromFirstFact) {
-      add(null, reached, knownSince)
+      addPeriod(null, coveredUntil, knownSince)
     }
     const from = isKnownFromFirstFact ? since : knownSince
-    reached = endKnownOf(owner)
-    // Of a room of which nothing more was heard, the owner is known, and no time is certain.
-    add(value, from, reached, untilWithin !== undefined && owner === spans.at(-1))
+    coveredUntil = getLastKnownTime(owner)
+    // If the room ended at an unknown time, list its last owner even if that owner's known period is empty.
+    addPeriod(value, from, coveredUntil, untilWithin !== undefined && owner === owners.at(-1))
   }
-  if (spans.length === 0 && withLast) {
-    add(null, start, end)
+  if (owners.length === 0 && includeLastOwner) {
+    addPeriod(null, start, end)
   }
   return times
 }
 
-const endKnownOf = ({ until, untilWithin }: ValueSpan<string, unknown>): string | null => until ?? untilWithin?.after ?? null
+const getLastKnownTime = ({ until, untilWithin }: ValueSpan<string, unknown>): string | null => until ?? untilWithin?.after ?? null
 
 const secondsBetween = (since: string | null, until: string | null): number | null =>
   since === null || until === null ? null : (Date.parse(until) - Date.parse(since)) / 1000

@@ -1,99 +1,99 @@
+/** Limits the memory that a long-lived room uses by replacing its older facts with a snapshot. */
 import { collectRoomActors } from './anomalies/operators-new-to-room.js'
 import { toAnomalySearchInput } from './anomalies/search-input.js'
-import { groupIntoLives, getOwnerSpans } from './as-of.js'
-import { getFormerOwners, getBroadcastsRecordedAt } from './broadcasts.js'
+import { getOwnerSpans, groupIntoLives } from './as-of.js'
+import { getBroadcastsRecordedAt, getFormerOwners } from './broadcasts.js'
 import { clockToleranceMs } from './decide.js'
 import type { RecordedFact } from './events.js'
 import { computeFactFlags } from './flags.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation, isOperationOpen, type Operation } from './operations.js'
-import { foldLife, isBackfilled, findLastRecordedFact } from './room.js'
-import { maxVendorClockLeadMs, summarizeFact, placeFacts, initialLifecycle, type PlacedFact, type LifecycleState } from './timeline.js'
-import { isOwnerRequested } from './unreported-changes.js'
 import type { RoomState } from './room-state.js'
+import { findLastRecordedFact, foldLife, isBackfilled } from './room.js'
+import { initialLifecycle, maxVendorClockLeadMs, placeFacts, summarizeFact, type LifecycleState, type PlacedFact } from './timeline.js'
+import { isOwnerRequested } from './unreported-changes.js'
 
-/** How many facts a room in memory holds. */
+/** Limits on the number of facts that a room keeps in memory. */
 export interface CompactionLimits {
-  /** So many of the newest stay: most of what comes late is newer than they are. */
+  /** Keep at least this many of the newest facts. Most late facts fall within this range, and so do not need the full history. */
   readonly min: number
-  /** The others go when there are so many. */
+  /** Compact when the room has this many facts after its snapshot. */
   readonly max: number
 }
-const usual: CompactionLimits = { min: 16, max: 64 }
+const defaultLimits: CompactionLimits = { min: 16, max: 64 }
 
 /**
- * Leaves out of a room the facts that newer ones do not depend on. What it says now stays the same, and whatever comes in next is
- * folded alike; a function that needs more throws `PastNeeded`.
+ * Replaces the old facts that newer facts do not depend on with a snapshot. The room's current state is unchanged, and later events fold to
+ * the same result. A function that needs a removed fact throws `FullHistoryRequired`.
  *
- * Time is cut between two seconds, since a create that is known to the second may belong to any place in it. Nothing is left out
- * while a look at the vendor is due, or shortly after one that found a change: a callback may still explain it.
+ * The snapshot always ends on a second boundary, because a second-precision create may belong anywhere within its second. The room is not
+ * compacted while it needs a reconciliation check, or shortly after a check found a change that a callback may still explain.
  */
-export const compactRoom = (state: RoomState, { min, max } = usual): RoomState => {
-  const { facts: sorted, snapshot: past, operations, calls } = state
-  const first = past ? sorted.findIndex(({ metadata }) => metadata.occurredAt > past.until) : 0
-  if (first < 0 || sorted.length - first < max || needsReconciliation(state)) {
+export const compactRoom = (state: RoomState, { min, max } = defaultLimits): RoomState => {
+  const { facts, snapshot, operations, calls } = state
+  const start = snapshot ? facts.findIndex(({ metadata }) => metadata.occurredAt > snapshot.until) : 0
+  if (start < 0 || facts.length - start < max || needsReconciliation(state)) {
     return state
   }
-  const end = findCut(sorted, first, sorted.length - min)
+  const end = findSecondBoundary(facts, start, facts.length - min)
   if (end === undefined) {
     return state
   }
-  const until = `${secondOf(sorted[end - 1]!)}.999Z`
-  const before = { ...state, sorted: sorted.slice(0, end), calls: calls.filter(({ metadata }) => metadata.occurredAt <= until) }
-  if (before.sorted.some((fact) => mayStillBeExplained(fact, until))) {
+  const until = `${getSecond(facts[end - 1]!)}.999Z`
+  const oldState = { ...state, facts: facts.slice(0, end), calls: calls.filter(({ metadata }) => metadata.occurredAt <= until) }
+  if (oldState.facts.some((fact) => mayStillBeExplained(fact, until))) {
     return state
   }
-  const old = placeFacts(before.sorted, summarizeFact, past?.from)
-  if (mayJoinLostLife(old)) {
+  const oldFacts = placeFacts(oldState.facts, summarizeFact, snapshot?.from)
+  if (mayJoinLostLife(oldFacts)) {
     return state
   }
-  const needed = neededBy(old)
-  const { foundOwners, ...flags } = computeFactFlags(before)
-  const from = needed[0] ? standingBefore(needed[0]) : initialLifecycle
-  if (endsInTie(old) || !standsAlone(needed, from) || (foundOwners.length > 0 && operations.some(isOperationOpen))) {
+  const retained = findFactsToRetain(oldFacts)
+  const { foundOwners, ...flags } = computeFactFlags(oldState)
+  const from = retained[0] ? getLifecycleBefore(retained[0]) : initialLifecycle
+  if (endsInTie(oldFacts) || !isPlacementStable(retained, from) || (foundOwners.length > 0 && operations.some(isOperationOpen))) {
     return state
   }
 
-  const recent = newestOf(state, sorted.slice(end))
-  const isAnomaly =
-    operations.slice(0, operations.length - recent.length).some(isAnomalousOperation) ||
-    foundOwners.some((found) => !isOwnerRequested(operations, found))
-  const life = foldLife(old, past)
-  const begun = groupIntoLives(old).at(-1)
-  const samePast = life?.life === past?.life?.life ? past : undefined
-  const stays = new Set(needed.map(({ fact }) => fact))
-  const reduced: RoomState = {
+  const retainedOperations = findOperationsToRetain(state, facts.slice(end))
+  const removedOperations = operations.slice(0, operations.length - retainedOperations.length)
+  const hasAnomaly = removedOperations.some(isAnomalousOperation) || foundOwners.some((change) => !isOwnerRequested(operations, change))
+  const life = foldLife(oldFacts, snapshot)
+  const lifeSpan = groupIntoLives(oldFacts).at(-1)
+  const sameLifeSnapshot = life?.life === snapshot?.life?.life ? snapshot : undefined
+  const retainedFacts = new Set(retained.map(({ fact }) => fact))
+  const compacted: RoomState = {
     ...state,
     snapshot: {
       until,
       from,
       life,
-      lifeRevision: old.reduce(
-        (last, placed) => (placed.life === life?.life ? Math.max(last, placed.fact.revision) : last),
-        samePast?.lifeRevision ?? -1,
+      lifeRevision: oldFacts.reduce(
+        (highest, placed) => (placed.life === life?.life ? Math.max(highest, placed.fact.revision) : highest),
+        sameLifeSnapshot?.lifeRevision ?? -1,
       ),
-      last: findLastRecordedFact(before.sorted, past?.last),
-      misdated: [...(past?.misdated ?? []), ...sorted.slice(first, end)].filter(({ metadata }) => (metadata.claimedAt ?? '') > until),
-      isBackfilled: isBackfilled(before),
-      flags: { ...flags, anomaly: flags.anomaly || isAnomaly },
-      owners: begun ? getFormerOwners(begun, samePast) : [],
-      toldAt: getBroadcastsRecordedAt(old, past?.toldAt),
-      actors: collectRoomActors(toAnomalySearchInput(before)),
+      last: findLastRecordedFact(oldState.facts, snapshot?.last),
+      misdated: [...(snapshot?.misdated ?? []), ...facts.slice(start, end)].filter(({ metadata }) => (metadata.claimedAt ?? '') > until),
+      isBackfilled: isBackfilled(oldState),
+      flags: { ...flags, anomaly: flags.anomaly || hasAnomaly },
+      owners: lifeSpan ? getFormerOwners(lifeSpan, sameLifeSnapshot) : [],
+      toldAt: getBroadcastsRecordedAt(oldFacts, snapshot?.toldAt),
+      actors: collectRoomActors(toAnomalySearchInput(oldState)),
     },
-    facts: [...before.sorted.filter((fact) => stays.has(fact)), ...sorted.slice(end)],
-    operations: recent,
+    facts: [...oldState.facts.filter((fact) => retainedFacts.has(fact)), ...facts.slice(end)],
+    operations: retainedOperations,
     calls: calls.filter(({ metadata }) => metadata.occurredAt > until),
   }
-  return needsReconciliation(reduced) ? state : reduced
+  return needsReconciliation(compacted) ? state : compacted
 }
 
-const secondOf = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
+const getSecond = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
 
-/** The last place, after `first` and no later than `last`, between two facts that do not share a second. */
-const findCut = (sorted: readonly RecordedFact[], first: number, last: number): number | undefined => {
-  for (let place = last; place > first; place -= 1) {
-    if (secondOf(sorted[place - 1]!) < secondOf(sorted[place]!)) {
-      return place
+/** Returns the highest index in `(first, last]` whose fact is in a later second than the fact before it. */
+const findSecondBoundary = (facts: readonly RecordedFact[], first: number, last: number): number | undefined => {
+  for (let index = last; index > first; index -= 1) {
+    if (getSecond(facts[index - 1]!) < getSecond(facts[index]!)) {
+      return index
     }
   }
   return undefined
@@ -103,80 +103,84 @@ const mayStillBeExplained = ({ metadata }: RecordedFact, until: string): boolean
   metadata.source === 'reconciliation' && Date.parse(until) - Date.parse(metadata.occurredAt) <= maxVendorClockLeadMs + clockToleranceMs
 
 /**
- * The facts on which it depends what newer ones do: how the newest life began, who its last owners were and since when, how it
- * ended, and how the life before it had ended.
+ * Returns the old facts that affect how newer facts are interpreted. They show how the latest life began, who its last owners were and
+ * since when, how it ended, and how the previous life ended.
  */
-const neededBy = (old: readonly PlacedFact<RecordedFact>[]): readonly PlacedFact<RecordedFact>[] => {
-  const life = old.at(-1)?.life ?? 0
+const findFactsToRetain = (oldFacts: readonly PlacedFact<RecordedFact>[]): readonly PlacedFact<RecordedFact>[] => {
+  const life = oldFacts.at(-1)?.life ?? 0
   if (life === 0) {
     return []
   }
-  const own = old.filter((placed) => placed.life === life)
-  const heard = own.filter(({ summary: moment, afterDestroy }) => !afterDestroy && moment.exists !== false)
-  const naming = heard.filter(({ summary: moment }) => moment.to !== undefined)
-  const owners = groupIntoLives(own).flatMap(getOwnerSpans).slice(-4)
-  const looks = own.filter(({ fact }) => fact.type === 'RoomObserved').toSorted((a, b) => a.fact.revision - b.fact.revision)
-  const needed = new Set([
-    ...endsOf(old.filter((placed) => placed.life === life - 1)),
-    own.find(({ beginsLife: begins }) => begins),
-    // The last moment at which an owner was known is that of the fact before.
-    ...owners.flatMap(({ reportedBy: by }) => [naming[naming.indexOf(by) - 1], by]),
-    naming.at(-1),
-    ...heard.slice(-2),
-    looks.at(-1),
-    ...endsOf(own),
+  const lifeFacts = oldFacts.filter((placed) => placed.life === life)
+  const effective = lifeFacts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
+  const ownerReports = effective.filter(({ summary }) => summary.to !== undefined)
+  const lastOwners = groupIntoLives(lifeFacts).flatMap(getOwnerSpans).slice(-4)
+  const checks = lifeFacts.filter(({ fact }) => fact.type === 'RoomObserved').toSorted((a, b) => a.fact.revision - b.fact.revision)
+  const retained = new Set([
+    ...findEndFacts(oldFacts.filter((placed) => placed.life === life - 1)),
+    lifeFacts.find(({ beginsLife }) => beginsLife),
+    // The report before each change gives the last time at which the previous owner was known.
+    ...lastOwners.flatMap(({ reportedBy }) => [ownerReports[ownerReports.indexOf(reportedBy) - 1], reportedBy]),
+    ownerReports.at(-1),
+    ...effective.slice(-2),
+    checks.at(-1),
+    ...findEndFacts(lifeFacts),
   ])
-  return old.filter((placed) => needed.has(placed))
+  return oldFacts.filter((placed) => retained.has(placed))
 }
 
-/** The event that ended a life, and the last report of its end. */
-const endsOf = (life: readonly PlacedFact<RecordedFact>[]) => {
-  const end = life.find(({ summary: moment, afterDestroy }) => moment.type === 'RoomDestroyed' && !afterDestroy)
-  return end ? [end, life.findLast(({ summary: moment }) => moment.type === 'RoomDestroyed' || moment.exists === false)] : []
+/** Returns the fact that ended a life and the last fact that reported the room as gone. */
+const findEndFacts = (lifeFacts: readonly PlacedFact<RecordedFact>[]) => {
+  const end = lifeFacts.find(({ summary, afterDestroy }) => summary.type === 'RoomDestroyed' && !afterDestroy)
+  return end ? [end, lifeFacts.findLast(({ summary }) => summary.type === 'RoomDestroyed' || summary.exists === false)] : []
 }
 
 /** True if the facts end with changes to a destroyed room. A later destroy can prove a life that these changes belong to. */
-const mayJoinLostLife = (old: readonly PlacedFact<RecordedFact>[]): boolean => {
-  const last = old.findLast(({ summary: moment }) => moment.exists !== false)
+const mayJoinLostLife = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
+  const last = oldFacts.findLast(({ summary }) => summary.exists !== false)
   return last !== undefined && last.afterDestroy && last.summary.type !== 'RoomDestroyed'
 }
 
-/** The order of owner changes of one millisecond depends on who is named next. */
-const endsInTie = (old: readonly PlacedFact<RecordedFact>[]): boolean => {
-  const last = old.findLast(({ summary: { type, to } }) => to !== undefined || type === 'RoomCreated' || type === 'RoomDestroyed')
-  const isTied = ({ summary: moment }: PlacedFact<RecordedFact>): boolean =>
-    moment.type === 'OwnerChanged' && moment.occurredAt === last?.summary.occurredAt
-  return old.filter(isTied).length > 1
+/** True if the last owner changes share a millisecond. Their order is not final, because it depends on the next fact that reports an owner. */
+const endsInTie = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
+  const last = oldFacts.findLast(({ summary: { type, to } }) => to !== undefined || type === 'RoomCreated' || type === 'RoomDestroyed')
+  const isTied = ({ summary }: PlacedFact<RecordedFact>): boolean =>
+    summary.type === 'OwnerChanged' && summary.occurredAt === last?.summary.occurredAt
+  return oldFacts.filter(isTied).length > 1
 }
 
 /**
- * True if these facts have the same places without the others. Of creates that wait for a destroy of their second, and of owner changes of
- * one millisecond, the places may depend on the facts around them.
+ * True if the retained facts keep their order, life, and time without the removed facts. The position of a second-precision create or a
+ * tied owner change may depend on the facts around it.
  */
-const standsAlone = (placed: readonly PlacedFact<RecordedFact>[], from: LifecycleState): boolean => {
-  const times = placed.filter(({ summary: moment }) => moment.type === 'OwnerChanged').map(({ summary: moment }) => moment.occurredAt)
-  const alone = placeFacts(
-    placed.map(({ fact }) => fact),
-    summarizeFact,
-    from,
-  )
+const isPlacementStable = (retained: readonly PlacedFact<RecordedFact>[], from: LifecycleState): boolean => {
+  const ownerChangeTimes = retained.filter(({ summary }) => summary.type === 'OwnerChanged').map(({ summary }) => summary.occurredAt)
+  const facts = retained.map(({ fact }) => fact)
+  const placedAlone = placeFacts(facts, summarizeFact, from)
   return (
-    new Set(times).size === times.length &&
-    alone.every(({ fact, life, at }, index) => fact === placed[index]!.fact && life === placed[index]!.life && at === placed[index]!.at)
+    new Set(ownerChangeTimes).size === ownerChangeTimes.length &&
+    placedAlone.every(
+      ({ fact, life, at }, index) => fact === retained[index]!.fact && life === retained[index]!.life && at === retained[index]!.at,
+    )
   )
 }
 
-const standingBefore = ({ life, beginsLife: begins, afterDestroy }: PlacedFact<RecordedFact>): LifecycleState => ({
-  life: begins ? life - 1 : life,
-  isOpen: !begins && !afterDestroy,
+const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: PlacedFact<RecordedFact>): LifecycleState => ({
+  life: beginsLife ? life - 1 : life,
+  isOpen: !beginsLife && !afterDestroy,
 })
 
-/** From the first operation on that may still change, or that the room shows: later ones may explain what became of it. */
-const newestOf = ({ operations, life }: RoomState, held: readonly RecordedFact[]): readonly Operation[] => {
-  const recent = held.reduce((first, { revision }) => Math.min(first, revision), Infinity)
-  const first = operations.findIndex(
+/**
+ * Finds the first operation that may still change or that the room's view uses, and returns it with all later operations. The later ones
+ * are needed because they may explain its result.
+ */
+const findOperationsToRetain = ({ operations, life }: RoomState, recentFacts: readonly RecordedFact[]): readonly Operation[] => {
+  const firstRecentRevision = recentFacts.reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)
+  const firstIndex = operations.findIndex(
     (operation) =>
-      isOperationOpen(operation) || operation.revision >= recent || life?.destroyedBy.includes(operation.confirmation?.eventId ?? ''),
+      isOperationOpen(operation) ||
+      operation.revision >= firstRecentRevision ||
+      life?.destroyedBy.includes(operation.confirmation?.eventId ?? ''),
   )
-  return first < 0 ? [] : operations.slice(first)
+  return firstIndex < 0 ? [] : operations.slice(firstIndex)
 }

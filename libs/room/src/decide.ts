@@ -1,3 +1,4 @@
+/** Decides which events to append for an incoming fact, a command, or the vendor's response to a command. */
 import {
   isFact,
   type Actor,
@@ -9,56 +10,62 @@ import {
   type Request,
   type RoomEventMetadata,
 } from './events.js'
-import { getMatchingFields, getSharedFields, getBindingParameters } from './evidence.js'
+import { getBindingParameters, getMatchingFields, getSharedFields } from './evidence.js'
 import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
-import { getFactContentKey, tryPlaceNewestFact } from './room.js'
-import { compareFacts, summarizeFact, getFactSortKey, placeFacts, type FactSortKey } from './timeline.js'
 import { FullHistoryRequired, type RoomState } from './room-state.js'
+import { getFactContentKey, tryPlaceNewestFact } from './room.js'
+import { compareFacts, getFactSortKey, placeFacts, summarizeFact, type FactSortKey, type PlacedFact } from './timeline.js'
 
-/** Fields that an event gets only when it is appended. */
-type Stamped = 'schema' | 'occurredAt' | 'recordedAt' | 'salt' | 'sdkAppId' | 'life'
+/** The metadata fields that are filled in when an event is appended. */
+type AppendTimeField = 'schema' | 'occurredAt' | 'recordedAt' | 'salt' | 'sdkAppId' | 'life'
 
-/** An event that a decision calls for. */
+/** An event that a decision has produced and that has not been appended yet. */
 export interface DecidedEvent {
-  /** Derived, so that deciding again after a crash repeats it. */
+  /** The ID is deterministic, so repeating the decision after a crash produces the same ID. */
   readonly id: string
   readonly event: Fact | Request | Outcome
-  readonly metadata: Omit<RoomEventMetadata, Stamped> & {
-    /** Absent: the time of recording. */
+  readonly metadata: Omit<RoomEventMetadata, AppendTimeField> & {
+    /** Defaults to the recording time. */
     readonly occurredAt?: string
   }
 }
 
-/** A fact as it comes in, from a callback or from a look at the vendor. */
+/** A fact from a callback or a reconciliation check, before it is recorded. */
 export interface IncomingFact extends Omit<
   RoomEventMetadata,
-  Exclude<Stamped, 'occurredAt'> | 'operationId' | 'attribution' | '$correlationId' | '$causationId'
+  Exclude<AppendTimeField, 'occurredAt'> | 'operationId' | 'attribution' | '$correlationId' | '$causationId'
 > {
   readonly id: string
-  /** The id that the same callback got before ids came from a body's content: the ledger may have it under that one. */
+  /** Computes the ID that earlier releases derived from the callback's raw bytes. The ledger may already have the fact under that ID. */
   readonly formerId?: () => string
   readonly fact: Fact
-  /** The vendor names our admin account as operator, over REST: only then can it be the answer to a request of ours. */
+  /** Whether the fact may be the result of one of our requests. For a callback, our admin account must have made the change over REST. */
   readonly ours: boolean
-  /** The operation that is known to have caused the look at the vendor (reconciliation only). */
+  /** The operation that triggered the reconciliation check. Never set for a callback. */
   readonly operationId?: string
 }
 
-/** Clock difference between us and the vendor that is allowed for, in milliseconds. */
+/** The tolerated difference between our clock and the vendor's. */
 export const clockToleranceMs = 5000
 
-/** Records a fact once, together with the request that it answers. Empty: the ledger has it already. @throws PastNeeded */
+/**
+ * Decides whether to record a fact, and links it to the operation that it confirms.
+ * @returns the event to append, or an empty list if the fact is a duplicate
+ * @throws FullHistoryRequired if the state is compacted and the fact may duplicate one that was removed
+ */
 export const decideFact = (
   state: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
   incoming: IncomingFact,
 ): readonly DecidedEvent[] => {
-  if (hasFact(state, incoming)) {
+  if (isDuplicate(state, incoming)) {
     return []
   }
   const { id, fact, occurredAt, timeSource, occurredAfter, claimedAt, ignored = [], source, actor, operationId, callback } = incoming
-  const fitting =
-    operationId === undefined ? requestsMetBy(state, incoming) : state.operations.filter((one) => one.operationId === operationId)
-  const [cause] = fitting
+  const matches =
+    operationId === undefined
+      ? findMatchingOperations(state, incoming)
+      : state.operations.filter((operation) => operation.operationId === operationId)
+  const [cause] = matches
   const metadata = {
     occurredAt,
     timeSource,
@@ -69,7 +76,7 @@ export const decideFact = (
     actor,
     ...(cause && {
       operationId: cause.operationId,
-      attribution: fitting.length > 1 ? ('ambiguous' as const) : ('unique' as const),
+      attribution: matches.length > 1 ? ('ambiguous' as const) : ('unique' as const),
       $causationId: cause.requestEventId,
     }),
     $correlationId: cause?.operationId ?? id,
@@ -79,20 +86,20 @@ export const decideFact = (
 }
 
 /**
- * Decides on several facts of one room in their order: each as `decideFact` would with those before it recorded, without folding
- * the room again for each.
- * @returns for each fact the events that it calls for; none: the ledger has it already, or the list had it before
+ * Decides on a batch of facts for one room. The result is the same as calling `decideFact` and recording each fact in turn, but the room
+ * is not folded again after each fact.
+ * @returns the events to append for each fact. The list is empty for a fact that is already in the ledger or earlier in the batch.
  */
-export const decideFacts = (state: RoomState, incoming: readonly IncomingFact[]): readonly (readonly DecidedEvent[])[] => {
-  if (incoming.length === 1) {
-    return [decideFact(state, incoming[0]!)]
+export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): readonly (readonly DecidedEvent[])[] => {
+  if (batch.length === 1) {
+    return [decideFact(state, batch[0]!)]
   }
-  const sorted = [...state.facts]
+  const facts = [...state.facts]
   let { operations } = state
-  return incoming.map((one) => {
-    const decided = decideFact({ ...state, facts: sorted, operations }, one)
-    for (const fact of decided.map(asRecorded)) {
-      sorted.splice(indexIn(sorted, getFactSortKey(fact)), 0, fact)
+  return batch.map((incoming) => {
+    const decided = decideFact({ ...state, facts, operations }, incoming)
+    for (const fact of decided.map(toProvisionalFact)) {
+      facts.splice(findInsertionIndex(facts, getFactSortKey(fact)), 0, fact)
       operations = evolveOperations(operations, fact)
     }
     return decided
@@ -100,58 +107,65 @@ export const decideFacts = (state: RoomState, incoming: readonly IncomingFact[])
 }
 
 /**
- * The life that each of the decided events belongs to as known when they are recorded together; none for requests and outcomes. A
- * late fact may change it later; what was recorded keeps its number.
+ * Returns the life number of each event in a batch that is about to be appended, or undefined for requests and outcomes. A late fact may
+ * renumber the lives afterward, but a stored event keeps its number.
  */
 export const assignLifeNumbers = (state: RoomState, events: readonly DecidedEvent[]): readonly (number | undefined)[] => {
-  const facts = events.filter(({ event }) => isFact(event)).map(asRecorded)
+  const facts = events.filter(({ event }) => isFact(event)).map(toProvisionalFact)
+  const lifeByFactId = new Map(placeNewFacts(state, facts).map(({ fact, life }) => [fact.id, life]))
+  return events.map(({ id }) => lifeByFactId.get(id))
+}
+
+const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readonly PlacedFact<RecordedFact>[] => {
+  if (facts.length === 0) {
+    return []
+  }
   const newest = facts.length === 1 ? tryPlaceNewestFact(state, facts[0]!) : undefined
-  const placed = newest ? [newest] : facts.length === 0 ? [] : placeFacts([...state.facts, ...facts], summarizeFact, state.snapshot?.from)
-  const lives = new Map(placed.map(({ fact, life }) => [fact.id, life]))
-  return events.map(({ id }) => lives.get(id))
+  return newest ? [newest] : placeFacts([...state.facts, ...facts], summarizeFact, state.snapshot?.from)
 }
 
-/** A decided fact as decisions look at it. When and where it is recorded is not known yet, and matters to none of them. */
-const asRecorded = ({ id, event, metadata }: DecidedEvent): RecordedFact => {
-  const { callback: _, ...folded } = metadata
-  return { ...event, id, revision: -1, metadata: { ...folded, recordedAt: metadata.occurredAt } } as unknown as RecordedFact
+/** Treats a decided fact as if it were recorded. The revision and recording time are placeholders, and no decision depends on them. */
+const toProvisionalFact = ({ id, event, metadata }: DecidedEvent): RecordedFact => {
+  const { callback: _, ...otherMetadata } = metadata
+  return { ...event, id, revision: -1, metadata: { ...otherMetadata, recordedAt: metadata.occurredAt } } as unknown as RecordedFact
 }
 
-/** True if the ledger has this very fact already, however late it comes again. */
-const hasFact = (
-  { facts: sorted, snapshot: past }: Pick<RoomState, 'facts' | 'snapshot'>,
+/** True if the ledger already has this fact, however long ago it was recorded. */
+const isDuplicate = (
+  { facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>,
   { id, formerId, fact, occurredAt, timeSource, actor }: IncomingFact,
 ): boolean => {
-  const isSame = (known: RecordedFact): boolean => known.id === id || (known.knownByBytes === true && known.id === formerId?.())
-  if (past && (timeSource === 'received' || occurredAt <= past.until)) {
-    if (sorted.some(isSame)) {
+  const hasSameId = (known: RecordedFact): boolean => known.id === id || (known.knownByBytes === true && known.id === formerId?.())
+  if (snapshot && (timeSource === 'received' || occurredAt <= snapshot.until)) {
+    if (facts.some(hasSameId)) {
       return true
     }
     throw new FullHistoryRequired()
   }
-  // Its time finds it, unless the time was only that of its first receipt.
+  // A duplicate has the same `occurredAt`, so binary search finds it. Receipt times differ on each retry, so those need a full scan.
   if (timeSource === 'received') {
-    return sorted.some(isSame)
+    return facts.some(hasSameId)
   }
   const content = { ...fact, metadata: { occurredAt, actor } }
-  for (let i = indexIn(sorted, { eventId: '', type: fact.type, occurredAt }); sorted[i]?.metadata.occurredAt === occurredAt; i += 1) {
-    const known = sorted[i]!
-    if (isSame(known) || (known.knownByBytes && getFactContentKey(known) === getFactContentKey(content))) {
+  const start = findInsertionIndex(facts, { eventId: '', type: fact.type, occurredAt })
+  for (let index = start; facts[index]?.metadata.occurredAt === occurredAt; index += 1) {
+    const known = facts[index]!
+    if (hasSameId(known) || (known.knownByBytes && getFactContentKey(known) === getFactContentKey(content))) {
       return true
     }
   }
-  // One whose time was not believed counts from its first receipt: by the time it comes again, the claim may be plausible.
-  const isMisdated = (known: RecordedFact): boolean => known.metadata.claimedAt !== undefined && isSame(known)
-  return sorted.some(isMisdated) || (past?.misdated.some(isMisdated) ?? false)
+  // A callback with an implausible timestamp was stored under its receipt time. On a retry the timestamp may be plausible, so match by ID.
+  const isMisdatedCopy = (known: RecordedFact): boolean => known.metadata.claimedAt !== undefined && hasSameId(known)
+  return facts.some(isMisdatedCopy) || (snapshot?.misdated.some(isMisdatedCopy) ?? false)
 }
 
-/** The index of the first fact that does not come before this place: where a new fact belongs. */
-const indexIn = (sorted: readonly RecordedFact[], place: FactSortKey): number => {
+/** Uses binary search to find the index of the first fact that does not sort before `key`. */
+const findInsertionIndex = (facts: readonly RecordedFact[], key: FactSortKey): number => {
   let low = 0
-  let high = sorted.length
+  let high = facts.length
   while (low < high) {
     const middle = (low + high) >> 1
-    if (compareFacts(getFactSortKey(sorted[middle]!), place) < 0) {
+    if (compareFacts(getFactSortKey(facts[middle]!), key) < 0) {
       low = middle + 1
     } else {
       high = middle
@@ -160,25 +174,30 @@ const indexIn = (sorted: readonly RecordedFact[], place: FactSortKey): number =>
   return low
 }
 
-/** The open requests that a fact fulfils, oldest first. */
-const requestsMetBy = ({ operations }: Pick<RoomState, 'operations'>, { ours, occurredAt, fact }: IncomingFact): readonly Operation[] => {
+/** Returns the open operations that could have caused a fact, oldest first. */
+const findMatchingOperations = (
+  { operations }: Pick<RoomState, 'operations'>,
+  { ours, occurredAt, fact }: IncomingFact,
+): readonly Operation[] => {
   if (!ours || operations.length === 0) {
     return []
   }
-  const latest = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
-  return operations.filter((operation) => isOperationOpen(operation) && operation.requestedAt <= latest && fulfils(fact, operation))
+  const latestRequestTime = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
+  return operations.filter(
+    (operation) => isOperationOpen(operation) && operation.requestedAt <= latestRequestTime && fulfills(fact, operation),
+  )
 }
 
-const fulfils = (fact: Fact, { kind, parameters, seen }: Operation): boolean => {
-  const { owner, newOwner, ...asked } = getBindingParameters(parameters)
+const fulfills = (fact: Fact, { kind, parameters, seen }: Operation): boolean => {
+  const { owner, newOwner, ...requested } = getBindingParameters(parameters)
   switch (fact.type) {
     case 'RoomCreated':
-      return kind === 'create-room' && (owner ?? fact.data.owner) === fact.data.owner && agrees(asked, fact.data.info)
+      return kind === 'create-room' && (owner ?? fact.data.owner) === fact.data.owner && isConsistent(requested, fact.data.info)
     case 'RoomUpdated':
       return (
         kind === 'update-room' &&
-        agrees(asked, fact.data.info) &&
-        getMatchingFields(asked, fact.data.info).some((field) => !seen.includes(field))
+        isConsistent(requested, fact.data.info) &&
+        getMatchingFields(requested, fact.data.info).some((field) => !seen.includes(field))
       )
     case 'OwnerChanged':
       return kind === 'change-owner' && fact.data.to === newOwner
@@ -189,30 +208,35 @@ const fulfils = (fact: Fact, { kind, parameters, seen }: Operation): boolean => 
   }
 }
 
-/** True if every requested field that a fact carries is as asked. */
-const agrees = (asked: OperationParameters, said: OperationParameters): boolean =>
-  getMatchingFields(asked, said).length === getSharedFields(asked, said).length
+/** True if every field that was both requested and reported has the requested value. */
+const isConsistent = (requested: OperationParameters, reported: OperationParameters): boolean =>
+  getMatchingFields(requested, reported).length === getSharedFields(requested, reported).length
 
 type RequestData = Request['data']
 
 export interface OperationCommand extends RequestData {
   readonly kind: OperationKind
   readonly requestId: string
-  /** Revisions one of which the room must have; `*` = the room must be known. */
+  /** The room's revision must be one of these values. `*` matches any revision of a known room. */
   readonly ifMatch?: readonly (number | '*')[]
 }
 
 export type RequestDecision =
   | { readonly ok: true; readonly events: readonly DecidedEvent[] }
-  | { readonly ok: false; readonly refusal: 'precondition-failed'; /** -1: the room is not known */ readonly revision: number }
+  | {
+      readonly ok: false
+      readonly refusal: 'precondition-failed'
+      /** The room's current revision, or -1 if the room is unknown. */
+      readonly revision: number
+    }
 
-/** Writes a request down, once per operation id, if the room still is as the caller saw it. */
+/** Decides whether to record a request. A request is recorded once per operation ID, and only if its `ifMatch` precondition holds. */
 export const decideRequest = (state: RoomState, command: OperationCommand): RequestDecision => {
   const { operationId, roomId, parameters, reason, requestedBy, ifMatch } = command
   if (state.operations.some((operation) => operation.operationId === operationId)) {
     return { ok: true, events: [] }
   }
-  // A look that found no room is a fact, but not of a room that is known.
+  // A check that found no room is a fact with a revision, but the room is still unknown.
   const revision = state.life ? state.factRevision : -1
   if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
     return { ok: false, refusal: 'precondition-failed', revision }
@@ -226,7 +250,10 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
   }
 }
 
-/** Writes down what became of the vendor call; an operation that has ended takes no second outcome of the same kind. @throws PastNeeded */
+/**
+ * Decides whether to record the outcome of a vendor call. Repeated outcomes and outcomes of a rejected operation are ignored.
+ * @throws FullHistoryRequired if the state is compacted and does not contain the operation
+ */
 export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): readonly DecidedEvent[] => {
   const operation = state.operations.find(({ operationId }) => operationId === outcome.data.operationId)
   if (!operation && state.snapshot) {
@@ -235,7 +262,7 @@ export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): r
   if (!operation || operation.status === 'rejected') {
     return []
   }
-  // While it is unresolved, the vendor's words are those of an answer that was not clear.
+  // For an unresolved operation, `vendor` holds an unclear response, which an acceptance may still replace.
   if (outcome.type === 'RequestAccepted' && operation.vendor !== null && operation.status !== 'unresolved') {
     return []
   }
@@ -247,5 +274,5 @@ export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): r
   return [{ id, event: outcome, metadata: { ...metadata, $correlationId: operationId, $causationId: requestEventId } }]
 }
 
-/** The actor of what the service does by itself. */
+/** The actor for events that the service records on its own behalf. */
 export const ledgerActor: Actor = { kind: 'system', id: 'room-ledger' }

@@ -1,7 +1,7 @@
 /** @asType integer */
 type Integer = number
 
-/** Attributes of a room. A field that is absent was not said; none is ever `null`. */
+/** The attributes of a room. An attribute that was not reported is omitted, never `null`. */
 export interface RoomInfo {
   readonly roomName?: string
   readonly maxMemberCount?: Integer
@@ -30,7 +30,7 @@ export interface Statistics {
   readonly totalLikesReceived?: Integer
 }
 
-/** The vendor's answer to a call. Absent fields were not in it (or there was none). */
+/** The vendor's response to an API call. A field is omitted if the response did not include it, or if no response arrived. */
 export interface VendorAnswer {
   readonly requestId?: string
   readonly errorCode?: Integer
@@ -39,14 +39,14 @@ export interface VendorAnswer {
 
 export type OperationKind = 'create-room' | 'update-room' | 'change-owner' | 'destroy-room'
 
-/** The requester of a command: a credential, and the person it says it acts for. */
+/** The credential that sent a command and, optionally, the person it claimed to act for. */
 export interface Requester {
   readonly kind: 'apiKey' | 'oidc'
   readonly id: string
   readonly onBehalfOf?: string
 }
 
-/** The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
+/** The parameters of a command: `owner` for a create, `newOwner` for an owner change, and room attributes for a create or an update. */
 export interface OperationParameters extends RoomInfo {
   readonly owner?: string
   readonly newOwner?: string
@@ -62,119 +62,119 @@ interface RequestData {
   readonly requestedBy: Requester
 }
 
-/** Facts: what the vendor said happened, by callback or when it was asked. */
+/** An event that the vendor reported, either in a callback or in response to a reconciliation check. */
 export type Fact =
   | {
-      /** A room was made; with it a life of the room id begins. */
+      /** A room was created. This begins a new life of the room ID. */
       readonly type: 'RoomCreated'
       readonly data: { readonly roomId: string; readonly owner?: string; readonly info: RoomInfo }
     }
   | {
-      /** Attributes of a room were set: the fields as sent, perhaps to what they were. */
+      /** Room attributes were set. The event lists the attributes that the vendor sent, even if their values did not change. */
       readonly type: 'RoomUpdated'
       readonly data: { readonly roomId: string; readonly info: RoomInfo }
     }
   | {
-      /** A room has another owner. */
+      /** The owner of a room changed. */
       readonly type: 'OwnerChanged'
       readonly data: {
         readonly roomId: string
-        /** The owner before, by the word of the vendor; of what reconciliation found, by what the ledger knew. */
+        /** The previous owner, as reported by the vendor. If reconciliation found the change, this is the last owner the ledger knew of. */
         readonly from?: string
         readonly to: string
       }
     }
   | {
-      /** A room is gone; with it its life ends. */
+      /** A room was destroyed. This ends its current life. */
       readonly type: 'RoomDestroyed'
       readonly data: {
         readonly roomId: string
-        /** The vendor's EventType as sent; `null` where it said none, and when reconciliation found the room gone. */
+        /** The vendor's `EventType`, unchanged. It is `null` if the vendor sent none, or if reconciliation found that the room was gone. */
         readonly cause: string | null
         readonly statistics?: Statistics
-        /** The room as it was at its end. */
+        /** The state of the room when it was destroyed. */
         readonly lastInfo?: RoomInfo & { readonly owner?: string; readonly viewCount?: Integer }
       }
     }
   | {
-      /** Entries of a room's metadata were set. */
+      /** Entries in a room's metadata were set. */
       readonly type: 'RoomMetadataSet'
       readonly data: { readonly roomId: string; readonly entries: Readonly<Record<string, string>> }
     }
   | {
-      /** Entries of a room's metadata were deleted. */
+      /** Entries in a room's metadata were deleted. */
       readonly type: 'RoomMetadataDeleted'
       readonly data: { readonly roomId: string; readonly keys: readonly string[] }
     }
   | {
-      /** Accounts became administrators of a room, or are none any more. */
+      /** Accounts were added to or removed from a room's administrators. */
       readonly type: 'RoomAdminsChanged'
       readonly data: { readonly roomId: string; readonly change: 'add' | 'delete'; readonly admins: readonly string[] }
     }
   | {
-      /** The vendor was asked about a room: how it then was, or that it was not there. */
+      /** A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not exist. */
       readonly type: 'RoomObserved'
       readonly data: { readonly roomId: string; readonly exists: boolean; readonly owner?: string; readonly info?: RoomInfo }
     }
 
-/** Requests: written down before the vendor is called. */
+/** A client's command. It is recorded before the vendor is called. */
 export type Request =
   | {
-      /** A client asked for a room to be created. */
+      /** A client requested that a room be created. */
       readonly type: 'RoomCreationRequested'
       readonly data: RequestData
     }
   | {
-      /** A client asked for attributes of a room to be set. */
+      /** A client requested a change to a room's attributes. */
       readonly type: 'RoomUpdateRequested'
       readonly data: RequestData
     }
   | {
-      /** A client asked for another owner. */
+      /** A client requested a change of owner. */
       readonly type: 'OwnerChangeRequested'
       readonly data: RequestData
     }
   | {
-      /** A client asked for a room to be destroyed. */
+      /** A client requested that a room be destroyed. */
       readonly type: 'RoomDestructionRequested'
       readonly data: RequestData
     }
 
-/** Outcomes: what became of the call. */
+/** The result of the vendor call that was made for a request. */
 export type Outcome =
   | {
-      /** The vendor said OK; the fact that confirms it is yet to come. */
+      /** The vendor accepted the request. A separate fact confirms that the change took effect. */
       readonly type: 'RequestAccepted'
       readonly data: { readonly operationId: string; readonly vendor: VendorAnswer; readonly statistics?: Statistics }
     }
   | {
-      /** The vendor refused, or did not do what it had said OK to or given no clear answer to. */
+      /** The vendor rejected the request, or did not carry it out after accepting it or responding unclearly. */
       readonly type: 'RequestRejected'
       readonly data: {
         readonly operationId: string
         readonly vendor: VendorAnswer
-        /** Why, where it was not the vendor that refused: `not-as-requested` after no clear answer, `accepted-but-not-done` after its OK (then in `vendor`). */
+        /** Set if the ledger, not the vendor, rejected the request: `not-as-requested` after an unclear response, or `accepted-but-not-done` after a success response, which is then in `vendor`. */
         readonly cause?: string
       }
     }
   | {
-      /** The vendor gave no clear answer; the service is finding out. */
+      /** The vendor's response was missing or unclear. The service is still determining whether the request took effect. */
       readonly type: 'RequestUnresolved'
       readonly data: {
         readonly operationId: string
         readonly cause: string
-        /** The vendor's answer, if there was one. */
+        /** The vendor's response, if there was one. */
         readonly vendor?: VendorAnswer
       }
     }
 
-/** Events about the record, not about the room. */
+/** An event about the ledger's own records. It does not change the room. */
 export type Notice = {
-  /** Events of the room named an account that was erased: copies of them are to be deleted. */
+  /** An account was erased from some of this room's events. Delete any copies that you hold of those events. */
   readonly type: 'SubjectErased'
   readonly data: {
     readonly erasureId: string
-    /** Of the events, as the feed gives them out. */
+    /** The feed cursors of the affected events. */
     readonly cursors: readonly string[]
   }
 }
@@ -184,30 +184,30 @@ export interface Actor {
   readonly id: string
 }
 
-/** The callback a fact came in, byte for byte. */
+/** The callback that reported a fact, stored byte for byte. */
 export interface CallbackEvidence {
   readonly command: string
   readonly clientIp?: string
   readonly optPlatform?: string
-  /** The address that sent it; `import`: it was backfilled. */
+  /** The IP address of the sender, or `import` if the callback was backfilled. */
   readonly receivedFrom: string
-  /** When it was received, where it was recorded at another time: out of quarantine, or by an import that says so. */
+  /** When the callback was received. Set only if it was recorded later: replayed from quarantine, or imported with its receipt time. */
   readonly receivedAt?: string
   readonly bodySha256: string
-  /** SHA-256 of the body's content, whatever the order of its keys, its white space and its escapes: identifies a duplicate. Absent in facts recorded before it was kept. */
+  /** The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older facts may not have it. */
   readonly contentSha256?: string
   readonly body: string
-  /** Kept where callbacks are passed on: how this one came. */
+  /** The rest of the HTTP request. Stored only if callback forwarding is enabled. */
   readonly request?: CallbackRequest
 }
 
-/** A callback's request without its body. */
+/** The details of a callback's HTTP request that are needed to forward it. */
 export interface CallbackRequest {
-  /** Behind the `?`, as it was sent. */
+  /** The query string exactly as sent, without the leading `?`. */
   readonly query: string
-  /** The headers of the callback, without those of the connection. */
+  /** The request headers, excluding connection-level headers. */
   readonly headers: { readonly [name: string]: string }
-  /** The body as it was sent, in base64, where that was packed (`Content-Encoding`). */
+  /** The original body in base64. Set only if the body was compressed (`Content-Encoding`). */
   readonly packed?: string
 }
 
@@ -215,52 +215,52 @@ export type Source = 'callback' | 'command' | 'reconciliation'
 export type TimeSource = 'eventTime' | 'createTime' | 'received' | 'observed'
 
 export interface RoomEventMetadata {
-  /** Version of the shape of `data`; 1 today. Older ones are upcast on reading. */
+  /** The schema version of `data`, currently 1. Older versions are upcast when they are read. */
   readonly schema: Integer
-  /** When it happened: RFC 3339 UTC with milliseconds. For requests and outcomes the time of recording. */
+  /** When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time. */
   readonly occurredAt: string
-  /** When the service wrote it down; never falls within one process. */
+  /** When the service recorded the event. It never decreases within one process. */
   readonly recordedAt: string
   readonly source: Source
-  /** Where `occurredAt` is from. */
+  /** Where the value of `occurredAt` came from. */
   readonly timeSource: TimeSource
-  /** For `observed`: the last moment at which the old value was known. */
+  /** If `timeSource` is `observed`, the last time at which the previous value was known to apply. */
   readonly occurredAfter?: string
-  /** The vendor's time for it where that was not believed (see `timeline.ts`); one past the year 9999 is shown as its last millisecond. */
+  /** The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year. */
   readonly claimedAt?: string
-  /** Fields of the callback that were left out of `data` because their value was of the wrong type, by the vendor's names (`RoomInfo.TakeSeatMode`). */
+  /** The callback fields that were omitted from `data` because they had the wrong type. Uses the vendor's names, such as `RoomInfo.TakeSeatMode`. */
   readonly ignored?: readonly string[]
-  /** 32 random bytes, base64: lets content be erased later without breaking a proof. Absent once that was done. */
+  /** 32 random bytes in base64, which allow content to be erased later without invalidating proofs. An erasure removes the salt. */
   readonly salt?: string
-  /** Of an event that named an account which was erased: by which erasure, and what its leaf commits to. */
+  /** Set if an account was erased from this event. Contains the ID of the erasure and the commitment in the event's Merkle leaf. */
   readonly erasure?: { readonly id: string; readonly commitment: string; readonly nonce: string }
-  /** The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
+  /** Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
   readonly actor: Actor
-  /** The vendor's application. */
+  /** The ID of the vendor application. */
   readonly sdkAppId: Integer
-  /** The operation that a fact confirms, inferred; see `attribution`. */
+  /** The operation that this fact confirms. The link is inferred; see `attribution`. */
   readonly operationId?: string
-  /** `ambiguous`: another open operation would have fitted too. */
+  /** `ambiguous` if another open operation also matched this fact, otherwise `unique`. */
   readonly attribution?: 'unique' | 'ambiguous'
-  /** Of a fact: the life it belongs to as known when it was recorded; 0 = a look at a room that never was there. Absent where it was not written yet. */
+  /** The life that a fact belongs to, as known when the fact was recorded. It is 0 for a check of a room that never existed. Older facts may not have it. */
   readonly life?: Integer
   readonly callback?: CallbackEvidence
-  /** The operation of a request, its outcomes and the fact that confirms it; of other facts their own id. */
+  /** The operation ID for a request, its outcomes, and the fact that confirms it. Any other fact uses its own ID. */
   readonly $correlationId?: string
-  /** Id of the event that led to this one. */
+  /** The ID of the event that caused this one. */
   readonly $causationId?: string
 }
 
-/** An event of a room stream as it is read back. */
+/** An event that was read from a room's stream. */
 export type RoomEvent = (Fact | Request | Outcome | Notice) & {
   readonly id: string
   readonly revision: number
   readonly metadata: RoomEventMetadata
-  /** Only of a fact that has been folded: it was compared with others by the bytes of its callback, not by their content. */
+  /** Set by `toFoldedFact` if the fact was deduplicated by the raw bytes of its callback rather than by their content. */
   readonly knownByBytes?: boolean
-  /** Only of a fact that has been folded: its callback came before it was recorded, by an import or out of quarantine; `receivedAt` where that is known. */
+  /** Set by `toFoldedFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
   readonly backfilled?: { readonly receivedAt?: string }
-  /** Only of a refusal that `readRoomEvents` has read: the vendor says that it has no such room. */
+  /** Set by `readRoomEvents` on a rejection in which the vendor says that the room does not exist. */
   readonly deniesRoom?: boolean
 }
 export type RecordedFact = RoomEvent & Fact
@@ -275,10 +275,9 @@ export const factTypes = [
   'RoomAdminsChanged',
   'RoomObserved',
 ] as const satisfies readonly Fact['type'][]
-const isFactType = new Set<string>(factTypes)
+const factTypeSet = new Set<string>(factTypes)
 
-/** Tells facts from requests and outcomes. */
-export const isFact = (event: { readonly type: string }): event is RecordedFact => isFactType.has(event.type)
+export const isFact = (event: { readonly type: string }): event is RecordedFact => factTypeSet.has(event.type)
 
-/** The version of the shape of `data` that is written today. */
+/** The schema version of `data` in newly written events. */
 export const currentSchemaVersion = 1

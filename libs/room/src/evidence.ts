@@ -1,36 +1,36 @@
 /**
- * Compares a command with facts and looks at the vendor: which of the requested fields are as asked, which are otherwise, and what else
- * explains the difference.
+ * Compares an operation with facts and reconciliation checks. It determines which requested fields have the requested value, which do not,
+ * and whether something else explains the difference.
  */
 import type { Fact, OperationKind, OperationParameters, RecordedFact, RoomInfo } from './events.js'
-import { withPlausibleTime, getReportedInfo, getReportedOwners } from './timeline.js'
+import { getReportedInfo, getReportedOwners, withPlausibleTime } from './timeline.js'
 
 export interface RequestedChange {
   readonly kind: OperationKind
   readonly parameters: OperationParameters
 }
 
-/** A room as a look at the vendor shows it, or as the ledger has it. Absent: not said. */
+/** A room's state according to a reconciliation check or the ledger. An omitted field was not reported. */
 export interface ObservedRoom {
   readonly exists: boolean
   readonly owner?: string | null
   readonly info?: RoomInfo
 }
 
-/** Names of what an operation asked for, as they appear in facts. */
+/** Returns the names of the requested fields that facts can confirm. A destroy has the single pseudo-field `destroyed`. */
 export const getRequestedFields = ({ kind, parameters }: RequestedChange): readonly string[] =>
   kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
 
 /**
- * The parameters that the vendor's room must match. The vendor documents `maxSeatCount` only for audio templates, so a different seat
- * count in a video room does not mean that the create failed.
+ * Returns the parameters that the vendor's room must match. The vendor documents `maxSeatCount` only for audio templates, so a different
+ * seat count in a video room does not mean that the create failed.
  */
 export const getBindingParameters = (parameters: OperationParameters): OperationParameters => {
   const { maxSeatCount: _, ...withoutSeatCount } = parameters
   return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
 }
 
-/** The requested fields that a fact shows to be as asked. */
+/** Returns the requested fields for which a fact reports the requested value. */
 export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact: Fact): readonly string[] => {
   const { newOwner, owner, ...info } = parameters
   if (fact.type === 'RoomDestroyed') {
@@ -45,24 +45,24 @@ export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact
   ]
 }
 
-/** Fields of `asked` that `said` carries with the same value. */
-export const getMatchingFields = (asked: RoomInfo, said: RoomInfo): readonly string[] =>
-  getSharedFields(asked, said).filter((field) => isSameValue(asked[field], said[field]))
+/** Returns the fields of `requested` that have the same value in `reported`. */
+export const getMatchingFields = (requested: RoomInfo, reported: RoomInfo): readonly string[] =>
+  getSharedFields(requested, reported).filter((field) => isSameValue(requested[field], reported[field]))
 
-/** Fields of `asked` that `said` carries, with whatever value. */
-export const getSharedFields = (asked: RoomInfo, said: RoomInfo): readonly (keyof RoomInfo)[] =>
-  (Object.keys(asked) as (keyof RoomInfo)[]).filter((field) => said[field] !== undefined)
+/** Returns the fields of `requested` that have any value in `reported`. */
+export const getSharedFields = (requested: RoomInfo, reported: RoomInfo): readonly (keyof RoomInfo)[] =>
+  (Object.keys(requested) as (keyof RoomInfo)[]).filter((field) => reported[field] !== undefined)
 
-/** Values are scalars or short lists of integers. */
+/** Compares two field values, which are scalars or short lists of integers. */
 export const isSameValue = (a: unknown, b: unknown): boolean =>
   Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b
 
 /**
- * A finding about an operation.
- * - `as-asked`: `field` (a requested one, `created` or `destroyed`) was as asked.
- * - `former-value`: the vendor named `value` as the one that `field` had before.
- * - `life-ended`: the life that a create, an update or a change of owner was about was over.
- * - `end-reported`: a callback said so.
+ * One piece of evidence about an operation.
+ * - `as-asked`: `field` had the requested value. The field is a requested field, `created`, or `destroyed`.
+ * - `former-value`: the vendor reported `value` as the previous value of `field`.
+ * - `life-ended`: the life that a create, update, or owner change applied to has ended.
+ * - `end-reported`: a callback reported the end of that life.
  */
 interface Finding {
   readonly kind: 'as-asked' | 'former-value' | 'life-ended' | 'end-reported'
@@ -71,112 +71,128 @@ interface Finding {
 }
 
 /**
- * Findings from facts that answer no request, or another one. Each has its earliest time (RFC 3339) since the request, and they are sorted,
- * so the order of arrival leaves no trace.
+ * Findings from events that are not attributed to the operation. Each finding has the earliest time (RFC 3339) at which it was true after
+ * the request. The list is sorted, so it does not depend on the order in which the events arrived.
  */
 export type OperationEvidence = readonly (Finding & { readonly at: string })[]
 
-const asAsked = (field: string): Finding => ({ kind: 'as-asked', field })
+const fieldMatched = (field: string): Finding => ({ kind: 'as-asked', field })
 const lifeEnded: Finding = { kind: 'life-ended' }
 const endReported: Finding = { kind: 'end-reported' }
 
-interface Awaited extends RequestedChange {
+interface PendingOperation extends RequestedChange {
   readonly requestedAt: string
-  /** Fields that facts which answer it have shown to be as asked: whatever they are now, that was done. */
+  /** The fields that the operation's own facts have confirmed. They count as done even if they have changed since. */
   readonly seen: readonly string[]
   readonly evidence?: OperationEvidence
 }
 
-/** Takes a fact into account that was recorded after the request and does not carry its id. */
-export const addEvidenceFromFact = <Operation extends Awaited>(operation: Operation, fact: RecordedFact): Operation => {
-  // A look that finds a room gone is recorded itself, beside the ledger's conclusion.
+/** Adds evidence from a fact that was recorded after the request but is not attributed to the operation. */
+export const addEvidenceFromFact = <Operation extends PendingOperation>(operation: Operation, fact: RecordedFact): Operation => {
+  // A check records what it saw as `RoomObserved`. Its other facts, such as a destroy, are only the ledger's conclusions from that.
   if (fact.metadata.source === 'reconciliation' && fact.type !== 'RoomObserved') {
     return operation
   }
   const { occurredAt, timeSource } = withPlausibleTime(fact.metadata)
-  // A fact whose time is only that of its receipt may well be older than the request.
-  const isLater = occurredAt > operation.requestedAt && timeSource !== 'received'
-  return isLater ? withEvidence(operation, evidenceIn(operation, fact), occurredAt) : operation
+  // A fact that has only a receipt time may have occurred before the request.
+  const isAfterRequest = occurredAt > operation.requestedAt && timeSource !== 'received'
+  return isAfterRequest ? addFindings(operation, extractFindings(operation, fact), occurredAt) : operation
 }
 
 /**
- * Takes the vendor's OK to a later command into account: the vendor changes and destroys no room that does not exist, and creates
- * none whose id is taken.
- * @param at when the OK was recorded; RFC 3339
+ * Adds evidence from the vendor's acceptance of a later command. The vendor changes or destroys a room only if it exists, and creates a
+ * room only if its ID is free.
+ * @param at when the acceptance was recorded (RFC 3339)
  */
-export const addEvidenceFromAcceptance = <Operation extends Awaited>(operation: Operation, later: OperationKind, at: string): Operation => {
+export const addEvidenceFromAcceptance = <Operation extends PendingOperation>(
+  operation: Operation,
+  laterKind: OperationKind,
+  at: string,
+): Operation => {
   if (operation.kind === 'destroy-room') {
-    return withEvidence(operation, later === 'create-room' ? [asAsked('destroyed')] : [], at)
+    return addFindings(operation, laterKind === 'create-room' ? [fieldMatched('destroyed')] : [], at)
   }
-  return withEvidence(operation, operation.kind === 'create-room' && later !== 'create-room' ? [asAsked('created')] : [], at)
+  return addFindings(operation, operation.kind === 'create-room' && laterKind !== 'create-room' ? [fieldMatched('created')] : [], at)
 }
 
-const identityOf = ({ kind, field, value }: Finding): string => JSON.stringify([kind, field, value])
+const getFindingKey = ({ kind, field, value }: Finding): string => JSON.stringify([kind, field, value])
 
-/** The earliest time of a finding; undefined if there is no such evidence. */
-const timeOf = ({ evidence }: Awaited, finding: Finding): string | undefined =>
-  evidence?.find((one) => identityOf(one) === identityOf(finding))?.at
+/** Returns the earliest time of a finding, or undefined if the operation has no such evidence. */
+const getFindingTime = ({ evidence }: PendingOperation, finding: Finding): string | undefined =>
+  evidence?.find((known) => getFindingKey(known) === getFindingKey(finding))?.at
 
-const withEvidence = <Operation extends Awaited>(operation: Operation, findings: readonly Finding[], at: string): Operation => {
-  const news = findings.filter((finding) => {
-    const known = timeOf(operation, finding)
-    return known === undefined || at < known
+const addFindings = <Operation extends PendingOperation>(operation: Operation, findings: readonly Finding[], at: string): Operation => {
+  const newFindings = findings.filter((finding) => {
+    const knownTime = getFindingTime(operation, finding)
+    return knownTime === undefined || at < knownTime
   })
-  if (news.length === 0) {
+  if (newFindings.length === 0) {
     return operation
   }
-  const all = [...(operation.evidence ?? []), ...news.map((finding) => ({ ...finding, at }))]
-  const distinct = new Map(all.map((one) => [identityOf(one), one]))
-  return { ...operation, evidence: [...distinct.keys()].toSorted().map((identity) => distinct.get(identity)!) }
+  const combined = [...(operation.evidence ?? []), ...newFindings.map((finding) => ({ ...finding, at }))]
+  const findingsByKey = new Map(combined.map((finding) => [getFindingKey(finding), finding]))
+  return { ...operation, evidence: [...findingsByKey.keys()].toSorted().map((key) => findingsByKey.get(key)!) }
 }
 
-const evidenceIn = (operation: Awaited, fact: RecordedFact): readonly Finding[] => {
+const extractFindings = (operation: PendingOperation, fact: RecordedFact): readonly Finding[] => {
   const isGone = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
-  // The vendor gives out an id again only when its room is gone, also where no callback reported the destroy.
+  // The vendor reuses an ID only after its room is gone, so a create proves the destroy even if no callback reported it.
   if (operation.kind === 'destroy-room') {
-    return isGone || fact.type === 'RoomCreated' ? [asAsked('destroyed')] : []
+    return isGone || fact.type === 'RoomCreated' ? [fieldMatched('destroyed')] : []
   }
-  if (fact.type === 'RoomCreated' && !isCreateOf(operation, fact.data)) {
+  if (fact.type === 'RoomCreated' && !matchesCreate(operation, fact.data)) {
     return [lifeEnded, endReported]
   }
-  const findings = [...(isGone ? [lifeEnded] : []), ...(fact.type === 'RoomDestroyed' ? [endReported] : []), ...valuesIn(operation, fact)]
+  const findings = [
+    ...(isGone ? [lifeEnded] : []),
+    ...(fact.type === 'RoomDestroyed' ? [endReported] : []),
+    ...extractValueFindings(operation, fact),
+  ]
   if (operation.kind !== 'create-room') {
     return findings
   }
-  const wasThere = fact.type === 'RoomObserved' && isGone ? [] : ['created']
-  // A value that was set since the create may have been as asked before: its present value contradicts nothing.
-  const setSince = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
-  return [...findings, ...[...wasThere, ...setSince].map(asAsked)]
+  const provenFields = fact.type === 'RoomObserved' && isGone ? [] : ['created']
+  // A field that was updated after the create may have had the requested value at first, so its current value is no contradiction.
+  const updatedFields = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
+  return [...findings, ...[...provenFields, ...updatedFields].map(fieldMatched)]
 }
 
-/** True if a room was created as the operation asked; else it is another life, with nothing of this operation in it. */
-const isCreateOf = (operation: Awaited, { owner, info }: Omit<ObservedRoom, 'exists'>): boolean =>
-  operation.kind === 'create-room' && fieldsOtherwise({ ...operation, seen: [] }, { exists: true, owner, info }).length === 0
+/** True if a room was created as the operation requested. Any other create begins a life that is unrelated to the operation. */
+const matchesCreate = (operation: PendingOperation, { owner, info }: Omit<ObservedRoom, 'exists'>): boolean =>
+  operation.kind === 'create-room' && getMismatchedFields({ ...operation, seen: [] }, { exists: true, owner, info }).length === 0
 
-/** The requested values that a fact shows, and other values that it names as the former ones. */
-const valuesIn = (operation: Awaited, fact: RecordedFact): readonly Finding[] => {
+/** Returns findings for the requested values that a fact confirms, and for the previous values that it reports. */
+const extractValueFindings = (operation: PendingOperation, fact: RecordedFact): readonly Finding[] => {
+  const previousValues = getPreviousValues(fact)
+  const toFinding = (field: string): Finding =>
+    isSameValue(previousValues[field], getRequestedValue(operation, field))
+      ? fieldMatched(field)
+      : { kind: 'former-value', field, value: previousValues[field] }
+  const fieldsWithPreviousValue = getRequestedFields(operation).filter((field) => previousValues[field] !== undefined)
+  return [...getFieldsConfirmedBy(operation, fact).map(fieldMatched), ...fieldsWithPreviousValue.map(toFinding)]
+}
+
+/** Returns the values that the room had just before an owner change or a destroy, keyed by parameter name. */
+const getPreviousValues = (fact: RecordedFact): Record<string, unknown> => {
   const { from, to } = getReportedOwners(fact)
-  const before: Record<string, unknown> =
-    fact.type === 'OwnerChanged'
-      ? { owner: from, newOwner: from }
-      : fact.type === 'RoomDestroyed'
-        ? { ...getReportedInfo(fact), owner: to, newOwner: to }
-        : {}
-  const former = (field: string): Finding =>
-    isSameValue(before[field], valueAsked(operation, field)) ? asAsked(field) : { kind: 'former-value', field, value: before[field] }
-  const named = getRequestedFields(operation).filter((field) => before[field] !== undefined)
-  return [...getFieldsConfirmedBy(operation, fact).map(asAsked), ...named.map(former)]
+  if (fact.type === 'OwnerChanged') {
+    return { owner: from, newOwner: from }
+  }
+  if (fact.type === 'RoomDestroyed') {
+    return { ...getReportedInfo(fact), owner: to, newOwner: to }
+  }
+  return {}
 }
 
-/** The requested fields that a look shows to be otherwise, if no fact has shown them as asked since the request. */
-export const getContradictedFields = (operation: Awaited, look: ObservedRoom): readonly string[] =>
-  fieldsOtherwise(operation, look).filter((field) => !isInLife(operation, timeOf(operation, asAsked(field))))
+/** Returns the requested fields that have a different value in the observed room and that no fact has confirmed since the request. */
+export const getContradictedFields = (operation: PendingOperation, observed: ObservedRoom): readonly string[] =>
+  getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getFindingTime(operation, fieldMatched(field))))
 
 /**
- * The requested fields that a look shows to be otherwise; none if it does not name them. A room that does not exist has none of the fields
- * that an update asked for; of a create it is the room itself that is missing (`created`).
+ * Returns the requested fields that have a different value in the observed room. A field that was not reported is not a mismatch. If the
+ * room does not exist, every unconfirmed field of an update is a mismatch, and a create has the single mismatch `created`.
  */
-const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: ObservedRoom): readonly string[] => {
+const getMismatchedFields = (operation: PendingOperation, { exists, owner, info }: ObservedRoom): readonly string[] => {
   const { kind, seen } = operation
   if (kind === 'destroy-room') {
     return exists ? ['destroyed'] : []
@@ -184,51 +200,56 @@ const fieldsOtherwise = (operation: Awaited, { exists, owner, info }: ObservedRo
   if (!exists && kind === 'create-room') {
     return ['created']
   }
-  const said: Record<string, unknown> = { ...info, owner, newOwner: owner }
-  const isOtherwise = (field: string): boolean =>
-    !exists || (said[field] !== undefined && !isSameValue(said[field], valueAsked(operation, field)))
+  const reported: Record<string, unknown> = { ...info, owner, newOwner: owner }
+  const isMismatch = (field: string): boolean =>
+    !exists || (reported[field] !== undefined && !isSameValue(reported[field], getRequestedValue(operation, field)))
   const bindingFields = getRequestedFields({ kind, parameters: getBindingParameters(operation.parameters) })
-  return bindingFields.filter((field) => !seen.includes(field) && isOtherwise(field))
+  return bindingFields.filter((field) => !seen.includes(field) && isMismatch(field))
 }
 
 /**
- * True if a look proves nothing about a field that it shows to be otherwise: a later command of ours asked for the shown value, or it
- * belongs to another life. Unless the vendor has said meanwhile that the field had been otherwise before.
- * @param later commands that were requested after it and not refused
+ * True if a mismatched field does not prove that the operation failed, because one of our later commands requested the observed value or
+ * the value belongs to another life. The mismatch still counts if the vendor has since reported an unexplained previous value.
+ * @param laterCommands the commands that were requested after the operation and not rejected
  */
-export const isFieldSuperseded = (operation: Awaited, field: string, look: ObservedRoom, later: readonly RequestedChange[]): boolean => {
+export const isFieldSuperseded = (
+  operation: PendingOperation,
+  field: string,
+  observed: ObservedRoom,
+  laterCommands: readonly RequestedChange[],
+): boolean => {
   const { kind } = operation
-  if (kind === 'destroy-room' || wasDenied(operation, field, later)) {
+  if (kind === 'destroy-room' || hasUnexplainedPreviousValue(operation, field, laterCommands)) {
     return false
   }
-  if (timeOf(operation, endReported) !== undefined) {
-    return kind !== 'create-room' || isInLife(operation, timeOf(operation, asAsked('created')))
+  if (getFindingTime(operation, endReported) !== undefined) {
+    return kind !== 'create-room' || isDuringTargetLife(operation, getFindingTime(operation, fieldMatched('created')))
   }
-  if (!look.exists) {
-    return later.some((command) => command.kind === 'destroy-room')
+  if (!observed.exists) {
+    return laterCommands.some((command) => command.kind === 'destroy-room')
   }
-  const shown = field === 'owner' || field === 'newOwner' ? look.owner : look.info?.[field as keyof RoomInfo]
-  return later.some((command) => isSameValue(valueLeftBy(command, field), shown))
+  const observedValue = field === 'owner' || field === 'newOwner' ? observed.owner : observed.info?.[field as keyof RoomInfo]
+  return laterCommands.some((command) => isSameValue(getValueSetBy(command, field), observedValue))
 }
 
-/** True if the vendor has named a former value of the field that no later command explains. */
-const wasDenied = (operation: Awaited, field: string, later: readonly RequestedChange[]): boolean =>
+/** True if the vendor has reported a previous value of the field that no later command explains. */
+const hasUnexplainedPreviousValue = (operation: PendingOperation, field: string, laterCommands: readonly RequestedChange[]): boolean =>
   (operation.evidence ?? [])
-    .filter((one) => one.kind === 'former-value' && one.field === field && isInLife(operation, one.at))
-    .some(({ value }) => !later.some((command) => isSameValue(valueLeftBy(command, field), value)))
+    .filter((finding) => finding.kind === 'former-value' && finding.field === field && isDuringTargetLife(operation, finding.at))
+    .some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)))
 
-/** True if a value was shown in the life that the operation is about. */
-const isInLife = (operation: Awaited, at: string | undefined): boolean => {
-  const end = timeOf(operation, lifeEnded)
+/** True if a finding's time falls within the life that the operation applies to. */
+const isDuringTargetLife = (operation: PendingOperation, at: string | undefined): boolean => {
+  const end = getFindingTime(operation, lifeEnded)
   return at !== undefined && (operation.kind === 'destroy-room' || end === undefined || at <= end)
 }
 
-const valueAsked = ({ parameters }: RequestedChange, field: string): unknown => parameters[field as keyof OperationParameters]
+const getRequestedValue = ({ parameters }: RequestedChange, field: string): unknown => parameters[field as keyof OperationParameters]
 
-/** The value that a later command leaves in a field once it is carried out. */
-const valueLeftBy = (command: RequestedChange, field: string): unknown =>
-  field === 'owner' || field === 'newOwner'
-    ? command.parameters.newOwner
-    : command.kind === 'update-room'
-      ? valueAsked(command, field)
-      : undefined
+/** Returns the value that an update or owner change gives a field, or undefined if the command does not set that field. */
+const getValueSetBy = (command: RequestedChange, field: string): unknown => {
+  if (field === 'owner' || field === 'newOwner') {
+    return command.parameters.newOwner
+  }
+  return command.kind === 'update-room' ? getRequestedValue(command, field) : undefined
+}

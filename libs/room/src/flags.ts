@@ -1,48 +1,49 @@
-/** Marks rooms in a list that need a look; see `IndexedRoom` of the index. */
-import { followsGap, groupIntoLives, getOwnerSpans } from './as-of.js'
+/** Computes the flags that highlight rooms that need attention in a room list. The room index stores them. */
+import { followsGap, getOwnerSpans, groupIntoLives } from './as-of.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation } from './operations.js'
-import { summarizeFact, placeFacts } from './timeline.js'
-import { isOwnerRequested, findReconciledOwnerChanges } from './unreported-changes.js'
 import type { RoomState } from './room-state.js'
+import { placeFacts, summarizeFact } from './timeline.js'
+import { findReconciledOwnerChanges, isOwnerRequested } from './unreported-changes.js'
 
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 
 /**
- * Flags that follow from the facts alone. `foundOwners` are an anomaly too, unless a request of ours explains them. Takes time in
- * proportion to the facts that are held.
+ * Computes the flags that depend only on facts. Each change in `foundOwners` is also an anomaly, unless one of our operations explains it.
+ * The running time is proportional to the number of facts in the state.
  */
-export const computeFactFlags = ({ facts: sorted, snapshot: past }: Pick<RoomState, 'facts' | 'snapshot'>) => {
-  const placed = placeFacts(sorted, summarizeFact, past?.from)
-  const isNew = (at: string): boolean => !past || at > past.until
-  const added = placed.filter(({ at }) => isNew(at))
-  const firstRecorded = new Map<number, number>()
-  const isLate = ({ life, revision }: { readonly life: number; readonly revision: number }): boolean => {
-    const first = firstRecorded.get(life) ?? Infinity
-    firstRecorded.set(life, Math.min(first, revision))
-    return first < revision
+export const computeFactFlags = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>) => {
+  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
+  const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
+  const lowestRevisionByLife = new Map<number, number>()
+  // Must be called for the newest fact first.
+  const trackAndCheckLate = (life: number, revision: number): boolean => {
+    const lowest = lowestRevisionByLife.get(life) ?? Infinity
+    lowestRevisionByLife.set(life, Math.min(lowest, revision))
+    return lowest < revision
   }
   return {
     gap:
-      past?.flags.gap === true ||
+      snapshot?.flags.gap === true ||
       groupIntoLives(placed).some((life) =>
-        getOwnerSpans(life).some((owner, index, owners) => isNew(owner.reportedBy.at) && followsGap(owner, owners[index - 1])),
+        getOwnerSpans(life).some((owner, index, owners) => isAfterSnapshot(owner.reportedBy.at) && followsGap(owner, owners[index - 1])),
       ),
     late:
-      past?.flags.late === true ||
-      added.toReversed().some(({ fact: { revision }, life }) => isLate({ life, revision })) ||
-      (past?.life !== undefined && isLate({ life: past.life.life, revision: past.lifeRevision })),
+      snapshot?.flags.late === true ||
+      recentFacts.toReversed().some(({ fact: { revision }, life }) => trackAndCheckLate(life, revision)) ||
+      (snapshot?.life !== undefined && trackAndCheckLate(snapshot.life.life, snapshot.lifeRevision)),
     anomaly:
-      past?.flags.anomaly === true ||
-      added.some(({ fact: { type, metadata }, beginsLife: begins, afterDestroy, life }) => {
-        const isChangeAfterEnd = begins ? life > 1 && type === 'RoomObserved' : afterDestroy && type !== 'RoomDestroyed'
-        return isChangeAfterEnd || metadata.claimedAt !== undefined
+      snapshot?.flags.anomaly === true ||
+      recentFacts.some(({ fact: { type, metadata }, beginsLife, afterDestroy, life }) => {
+        const isChangeAfterDestroy = beginsLife ? life > 1 && type === 'RoomObserved' : afterDestroy && type !== 'RoomDestroyed'
+        return isChangeAfterDestroy || metadata.claimedAt !== undefined
       }),
-    foundOwners: findReconciledOwnerChanges(placed).filter(({ occurredAt }) => isNew(occurredAt)),
+    foundOwners: findReconciledOwnerChanges(placed).filter(({ occurredAt }) => isAfterSnapshot(occurredAt)),
   }
 }
 
-/** The marks of a room in a list. */
+/** Returns the flags to show for a room in a room list. */
 export const computeRoomFlags = (state: RoomState): readonly RoomFlag[] => {
   const { gap, late, anomaly, foundOwners } = computeFactFlags(state)
   const { operations } = state
@@ -50,7 +51,7 @@ export const computeRoomFlags = (state: RoomState): readonly RoomFlag[] => {
     gap,
     late,
     uncertain: operations.some(({ status }) => status === 'unresolved') || needsReconciliation(state),
-    anomaly: anomaly || operations.some(isAnomalousOperation) || foundOwners.some((found) => !isOwnerRequested(operations, found)),
+    anomaly: anomaly || operations.some(isAnomalousOperation) || foundOwners.some((change) => !isOwnerRequested(operations, change)),
   }
   return (Object.keys(flags) as RoomFlag[]).filter((flag) => flags[flag])
 }

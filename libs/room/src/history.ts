@@ -1,119 +1,131 @@
+/** Builds a room's change history from the entries of the `room-history` projection. */
 import { wasRecordedAsOf, type AsOf } from './as-of.js'
-import { withPlausibleTime, placeFacts, type EmittedEntry, type FactSummary, type PlacedFact, type LifecycleState } from './timeline.js'
+import { placeFacts, withPlausibleTime, type EmittedEntry, type FactSummary, type LifecycleState, type PlacedFact } from './timeline.js'
 
 export type HistoryValue = string | number | boolean | null | readonly (string | number)[]
 export type FieldValue = readonly [field: string, value: HistoryValue]
 
-/** One fact as the projection `room-history` emits it: what it said, and nothing that depends on other facts. */
+/** A fact as the `room-history` projection emits it. It contains only what the fact reported, and nothing that depends on other facts. */
 export interface HistoryFact extends EmittedEntry {
-  /** The values it reported, by field: `owner`, `roomName` …, `metadata.{key}` (`null`: deleted), `admin.{account}` (whether it is one). */
+  /**
+   * The reported values. A field is `owner`, an attribute such as `roomName`, `metadata.{key}` (`null` if the key was deleted), or
+   * `admin.{account}` (whether the account is an administrator).
+   */
   readonly values: readonly FieldValue[]
-  /** So many values more than are shown. */
+  /** The number of additional values that the fact reported but that are not shown. */
   readonly omitted?: number
 }
 
 /**
- * A change of one field by a fact. Admins are one field, with the list of them before and after.
+ * A change that a fact made to one field. Administrators count as a single field, whose value is the list of accounts.
  * @schemaName Change
  */
 export interface FieldChange {
   readonly field: string
-  /** The value directly before it in the order of the facts; `null` where none is known, or where the change was not applied. */
+  /** The previous value in event-time order. It is `null` if that value is unknown or the change was not applied. */
   readonly before: HistoryValue
   readonly after: HistoryValue
-  /** No newer value of the field in this life had been recorded before it. */
+  /** Whether the change took effect. It is false if a newer value of the field had already been recorded in this life, or the life had ended. */
   readonly applied: boolean
 }
 
-/** One fact in the history of a room, among the others as they are known. */
+/** A fact in a room's history, interpreted in the context of all other known facts. */
 export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists' | 'values'> {
-  /** 0: a look at a room that never existed. */
+  /** The life that the fact belongs to. It is 0 for a reconciliation check of a room that never existed. */
   readonly life: number
   readonly changes: readonly FieldChange[]
-  /** Recorded after a newer fact of its life. */
+  /** Whether the fact was recorded after a newer fact of the same life. */
   readonly late: boolean
-  /** Its life was over: it changed nothing. */
+  /** Whether the life had already ended, in which case the fact changed nothing. */
   readonly afterDestroy: boolean
 }
 
 /**
- * Reads a room's history off the emitted entries: in the order of recording, each as it stands among all facts that are known.
- * Right for any number of lives and any order. Takes time in proportion to the values reported.
- * @param standpoint with `knownAt`: what was known then; with `at`: of that, what had happened then
- * @param from where the room stood before the facts, at a cut
+ * Builds a room's history, in recording order. The input may be in any order and may cover any number of lives. The running time is
+ * proportional to the number of reported values.
+ * @param asOf `knownAt` limits the facts that are considered, and `at` then limits the entries that are returned
+ * @param initial the lifecycle state before the first fact, if the facts start at a split point
  */
-export const readHistory = (facts: Iterable<HistoryFact>, standpoint: AsOf = {}, from?: LifecycleState): readonly HistoryEntry[] => {
-  const known = [...facts].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, standpoint)).map(withPlausibleTime)
-  const placed = placeFacts(known, withOwner, from)
-  const late = lateAmong(placed)
-  const lives = new Map<number, Map<string, HistoryValue>>()
+export const readHistory = (facts: Iterable<HistoryFact>, asOf: AsOf = {}, initial?: LifecycleState): readonly HistoryEntry[] => {
+  const known = [...facts].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, asOf)).map(withPlausibleTime)
+  const placed = placeFacts(known, summarizeHistoryFact, initial)
+  const lateness = computeLateness(placed)
+  const valuesByLife = new Map<number, Map<string, HistoryValue>>()
   return placed
     .map(({ fact, at, life, afterDestroy }, index) => {
       const { from: _from, to: _to, exists: _exists, values, omitted, ...entry } = fact
-      const { isLate, outdated } = late[index]!
-      // The line that decides whether a late change is applied: not where a newer value of the field was recorded before it.
-      const isApplied = (field: string): boolean => !afterDestroy && !outdated.has(field)
-      const before = lives.get(life) ?? new Map<string, HistoryValue>()
-      const changes = changesBy(values, before, isApplied)
+      const { isLate, outdatedFields } = lateness[index]!
+      // A late change is not applied if a newer value of the same field was recorded before it.
+      const isApplied = (field: string): boolean => !afterDestroy && !outdatedFields.has(field)
+      const currentValues = valuesByLife.get(life) ?? new Map<string, HistoryValue>()
+      const changes = buildChanges(values, currentValues, isApplied)
       if (!afterDestroy) {
         for (const [field, value] of values) {
-          before.set(field, value)
+          currentValues.set(field, value)
         }
       }
-      lives.set(life, before)
+      valuesByLife.set(life, currentValues)
       return { ...entry, occurredAt: at, life, changes, omitted, late: isLate, afterDestroy }
     })
-    .filter(({ occurredAt }) => standpoint.at === undefined || occurredAt <= standpoint.at)
+    .filter(({ occurredAt }) => asOf.at === undefined || occurredAt <= asOf.at)
     .toSorted((a, b) => a.revision - b.revision)
 }
 
-const withOwner = (fact: HistoryFact): FactSummary => {
+const summarizeHistoryFact = (fact: HistoryFact): FactSummary => {
   const owner = fact.values.find(([field]) => field === 'owner')?.[1]
   return typeof owner === 'string' ? { ...fact, to: owner } : fact
 }
 
-/** Of each fact, whether a newer one of its life had been recorded before it, and of which of its fields a newer value had been. */
-const lateAmong = (placed: readonly PlacedFact<HistoryFact>[]): readonly { isLate: boolean; outdated: ReadonlySet<string> }[] => {
-  const firstRecorded = new Map<string, number>()
-  const isBehind = (what: string, revision: number): boolean => {
-    const first = firstRecorded.get(what) ?? Infinity
-    firstRecorded.set(what, Math.min(first, revision))
-    return first < revision
+interface Lateness {
+  /** Whether a newer fact of the same life was recorded first. */
+  readonly isLate: boolean
+  /** The fields for which a newer value was recorded first. */
+  readonly outdatedFields: ReadonlySet<string>
+}
+
+/** Computes the lateness of each fact by scanning from the newest fact to the oldest. */
+const computeLateness = (placed: readonly PlacedFact<HistoryFact>[]): readonly Lateness[] => {
+  const lowestRevisionByKey = new Map<string, number>()
+  const trackAndCheckLate = (key: string, revision: number): boolean => {
+    const lowest = lowestRevisionByKey.get(key) ?? Infinity
+    lowestRevisionByKey.set(key, Math.min(lowest, revision))
+    return lowest < revision
   }
   return placed
     .toReversed()
     .map(({ fact: { revision, values }, life, afterDestroy }) => {
       const fields = afterDestroy ? [] : values.map(([field]) => field)
-      const outdated = new Set(fields.filter((field) => isBehind(`${life} ${field}`, revision)))
-      return { isLate: isBehind(`${life}`, revision), outdated }
+      const outdatedFields = new Set(fields.filter((field) => trackAndCheckLate(`${life} ${field}`, revision)))
+      return { isLate: trackAndCheckLate(`${life}`, revision), outdatedFields }
     })
     .toReversed()
 }
 
-const isAdmin = ([field]: FieldValue): boolean => field.startsWith('admin.')
+const isAdminField = ([field]: FieldValue): boolean => field.startsWith('admin.')
 
-const adminsIn = (values: Iterable<FieldValue>): readonly string[] =>
+const listAdmins = (values: Iterable<FieldValue>): readonly string[] =>
   [...new Map(values)]
-    .flatMap(([field, value]) => (isAdmin([field, value]) && value === true ? [field.slice('admin.'.length)] : []))
+    .flatMap(([field, value]) => (isAdminField([field, value]) && value === true ? [field.slice('admin.'.length)] : []))
     .toSorted()
 
-/** @param known the values before it */
-const changesBy = (
+const buildChanges = (
   values: readonly FieldValue[],
-  known: ReadonlyMap<string, HistoryValue>,
+  previousValues: ReadonlyMap<string, HistoryValue>,
   isApplied: (field: string) => boolean,
 ): readonly FieldChange[] => {
-  const admins = values.filter(isAdmin)
+  const admins = values.filter(isAdminField)
   const appliedAdmins = admins.filter(([field]) => isApplied(field))
-  const others = values.filter((value) => !isAdmin(value))
+  const others = values.filter((value) => !isAdminField(value))
   const applied = [
-    ...others.filter(([field]) => isApplied(field)).map(([field, after]) => ({ field, before: known.get(field) ?? null, after })),
-    // If some of the named admins were applied, the one change of admins shows it.
-    ...(appliedAdmins.length > 0 ? [{ field: 'admins', before: adminsIn(known), after: adminsIn([...known, ...appliedAdmins]) }] : []),
+    ...others.filter(([field]) => isApplied(field)).map(([field, after]) => ({ field, before: previousValues.get(field) ?? null, after })),
+    // All administrator changes in a fact are shown as one change, which counts as applied if any of them was.
+    ...(appliedAdmins.length > 0
+      ? [{ field: 'admins', before: listAdmins(previousValues), after: listAdmins([...previousValues, ...appliedAdmins]) }]
+      : []),
   ]
   const notApplied: readonly FieldValue[] = [
     ...others.filter(([field]) => !isApplied(field)),
-    ...(admins.length > 0 && appliedAdmins.length === 0 ? [['admins', adminsIn(admins)] as const] : []),
+    ...(admins.length > 0 && appliedAdmins.length === 0 ? [['admins', listAdmins(admins)] as const] : []),
   ]
   return [
     ...applied

@@ -1,33 +1,45 @@
-/** The domain: what a room's facts, requests and outcomes mean. Pure functions over plain data. */
-// The events of a room's stream.
-export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'
+/**
+ * The domain model of a room: pure functions over plain data, with no I/O and no dependencies.
+ *
+ * Start with `events.ts` (what a room's stream contains), then read `timeline.ts` (how facts are ordered), `room.ts` (how events are
+ * folded into state), and `decide.ts` (which events to append).
+ *
+ * Terms used throughout:
+ * - A *fact* is an event that records a room's state or a change to it. Only facts change a room.
+ * - A *life* is one use of a room ID, from creation to destruction.
+ * - An *operation* is a command sent through this service, tracked until it is confirmed or rejected.
+ * - A *reconciliation check*, or *check*, reads a room from the vendor and compares it with the ledger.
+ * - *Event-time order* is the order in which facts occurred. *Recording order* is the order in which they were appended to the stream.
+ */
+
+// The events in a room's stream.
 export * from './events.js'
 export * from './room-stream.js'
 export * from './reviews.js'
-// How facts become a room: their order, and the life of each; what they make of the room; which request one answers.
+// Folding events into the state of a room and its operations.
 export * from './timeline.js'
 export * from './room-state.js'
 export * from './room.js'
 export * from './operations.js'
 export * from './evidence.js'
-// Decisions: what to record of a callback, a command and its outcome, and a look at the vendor.
+// Deciding which events to append for a callback, a command, a vendor response, or a reconciliation check.
 export * from './decide.js'
 export * from './observation.js'
-// Looking back: the room at a time; each change, and whether a late one was applied; the owners.
+// Historical queries: the room at a point in time, its change history, and its owners.
 export * from './as-of.js'
 export * from './history.js'
 export * from './owner-trail.js'
 export * from './unreported-changes.js'
 export * from './owner-lookup.js'
-// Marks in lists.
+// Flags for room lists, and anomalies for auditors.
 export * from './flags.js'
-// Findings for auditors.
 export * from './anomalies/room-anomalies.js'
 export * from './anomalies/new-anomalies.js'
-// Rows for each life of a room.
+// One broadcast for each life of a room.
 export * from './broadcasts.js'
 export * from './known-periods.js'
-// The part of a long room that is held in memory.
+// Long streams: keeping only recent facts in memory, and reading only part of a stream.
 export * from './compaction.js'
-// Where its stream can be cut, to read a part of it.
 export * from './split-points.js'
+// Recognizing callbacks that ask for permission instead of reporting an event.
+export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'

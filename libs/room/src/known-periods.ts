@@ -1,21 +1,25 @@
+/** Computes the parts of a broadcast that are known for certain. Broadcast summaries count only this time. */
 import type { Broadcast, StoredBroadcast } from './broadcasts.js'
 
-/** The certain part of one owner's time, in Unix milliseconds. */
+/** The part of an owner's period that is known for certain, in Unix milliseconds. */
 export interface KnownOwnerPeriod {
-  /** `null`: nobody knows who it was. */
+  /** `null` if the owner is unknown. */
   readonly account: string | null
   readonly from: number
-  /** `null`: it lasts. */
+  /** `null` if the period is ongoing. */
   readonly to: number | null
 }
 
-const certainStartOf = ({ startedAt, startedWithin }: StoredBroadcast): number => Date.parse(startedAt ?? startedWithin!.by)
+const getLatestBroadcastStart = ({ startedAt, startedWithin }: StoredBroadcast): number => Date.parse(startedAt ?? startedWithin!.by)
 
-/** Until when a broadcast certainly lasted, in Unix milliseconds; null while it does. */
+/** Returns the earliest time at which a broadcast can have ended, in Unix milliseconds, or `null` if it is still live. */
 export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | null => {
-  const start = certainStartOf(broadcast)
+  if (broadcast.status === 'live') {
+    return null
+  }
+  const start = getLatestBroadcastStart(broadcast)
   const end = broadcast.endedAt ?? broadcast.endedWithin?.after
-  return broadcast.status === 'live' ? null : end ? Math.max(Date.parse(end), start) : start
+  return end ? Math.max(Date.parse(end), start) : start
 }
 
 /**
@@ -23,29 +27,30 @@ export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | nu
  * @param now Unix milliseconds; a live broadcast counts up to this time
  */
 export const withSecondsAtLeast = (broadcast: StoredBroadcast, now: number): Broadcast => {
-  const openMs = (getEarliestBroadcastEnd(broadcast) ?? now) - certainStartOf(broadcast)
+  const openMs = (getEarliestBroadcastEnd(broadcast) ?? now) - getLatestBroadcastStart(broadcast)
   return { ...broadcast, secondsAtLeast: Math.max(0, openMs) / 1000 }
 }
 
-/** The certain times of a broadcast's owners, which add up to `secondsAtLeast`. Never empty, so that summaries count every broadcast. */
+/** Returns a broadcast's owner periods, which add up to `secondsAtLeast`. The list is never empty, so summaries count every broadcast. */
 export const getKnownOwnerPeriods = (broadcast: StoredBroadcast): readonly KnownOwnerPeriod[] => {
-  const start = certainStartOf(broadcast)
+  const start = getLatestBroadcastStart(broadcast)
   const end = getEarliestBroadcastEnd(broadcast)
-  const times = broadcast.owners.flatMap(({ account, since, until }) => {
+  const periods = broadcast.owners.flatMap(({ account, since, until }) => {
     const from = since === null ? start : Date.parse(since)
     const to = until === null ? end : Date.parse(until)
     return to !== null && (to < from || (to === from && account === null)) ? [] : [{ account, from, to }]
   })
-  return times.length > 0 ? times : [{ account: null, from: start, to: end }]
+  return periods.length > 0 ? periods : [{ account: null, from: start, to: end }]
 }
 
 /**
- * The account that owned it longest. The totals of a broadcast count for this account: the vendor gives one figure for all of its owners.
+ * Returns the account that owned a broadcast the longest. The broadcast's statistics are credited to this account, because the vendor
+ * does not break them down by owner.
  */
-export const findLongestOwner = (times: readonly KnownOwnerPeriod[]): string | null => {
-  const sums = new Map<string | null, number>()
-  for (const { account, from, to } of times) {
-    sums.set(account, (sums.get(account) ?? 0) + (to ?? Infinity) - from)
+export const findLongestOwner = (periods: readonly KnownOwnerPeriod[]): string | null => {
+  const totals = new Map<string | null, number>()
+  for (const { account, from, to } of periods) {
+    totals.set(account, (totals.get(account) ?? 0) + (to ?? Infinity) - from)
   }
-  return [...sums].toSorted(([, a], [, b]) => (a === b ? 0 : b - a))[0]?.[0] ?? null
+  return [...totals].toSorted(([, a], [, b]) => (a === b ? 0 : b - a))[0]?.[0] ?? null
 }

@@ -13,8 +13,8 @@ const sameEndToleranceMs = 60_000
 const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs
 
 /**
- * True if a fact about a destroyed room is the destroy of another life. Only the vendor's `EventTime` is proof, because a time of
- * receipt may belong to a delayed callback about the earlier end.
+ * True if a fact about a destroyed room is the destroy of another life. Only the vendor's `EventTime` is proof, because a
+ * receipt time may belong to a delayed callback about the earlier end.
  * @param endedAt when the previous life ended; undefined if that destroy is not among the facts of a compacted room
  */
 export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {
@@ -48,7 +48,7 @@ const findFirstFact = (sorted: SortedFacts, start: number, destroyIndex: number)
   let first = destroyIndex
   for (let index = destroyIndex - 1; index >= start; index -= 1) {
     const { type, exists, occurredAt } = sorted[index]!.summary
-    // A check that finds no room just before the destroy has seen this very end, by another clock.
+    // A check that finds no room just before the destroy saw this same destroy, but was dated by our clock.
     if (type === 'RoomDestroyed' || (exists === false && isMuchLater(destroyedAt, occurredAt))) {
       break
     }

@@ -1,17 +1,18 @@
+/** Decides what to record after a reconciliation check, and when a room needs another check. */
 import { clockToleranceMs, decideFact, ledgerActor, type DecidedEvent } from './decide.js'
 import type { Fact, Outcome, RecordedFact, RoomEvent, RoomInfo } from './events.js'
 import {
-  getRequestedFields,
-  getSharedFields,
   getContradictedFields,
   getFieldsConfirmedBy,
+  getRequestedFields,
+  getSharedFields,
   isSameValue,
   type ObservedRoom,
 } from './evidence.js'
 import type { Operation } from './operations.js'
+import { FullHistoryRequired, type Life, type RoomState } from './room-state.js'
 import { findLastRecordedFact } from './room.js'
-import { getReportedInfo, maxVendorClockLeadMs, maxTimestamp, summarizeFact, getReportedOwners, placeFacts } from './timeline.js'
-import { type Life, FullHistoryRequired, type RoomState } from './room-state.js'
+import { getReportedInfo, getReportedOwners, maxTimestamp, maxVendorClockLeadMs, placeFacts, summarizeFact } from './timeline.js'
 
 /** A reconciliation check that found an open room exactly as the ledger had it, and so recorded nothing. */
 export interface UnchangedCheck {
@@ -20,47 +21,51 @@ export interface UnchangedCheck {
   readonly fields: readonly string[]
 }
 
-/** The vendor's answer about a room. */
+/** The result of reading a room from the vendor in a reconciliation check. */
 export interface Observation extends ObservedRoom {
   readonly roomId: string
   readonly owner?: string
-  /** When it was asked, by the clock that facts are recorded with. */
+  /** When the request was sent to the vendor, by the same clock that sets `recordedAt`. */
   readonly observedAt: string
-  /** The operation it was asked for, which it thereby settles. */
+  /** The operation that the check is meant to resolve, if any. */
   readonly operationId?: string
   /** The latest earlier check that found no change. A change that this check finds happened after it. */
   readonly previousCheck?: UnchangedCheck | undefined
-  /** Derives an event id from a name that is unique within this observation. */
+  /** Derives an event ID from a name that is unique within this observation. */
   readonly eventId: (name: string) => string
 }
 
 /**
- * Records what a look at the vendor shows and no callback reported: the facts that are missing, then the look itself.
+ * Decides what to record for a reconciliation check: a fact for each change that no callback reported, followed by `RoomObserved`.
  *
- * Not recorded are a look that shows nothing new, settles nothing and explains nothing, and one that was overtaken while it was
- * under way. Nor one that contradicts what was reported meanwhile and would count as newer, since it may well be older: look again.
- * @throws PastNeeded
+ * Nothing is recorded in these cases:
+ * - The check finds nothing new, resolves no operation, and explains no inconsistency.
+ * - The check resolves no operation, and a create, a destroy, or another check was recorded while it was in flight.
+ * - The check contradicts a fact that was recorded while it was in flight, and would be ordered after that fact. The vendor's response may
+ *   be stale, so the caller should check again.
+ *
+ * @throws FullHistoryRequired if the state is compacted and the decision needs older facts
  */
 export const decideObservation = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
-  const decided = factsToRecord(state, observation)
-  // Since when what it found may have been so, only all reports of it can tell.
+  const decided = decideCheckFacts(state, observation)
+  // The lower time bound of a change depends on every earlier report of the value, including those that compaction removed.
   if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt))) {
     throw new FullHistoryRequired()
   }
   return decided
 }
 
-const factsToRecord = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
+const decideCheckFacts = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
   const { observedAt, operationId } = observation
-  const operation = state.operations.find((one) => one.operationId === operationId)
-  const occurredAt = timeOfLook(state, observedAt)
-  const meanwhile = state.facts.filter(({ metadata }) => metadata.recordedAt >= observedAt)
-  if (meanwhile.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
+  const operation = state.operations.find((candidate) => candidate.operationId === operationId)
+  const occurredAt = getCheckEventTime(state, observedAt)
+  const concurrentFacts = state.facts.filter(({ metadata }) => metadata.recordedAt >= observedAt)
+  if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
     return []
   }
-  return factsFoundBy(state, observation, meanwhile).flatMap((fact) => {
-    const occurredAfter = lastKnown(state, fact, occurredAt, observation.previousCheck)
-    const settles = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
+  return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {
+    const occurredAfter = computeOccurredAfter(state, fact, occurredAt, observation.previousCheck)
+    const resolvesOperation = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
     return decideFact(state, {
       id: observation.eventId(fact.type),
       fact,
@@ -69,79 +74,93 @@ const factsToRecord = (state: RoomState, observation: Observation): readonly Dec
       ...(occurredAfter !== undefined && { occurredAfter }),
       source: 'reconciliation',
       actor: ledgerActor,
-      // A change that a look found may be the result of an open operation, even if the look was made for another reason.
+      // A change that a check finds may be the result of an open operation, even if the check was made for another reason.
       ours: operationId === undefined,
-      ...(settles && { operationId: operation.operationId }),
+      ...(resolvesOperation && { operationId: operation.operationId }),
     })
   })
 }
 
 /**
- * When a look counts. What was recorded before the vendor was asked is older than the answer, also where the vendor's clock is
- * ahead of ours: else a look right after a create would come before it and begin a life of its own.
+ * Returns the event time of a check. The check must sort after the facts that were recorded before it started, even if the vendor's clock
+ * is ahead of ours. Otherwise, a check right after a create would sort before that create and begin a life of its own.
  */
-const timeOfLook = ({ facts: sorted }: RoomState, observedAt: string): string => {
-  const limit = later(observedAt, maxVendorClockLeadMs)
-  const newest = sorted.findLast(({ metadata }) => metadata.recordedAt < observedAt && metadata.occurredAt <= limit)
-  return newest && newest.metadata.occurredAt >= observedAt ? later(newest.metadata.occurredAt, 1) : observedAt
+const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => {
+  const limit = addMilliseconds(observedAt, maxVendorClockLeadMs)
+  const newest = facts.findLast(({ metadata }) => metadata.recordedAt < observedAt && metadata.occurredAt <= limit)
+  return newest && newest.metadata.occurredAt >= observedAt ? addMilliseconds(newest.metadata.occurredAt, 1) : observedAt
 }
 
-const later = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
+const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
-/** @param meanwhile reported while the vendor was being asked: nobody knows which is newer, so the look does not contradict it */
-const factsFoundBy = (state: RoomState, observation: Observation, meanwhile: readonly RecordedFact[]): readonly Fact[] => {
+/** @param concurrentFacts the facts recorded while the check was in flight. They may be newer than the check, so it never overrides them. */
+const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts: readonly RecordedFact[]): readonly Fact[] => {
   const { roomId, exists, owner, info, operationId } = observation
   const life = state.life?.status === 'active' ? state.life : undefined
-  const isOvertaken = meanwhile.some(({ type }) => type === 'RoomCreated' || type === 'RoomDestroyed' || type === 'RoomObserved')
-  const missed = isOvertaken || !life ? [] : missedChanges(life, observation, meanwhile)
-  const isNews = missed.length > 0 || needsReconciliation(state) || (exists && (!life || fillsGaps(life, observation)))
-  // A room that never existed leaves no trace, unless an operation depends on the answer.
-  if (operationId === undefined && (isOvertaken || !isNews)) {
+  const isSuperseded = concurrentFacts.some(({ type }) => type === 'RoomCreated' || type === 'RoomDestroyed' || type === 'RoomObserved')
+  const missedChanges = isSuperseded || !life ? [] : findMissedChanges(life, observation, concurrentFacts)
+  const hasNewInformation =
+    missedChanges.length > 0 || needsReconciliation(state) || (exists && (!life || revealsUnknownValue(life, observation)))
+  // A check with nothing to add, such as one for a room that never existed, is recorded only if an operation depends on it.
+  if (operationId === undefined && (isSuperseded || !hasNewInformation)) {
     return []
   }
-  return [...missed, { type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } }]
+  return [
+    ...missedChanges,
+    { type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } },
+  ]
 }
 
-/** True if a look shows a value that no fact named before: the look itself carries it, since it may never have been otherwise. */
-const fillsGaps = (life: Life, { owner, info = {} }: Observation): boolean =>
+/** True if a check reports a field that had no known value. The field may never have changed, so only `RoomObserved` records it. */
+const revealsUnknownValue = (life: Life, { owner, info = {} }: Observation): boolean =>
   (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
 
-/** Changes of what was known, which a callback should have reported and did not. */
-const missedChanges = (
+/** Returns facts for the known values that have changed without a callback. */
+const findMissedChanges = (
   life: Life,
   { roomId, exists, owner, info = {} }: Observation,
-  meanwhile: readonly RecordedFact[],
+  concurrentFacts: readonly RecordedFact[],
 ): readonly Fact[] => {
   if (!exists) {
     return [{ type: 'RoomDestroyed', data: { roomId, cause: null } }]
   }
   const isChanged = (field: keyof RoomInfo): boolean =>
-    !isSameValue(info[field], life.info[field]) && !meanwhile.some((fact) => getReportedInfo(fact)[field] !== undefined)
-  const changed = getSharedFields(info, life.info).filter((field) => info[field] !== undefined && isChanged(field))
-  const isOwnerChanged = owner !== undefined && owner !== life.owner && !meanwhile.some((fact) => getReportedOwners(fact).to !== undefined)
-  return [
-    ...(changed.length > 0
-      ? [{ type: 'RoomUpdated', data: { roomId, info: Object.fromEntries(changed.map((field) => [field, info[field]])) } } as const]
-      : []),
-    ...(isOwnerChanged && life.owner !== null ? [{ type: 'OwnerChanged', data: { roomId, from: life.owner, to: owner } } as const] : []),
-  ]
+    !isSameValue(info[field], life.info[field]) && !concurrentFacts.some((fact) => getReportedInfo(fact)[field] !== undefined)
+  const changedFields = getSharedFields(info, life.info).filter((field) => info[field] !== undefined && isChanged(field))
+  const isOwnerChanged =
+    owner !== undefined && owner !== life.owner && !concurrentFacts.some((fact) => getReportedOwners(fact).to !== undefined)
+  const facts: Fact[] = []
+  if (changedFields.length > 0) {
+    facts.push({ type: 'RoomUpdated', data: { roomId, info: Object.fromEntries(changedFields.map((field) => [field, info[field]])) } })
+  }
+  if (isOwnerChanged && life.owner !== null) {
+    facts.push({ type: 'OwnerChanged', data: { roomId, from: life.owner, to: owner } })
+  }
+  return facts
 }
 
-/** The last moment before `time` at which what a fact replaces was known to hold: of several fields, all of them. */
-const lastKnown = ({ facts: sorted, life }: RoomState, fact: Fact, time: string, check: UnchangedCheck | undefined): string | undefined => {
-  const before = sorted.filter(({ metadata }) => metadata.occurredAt <= time)
+/** Returns the last time, up to `time`, at which all the values that a fact replaces were known to apply. */
+const computeOccurredAfter = (
+  { facts, life }: RoomState,
+  fact: Fact,
+  time: string,
+  check: UnchangedCheck | undefined,
+): string | undefined => {
+  const earlierFacts = facts.filter(({ metadata }) => metadata.occurredAt <= time)
   const earlierCheck = check && check.observedAt < time && life?.status === 'active' ? check : undefined
   if (fact.type === 'RoomObserved') {
-    return before.at(-1)?.metadata.occurredAt
+    return earlierFacts.at(-1)?.metadata.occurredAt
   }
-  const own = placeFacts(before, summarizeFact).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
+  const lifeFacts = placeFacts(earlierFacts, summarizeFact).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
   if (fact.type !== 'OwnerChanged' && fact.type !== 'RoomUpdated') {
-    const lastSeen = own.findLast(({ summary: moment }) => moment.exists !== false)
+    const lastSeen = lifeFacts.findLast(({ summary }) => summary.exists !== false)
     return lastSeen && maxTimestamp(lastSeen.at, earlierCheck?.observedAt ?? '')
   }
   const fields = fact.type === 'OwnerChanged' ? (['owner'] as const) : getSharedFields(fact.data.info, fact.data.info)
   const times = fields.flatMap((field) => {
-    const report = own.findLast((placed) => (field === 'owner' ? placed.summary.to : getReportedInfo(placed.fact)[field]) !== undefined)
+    const report = lifeFacts.findLast(
+      (placed) => (field === 'owner' ? placed.summary.to : getReportedInfo(placed.fact)[field]) !== undefined,
+    )
     if (!report) {
       return []
     }
@@ -154,21 +173,21 @@ const lastKnown = ({ facts: sorted, life }: RoomState, fact: Fact, time: string,
 }
 
 /**
- * True if the vendor's room is as an operation asked for, in all that the answer says, or facts have shown it to have been so since. An
- * answer that does not name the fields proves nothing; of a create, it is enough that the room exists.
+ * True if every requested field that a check reports has the requested value, or had it according to a fact since the request. A response
+ * that includes none of the requested fields proves nothing, except for a create, where it is enough that the room exists.
  */
-export const isAsRequested = (operation: Operation, look: ObservedRoom): boolean => {
-  if (getContradictedFields(operation, look).length > 0) {
+export const isAsRequested = (operation: Operation, observed: ObservedRoom): boolean => {
+  if (getContradictedFields(operation, observed).length > 0) {
     return false
   }
-  if (!look.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') {
+  if (!observed.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') {
     return true
   }
-  const said: Record<string, unknown> = { ...look.info, newOwner: look.owner }
-  return getRequestedFields(operation).some((field) => said[field] !== undefined || operation.seen.includes(field))
+  const reported: Record<string, unknown> = { ...observed.info, newOwner: observed.owner }
+  return getRequestedFields(operation).some((field) => reported[field] !== undefined || operation.seen.includes(field))
 }
 
-/** True if the fact cannot have left the room like this. */
+/** True if the observed room cannot be the result of the fact. */
 const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): boolean => {
   switch (fact.type) {
     case 'RoomDestroyed':
@@ -185,44 +204,44 @@ const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): bo
 }
 
 /**
- * True if a fact just recorded may be newer than a look at the vendor that was recorded before it and counts as the newer one: the two are
- * dated by different clocks. Only another look can tell.
+ * True if a newly recorded fact is overridden by an earlier check, but may really be newer than that check. The two are dated by different
+ * clocks, so only another check can determine the room's state.
  */
-export const needsAnotherCheck = ({ life, facts: sorted }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
-  const fact = sorted.find(({ id }) => id === factId)
+export const needsAnotherCheck = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
+  const fact = facts.find(({ id }) => id === factId)
   if (!life || !fact || !contradicts({ ...life, exists: life.status === 'active' }, fact)) {
     return false
   }
   const { occurredAt } = fact.metadata
-  return sorted.some(({ type, revision, metadata }) => {
+  return facts.some(({ type, revision, metadata }) => {
     if (type !== 'RoomObserved' || revision > fact.revision || metadata.occurredAt < occurredAt) {
       return false
     }
-    // It may be dated later than it was made, where a fact of a clock that is ahead came before it.
-    const madeAt = metadata.occurredAt < metadata.recordedAt ? metadata.occurredAt : metadata.recordedAt
-    return Date.parse(madeAt) - Date.parse(occurredAt) <= clockToleranceMs
+    // If the vendor's clock is ahead, `getCheckEventTime` may have dated the check later than it really ran.
+    const checkedAt = metadata.occurredAt < metadata.recordedAt ? metadata.occurredAt : metadata.recordedAt
+    return Date.parse(checkedAt) - Date.parse(occurredAt) <= clockToleranceMs
   })
 }
 
-/** True if the vendor must be asked about a room: its stream does not fit together, and no look at the vendor has been recorded since. */
+/** True if the room's events contradict each other and no reconciliation check has been recorded since. */
 export const needsReconciliation = (state: RoomState): boolean =>
-  state.life?.status === 'destroyed' ? isChangedAfterEnd(state, state.life) : state.life !== undefined && isDeniedByVendor(state)
+  state.life?.status === 'destroyed' ? hasChangedAfterDestroy(state, state.life) : state.life !== undefined && isMissingAtVendor(state)
 
-const isChangedAfterEnd = ({ facts: sorted }: RoomState, { destroyedBy }: Life): boolean => {
-  const end = sorted.findLastIndex(({ id }) => id === destroyedBy[0])
-  const changes = sorted.slice(end + 1).filter(({ type }) => type !== 'RoomDestroyed' && type !== 'RoomObserved')
-  const newest = findLastRecordedFact(changes).factRevision
-  return newest >= 0 && !sorted.some(({ type, revision }) => type === 'RoomObserved' && revision > newest)
+const hasChangedAfterDestroy = ({ facts }: RoomState, { destroyedBy }: Life): boolean => {
+  const destroyIndex = facts.findLastIndex(({ id }) => id === destroyedBy[0])
+  const changes = facts.slice(destroyIndex + 1).filter(({ type }) => type !== 'RoomDestroyed' && type !== 'RoomObserved')
+  const lastChangeRevision = findLastRecordedFact(changes).factRevision
+  return lastChangeRevision >= 0 && !facts.some(({ type, revision }) => type === 'RoomObserved' && revision > lastChangeRevision)
 }
 
-/** The vendor refused a command because it has no such room, while the ledger has one. A create after the request explains that too. */
-const isDeniedByVendor = ({ calls, operations, facts: sorted }: RoomState): boolean => {
-  const denial = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)
-  const denied = operations.find(({ operationId }) => operationId === denial?.data.operationId)
-  if (!denial || !denied) {
+/** True if the vendor rejected a command with "room not found", and neither a later check nor a create after the request explains it. */
+const isMissingAtVendor = ({ calls, operations, facts }: RoomState): boolean => {
+  const rejection = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)
+  const operation = operations.find(({ operationId }) => operationId === rejection?.data.operationId)
+  if (!rejection || !operation) {
     return false
   }
-  const explains = ({ type, revision, metadata }: RecordedFact): boolean =>
-    revision > denial.revision && (type === 'RoomObserved' || (type === 'RoomCreated' && metadata.occurredAt >= denied.requestedAt))
-  return !sorted.some(explains)
+  const explainsRejection = ({ type, revision, metadata }: RecordedFact): boolean =>
+    revision > rejection.revision && (type === 'RoomObserved' || (type === 'RoomCreated' && metadata.occurredAt >= operation.requestedAt))
+  return !facts.some(explainsRejection)
 }

@@ -1,3 +1,4 @@
+/** Folds requests, outcomes, and facts into the state of a room's operations. */
 import {
   factTypes,
   isFact,
@@ -15,14 +16,14 @@ import {
   type VendorAnswer,
 } from './events.js'
 import {
-  getRequestedFields,
+  addEvidenceFromAcceptance,
+  addEvidenceFromFact,
   getContradictedFields,
   getFieldsConfirmedBy,
+  getRequestedFields,
   isFieldSuperseded,
-  addEvidenceFromFact,
-  addEvidenceFromAcceptance,
-  type OperationEvidence,
   type ObservedRoom,
+  type OperationEvidence,
 } from './evidence.js'
 
 export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
@@ -30,11 +31,11 @@ export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected
 export interface Confirmation extends Pick<RoomEventMetadata, 'source' | 'occurredAt' | 'recordedAt'> {
   readonly eventId: string
   readonly attribution: 'unique' | 'ambiguous'
-  /** Requested fields that neither an answering callback nor the look at the vendor showed. */
+  /** The requested fields that neither a callback nor a reconciliation check confirmed. */
   readonly unverified?: readonly string[]
 }
 
-/** A command on its way: requested, sent, answered, and seen to have happened. */
+/** A command, tracked from the request through the vendor's response to its confirmation or rejection. */
 export interface Operation {
   readonly operationId: string
   readonly roomId: string
@@ -46,16 +47,16 @@ export interface Operation {
   readonly parameters: OperationParameters
   readonly vendor: (VendorAnswer & { readonly statistics?: Statistics }) | null
   readonly confirmation: Confirmation | null
-  /** Why it is unresolved, or why it was rejected where the vendor did not refuse. */
+  /** Why the operation is unresolved, or why the ledger rejected it. It is `null` if the vendor rejected it. */
   readonly cause: string | null
-  /** When the vendor last answered, or was given up on. */
+  /** When the vendor last responded, or when the service stopped waiting for a response. */
   readonly answeredAt: string | null
-  /** Asked-for fields that its own facts have shown so far. */
+  /** The requested fields that facts attributed to this operation have confirmed so far. */
   readonly seen: readonly string[]
-  /** Evidence from other facts of the room since the request, while it is open; absent if there is none. */
+  /** Evidence from the room's other events since the request. Omitted if there is none or the operation has ended. */
   readonly evidence?: OperationEvidence
   readonly requestEventId: string
-  /** Of the newest event that concerns it. */
+  /** The revision of the last event that belongs to this operation. */
   readonly revision: number
 }
 
@@ -65,71 +66,77 @@ export const requestTypes: Readonly<Record<OperationKind, Request['type']>> = {
   'change-owner': 'OwnerChangeRequested',
   'destroy-room': 'RoomDestructionRequested',
 }
-const kinds = new Map(Object.entries(requestTypes).map(([kind, type]) => [type as string, kind as OperationKind]))
+const kindByRequestType = new Map(Object.entries(requestTypes).map(([kind, type]) => [type as string, kind as OperationKind]))
 
 export const outcomeTypes = ['RequestAccepted', 'RequestRejected', 'RequestUnresolved'] as const satisfies readonly Outcome['type'][]
 
-/** Every type of event that stands in a room's stream. */
-export const roomEventTypes: readonly string[] = [...factTypes, ...kinds.keys(), ...outcomeTypes, 'SubjectErased' satisfies Notice['type']]
+/** The types of all facts, requests, outcomes, and notices in a room's stream. */
+export const roomEventTypes: readonly string[] = [
+  ...factTypes,
+  ...kindByRequestType.keys(),
+  ...outcomeTypes,
+  'SubjectErased' satisfies Notice['type'],
+]
 
-const callTypes = new Set<string>([...kinds.keys(), ...outcomeTypes])
+const requestAndOutcomeTypes = new Set<string>([...kindByRequestType.keys(), ...outcomeTypes])
 
-/** Tells requests and outcomes from facts, and from what else stands in a room's stream. */
-export const isRequestOrOutcome = ({ type }: { readonly type: string }): boolean => callTypes.has(type)
+export const isRequestOrOutcome = ({ type }: { readonly type: string }): boolean => requestAndOutcomeTypes.has(type)
 
-/** The cause of a rejection although the vendor had said OK: its room stayed as it was. */
+/** The rejection cause for a request that the vendor accepted but did not carry out. */
 export const acceptedButNotDone = 'accepted-but-not-done'
 
-/** Not yet confirmed and not rejected: the service still owes an answer. */
+/** True if the operation has been neither confirmed nor rejected. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
-/** True if the outcome is an anomaly: not done though the vendor had said OK, or confirmed by no callback. */
+/** True if the vendor accepted the operation but did not carry it out, or if only a reconciliation check confirmed it. */
 export const isAnomalousOperation = ({ cause, confirmation }: Operation): boolean =>
   cause === acceptedButNotDone || confirmation?.source === 'reconciliation'
 
-/** Takes one event of the room's stream into account, in the order of recording. */
+/** Applies one event to a room's operations. Events must be applied in recording order. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
   if (isRequest(event)) {
-    return [...operations, requested(event)]
+    return [...operations, createOperation(event)]
   }
   const operationId = getOperationId(event)
-  // Most facts come when all operations have ended.
+  // Most facts arrive when no operation is open.
   if (operationId === undefined && !operations.some(isOperationOpen)) {
     return operations
   }
   return operations.map((operation) => {
     if (operation.operationId === operationId) {
-      return withoutEvidence(evolveOperation(operation, event, operations))
+      return dropEvidenceIfEnded(evolveOperation(operation, event, operations))
     }
-    return isOperationOpen(operation) ? noteOther(operation, event, operations) : operation
+    return isOperationOpen(operation) ? collectEvidence(operation, event, operations) : operation
   })
 }
 
-/** The operations of all events of a stream, in the order of recording: each on its own where possible, for there may be thousands. */
-export const buildOperations = (recorded: readonly RoomEvent[]): readonly Operation[] => {
-  let all: readonly Operation[] | undefined
-  const byId = Map.groupBy(recorded, getOperationId)
-  byId.delete(undefined)
-  return [...byId].flatMap(([id, events]) => {
-    const alone = events.reduce(evolveOperations, [])
-    // A look is judged by evidence from other events, and so is a look that is yet to come.
-    if (!alone.some(isOperationOpen) && !events.some(({ type }) => type === 'RoomObserved')) {
-      return alone
+/**
+ * Builds all operations from a stream's events, given in recording order. A room may have thousands of operations, so each is folded from
+ * only its own events where possible.
+ */
+export const buildOperations = (events: readonly RoomEvent[]): readonly Operation[] => {
+  let fullyFolded: readonly Operation[] | undefined
+  const eventsByOperationId = Map.groupBy(events, getOperationId)
+  eventsByOperationId.delete(undefined)
+  return [...eventsByOperationId].flatMap(([id, ownEvents]) => {
+    const foldedAlone = ownEvents.reduce(evolveOperations, [])
+    // Interpreting a check needs evidence from other events. An open operation needs that evidence too, because it may still be checked.
+    if (!foldedAlone.some(isOperationOpen) && !ownEvents.some(({ type }) => type === 'RoomObserved')) {
+      return foldedAlone
     }
-    all ??= recorded.reduce(evolveOperations, [])
-    return all.filter(({ operationId }) => operationId === id)
+    fullyFolded ??= events.reduce(evolveOperations, [])
+    return fullyFolded.filter(({ operationId }) => operationId === id)
   })
 }
 
-/** Tells requests from outcomes and facts. */
-export const isRequest = (event: RoomEvent): event is RoomEvent & Request => kinds.has(event.type)
+export const isRequest = (event: RoomEvent): event is RoomEvent & Request => kindByRequestType.has(event.type)
 
-/** The operation that an event concerns. */
+/** Returns the ID of the operation that an event belongs to, if any. */
 export const getOperationId = (event: RoomEvent): string | undefined =>
   'operationId' in event.data ? event.data.operationId : event.metadata.operationId
 
-/** Nothing needs to be proven of an operation that has ended. */
-const withoutEvidence = (operation: Operation): Operation => {
+/** Evidence is needed only to resolve an open operation. */
+const dropEvidenceIfEnded = (operation: Operation): Operation => {
   if (isOperationOpen(operation) || !operation.evidence) {
     return operation
   }
@@ -137,24 +144,25 @@ const withoutEvidence = (operation: Operation): Operation => {
   return ended
 }
 
-/** Takes into account what is not its own: a fact, or the vendor's OK to another command. */
-const noteOther = (operation: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
+/** Collects evidence from an event that does not belong to the operation: a fact, or the vendor's acceptance of a later command. */
+const collectEvidence = (operation: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
   if (isFact(event)) {
     return addEvidenceFromFact(operation, event)
   }
   if (event.type !== 'RequestAccepted' || event.data.vendor.errorCode !== 0) {
     return operation
   }
-  const place = operations.findIndex(({ operationId }) => operationId === event.data.operationId)
-  return place > operations.indexOf(operation)
-    ? addEvidenceFromAcceptance(operation, operations[place]!.kind, event.metadata.recordedAt)
-    : operation
+  const acceptedIndex = operations.findIndex(({ operationId }) => operationId === event.data.operationId)
+  if (acceptedIndex <= operations.indexOf(operation)) {
+    return operation
+  }
+  return addEvidenceFromAcceptance(operation, operations[acceptedIndex]!.kind, event.metadata.recordedAt)
 }
 
-const requested = ({ id, type, data, metadata, revision }: RoomEvent & Request): Operation => ({
+const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Request): Operation => ({
   operationId: data.operationId,
   roomId: data.roomId,
-  kind: kinds.get(type)!,
+  kind: kindByRequestType.get(type)!,
   status: 'requested',
   requestedBy: data.requestedBy,
   requestedAt: metadata.recordedAt,
@@ -169,36 +177,37 @@ const requested = ({ id, type, data, metadata, revision }: RoomEvent & Request):
   revision,
 })
 
-const evolveOperation = (before: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
-  const operation = { ...before, revision: event.revision }
+const evolveOperation = (previous: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
+  const operation = { ...previous, revision: event.revision }
   if (isFact(event)) {
-    return isOperationOpen(operation) ? confirm(operation, event, operations) : operation
+    return isOperationOpen(operation) ? applyAttributedFact(operation, event, operations) : operation
   }
-  const answered = { ...operation, answeredAt: event.metadata.recordedAt }
+  const responded = { ...operation, answeredAt: event.metadata.recordedAt }
   switch (event.type) {
     case 'RequestAccepted': {
       const { vendor, statistics } = event.data
       const status = isOperationOpen(operation) ? 'accepted' : operation.status
-      return { ...answered, status, cause: null, vendor: { ...vendor, ...(statistics && { statistics }) } }
+      return { ...responded, status, cause: null, vendor: { ...vendor, ...(statistics && { statistics }) } }
     }
     case 'RequestRejected': {
       const { vendor, cause = null } = event.data
-      // The ledger's own finding takes no answer of the vendor's away: it said OK, and there may be statistics with it.
-      const isOwnFinding = cause === acceptedButNotDone || Object.keys(vendor).length === 0
-      // A clear refusal outweighs an inferred confirmation: somebody else caused the fact.
-      return { ...answered, status: 'rejected', confirmation: null, vendor: isOwnFinding ? (operation.vendor ?? vendor) : vendor, cause }
+      // If the ledger itself rejects the operation, keep the vendor's earlier response and statistics.
+      const isRejectedByLedger = cause === acceptedButNotDone || Object.keys(vendor).length === 0
+      const response = isRejectedByLedger ? (operation.vendor ?? vendor) : vendor
+      // An explicit rejection overrides an inferred confirmation, because someone else must have caused that fact.
+      return { ...responded, status: 'rejected', confirmation: null, vendor: response, cause }
     }
     case 'RequestUnresolved': {
       const { cause, vendor = operation.vendor } = event.data
-      return isOperationOpen(operation) ? { ...answered, status: 'unresolved', cause, vendor } : operation
+      return isOperationOpen(operation) ? { ...responded, status: 'unresolved', cause, vendor } : operation
     }
     default:
       return operation
   }
 }
 
-/** Facts that end an operation of their kind, whatever of it they show. */
-const wholeAnswers: Partial<Record<OperationKind, Fact['type']>> = {
+/** The fact type that confirms each kind of operation, even if the fact does not report every requested field. */
+const confirmingFactTypes: Partial<Record<OperationKind, Fact['type']>> = {
   'create-room': 'RoomCreated',
   'change-owner': 'OwnerChanged',
   'destroy-room': 'RoomDestroyed',
@@ -207,22 +216,22 @@ const wholeAnswers: Partial<Record<OperationKind, Fact['type']>> = {
 /** Options of a create that its callback may omit or override. No read follows that callback, so they stay unverified. */
 const createOptions: ReadonlySet<string> = new Set(['maxSeatCount', 'isUnlimitedRoomEnabled', 'isCloudRecordEnabled'])
 
-const confirm = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
+const applyAttributedFact = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
   const { source, occurredAt, recordedAt, attribution = 'unique' } = event.metadata
-  const isLook = event.type === 'RoomObserved'
-  // Earlier versions called such a look a confirmation.
-  if (isLook && isContradicted(operation, event.data, operations)) {
+  const isCheck = event.type === 'RoomObserved'
+  // Earlier releases recorded a contradicting check as a confirmation, so stored streams may contain one.
+  if (isCheck && isContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDone }
       : operation
   }
   const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event)])]
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
-  // The fields of an update may come apart, and what a look found changed is only part of what the look itself will show.
-  if (missing.length > 0 && !isLook && event.type !== wholeAnswers[operation.kind]) {
+  // The fields of an update may arrive in separate callbacks. A check also records the changed fields before the full `RoomObserved`.
+  if (missing.length > 0 && !isCheck && event.type !== confirmingFactTypes[operation.kind]) {
     return { ...operation, seen }
   }
-  const unverified = isLook ? missing : missing.filter((field) => createOptions.has(field))
+  const unverified = isCheck ? missing : missing.filter((field) => createOptions.has(field))
   return {
     ...operation,
     status: 'confirmed',
@@ -233,21 +242,24 @@ const confirm = (operation: Operation, event: RecordedFact, operations: readonly
 }
 
 /**
- * True if a look at the vendor shows that an operation was not done: a requested field is otherwise, no fact showed it to have
- * been so since the request, and no later command of ours explains what it is now.
+ * True if a reconciliation check shows that an operation was not carried out. That is the case if a requested field has a different value,
+ * no fact since the request showed the requested value, and none of our later commands explains the current value.
  *
- * Facts that prove it: a room that was created again since then was destroyed; one that was destroyed since then had been created;
- * an owner whom the vendor names as the one before had become it; values that the vendor gives as the last ones of a room had
- * been set. Without such a fact, and where nothing else explains the difference, the look counts, for a room that is gone as for
- * one that exists: "done" would stand on the vendor's OK alone.
- * @param operations of the room, in the order of the requests
+ * These facts prove that an operation was carried out, whatever the check shows:
+ * - A later create proves a destroy, and a later destroy proves a create.
+ * - An owner change proves that the previous owner it reports had become the owner.
+ * - A destroy proves that the final values it reports had been set.
+ *
+ * Without such a fact or another explanation, the check decides, whether or not the room still exists. The vendor's success response alone
+ * is not enough to confirm an operation.
+ * @param operations all operations of the room, in request order
  */
-export const isContradicted = (operation: Operation, look: ObservedRoom, operations: readonly Operation[]): boolean => {
-  const denied = getContradictedFields(operation, look)
-  if (denied.length === 0) {
+export const isContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean => {
+  const contradictedFields = getContradictedFields(operation, observed)
+  if (contradictedFields.length === 0) {
     return false
   }
-  const place = operations.findIndex(({ operationId }) => operationId === operation.operationId)
-  const later = operations.slice(place + 1).filter(({ status }) => status !== 'rejected')
-  return denied.some((field) => !isFieldSuperseded(operation, field, look, later))
+  const index = operations.findIndex(({ operationId }) => operationId === operation.operationId)
+  const laterCommands = operations.slice(index + 1).filter(({ status }) => status !== 'rejected')
+  return contradictedFields.some((field) => !isFieldSuperseded(operation, field, observed, laterCommands))
 }

@@ -1,107 +1,119 @@
-import { wasRecordedAsOf, groupIntoLives, type TimeInterval, type AsOf } from './as-of.js'
+/** Determines who owned a room at a given time. */
+import { groupIntoLives, isWithinBounds, wasRecordedAsOf, type AsOf, type TimeInterval } from './as-of.js'
 import type { RecordedFact } from './events.js'
-import { wasOwnerAt, readOwnerTrail, toOwnerTrailEntry, type OwnerTrailItem } from './owner-trail.js'
-import { isReconciledDestroy, summarizeFact, placeFacts, type PlacedFact } from './timeline.js'
+import { readOwnerTrail, toOwnerTrailEntry, wasOwnerAt, type OwnerTrailItem } from './owner-trail.js'
 import type { TimeBounds } from './room-state.js'
+import { isReconciledDestroy, placeFacts, summarizeFact, type PlacedFact } from './timeline.js'
 
-/** The owner of a room at a moment, as far as it is known. `evidence`: ids of the events that say so. */
+/** What is known about a room's owner at a given time. `evidence` lists the IDs of the events that support the result. */
 export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
   | ({ readonly is: 'owned'; readonly owner: string } & TimeInterval)
-  /** One of them, or somebody whom nobody reported. `firstHeard`: nobody is known to have owned the room before them. */
+  /** The owner was one of the candidates or an unreported account. `firstHeard` is true if the life has no earlier known owner. */
   | ({ readonly is: 'uncertain'; readonly candidates: readonly string[]; readonly firstHeard: boolean } & TimeBounds)
-  /** Nobody knows whether the room was still there. */
+  /** The room may already have been destroyed. */
   | ({ readonly is: 'perhaps-gone'; readonly candidates: readonly string[] } & TimeBounds)
-  /** The room was destroyed then. `last`: its last owner, if one is known. */
+  /** The room had been destroyed. `last` is its last owner, if known. */
   | { readonly is: 'destroyed'; readonly end: Pick<TimeInterval, 'until' | 'untilWithin'>; readonly last?: string }
-  /** The room was destroyed, and yet the vendor reported something of it after that: it may have been there again. */
+  /** The room had been destroyed, but the vendor reported later activity, so it may have been created again. */
   | { readonly is: 'perhaps-back'; readonly end: Pick<TimeInterval, 'until' | 'untilWithin'>; readonly candidates: readonly string[] }
-  /** The room was there, and no event names an owner. */
+  /** The room existed, but no event reports its owner. */
   | { readonly is: 'unnamed' }
-  /** Nothing is known of the room at that moment. `from`: its first event; absent: it has none. `created`: the room began with that. */
+  /** The time is before the room's first event. `from` is the time of that event, if any, and `created` is true if it is a create. */
   | { readonly is: 'unheard'; readonly from?: string; readonly created?: boolean }
 )
 
 /**
- * Answers the question of an auditor. When an owner's time began and ended is told as far as it is known, also where it ended after
- * the moment asked about.
- * @param facts of one room, each once
+ * Determines who owned a room at `at`. The result includes the start and end of the ownership, if known, even if it ended after `at`.
+ * @param facts the facts of one room, without duplicates
  */
 export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsOf & { readonly at: string }): OwnerLookupResult => {
   const known = facts.filter(({ metadata }) => wasRecordedAsOf(metadata.recordedAt, { knownAt }))
   const { items } = readOwnerTrail(known.map(toOwnerTrailEntry))
-  const owned = items.filter((item) => wasOwnerAt(item, at) === 'yes')
-  const perhaps = items.filter((item) => wasOwnerAt(item, at) === 'maybe')
-  const owner = owned.at(-1)
+  const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')
   if (owner) {
-    return { is: 'owned', owner: owner.to, ...boundsOf(owner), evidence: [owner.eventId] }
+    return { is: 'owned', owner: owner.to, ...toInterval(owner), evidence: [owner.eventId] }
   }
-  const all = placeFacts(known, summarizeFact)
-  const lives = groupIntoLives(all)
-  const evidence = [...new Set(perhaps.map(({ eventId }) => eventId))]
-  const candidates = [...new Set(perhaps.map(({ to }) => to))]
-  const [first] = perhaps
-  if (first) {
-    const bounds = perhaps.flatMap(({ sinceWithin, untilWithin }) => [sinceWithin, untilWithin].filter((within) => within !== undefined))
-    const around = bounds.filter(({ after, by }) => (after === null || after < at) && at < by)
-    const within: TimeBounds = {
-      after:
-        around
-          .flatMap(({ after }) => after ?? [])
-          .toSorted()
-          .at(-1) ?? null,
-      by: around.map(({ by }) => by).toSorted()[0]!,
-    }
-    const isGone = perhaps.length === 1 && first.sinceWithin?.by !== within.by
-    const isFirst = items.find(({ life }) => life === first.life) === first && first.sinceWithin?.by === within.by
-    return isGone
-      ? { is: 'perhaps-gone', candidates, ...within, evidence }
-      : { is: 'uncertain', candidates, firstHeard: isFirst, ...within, evidence }
+  const possibleOwners = items.filter((item) => wasOwnerAt(item, at) === 'maybe')
+  if (possibleOwners.length > 0) {
+    return describePossibleOwners(possibleOwners, items, at)
   }
-  const begun = lives.findLast(({ placed }) => placed[0]!.at <= at)
-  const [earliest] = lives
-  if (!begun) {
-    const beginning = earliest?.placed[0]
-    return beginning
-      ? { is: 'unheard', from: beginning.at, created: beginning.summary.type === 'RoomCreated', evidence: [beginning.fact.id] }
-      : { is: 'unheard', evidence: [] }
+  return explainMissingOwner(placeFacts(known, summarizeFact), items, at)
+}
+
+/** Builds the result for a time that falls within the bounds of an unreported change. */
+const describePossibleOwners = (
+  possibleOwners: readonly OwnerTrailItem[],
+  trail: readonly OwnerTrailItem[],
+  at: string,
+): OwnerLookupResult => {
+  const evidence = [...new Set(possibleOwners.map(({ eventId }) => eventId))]
+  const candidates = [...new Set(possibleOwners.map(({ to }) => to))]
+  const enclosingBounds = possibleOwners
+    .flatMap(({ sinceWithin, untilWithin }) => [sinceWithin, untilWithin].filter((bounds) => bounds !== undefined))
+    .filter((bounds) => isWithinBounds(at, bounds))
+  const lowerBounds = enclosingBounds.flatMap(({ after }) => after ?? []).toSorted()
+  const upperBounds = enclosingBounds.map(({ by }) => by).toSorted()
+  const narrowest: TimeBounds = { after: lowerBounds.at(-1) ?? null, by: upperBounds[0]! }
+  const first = possibleOwners[0]!
+  const isStartUncertain = first.sinceWithin?.by === narrowest.by
+  if (possibleOwners.length === 1 && !isStartUncertain) {
+    return { is: 'perhaps-gone', candidates, ...narrowest, evidence }
   }
-  const { end, life } = begun
-  const ended = end && ('until' in end ? end.until : end.untilWithin.by)
-  if (!end || ended === undefined || ended > at) {
-    return { is: 'unnamed', evidence: [begun.placed[0]!.fact.id] }
-  }
-  const last = items.findLast((item) => item.life === life)?.to
-  const bounds = 'until' in end ? end : { until: null, ...end }
-  const back = returnsAround(at, all, life)
-  if (back.length > 0) {
-    const candidates = [...new Set(back.flatMap(({ summary: { from, to } }) => from ?? to ?? []))]
-    return { is: 'perhaps-back', end: bounds, candidates, evidence: back.map(({ fact }) => fact.id) }
-  }
-  return { is: 'destroyed', end: bounds, ...(last !== undefined && { last }), evidence: [begun.placed.at(-1)!.fact.id] }
+  const isFirstOwner = trail.find(({ life }) => life === first.life) === first
+  return { is: 'uncertain', candidates, firstHeard: isFirstOwner && isStartUncertain, ...narrowest, evidence }
 }
 
 type PlacedRecordedFact = PlacedFact<RecordedFact>
 
+/** Builds the result for a time that no ownership period covers. */
+const explainMissingOwner = (
+  placedFacts: readonly PlacedRecordedFact[],
+  trail: readonly OwnerTrailItem[],
+  at: string,
+): OwnerLookupResult => {
+  const lives = groupIntoLives(placedFacts)
+  const currentLife = lives.findLast(({ placed }) => placed[0]!.at <= at)
+  if (!currentLife) {
+    const firstFact = lives[0]?.placed[0]
+    return firstFact
+      ? { is: 'unheard', from: firstFact.at, created: firstFact.summary.type === 'RoomCreated', evidence: [firstFact.fact.id] }
+      : { is: 'unheard', evidence: [] }
+  }
+  const { end, life } = currentLife
+  const endedBy = end && ('until' in end ? end.until : end.untilWithin.by)
+  if (!end || endedBy === undefined || endedBy > at) {
+    return { is: 'unnamed', evidence: [currentLife.placed[0]!.fact.id] }
+  }
+  const last = trail.findLast((item) => item.life === life)?.to
+  const bounds = 'until' in end ? end : { until: null, ...end }
+  const activity = findActivityAfterDestroy(at, placedFacts, life)
+  if (activity.length > 0) {
+    const candidates = [...new Set(activity.flatMap(({ summary: { from, to } }) => from ?? to ?? []))]
+    return { is: 'perhaps-back', end: bounds, candidates, evidence: activity.map(({ fact }) => fact.id) }
+  }
+  return { is: 'destroyed', end: bounds, ...(last !== undefined && { last }), evidence: [currentLife.placed.at(-1)!.fact.id] }
+}
+
 /**
- * Reports of a destroyed room right before or after a moment as if it were there: the create of another life may be lost. A look that finds
- * no room, and a destroy, show that it is gone from then on.
+ * Returns the facts directly before and after `at` that suggest a destroyed room existed again, which would mean that a create was lost.
+ * A destroy, or a check that finds no room, shows that the room is gone from then on.
  */
-const returnsAround = (at: string, placed: readonly PlacedRecordedFact[], ended: number): readonly PlacedRecordedFact[] => {
-  const own = placed.filter(({ life }) => life === ended)
-  const later = own.slice(own.findIndex(({ summary: moment }) => moment.type === 'RoomDestroyed') + 1)
-  const showsRoom = ({ summary: moment }: PlacedRecordedFact): boolean => !isReconciledDestroy(moment) && moment.exists !== false
-  const before = later.findLast((one) => one.at <= at)
+const findActivityAfterDestroy = (at: string, placed: readonly PlacedRecordedFact[], endedLife: number): readonly PlacedRecordedFact[] => {
+  const lifeFacts = placed.filter(({ life }) => life === endedLife)
+  const laterFacts = lifeFacts.slice(lifeFacts.findIndex(({ summary }) => summary.type === 'RoomDestroyed') + 1)
+  const suggestsRoomExisted = ({ summary }: PlacedRecordedFact): boolean => !isReconciledDestroy(summary) && summary.exists !== false
+  const before = laterFacts.findLast((fact) => fact.at <= at)
   const nextWithoutCreate = placed.find(
-    ({ life, beginsLife: begins, summary: moment }) => life === ended + 1 && begins && moment.type !== 'RoomCreated',
+    ({ life, beginsLife, summary }) => life === endedLife + 1 && beginsLife && summary.type !== 'RoomCreated',
   )
-  const after = later.find((one) => one.at > at) ?? nextWithoutCreate
+  const after = laterFacts.find((fact) => fact.at > at) ?? nextWithoutCreate
   return [
-    ...(before && before.summary.type !== 'RoomDestroyed' && showsRoom(before) ? [before] : []),
-    ...(after && showsRoom(after) ? [after] : []),
+    ...(before && before.summary.type !== 'RoomDestroyed' && suggestsRoomExisted(before) ? [before] : []),
+    ...(after && suggestsRoomExisted(after) ? [after] : []),
   ]
 }
 
-const boundsOf = ({ since, sinceWithin, until, untilWithin }: OwnerTrailItem): TimeInterval => ({
+const toInterval = ({ since, sinceWithin, until, untilWithin }: OwnerTrailItem): TimeInterval => ({
   since,
   ...(sinceWithin && { sinceWithin }),
   until,

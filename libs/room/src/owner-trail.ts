@@ -1,24 +1,25 @@
+/** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
 import {
   followsGap,
+  getOwnerSpans,
+  groupIntoLives,
   hadOccurredAsOf,
   isWithinBounds,
   wasRecordedAsOf,
-  groupIntoLives,
-  getOwnerSpans,
+  type AsOf,
   type TimeInterval,
   type ValueSpan,
-  type AsOf,
 } from './as-of.js'
 import type { Actor, RecordedFact, Requester } from './events.js'
-import { withPlausibleTime, summarizeFact, placeFacts, type EmittedEntry, type PlacedFact, type LifecycleState } from './timeline.js'
 import type { RoomState, TimeBounds } from './room-state.js'
+import { placeFacts, summarizeFact, withPlausibleTime, type EmittedEntry, type LifecycleState, type PlacedFact } from './timeline.js'
 
-/** One fact as the projection `owner-trail` emits it. */
+/** A fact as the `owner-trail` projection emits it. */
 export interface OwnerTrailEntry extends EmittedEntry {
   readonly cause?: string | null
 }
 
-/** A recorded fact as the projection `owner-trail` emits it. */
+/** Converts a recorded fact to the entry that the `owner-trail` projection would emit for it. */
 export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
   const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata
   const { revision } = fact
@@ -27,8 +28,8 @@ export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
 }
 
 /**
- * An account's time as owner. `since: null` = its beginning was not seen, and lies within bounds; `until: null` = it still lasts, or
- * it ended within bounds.
+ * A period in which an account owned the room. `since` is `null` if the start is known only within bounds. `until` is `null` if the period
+ * is ongoing or its end is known only within bounds.
  */
 export interface OwnerTrailItem extends TimeInterval, Omit<EmittedEntry, 'type' | 'occurredAt' | 'exists' | 'from' | 'to'> {
   readonly life: number
@@ -37,27 +38,27 @@ export interface OwnerTrailItem extends TimeInterval, Omit<EmittedEntry, 'type' 
   readonly requestedBy?: Requester
   readonly reason?: string
   /**
-   * `gap`: the owner before, as the vendor names it, is not the one before in this order, or only a look at the vendor shows this
-   * owner, and nobody reported who came before (`from: null`). `inferred`: known only as somebody's
-   * predecessor, or as the last owner of a life; `eventId` is then the event that names it.
+   * How this owner follows the previous one. `gap` means that the vendor reported a different previous owner than the trail has, or that
+   * only a reconciliation check found this owner (`from` is then `null`). `inferred` means that the account is known only as another
+   * owner's predecessor or as the last owner of a life, and `eventId` is the event that mentions the account.
    */
   readonly link: ValueSpan<string, unknown>['link']
-  /** Recorded after a newer change of that life, be it one that a look had found and this one explains. */
+  /** Whether this change was recorded after a newer change in the same life, including one that a reconciliation check found and this change explains. */
   readonly late: boolean
 }
 
-/** An account's time as owner of a room, as the item of the owner trail has it. */
+/** A period in which an account owned a room, taken from the room's owner trail. */
 export interface Ownership extends TimeInterval, Pick<OwnerTrailItem, 'life' | 'timeSource' | 'eventId' | 'link'> {
   readonly roomId: string
 }
 export type AccountOwnership = Ownership & { readonly account: string }
 
-/** A missing change of owners: `found` was owner by then, though `expected` had been the last one known. */
+/** A missing owner change. The last known owner was `expected`, but a later event shows that `found` had become the owner. */
 export interface OwnerGap {
   readonly life: number
   readonly expected: string
   readonly found: string
-  /** The event that names `found`. */
+  /** The event that reports `found`. */
   readonly eventId: string
 }
 
@@ -68,33 +69,33 @@ export interface OwnerTrail {
 }
 
 /**
- * Reads the owner audit trail off the emitted entries: in the order in which the changes happened within each life, whatever the
- * order of recording. Used alike for every store.
- * @param standpoint from where it is seen: with `at`, what had begun by then, or may have; what had not ended then is open
- * @param from where the room stood before the entries
+ * Builds the owner trail in event-time order, whatever the recording order was. The same code serves every event store.
+ * @param asOf with `at`, the trail has only the periods that had or may have begun by then, and a period that had not ended is left open
+ * @param initial the lifecycle state before the first entry
  */
-export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, standpoint: AsOf = {}, from?: LifecycleState): OwnerTrail => {
-  const known = [...entries].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, standpoint)).map(withPlausibleTime)
-  const all = groupIntoLives(placeFacts(known, (entry) => entry, from)).flatMap((life) => {
+export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: AsOf = {}, initial?: LifecycleState): OwnerTrail => {
+  const known = [...entries].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, asOf)).map(withPlausibleTime)
+  const allItems = groupIntoLives(placeFacts(known, (entry) => entry, initial)).flatMap((life) => {
     const spans = getOwnerSpans(life)
-    // A later event makes nothing late.
-    const happened = life.placed.filter(({ at }) => hadOccurredAsOf(at, standpoint))
-    const late = lateAmong(happened, new Set(spans.map(({ reportedBy: by }) => by)))
-    return spans.map((span) => toItem(life.life, span, late.has(span.reportedBy)))
+    // An event that occurred after `at` cannot make an earlier event late.
+    const occurred = life.placed.filter(({ at }) => hadOccurredAsOf(at, asOf))
+    const lateChanges = findLateChanges(occurred, new Set(spans.map(({ reportedBy }) => reportedBy)))
+    return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
   })
-  const { at } = standpoint
-  const items = at === undefined ? all : all.filter((item) => hasBegun(item, at) !== 'no').map((item) => asItStood(item, at))
-  const gaps = gapsIn(items)
+  const { at } = asOf
+  const items =
+    at === undefined ? allItems : allItems.filter((item) => hasBegun(item, at) !== 'no').map((item) => reopenIfNotEnded(item, at))
+  const gaps = findGaps(items)
   return { items, continuous: gaps.length === 0, gaps }
 }
 
-/** The owners of a room with their times: one interval per item of its owner trail. */
+/** Returns one ownership period for each item in a room's owner trail. */
 export const getRoomOwnerships = (
   roomId: string,
-  { facts: sorted, snapshot: past }: Pick<RoomState, 'facts' | 'snapshot'>,
-  standpoint: AsOf = {},
+  { facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>,
+  asOf: AsOf = {},
 ): readonly AccountOwnership[] =>
-  readOwnerTrail(sorted.map(toOwnerTrailEntry), standpoint, past?.from).items.map(
+  readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, snapshot?.from).items.map(
     ({ to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link }) => ({
       account,
       roomId,
@@ -109,34 +110,37 @@ export const getRoomOwnerships = (
     }),
   )
 
-/** Late: a change that comes after it in the same life was recorded before it. */
-const lateAmong = <T extends OwnerTrailEntry>(
+/**
+ * Finds the owner changes in one life that were recorded after a newer change.
+ * @param spanStarts the facts that start an owner's period, which count as changes whatever their type
+ */
+const findLateChanges = <T extends OwnerTrailEntry>(
   placed: readonly PlacedFact<T>[],
-  reporting: ReadonlySet<PlacedFact<T>>,
+  spanStarts: ReadonlySet<PlacedFact<T>>,
 ): ReadonlySet<PlacedFact<T>> => {
   const late = new Set<PlacedFact<T>>()
-  let earliest = Infinity
-  for (const one of placed.toReversed()) {
-    const { type, revision } = one.fact
-    if (type !== 'OwnerChanged' && !reporting.has(one)) {
+  let lowestLaterRevision = Infinity
+  for (const placedFact of placed.toReversed()) {
+    const { type, revision } = placedFact.fact
+    if (type !== 'OwnerChanged' && !spanStarts.has(placedFact)) {
       continue
     }
-    if (earliest < revision) {
-      late.add(one)
+    if (lowestLaterRevision < revision) {
+      late.add(placedFact)
     }
-    earliest = Math.min(earliest, revision)
+    lowestLaterRevision = Math.min(lowestLaterRevision, revision)
   }
   return late
 }
 
-/** Nobody knows who made an inferred owner the owner: the event beside it only names the account. */
-const nobodyKnown: Actor = { kind: 'system', id: 'unknown' }
+/** The actor for an inferred owner. The event only mentions the account, and does not say who made it the owner. */
+const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
-const toItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
-  const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy: by } = span
-  const { timeSource, occurredAfter, claimedAt, source, eventId, recordedAt, revision } = by.fact
+const toTrailItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
+  const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span
+  const { timeSource, occurredAfter, claimedAt, source, eventId, recordedAt, revision } = reportedBy.fact
   const isInferred = link === 'inferred'
-  const { actor, operationId, attribution } = isInferred ? { actor: nobodyKnown } : by.fact
+  const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact
   return {
     life,
     from,
@@ -160,27 +164,33 @@ const toItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isLate: 
   }
 }
 
-const gapsIn = (items: readonly OwnerTrailItem[]): readonly OwnerGap[] =>
+const findGaps = (items: readonly OwnerTrailItem[]): readonly OwnerGap[] =>
   items.flatMap((item, index) => {
-    const before = items[index - 1]?.life === item.life ? items[index - 1] : undefined
-    return before && followsGap(item, before) ? [{ life: item.life, expected: before.to, found: item.to, eventId: item.eventId }] : []
+    const previous = items[index - 1]?.life === item.life ? items[index - 1] : undefined
+    return previous && followsGap(item, previous) ? [{ life: item.life, expected: previous.to, found: item.to, eventId: item.eventId }] : []
   })
 
-type Answer = 'yes' | 'no' | 'maybe'
+type Verdict = 'yes' | 'no' | 'maybe'
 
-const hasBegun = ({ since, sinceWithin }: TimeInterval, at: string): Answer => hasPassed(since, sinceWithin, at) ?? 'yes'
-const hasEnded = ({ until, untilWithin }: TimeInterval, at: string): Answer => hasPassed(until, untilWithin, at) ?? 'no'
+const hasBegun = ({ since, sinceWithin }: TimeInterval, at: string): Verdict => hasPassed(since, sinceWithin, at) ?? 'yes'
+const hasEnded = ({ until, untilWithin }: TimeInterval, at: string): Verdict => hasPassed(until, untilWithin, at) ?? 'no'
 
-/** Compares two moments; undefined if nothing is known of the first. */
-const hasPassed = (moment: string | null, within: TimeBounds | undefined, at: string): Answer | undefined => {
-  if (moment !== null) {
-    return moment <= at ? 'yes' : 'no'
+/** Checks whether an exact or bounded time had passed by `at`. Returns undefined if there is neither a time nor bounds. */
+const hasPassed = (time: string | null, bounds: TimeBounds | undefined, at: string): Verdict | undefined => {
+  if (time !== null) {
+    return time <= at ? 'yes' : 'no'
   }
-  return within && (within.by <= at ? 'yes' : isWithinBounds(at, within) ? 'maybe' : 'no')
+  if (!bounds) {
+    return undefined
+  }
+  if (bounds.by <= at) {
+    return 'yes'
+  }
+  return isWithinBounds(at, bounds) ? 'maybe' : 'no'
 }
 
-/** An interval that had not ended by then is open. */
-const asItStood = (item: OwnerTrailItem, at: string): OwnerTrailItem => {
+/** Removes the end of a period that had not yet ended at `at`. */
+const reopenIfNotEnded = (item: OwnerTrailItem, at: string): OwnerTrailItem => {
   if (hasEnded(item, at) !== 'no') {
     return item
   }
@@ -188,8 +198,8 @@ const asItStood = (item: OwnerTrailItem, at: string): OwnerTrailItem => {
   return { ...rest, until: null }
 }
 
-/** True if an account owned the room at a moment: `maybe` if that lies within the bounds of the beginning or of the end. */
-export const wasOwnerAt = (interval: TimeInterval, at: string): Answer => {
+/** Checks whether an ownership period includes a time. The result is `maybe` if the time is within the bounds of the period's start or end. */
+export const wasOwnerAt = (interval: TimeInterval, at: string): Verdict => {
   const [begun, ended] = [hasBegun(interval, at), hasEnded(interval, at)]
   if (begun === 'no' || ended === 'yes') {
     return 'no'
@@ -197,24 +207,24 @@ export const wasOwnerAt = (interval: TimeInterval, at: string): Answer => {
   return begun === 'yes' && ended === 'no' ? 'yes' : 'maybe'
 }
 
-/** A stretch of time as it is said to people: "unknown between … and …". */
+/** Formats time bounds for display, such as "unknown between … and …". */
 export const describeTimeBounds = ({ after, by }: TimeBounds): string =>
   after === null ? `unknown before ${by}` : `unknown between ${after} and ${by}`
 
-/** A sentence for an auditor, and the event that shows why it must be said. */
+/** A note that explains an uncertain part of the owner trail to an auditor, with the event that it refers to. */
 export interface OwnerNote {
   readonly eventId: string
   readonly text: string
 }
 
-/** Describes the gaps of an owner trail in words. */
+/** Returns a note for each period in which the owner, or the end of the room, is unknown. */
 export const describeOwnerGaps = (
   items: readonly Pick<OwnerTrailItem, 'life' | 'to' | 'sinceWithin' | 'untilWithin' | 'eventId'>[],
 ): readonly OwnerNote[] =>
   items.flatMap(({ life, to, sinceWithin, untilWithin, eventId }, index) => {
-    const before = items[index - 1]?.life === life ? items[index - 1] : undefined
+    const previous = items[index - 1]?.life === life ? items[index - 1] : undefined
     const isLast = items[index + 1]?.life !== life
-    const owners = before === undefined ? `${to} by then` : `${before.to} or ${to}, or somebody in between whom nobody reported`
+    const owners = previous === undefined ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`
     return [
       ...(sinceWithin ? [{ eventId, text: `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.` }] : []),
       ...(untilWithin && isLast ? [{ eventId, text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.` }] : []),

@@ -1,9 +1,9 @@
 import type { Requester, RoomEvent } from './events.js'
 
-/** Stands in a room's stream when somebody has looked at one of its anomalies. It says nothing about the room. */
+/** The type of the event that is appended to a room's stream when someone reviews an anomaly. It does not change the room. */
 export const reviewEventType = 'AnomalyReviewed'
 
-/** A person's finding about an anomaly. */
+/** A reviewer's note on an anomaly. */
 export interface Review {
   readonly at: string
   readonly by: Requester
@@ -11,20 +11,20 @@ export interface Review {
 }
 
 export interface ReviewData {
-  /** The odd event: the last of the anomaly's `eventIds`. */
+  /** The anomalous event, which is the last of the anomaly's `eventIds`. */
   readonly eventId: string
-  /** An event may be odd in several ways. */
+  /** The anomaly kinds that were reviewed. One event can have several. */
   readonly kinds: readonly string[]
   readonly note: string
   readonly requestedBy: Requester
 }
 
-/** A review, and which anomalies it is about. */
+/** A review, with the event and anomaly kinds that it applies to. */
 export interface RecordedReview extends Pick<ReviewData, 'eventId' | 'kinds'> {
   readonly review: Review
 }
 
-/** The review that an event holds, if it is one. */
+/** Returns the review in an `AnomalyReviewed` event, or an empty list for any other event. */
 export const extractReviews = ({ type, data, metadata }: RoomEvent): readonly RecordedReview[] => {
   if ((type as string) !== reviewEventType) {
     return []

@@ -4,7 +4,7 @@ import type { RecordedReview } from './reviews.js'
 import type { LifecycleState } from './timeline.js'
 
 /**
- * The bounds of an unknown moment: later than `after` (`null`: not even that is known), and no later than `by`.
+ * The bounds of an unknown time. It is later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound.
  * @schemaName Within
  */
 export interface TimeBounds {
@@ -12,11 +12,11 @@ export interface TimeBounds {
   readonly by: string
 }
 
-/** One life of a room, as the facts show it. `null` = not known. */
+/** The state of a room in one life. A `null` value is unknown. */
 export interface Life {
   readonly life: number
   readonly status: 'active' | 'destroyed'
-  /** `created`: its beginning was seen. `observed`: it existed when first heard of. */
+  /** `created` if the ledger recorded the room's creation, or `observed` if the room already existed when the ledger first saw it. */
   readonly origin: 'created' | 'observed'
   readonly owner: string | null
   readonly admins: readonly string[]
@@ -24,85 +24,87 @@ export interface Life {
   readonly metadata: Readonly<Record<string, string>>
   readonly createdAt: string | null
   readonly updatedAt: string
-  /** Time of the look, if only a look found the room gone. */
+  /** When the room was destroyed. If only a reconciliation check found that it was gone, this is the time of the check. */
   readonly destroyedAt: string | null
-  /** Only there: between which moments it was destroyed. */
+  /** The period in which the room was destroyed. Set only if a reconciliation check found that it was gone. */
   readonly destroyedWithin?: TimeBounds
   readonly destroyCause: string | null
-  /** Ids of the facts that report its end: the one that ended it, and those that only repeat it. */
+  /** The IDs of the facts that report the end of this life: first the fact that ended it, then any that repeat the report. */
   readonly destroyedBy: readonly string[]
   readonly statistics: Statistics | null
 }
 
-/** A stretch of a broadcast with one owner. `account: null`: nobody knows who it was. */
+/** A period of a broadcast with a single owner. `account` is `null` if the owner is unknown. */
 export interface OwnerTime {
   readonly account: string | null
-  /** `null`: before the first that was heard of the room. */
+  /** `null` if the period began before the room's first recorded fact. */
   readonly since: string | null
-  /** `null`: still, or until the end that nobody saw. */
+  /** `null` if the period is ongoing, or lasted until the room ended at an unknown time. */
   readonly until: string | null
-  /** `null` where one of them is. @fraction */
+  /** `null` if `since` or `until` is `null`. @fraction */
   readonly seconds: number | null
 }
 
-/** Accounts and credentials that have acted in a room, and accounts that were named in it. */
+/** The accounts and credentials that have acted in a room, and the accounts that its facts mention. */
 export interface RoomActors {
-  /** When the first action was recorded; absent while there is none. */
+  /** When the first action was recorded. Omitted if there has been no action yet. */
   readonly firstRecordedAt?: string
-  /** Kind and id of each, as JSON. */
+  /** The key of each actor, from `getActorKey`. */
   readonly acted: readonly string[]
+  /** The accounts that a fact has listed as an owner or administrator. */
   readonly named: readonly string[]
 }
 
 /**
- * The sum of the facts that were left out of a room. Facts that later ones depend on stay among `sorted`, since a change of owner, say,
- * ends the time of the owner before.
+ * A summary of the facts that `compactRoom` removed from a room's state. Old facts that later ones depend on stay in `RoomState.facts`.
+ * For example, an owner change needs the previous owner's fact in order to end that owner's period.
  */
 export interface RoomSnapshot {
-  /** RFC 3339: facts that happened by then are taken into account here. */
+  /** The snapshot covers all facts that occurred at or before this time (RFC 3339). */
   readonly until: string
-  /** State before the first fact that is held. */
+  /** The lifecycle state before the first retained fact. */
   readonly from: LifecycleState
+  /** The latest life as of `until`. */
   readonly life: Life | undefined
-  /** The greatest revision of the facts of `life`: one that is newer and was recorded before makes them late. */
+  /** The highest revision among the facts of `life`. If a newer fact has a lower revision, one of those facts arrived late. */
   readonly lifeRevision: number
-  /** Of the facts until then, the one recorded last. */
+  /** The most recently recorded of the facts that the snapshot covers. */
   readonly last: Pick<RoomState, 'factRevision' | 'heardAt'>
-  /** Facts whose time was not believed, and may be by now: when one comes again, it counts from another time. */
+  /** Facts with an implausible timestamp after `until`. It may be plausible when the callback is retried, so they are matched by ID. */
   readonly misdated: readonly RecordedFact[]
   readonly isBackfilled: boolean
   readonly flags: { readonly gap: boolean; readonly late: boolean; readonly anomaly: boolean }
-  /** The owners of `life` before the last one. */
+  /** The owners of `life`, except the last one. */
   readonly owners: readonly OwnerTime[]
-  /** When something was last recorded that a row of the room's broadcasts shows. */
+  /** The latest recording time of the covered facts that affect the room's broadcasts. */
   readonly toldAt: string
   readonly actors: RoomActors
 }
 
-/** The answer depends on facts that were left out: read the room whole, and ask again. */
+/** Thrown when a result depends on facts that compaction removed. The caller should load the room's full history and try again. */
 export class FullHistoryRequired extends Error {
-  override readonly name = 'PastNeeded'
+  override readonly name = 'FullHistoryRequired'
 }
 
-/** Everything that the stream of one room id says. Plain data; never changed in place. */
+/** The state folded from the stream of one room ID. It is immutable plain data, which the room index stores as JSON. */
 export interface RoomState {
-  /** Absent: nothing of the room was left out. */
+  /** The snapshot of older facts. Set only if the state has been compacted. */
   readonly snapshot?: RoomSnapshot
-  /** The facts in the order of their times (`compareMoments`), each once. */
+  /** The facts, without duplicates, sorted by `compareFacts`. */
   readonly facts: readonly RecordedFact[]
-  /** The newest life; undefined while no fact reports a room. */
+  /** The latest life, or undefined if no fact shows that the room has existed. */
   readonly life: Life | undefined
   readonly operations: readonly Operation[]
-  /** The requests and outcomes behind the operations, in the order of recording: an earlier state can be rebuilt from them. */
+  /** The request and outcome events, in recording order. They are needed to rebuild the operations as of an earlier time. */
   readonly calls: readonly RoomEvent[]
   readonly reviews: readonly RecordedReview[]
-  /** How many events say that accounts were erased from the room's record; absent: none. */
+  /** The number of `SubjectErased` events in the stream. Omitted if there are none. */
   readonly erasures?: number
-  /** Of the first event that was read. Above 0: what came before is gone, since event stores let people delete it. -1 while there is none. */
+  /** The revision of the first event read, or -1 if there is none. A value above 0 means that earlier events were deleted from the store. */
   readonly firstRevision: number
-  /** Revision of the fact recorded last; -1 while there is none. It is the room's ETag: our own requests do not change it. */
+  /** The revision of the last recorded fact, or -1 if there is none. This is the room's ETag, so requests and outcomes do not change it. */
   readonly factRevision: number
-  /** When that fact was recorded; empty while there is none. */
+  /** The recording time of the last recorded fact, or an empty string if there is none. */
   readonly heardAt: string
 }
 

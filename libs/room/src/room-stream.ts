@@ -1,15 +1,15 @@
 import { currentSchemaVersion, type RoomEvent, type VendorAnswer } from './events.js'
 
-/** A room has one stream for all its lives, `room-{roomId}`: the only truth about it. */
+/** Each room ID has one stream, `room-{roomId}`, which covers all its lives and is the source of truth. */
 export const roomCategory = 'room'
 export const roomStreamPrefix = `${roomCategory}-`
 
 export const toRoomStreamName = (roomId: string): string => `${roomStreamPrefix}${roomId}`
 
-/** @param stream the name of a room's stream */
+/** Returns the room ID in the name of a room stream. */
 export const parseRoomStreamName = (stream: string): string => stream.slice(roomStreamPrefix.length)
 
-/** An event as a store gives it back, as far as a room needs it. */
+/** The fields that the domain needs from an event in the event store. */
 export interface StoredEvent {
   readonly id: string
   readonly type: string
@@ -18,18 +18,20 @@ export interface StoredEvent {
   readonly revision: number
 }
 
-/** How the shape of each older version becomes the next one. Empty: version 1 is the first. */
+/** Converts an event from each schema version to the next. The table is empty because version 1 is the only version. */
 const upcasters: Readonly<Record<number, (event: RoomEvent) => RoomEvent>> = {}
 
 /**
- * Reads a stored event of a room's stream, in today's shape; what is stored stays as it is.
- * @throws Error when a newer version than this one wrote the event: to read on would misread it
+ * Upcasts a stored event to the current schema version. The stored event is not modified.
+ * @throws Error if a newer release wrote the event, because this release could misread it
  */
 export const toRoomEvent = ({ id, type, data, metadata, revision }: StoredEvent): RoomEvent => {
   const event = { id, type, data, metadata, revision } as unknown as RoomEvent
   const { schema } = event.metadata
   if (schema > currentSchemaVersion) {
-    throw new Error(`event ${id} has schema ${schema}; this version reads up to ${currentSchemaVersion}: update Room Ledger`)
+    throw new Error(
+      `Event ${id} has schema version ${schema}, but this release supports versions up to ${currentSchemaVersion}. Upgrade Room Ledger.`,
+    )
   }
   let current = event
   for (let version = schema; version < currentSchemaVersion; version += 1) {
@@ -39,11 +41,11 @@ export const toRoomEvent = ({ id, type, data, metadata, revision }: StoredEvent)
 }
 
 /**
- * Reads stored events of a room's stream in order to fold them.
- * @param deniesRoom whether an answer says that the vendor has no such room: the domain knows none of the vendor's codes
+ * Prepares the stored events of a room's stream for folding.
+ * @param deniesRoom checks whether a vendor response means "room not found". It is injected because the domain knows no vendor error codes.
  */
-export const readRoomEvents = (stored: readonly StoredEvent[], deniesRoom: (answer: VendorAnswer) => boolean): readonly RoomEvent[] =>
+export const readRoomEvents = (stored: readonly StoredEvent[], deniesRoom: (response: VendorAnswer) => boolean): readonly RoomEvent[] =>
   stored.map(toRoomEvent).map((event) => {
-    const isDenial = event.type === 'RequestRejected' && deniesRoom(event.data.vendor)
-    return isDenial ? { ...event, deniesRoom: true } : event
+    const isRoomNotFound = event.type === 'RequestRejected' && deniesRoom(event.data.vendor)
+    return isRoomNotFound ? { ...event, deniesRoom: true } : event
   })

@@ -1,95 +1,101 @@
+/** Folds the events of a room's stream into its state. */
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
 import { provesAnotherLife } from './lost-lives.js'
 import {
+  buildOperations,
   evolveOperations,
-  isRequestOrOutcome,
+  getOperationId,
   isOperationOpen,
   isRequest,
-  getOperationId,
-  buildOperations,
+  isRequestOrOutcome,
   type Operation,
 } from './operations.js'
 import { extractReviews } from './reviews.js'
+import { FullHistoryRequired, initialRoom, type Life, type RoomSnapshot, type RoomState } from './room-state.js'
 import {
-  withPlausibleTime,
   compareFacts,
+  getChangeLowerBound,
+  getFactSortKey,
   getReportedInfo,
   isReconciledDestroy,
   isSecondPrecisionCreate,
-  getChangeLowerBound,
-  summarizeFact,
-  getFactSortKey,
   placeFacts,
   placeNextFact,
+  summarizeFact,
+  withPlausibleTime,
   type PlacedFact,
 } from './timeline.js'
-import { initialRoom, type Life, type RoomSnapshot, FullHistoryRequired, type RoomState } from './room-state.js'
 
 /**
- * Takes further events of the stream into account, in the order of recording.
+ * Applies new events, given in recording order, to a room's state.
  *
- * A fact newer than all before (the usual case) is folded on its own, however long the history is. A late one is put into its
- * place, and the facts are folded again: a late change takes effect only where no newer one replaces it.
- * @throws PastNeeded
+ * A fact is usually newer than all the others, and is then applied on its own, however long the history is. A late fact is inserted at its
+ * event time and all facts are folded again, so a late change takes effect only if no newer change overrides it.
+ * @throws FullHistoryRequired if the state is compacted and the events concern the removed history
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
   const facts = events.filter(isFact).map(toFoldedFact)
-  const others = facts.length === events.length ? [] : events
-  const calls = others.filter(isRequestOrOutcome)
-  const reviews = others.flatMap(extractReviews)
-  const erasures = others.filter(({ type }) => type === 'SubjectErased').length
-  if (state.snapshot && (reviews.length > 0 || reachesPast(state, events, facts))) {
+  // Most batches contain only facts, and can skip the three scans below.
+  const eventsToScan = facts.length === events.length ? [] : events
+  const calls = eventsToScan.filter(isRequestOrOutcome)
+  const reviews = eventsToScan.flatMap(extractReviews)
+  const erasures = eventsToScan.filter(({ type }) => type === 'SubjectErased').length
+  if (state.snapshot && (reviews.length > 0 || affectsCompactedHistory(state, events, facts))) {
     throw new FullHistoryRequired()
   }
   return {
     ...state,
-    ...withFacts(state, facts),
+    ...addFacts(state, facts),
     operations: events.reduce(evolveOperations, state.operations),
     calls: calls.length === 0 ? state.calls : [...state.calls, ...calls],
     reviews: reviews.length === 0 ? state.reviews : [...state.reviews, ...reviews],
     ...(erasures > 0 && { erasures: (state.erasures ?? 0) + erasures }),
-    firstRevision: firstRead(events, state.firstRevision),
+    firstRevision: findFirstRevision(events, state.firstRevision),
     ...findLastRecordedFact(facts, state),
   }
 }
 
-/** True if events concern the part that was left out of a room: a fact that is late, or an operation that has ended. */
-const reachesPast = ({ snapshot: past, operations }: RoomState, events: readonly RoomEvent[], facts: readonly RecordedFact[]): boolean => {
-  if (facts.some(({ metadata }) => metadata.occurredAt <= past!.until)) {
+/** True if a fact occurred in the period that the snapshot covers, or an event refers to an operation that compaction removed. */
+const affectsCompactedHistory = (
+  { snapshot, operations }: RoomState,
+  events: readonly RoomEvent[],
+  facts: readonly RecordedFact[],
+): boolean => {
+  if (facts.some(({ metadata }) => metadata.occurredAt <= snapshot!.until)) {
     return true
   }
-  const known = new Set(operations.map(({ operationId }) => operationId))
+  const knownOperationIds = new Set(operations.map(({ operationId }) => operationId))
   return events.some((event) => {
     const operationId = getOperationId(event)
     if (isRequest(event)) {
-      known.add(operationId!)
+      knownOperationIds.add(operationId!)
     }
-    return operationId !== undefined && !known.has(operationId)
+    return operationId !== undefined && !knownOperationIds.has(operationId)
   })
 }
 
-const firstRead = (events: readonly RoomEvent[], before: number): number =>
-  events.reduce((first, { revision }) => (first < 0 ? revision : Math.min(first, revision)), before)
+const findFirstRevision = (events: readonly RoomEvent[], firstSoFar: number): number =>
+  events.reduce((first, { revision }) => (first < 0 ? revision : Math.min(first, revision)), firstSoFar)
 
 export const foldRoom = (events: readonly RoomEvent[]): RoomState => evolveRoom(initialRoom, events)
 
-/** True if some of a room's callbacks came before they were recorded. */
-export const isBackfilled = ({ facts: sorted, snapshot: past }: Pick<RoomState, 'facts' | 'snapshot'>): boolean =>
-  past?.isBackfilled === true || sorted.some(({ backfilled }) => backfilled !== undefined)
+/** True if any of the room's callbacks were imported or replayed from quarantine. */
+export const isBackfilled = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): boolean =>
+  snapshot?.isBackfilled === true || facts.some(({ backfilled }) => backfilled !== undefined)
 
-/** Summary of the fact recorded last. */
-export const findLastRecordedFact = (facts: readonly RecordedFact[], before: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoom) =>
+/** Returns the revision and recording time of the last recorded fact, or those of `previous` if its revision is higher. */
+export const findLastRecordedFact = (facts: readonly RecordedFact[], previous: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoom) =>
   facts.reduce(
     (last, { revision, metadata }) => (revision >= last.factRevision ? { factRevision: revision, heardAt: metadata.recordedAt } : last),
-    { factRevision: before.factRevision, heardAt: before.heardAt },
+    { factRevision: previous.factRevision, heardAt: previous.heardAt },
   )
 
 export const foldOperations = (facts: readonly RecordedFact[], calls: readonly RoomEvent[]): readonly Operation[] =>
   buildOperations([...calls, ...facts].toSorted((a, b) => a.revision - b.revision))
 
 /**
- * A fact as it is held: with the times that are believed, and only with the metadata that the domain reads. The rest, above all the
- * callback's body, is most of the memory. All have one shape, which makes each look at them faster.
+ * Converts a fact to its in-memory form, with a plausible time and only the metadata that the domain reads. The rest, especially the
+ * callback body, would take most of the memory. Every result has the same object shape, which speeds up property access.
  */
 export const toFoldedFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
   const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata
@@ -106,48 +112,48 @@ export const toFoldedFact = ({ id, type, data, revision, metadata }: RecordedFac
   } as RecordedFact
 }
 
-type Facts = Pick<RoomState, 'facts' | 'life'>
+type FoldedFacts = Pick<RoomState, 'facts' | 'life'>
 
-const withFacts = ({ facts: sorted, life, snapshot: past }: RoomState, facts: readonly RecordedFact[]): Facts => {
-  if (facts.length === 0) {
-    return { facts: sorted, life }
+const addFacts = ({ facts: knownFacts, life, snapshot }: RoomState, newFacts: readonly RecordedFact[]): FoldedFacts => {
+  if (newFacts.length === 0) {
+    return { facts: knownFacts, life }
   }
-  const all = [...sorted]
-  for (const [index, fact] of facts.entries()) {
-    const placed = tryPlaceNewestFact({ facts: all, life }, fact)
+  const facts = [...knownFacts]
+  for (const [index, fact] of newFacts.entries()) {
+    const placed = tryPlaceNewestFact({ facts, life }, fact)
     if (!placed) {
-      return foldFacts([...all, ...facts.slice(index)], past)
+      return foldFacts([...facts, ...newFacts.slice(index)], snapshot)
     }
-    all.push(fact)
+    facts.push(fact)
     life = evolveLife(life, placed)
   }
-  return { facts: all, life }
+  return { facts, life }
 }
 
-/** Folds facts, given in any order and however often, into the newest life. */
-export const foldFacts = (facts: readonly RecordedFact[], past?: RoomSnapshot): Facts => {
-  const sorted = eachOnce(facts)
-  return { facts: sorted, life: foldLife(placeFacts(sorted, summarizeFact, past?.from), past) }
+/** Sorts facts and folds them into the room's latest life. The input may be in any order and may contain duplicates. */
+export const foldFacts = (facts: readonly RecordedFact[], snapshot?: RoomSnapshot): FoldedFacts => {
+  const sorted = sortAndDeduplicate(facts)
+  return { facts: sorted, life: foldLife(placeFacts(sorted, summarizeFact, snapshot?.from), snapshot) }
 }
 
 /**
- * Facts in the order of their times, each once, however often it is given. Versions that compared callbacks by their bytes
- * recorded one that was sent again with other bytes as another fact: of those the first one counts.
+ * Sorts facts by event time and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with different
+ * formatting may be stored as a second fact with its own ID. In that case, only the copy that was recorded first is kept.
  */
-const eachOnce = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
-  const byId = new Map(facts.map((fact) => [fact.id, fact]))
-  const sorted = [...byId.values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)))
+const sortAndDeduplicate = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
+  const factsById = new Map(facts.map((fact) => [fact.id, fact]))
+  const sorted = [...factsById.values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)))
   if (!sorted.some(({ knownByBytes }) => knownByBytes)) {
     return sorted
   }
-  const repeated = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((same) =>
-    same.some(({ knownByBytes }) => knownByBytes) ? same.toSorted((a, b) => a.revision - b.revision).slice(1) : [],
+  const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) =>
+    copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : [],
   )
-  const copies = new Set(repeated)
-  return sorted.filter((fact) => !copies.has(fact))
+  const duplicates = new Set(laterCopies)
+  return sorted.filter((fact) => !duplicates.has(fact))
 }
 
-/** Identifies a fact by the content of its callback; callbacks compared by their bytes count as far as they are still known. */
+/** Returns a key that is equal for facts with the same content. It detects duplicates of `knownByBytes` facts, whose IDs may differ. */
 export const getFactContentKey = ({
   type,
   data,
@@ -155,50 +161,53 @@ export const getFactContentKey = ({
 }: Pick<RecordedFact, 'type' | 'data'> & { readonly metadata: Pick<RecordedFact['metadata'], 'occurredAt' | 'actor'> }): string =>
   JSON.stringify([type, metadata.occurredAt, data, metadata.actor])
 
-/** Places a fact that is newer than all before without looking at them; undefined: all of them are needed to place it. */
-export const tryPlaceNewestFact = ({ facts: sorted, life }: Facts, fact: RecordedFact): PlacedFact<RecordedFact> | undefined => {
-  const moment = summarizeFact(fact)
-  const { type, occurredAt } = moment
-  const newest = sorted.at(-1)
-  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreate(moment))) {
+/**
+ * The fast path of `placeFacts`, for a fact that is newer than all the others.
+ * @returns the placed fact, or undefined if all facts must be placed again
+ */
+export const tryPlaceNewestFact = ({ facts, life }: FoldedFacts, fact: RecordedFact): PlacedFact<RecordedFact> | undefined => {
+  const summary = summarizeFact(fact)
+  const { type, occurredAt } = summary
+  const newest = facts.at(-1)
+  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreate(summary))) {
     return undefined
   }
-  if (life?.destroyedAt && provesAnotherLife(moment, life.destroyedAt)) {
+  if (life?.destroyedAt && provesAnotherLife(summary, life.destroyedAt)) {
     // The new life takes over the facts since the previous destroy.
     return undefined
   }
   if (type === 'RoomDestroyed') {
-    // A create of this very second may have to wait for it. The facts of that second are the last ones.
+    // A second-precision create in the same second may have to move after this destroy. Only the last few facts can be in that second.
     const second = occurredAt.slice(0, 19)
-    const last = sorted.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreate(summarizeFact(known)))
+    const last = facts.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreate(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= second) {
       return undefined
     }
   }
-  return placeNextFact({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, moment)
+  return placeNextFact({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, summary)
 }
 
-/** The newest life that facts lead to, which stand in the order in which they count. */
-export const foldLife = (placed: readonly PlacedFact<RecordedFact>[], past?: RoomSnapshot): Life | undefined =>
-  placed.filter(({ at }) => !past || at > past.until).reduce<Life | undefined>(evolveLife, past?.life)
+/** Folds facts that are already in event-time order into the room's latest life. */
+export const foldLife = (placed: readonly PlacedFact<RecordedFact>[], snapshot?: RoomSnapshot): Life | undefined =>
+  placed.filter(({ at }) => !snapshot || at > snapshot.until).reduce<Life | undefined>(evolveLife, snapshot?.life)
 
 const evolveLife = (current: Life | undefined, placed: PlacedFact<RecordedFact>): Life | undefined => {
-  const { fact, beginsLife: begins, afterDestroy } = placed
-  if (begins) {
-    return withFact(newLife(placed), placed)
+  const { fact, beginsLife, afterDestroy } = placed
+  if (beginsLife) {
+    return applyFact(createLife(placed), placed)
   }
   if (!current) {
     return undefined
   }
-  const isEnd = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
-  if (isEnd && current.status === 'destroyed') {
-    return endedAgain(current, fact)
+  const reportsEnd = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
+  if (reportsEnd && current.status === 'destroyed') {
+    return applyRepeatedEnd(current, fact)
   }
-  // A look that found no room ends nothing: the destroy that is recorded with it does.
-  return afterDestroy || (isEnd && fact.type === 'RoomObserved') ? current : withFact(current, placed)
+  // A check that finds no room does not end the life. The `RoomDestroyed` fact that is recorded with the check does.
+  return afterDestroy || (reportsEnd && fact.type === 'RoomObserved') ? current : applyFact(current, placed)
 }
 
-const newLife = ({ fact, at, life }: PlacedFact<RecordedFact>): Life => ({
+const createLife = ({ fact, at, life }: PlacedFact<RecordedFact>): Life => ({
   life,
   status: 'active',
   origin: fact.type === 'RoomCreated' ? 'created' : 'observed',
@@ -214,9 +223,9 @@ const newLife = ({ fact, at, life }: PlacedFact<RecordedFact>): Life => ({
   statistics: null,
 })
 
-/** Each value that the fact carries replaces the one before: facts come here in the order in which they happened. */
-const withFact = (before: Life, { fact, summary: moment, at }: PlacedFact<RecordedFact>): Life => {
-  const life = { ...before, updatedAt: at, owner: moment.to ?? before.owner, info: { ...before.info, ...getReportedInfo(fact) } }
+/** Facts are applied in event-time order, so each value in a fact replaces the previous value. */
+const applyFact = (previous: Life, { fact, summary, at }: PlacedFact<RecordedFact>): Life => {
+  const life = { ...previous, updatedAt: at, owner: summary.to ?? previous.owner, info: { ...previous.info, ...getReportedInfo(fact) } }
   switch (fact.type) {
     case 'RoomMetadataSet':
       return { ...life, metadata: { ...life.metadata, ...fact.data.entries } }
@@ -233,7 +242,7 @@ const withFact = (before: Life, { fact, summary: moment, at }: PlacedFact<Record
         ...life,
         status: 'destroyed',
         destroyedAt: at,
-        ...(isReconciledDestroy(moment) && { destroyedWithin: { after: getChangeLowerBound(moment, before.updatedAt), by: at } }),
+        ...(isReconciledDestroy(summary) && { destroyedWithin: { after: getChangeLowerBound(summary, previous.updatedAt), by: at } }),
         destroyCause: fact.data.cause,
         destroyedBy: [fact.id],
         statistics: fact.data.statistics ?? null,
@@ -243,8 +252,8 @@ const withFact = (before: Life, { fact, summary: moment, at }: PlacedFact<Record
   }
 }
 
-/** A callback that reports a destroy which a look had found already only adds cause and statistics. */
-const endedAgain = (life: Life, fact: RecordedFact): Life => {
+/** Applies another report that a life has ended. If a check found the destroy first, the callback adds only its cause and statistics. */
+const applyRepeatedEnd = (life: Life, fact: RecordedFact): Life => {
   const destroyedBy = [...life.destroyedBy, fact.id]
   if (fact.type !== 'RoomDestroyed' || life.destroyCause !== null || fact.data.cause === null) {
     return { ...life, destroyedBy }
@@ -254,7 +263,7 @@ const endedAgain = (life: Life, fact: RecordedFact): Life => {
 
 export const getOpenOperations = ({ operations }: Pick<RoomState, 'operations'>): readonly Operation[] => operations.filter(isOperationOpen)
 
-/** The statistics that a room shows: those of the destroy callback, else those that the vendor answered to the destroy call. */
+/** Returns the statistics from the destroy callback, falling back to those in the vendor's response to the destroy command. */
 export const getLifeStatistics = (
   life: Life,
   operations: readonly Operation[],
@@ -262,27 +271,33 @@ export const getLifeStatistics = (
   if (life.statistics) {
     return { statistics: life.statistics, statisticsSource: 'callback' }
   }
-  const call = operations.find(
+  const destroyOperation = operations.find(
     ({ vendor, confirmation }) => vendor?.statistics && confirmation && life.destroyedBy.includes(confirmation.eventId),
   )
-  return call ? { statistics: call.vendor!.statistics!, statisticsSource: 'command' } : { statistics: null, statisticsSource: null }
+  if (!destroyOperation) {
+    return { statistics: null, statisticsSource: null }
+  }
+  return { statistics: destroyOperation.vendor!.statistics!, statisticsSource: 'command' }
 }
 
-/** The public view of a room, alone or in a list; undefined while no fact reports it. `revision` is that of its newest fact. */
+/**
+ * Builds the API representation of a room, for single responses and lists. Its `revision` is that of the last recorded fact.
+ * @returns undefined if no fact shows that the room has existed
+ */
 export const toRoomView = (roomId: string, state: RoomState) => {
   const { life, operations, factRevision, heardAt, erasures } = state
   if (!life) {
     return undefined
   }
-  const { destroyedBy: _by, statistics: _statistics, ...view } = life
+  const { destroyedBy: _destroyedBy, statistics: _statistics, ...view } = life
   return {
     roomId,
     ...view,
     ...getLifeStatistics(life, operations),
     revision: factRevision,
-    /** How often accounts were erased from its record: what it says of them is another since. Absent: never. */
+    /** The number of erasures that have replaced an account in this room's events. Omitted if there have been none. */
     ...(erasures !== undefined && { erasures }),
-    /** When the newest fact was recorded, from a callback or a look at the vendor. A look that finds nothing new records nothing. */
+    /** When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact. */
     vendorHeardAt: heardAt,
     pendingOperations: getOpenOperations(state).map(({ operationId, kind, status, requestedAt }) => ({
       operationId,

@@ -1,44 +1,43 @@
-import { summarizeFact, placeFacts, type PlacedFact, type LifecycleState } from './timeline.js'
 import type { RecordedFact } from './events.js'
 import type { RoomState } from './room-state.js'
+import { placeFacts, summarizeFact, type LifecycleState, type PlacedFact } from './timeline.js'
 
 /**
- * A place between two lives where a room's stream can be cut: no fact on one side says anything of the other side. So the history
- * and the owners of some lives can be read without the rest.
+ * A position between two lives in a room's stream where no fact on one side affects the other side. The history and owners of some lives
+ * can therefore be read without loading the whole stream.
  */
 export interface SplitPoint {
-  /** Of the first event behind it. */
+  /** The revision of the first event after the split point. */
   readonly revision: number
-  /** How many lives stand before it. */
+  /** The number of lives before the split point. */
   readonly life: number
-  /** When the life behind it was created. A fact that happened then or earlier, and is recorded later, makes the cut invalid. */
+  /** When the next life was created. A late fact that occurred at or before this time invalidates the split point. */
   readonly createdAt: string
 }
 
-/** Where a room stands at a cut. */
 export const getLifecycleAtSplit = ({ life }: Pick<SplitPoint, 'life'>): LifecycleState => ({ life, isOpen: false })
 
-/** The cuts among the facts that are held, in their order. */
-export const findSplitPoints = ({ facts: sorted, snapshot: past }: Pick<RoomState, 'facts' | 'snapshot'>): readonly SplitPoint[] => {
-  const placed = placeFacts(sorted, summarizeFact, past?.from)
-  /** Of each fact, the first that was recorded of it and those behind it. */
-  const firstBehind = placed.map(({ fact }) => fact.revision)
+/** Returns the split points among the facts in a room's state, in stream order. */
+export const findSplitPoints = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): readonly SplitPoint[] => {
+  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  /** For each index, the lowest revision among that fact and all newer facts. */
+  const lowestRevisionFrom = placed.map(({ fact }) => fact.revision)
   for (let index = placed.length - 2; index >= 0; index -= 1) {
-    firstBehind[index] = Math.min(firstBehind[index]!, firstBehind[index + 1]!)
+    lowestRevisionFrom[index] = Math.min(lowestRevisionFrom[index]!, lowestRevisionFrom[index + 1]!)
   }
-  const cuts: SplitPoint[] = []
-  let newest = past?.last.factRevision ?? -1
-  let last: PlacedFact<RecordedFact> | undefined
+  const splitPoints: SplitPoint[] = []
+  let highestRevision = snapshot?.last.factRevision ?? -1
+  let lastEffective: PlacedFact<RecordedFact> | undefined
   for (const [index, next] of placed.entries()) {
-    const { fact, summary: moment, at, life, beginsLife: begins, afterDestroy } = next
-    const isFirst = begins && moment.type === 'RoomCreated' && at === moment.occurredAt
-    if (isFirst && last?.summary.type === 'RoomDestroyed' && newest < firstBehind[index]!) {
-      cuts.push({ revision: newest + 1, life: life - 1, createdAt: at })
+    const { fact, summary, at, life, beginsLife, afterDestroy } = next
+    const isUnmovedCreate = beginsLife && summary.type === 'RoomCreated' && at === summary.occurredAt
+    if (isUnmovedCreate && lastEffective?.summary.type === 'RoomDestroyed' && highestRevision < lowestRevisionFrom[index]!) {
+      splitPoints.push({ revision: highestRevision + 1, life: life - 1, createdAt: at })
     }
-    newest = Math.max(newest, fact.revision)
-    if (!afterDestroy && moment.exists !== false) {
-      last = next
+    highestRevision = Math.max(highestRevision, fact.revision)
+    if (!afterDestroy && summary.exists !== false) {
+      lastEffective = next
     }
   }
-  return cuts
+  return splitPoints
 }

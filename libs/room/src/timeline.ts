@@ -1,80 +1,74 @@
 /**
- * The order in which facts count, and the life of the room that each belongs to. Both follow from the set of facts alone: the
- * order of arrival leaves no trace.
+ * Puts facts in event-time order and assigns each fact to a life of the room. The result depends only on the set of facts, never on the
+ * order in which they arrived.
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
 import { findLostLifeStart } from './lost-lives.js'
 
-/** The data that decides the place of a fact. Entries of the projections have it; `momentOf` reads it off a recorded fact. */
+/** The fields that determine a fact's position in the timeline. Projection entries include them, and `summarizeFact` extracts them. */
 export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
   readonly eventId: string
   readonly type: string
-  /** Of `RoomObserved`: whether the vendor has the room. */
+  /** For `RoomObserved`, whether the room exists at the vendor. */
   readonly exists?: boolean | undefined
-  /** Of `OwnerChanged`: the owner before, as the vendor names it. */
+  /** For `OwnerChanged`, the previous owner as reported by the vendor. */
   readonly from?: string | undefined
-  /** The owner that the fact names. */
+  /** The owner that the fact reports. */
   readonly to?: string | undefined
 }
 
-/** The part that both projections emit of every fact: its context, and the data that decides its place. */
+/** The fields that both projections emit for every fact. */
 export interface EmittedEntry
   extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
   readonly revision: number
 }
 
-/** A fact in its place among the others. */
+/** A fact with its position in the room's timeline. */
 export interface PlacedFact<T> {
   readonly fact: T
   readonly summary: FactSummary
-  /** When it counts: its own time, or that of the destroy that it comes after. */
+  /** When the fact takes effect. This is its own time, unless it is a create that was moved after a destroy and takes that destroy's time. */
   readonly at: string
-  /** 1 for the first life of the room id; 0 for a look at a room that never existed. */
+  /** The life number, starting at 1. It is 0 for a check of a room that never existed. */
   readonly life: number
-  /** This fact began its life. */
   readonly beginsLife: boolean
-  /** The life was already over: the fact is kept and shown, without effect. */
+  /** Whether the life had already ended. Such a fact is stored and shown, but has no effect. */
   readonly afterDestroy: boolean
 }
 
-/** The vendor's clock may be so many milliseconds ahead of ours. */
+/** How far the vendor's clock may be ahead of ours. */
 export const maxVendorClockLeadMs = 60_000
 
-/** No time of the vendor's is older: the product is not. RFC 3339. */
+/** The vendor's product did not exist before this time, so an earlier timestamp must be wrong. */
 export const earliestPlausibleTime = '2015-01-01T00:00:00.000Z'
 
-/**
- * True if a time that the vendor claims can be true.
- * @param claimed RFC 3339 UTC with milliseconds, as is `receivedAt`
- */
-export const isPlausibleTime = (claimed: string, receivedAt: string): boolean =>
-  claimed >= earliestPlausibleTime && (claimed <= receivedAt || Date.parse(claimed) - Date.parse(receivedAt) <= maxVendorClockLeadMs)
+/** True if a vendor timestamp is neither too old nor too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
+export const isPlausibleTime = (claimedAt: string, receivedAt: string): boolean =>
+  claimedAt >= earliestPlausibleTime && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= maxVendorClockLeadMs)
 
-/**
- * The times of a fact as they count. A fact that was recorded with an impossible time counts from its recording; what the vendor
- * claimed is kept.
- */
-export const withPlausibleTime = <T extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'recordedAt' | 'claimedAt'>>(
-  times: T,
-): T => {
+type FactTimes = Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'recordedAt' | 'claimedAt'>
+
+/** Replaces an implausible vendor timestamp with the fact's recording time, and keeps the original in `claimedAt`. */
+export const withPlausibleTime = <T extends FactTimes>(times: T): T => {
   const { occurredAt, timeSource, recordedAt } = times
-  const isClaim = timeSource === 'eventTime' || timeSource === 'createTime'
-  if (!isClaim || isPlausibleTime(occurredAt, recordedAt)) {
+  const isVendorTime = timeSource === 'eventTime' || timeSource === 'createTime'
+  if (!isVendorTime || isPlausibleTime(occurredAt, recordedAt)) {
     return times
   }
   return { ...times, occurredAt: recordedAt, timeSource: 'received', claimedAt: occurredAt }
 }
 
-type OwnersNamed = Pick<FactSummary, 'from' | 'to' | 'exists'>
+type ReportedOwners = Pick<FactSummary, 'from' | 'to' | 'exists'>
 
-/** The owners that a fact names, and if a look found the room. */
-export const getReportedOwners = ({ data }: Fact): OwnersNamed => {
-  const said: { readonly roomId: string; readonly owner?: string; readonly lastInfo?: { readonly owner?: string } } & OwnersNamed = data
-  const { from, to, owner, lastInfo, exists } = said
+/** Returns the previous and current owner that a fact reports and, for a check, whether the room exists. */
+export const getReportedOwners = ({ data }: Fact): ReportedOwners => {
+  const reported: { readonly roomId: string; readonly owner?: string; readonly lastInfo?: { readonly owner?: string } } & ReportedOwners =
+    data
+  const { from, to, owner, lastInfo, exists } = reported
   return { from, to: to ?? owner ?? lastInfo?.owner, exists }
 }
 
-/** The room's attributes that a fact names. */
+/** Returns the room attributes that a fact reports. */
 export const getReportedInfo = ({ data }: Fact): RoomInfo => {
   if ('info' in data) {
     return data.info ?? {}
@@ -89,8 +83,8 @@ export const summarizeFact = (fact: RecordedFact): FactSummary => {
   return { eventId: fact.id, type: fact.type, occurredAt, occurredAfter, timeSource, source, from, to, exists }
 }
 
-/** Within one millisecond: a create before what it made possible, a destroy after all it ended. */
-const ranks: Record<string, number> = {
+/** Breaks ties within one millisecond. A room must be created before it can change, and cannot change after it is destroyed. */
+const rankByType: Record<string, number> = {
   RoomCreated: 0,
   RoomMetadataSet: 1,
   RoomMetadataDeleted: 1,
@@ -105,77 +99,87 @@ export type FactSortKey = Pick<FactSummary, 'eventId' | 'type' | 'occurredAt'>
 
 export const getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }: RoomEvent): FactSortKey => ({ eventId, type, occurredAt })
 
-/** Orders facts by time, rank of their kind, and id. RFC 3339 UTC times of one format compare as text. */
+/** Orders facts by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
 export const compareFacts = (a: FactSortKey, b: FactSortKey): number =>
-  compareText(a.occurredAt, b.occurredAt) || (ranks[a.type] ?? 9) - (ranks[b.type] ?? 9) || compareText(a.eventId, b.eventId)
+  compareStrings(a.occurredAt, b.occurredAt) ||
+  (rankByType[a.type] ?? 9) - (rankByType[b.type] ?? 9) ||
+  compareStrings(a.eventId, b.eventId)
 
-/** Of times of one format. */
+/** Returns the later of two timestamps, which must have the same format. */
 export const maxTimestamp = (a: string, b: string): string => (a > b ? a : b)
 
-const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
-/** State of a room before a fact. */
+/** Which life a room is in at some point of its timeline, and whether that life is still open. */
 export interface LifecycleState {
-  /** The number of its newest life; 0 before the first. */
+  /** The number of the latest life, or 0 before the first. */
   readonly life: number
   readonly isOpen: boolean
 }
 
-/** State of a room before its first fact. */
+/** The lifecycle state of a room before its first fact. */
 export const initialLifecycle: LifecycleState = { life: 0, isOpen: false }
 
-/** Places a fact in a life, given the facts before it. A life whose create was lost also depends on later facts: see `placeFacts`. */
-export const placeNextFact = <T>({ life, isOpen }: LifecycleState, fact: T, moment: FactSummary, at = moment.occurredAt): PlacedFact<T> => {
-  const { type, exists } = moment
-  const isMissing = type === 'RoomObserved' && exists === false
-  const begins = type === 'RoomCreated' || (!isMissing && (life === 0 || (type === 'RoomObserved' && !isOpen)))
-  return { fact, summary: moment, at, life: begins ? life + 1 : life, beginsLife: begins, afterDestroy: !begins && !isOpen && !isMissing }
+/** Assigns a fact to a life, based only on earlier facts. Detecting a lost create also needs later facts; see `placeFacts`. */
+export const placeNextFact = <T>(
+  { life, isOpen }: LifecycleState,
+  fact: T,
+  summary: FactSummary,
+  at = summary.occurredAt,
+): PlacedFact<T> => {
+  const { type, exists } = summary
+  const foundNoRoom = type === 'RoomObserved' && exists === false
+  const beginsLife = type === 'RoomCreated' || (!foundNoRoom && (life === 0 || (type === 'RoomObserved' && !isOpen)))
+  return { fact, summary, at, life: beginsLife ? life + 1 : life, beginsLife, afterDestroy: !beginsLife && !isOpen && !foundNoRoom }
 }
 
 type Entry<T> = Pick<PlacedFact<T>, 'fact' | 'summary'>
 
 /**
- * Puts facts into the order in which they count, and each into its life.
+ * Puts facts in event-time order and assigns each to a life. Three cases need more than a sort:
  *
- * Owner changes of one millisecond stand in the order in which they follow from each other. A create that is known to the second
- * only, in a life that is destroyed within that same second, waits for the destroy and counts from then: the room id was used
- * again at once. A destroy long after the previous one proves a life whose create was lost, and the facts between them belong to it.
- * @param from where the room stood before them
+ * - Owner changes in the same millisecond are ordered so that each one continues from the previous owner.
+ * - If the open life is destroyed in the same second as a second-precision create, the room ID was reused immediately. The create moves
+ *   after the destroy and takes the destroy's time.
+ * - A destroy long after the previous destroy proves that a create was lost. The facts between the two destroys belong to that new life.
+ *
+ * @param initial the lifecycle state before the first of the facts
  */
-export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => FactSummary, from = initialLifecycle): PlacedFact<T>[] => {
-  const sorted = [...facts].map((fact) => ({ fact, summary: momentFor(fact) })).toSorted((a, b) => compareFacts(a.summary, b.summary))
+export const placeFacts = <T>(facts: Iterable<T>, summarize: (fact: T) => FactSummary, initial = initialLifecycle): PlacedFact<T>[] => {
+  const sorted = [...facts].map((fact) => ({ fact, summary: summarize(fact) })).toSorted((a, b) => compareFacts(a.summary, b.summary))
   const placed: PlacedFact<T>[] = []
-  const waiting: Entry<T>[] = []
-  let standing = from
+  const deferredCreates: Entry<T>[] = []
+  let lifecycle = initial
   let owner: string | undefined
-  let lostLifeStart = from.life > 0 && !from.isOpen ? findLostLifeStart(sorted, 0, undefined) : undefined
-  const put = ({ fact, summary: moment }: Entry<T>, at: string, beginsLostLife = false): void => {
+  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findLostLifeStart(sorted, 0, undefined) : undefined
+  const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): void => {
     const next = beginsLostLife
-      ? { fact, summary: moment, at, life: standing.life + 1, beginsLife: true, afterDestroy: false }
-      : placeNextFact(standing, fact, moment, at)
+      ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false }
+      : placeNextFact(lifecycle, fact, summary, at)
     placed.push(next)
-    const isOpen = (next.beginsLife || standing.isOpen) && moment.type !== 'RoomDestroyed'
-    owner = isOpen ? (moment.to ?? (next.beginsLife ? undefined : owner)) : undefined
-    standing = { life: next.life, isOpen }
+    const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== 'RoomDestroyed'
+    const previousOwner = next.beginsLife ? undefined : owner
+    owner = isOpen ? (summary.to ?? previousOwner) : undefined
+    lifecycle = { life: next.life, isOpen }
   }
-  const waitsAt = (index: number, create: Entry<T>): boolean => standing.isOpen && isDestroyedWithinSecond(sorted, index, create.summary)
+  const mustDefer = (index: number, create: Entry<T>): boolean => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary)
 
   for (let index = 0; index < sorted.length; index += 1) {
-    chainTied(sorted, index, owner, standing)
+    reorderTiedOwnerChanges(sorted, index, owner, lifecycle)
     const next = sorted[index]!
     const { type, occurredAt } = next.summary
-    if (isSecondPrecisionCreate(next.summary) && waitsAt(index, next)) {
-      waiting.push(next)
+    if (isSecondPrecisionCreate(next.summary) && mustDefer(index, next)) {
+      deferredCreates.push(next)
       continue
     }
-    put(next, occurredAt, index === lostLifeStart)
+    place(next, occurredAt, index === lostLifeStart)
     if (type !== 'RoomDestroyed') {
       continue
     }
-    while (waiting[0] && !waitsAt(index, waiting[0])) {
-      put(waiting.shift()!, occurredAt)
+    while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) {
+      place(deferredCreates.shift()!, occurredAt)
     }
-    const hasEndedLife = !standing.isOpen && !placed.at(-1)!.afterDestroy
+    const hasEndedLife = !lifecycle.isOpen && !placed.at(-1)!.afterDestroy
     if (hasEndedLife) {
       lostLifeStart = findLostLifeStart(sorted, index + 1, occurredAt)
     }
@@ -183,16 +187,16 @@ export const placeFacts = <T>(facts: Iterable<T>, momentFor: (fact: T) => FactSu
   return placed
 }
 
-/** A create whose time is a whole second rounded down. One that the vendor gave in milliseconds looks the same only by chance. */
+/** True for a create whose time was rounded down to a whole second. A millisecond timestamp ends in `.000` only by chance. */
 export const isSecondPrecisionCreate = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
   type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
 
-/** A destroy that a look at the vendor found, and no callback reported. */
+/** True for a destroy that was found by a reconciliation check rather than reported by a callback. */
 export const isReconciledDestroy = ({ type, source }: FactSummary): boolean => type === 'RoomDestroyed' && source === 'reconciliation'
 
 /**
- * The last time at which a value was known to hold, before a fact replaced it. A change that reconciliation found may carry the
- * time of an earlier check that still saw the old value.
+ * Returns the last time at which a value was known to apply before a fact replaced it. A change found by reconciliation may carry the time
+ * of an earlier check that still saw the old value.
  * @param reportedAt the time of the last fact that reported the old value
  */
 export const getChangeLowerBound = ({ source, occurredAt, occurredAfter }: FactSummary, reportedAt: string): string => {
@@ -203,22 +207,27 @@ export const getChangeLowerBound = ({ source, occurredAt, occurredAfter }: FactS
 }
 
 const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, create: FactSummary): boolean => {
-  const end = new Date(Date.parse(create.occurredAt) + 1000).toISOString()
-  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt < end; next += 1) {
-    const { summary: moment } = sorted[next]!
-    if (moment.type === 'RoomDestroyed') {
+  const endOfSecond = new Date(Date.parse(create.occurredAt) + 1000).toISOString()
+  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt < endOfSecond; next += 1) {
+    const { summary } = sorted[next]!
+    if (summary.type === 'RoomDestroyed') {
       return true
     }
-    // The open life was superseded: its destroy is not in this second.
-    if (moment.type === 'RoomCreated' && !isSecondPrecisionCreate(moment)) {
+    // Another create has superseded the open life, so any later destroy belongs to a different life.
+    if (summary.type === 'RoomCreated' && !isSecondPrecisionCreate(summary)) {
       return false
     }
   }
   return false
 }
 
-/** If owner changes of one millisecond begin at `index`, puts them in the order of their chain. */
-const chainTied = <T>(sorted: Entry<T>[], index: number, owner: string | undefined, { life, isOpen }: LifecycleState): void => {
+/** If several owner changes in the same millisecond start at `index`, reorders them in place to form a chain. */
+const reorderTiedOwnerChanges = <T>(
+  sorted: Entry<T>[],
+  index: number,
+  owner: string | undefined,
+  { life, isOpen }: LifecycleState,
+): void => {
   const { type, occurredAt } = sorted[index]!.summary
   const isTied = (entry: Entry<T> | undefined): boolean => entry?.summary.type === type && entry.summary.occurredAt === occurredAt
   if (type !== 'OwnerChanged' || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) {
@@ -228,34 +237,37 @@ const chainTied = <T>(sorted: Entry<T>[], index: number, owner: string | undefin
   while (isTied(sorted[end])) {
     end += 1
   }
-  sorted.splice(index, end - index, ...inChain(sorted.slice(index, end), owner, ownersNamedAfter(sorted, end, isOpen || life === 0)))
+  const finalOwners = findExpectedFinalOwners(sorted, end, isOpen || life === 0)
+  sorted.splice(index, end - index, ...orderAsChain(sorted.slice(index, end), owner, finalOwners))
 }
 
 /**
- * Whom the next fact of that life that names an owner has as the one before; several where several do so in one millisecond. What
- * comes after the end of the life says nothing of it: a destroyed room keeps its owner, whenever the facts after it arrive.
+ * Looks ahead to see who should own the room after a group of tied owner changes. The next fact that reports an owner decides this. If
+ * that fact is one of several tied changes, the previous owner of each is a candidate.
+ *
+ * Facts after the end of the life are ignored, so that they cannot change the last owner of a destroyed room.
  */
-const ownersNamedAfter = <T>(sorted: readonly Entry<T>[], start: number, isOpen: boolean): readonly (string | undefined)[] => {
-  // A create that waits for the end of this life belongs to the next one.
-  const waits = (index: number, { summary: moment }: Entry<T>): boolean =>
-    isOpen && isSecondPrecisionCreate(moment) && isDestroyedWithinSecond(sorted, index, moment)
-  const next = sorted.findIndex(
+const findExpectedFinalOwners = <T>(sorted: readonly Entry<T>[], start: number, isOpen: boolean): readonly (string | undefined)[] => {
+  // A create that moves after this life's destroy belongs to the next life.
+  const isDeferred = (index: number, { summary }: Entry<T>): boolean =>
+    isOpen && isSecondPrecisionCreate(summary) && isDestroyedWithinSecond(sorted, index, summary)
+  const nextIndex = sorted.findIndex(
     (entry, index) =>
       index >= start &&
       (entry.summary.to !== undefined || entry.summary.type === 'RoomCreated' || entry.summary.type === 'RoomDestroyed') &&
-      !waits(index, entry),
+      !isDeferred(index, entry),
   )
-  const naming = sorted[next]?.summary
-  if (!naming || naming.type === 'RoomCreated') {
+  const next = sorted[nextIndex]?.summary
+  if (!next || next.type === 'RoomCreated') {
     return []
   }
-  if (naming.type !== 'OwnerChanged') {
-    return naming.to === undefined ? [] : [naming.to]
+  if (next.type !== 'OwnerChanged') {
+    return next.to === undefined ? [] : [next.to]
   }
   const owners: (string | undefined)[] = []
   for (
-    let index = next;
-    sorted[index]?.summary.type === naming.type && sorted[index]?.summary.occurredAt === naming.occurredAt;
+    let index = nextIndex;
+    sorted[index]?.summary.type === next.type && sorted[index]?.summary.occurredAt === next.occurredAt;
     index += 1
   ) {
     owners.push(sorted[index]!.summary.from)
@@ -263,56 +275,65 @@ const ownersNamedAfter = <T>(sorted: readonly Entry<T>[], start: number, isOpen:
   return owners
 }
 
-/** So many owner changes of one millisecond are compared in every order: more than a vendor makes. */
-const maxCompared = 8
+/** The most tied owner changes for which every order is tried. This is more than the vendor produces in one millisecond. */
+const maxExhaustiveChainLength = 8
 
-/**
- * Puts owner changes of one millisecond into the order in which they follow from each other: with as few gaps as possible. Of
- * several such orders, first what follows from the owner before, then as they are given.
- * @param owner the owner before them, if known
- * @param successors whom the changes after them name as the owner before; empty: none does
- */
-const inChain = <T>(tied: readonly Entry<T>[], owner: string | undefined, successors: readonly (string | undefined)[]): Entry<T>[] => {
-  if (tied.length > maxCompared) {
-    return inGreedyChain(tied, owner)
-  }
-  const known = new Map<string, { readonly order: readonly number[]; readonly gaps: number }>()
-  const shortest = (left: readonly number[], before: string | undefined): { readonly order: readonly number[]; readonly gaps: number } => {
-    if (left.length === 0) {
-      return { order: [], gaps: successors.length > 0 && successors.every((from) => isGap(before, from)) ? 1 : 0 }
-    }
-    const key = JSON.stringify([left, before])
-    const found = known.get(key)
-    if (found) {
-      return found
-    }
-    const orders = left.map((next) => {
-      const { from, to } = tied[next]!.summary
-      const gap = isGap(before, from) ? 1 : 0
-      const rest = shortest(
-        left.filter((index) => index !== next),
-        to,
-      )
-      return { order: [next, ...rest.order], gap, gaps: gap + rest.gaps }
-    })
-    const [best] = orders.toSorted((a, b) => a.gaps - b.gaps || a.gap - b.gap)
-    known.set(key, best!)
-    return best!
-  }
-  return shortest([...tied.keys()], owner).order.map((index) => tied[index]!)
+interface Chain {
+  /** Indexes into the list of tied changes. */
+  readonly order: readonly number[]
+  readonly gaps: number
 }
 
-/** The same without looking ahead. */
-const inGreedyChain = <T>(tied: readonly Entry<T>[], owner: string | undefined): Entry<T>[] => {
-  const left = [...tied]
+/**
+ * Orders tied owner changes so that the chain has as few gaps as possible. Among equally good orders, it prefers a change that continues
+ * from the previous owner, and then the input order.
+ * @param owner the owner before the changes, if known
+ * @param finalOwners the owners that later facts expect at the end of the chain; empty if there is no expectation
+ */
+const orderAsChain = <T>(
+  tied: readonly Entry<T>[],
+  owner: string | undefined,
+  finalOwners: readonly (string | undefined)[],
+): Entry<T>[] => {
+  if (tied.length > maxExhaustiveChainLength) {
+    return orderAsChainGreedily(tied, owner)
+  }
+  const cache = new Map<string, Chain>()
+  const findBestChain = (remaining: readonly number[], previousOwner: string | undefined): Chain => {
+    if (remaining.length === 0) {
+      const endsInGap = finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from))
+      return { order: [], gaps: endsInGap ? 1 : 0 }
+    }
+    const key = JSON.stringify([remaining, previousOwner])
+    const cached = cache.get(key)
+    if (cached) {
+      return cached
+    }
+    const candidates = remaining.map((next) => {
+      const { from, to } = tied[next]!.summary
+      const leadingGap = isGap(previousOwner, from) ? 1 : 0
+      const others = remaining.filter((index) => index !== next)
+      const rest = findBestChain(others, to)
+      return { order: [next, ...rest.order], leadingGap, gaps: leadingGap + rest.gaps }
+    })
+    const [best] = candidates.toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap)
+    cache.set(key, best!)
+    return best!
+  }
+  return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]!)
+}
+
+/** Orders tied owner changes by always taking the first change that continues the chain, without looking ahead. */
+const orderAsChainGreedily = <T>(tied: readonly Entry<T>[], owner: string | undefined): Entry<T>[] => {
+  const remaining = [...tied]
   const ordered: Entry<T>[] = []
-  while (left.length > 0) {
-    const before = ordered.length === 0 ? owner : ordered.at(-1)!.summary.to
-    const next = left.findIndex(({ summary: moment }) => !isGap(before, moment.from))
-    ordered.push(...left.splice(Math.max(0, next), 1))
+  while (remaining.length > 0) {
+    const previousOwner = ordered.length === 0 ? owner : ordered.at(-1)!.summary.to
+    const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from))
+    ordered.push(...remaining.splice(Math.max(0, next), 1))
   }
   return ordered
 }
 
-/** A change that does not name the owner before follows from any. */
+/** A change that does not report the previous owner can follow any owner. */
 const isGap = (owner: string | undefined, from: string | undefined): boolean => owner !== undefined && from !== undefined && owner !== from

@@ -1,100 +1,107 @@
-/** Changes that no callback reported, and only a look at the vendor found. */
-import { groupIntoLives, getOwnerSpans } from './as-of.js'
+/** Finds the changes that a reconciliation check discovered and no callback reported. */
+import { getOwnerSpans, groupIntoLives } from './as-of.js'
 import { clockToleranceMs } from './decide.js'
 import type { RecordedFact, RoomInfo } from './events.js'
 import { getMatchingFields } from './evidence.js'
 import type { Operation } from './operations.js'
-import { maxVendorClockLeadMs, maxTimestamp, summarizeFact, placeFacts, type PlacedFact } from './timeline.js'
 import type { RoomState, TimeBounds } from './room-state.js'
+import { maxTimestamp, maxVendorClockLeadMs, placeFacts, summarizeFact, type PlacedFact } from './timeline.js'
 
-/** A look showed `found` as the owner, though `expected` had been the last one known. */
+/** An owner change that a reconciliation check discovered. The last known owner was `expected`, but the check returned `found`. */
 export interface ReconciledOwnerChange {
   readonly life: number
   readonly expected: string
   readonly found: string
-  /** Between which moments it changed, perhaps more than once. */
+  /** The period in which the owner changed, possibly more than once. */
   readonly within: TimeBounds
-  /** The fact that names `expected`, and the one that the look recorded. */
+  /** The fact that reported `expected`, and the fact that the check recorded. */
   readonly eventIds: readonly [string, string]
   readonly occurredAt: string
   readonly recordedAt: string
-  /** When the last of the two events was recorded. */
+  /** The later of the two events' recording times. */
   readonly knownAt: string
 }
 
-/** The owners that only looks found, by all that is known now: a late callback takes the place of the look whose change it reports. */
-export const findReconciledOwnerChanges = (placed: readonly PlacedFact<RecordedFact>[]): readonly ReconciledOwnerChange[] =>
-  (placed.some(({ fact }) => fact.type === 'RoomObserved' || isFound(fact)) ? groupIntoLives(placed) : []).flatMap((life) =>
+/** Returns the owner changes that only a check discovered. If a late callback reports such a change, it is no longer included. */
+export const findReconciledOwnerChanges = (placed: readonly PlacedFact<RecordedFact>[]): readonly ReconciledOwnerChange[] => {
+  if (!placed.some(({ fact }) => fact.type === 'RoomObserved' || isFromReconciliation(fact))) {
+    return []
+  }
+  return groupIntoLives(placed).flatMap((life) =>
     getOwnerSpans(life).flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
-      const before = spans[index - 1]
-      // The beginning of what a callback reports is known.
-      if (!before || link === 'inferred' || !sinceWithin) {
+      const previous = spans[index - 1]
+      // A change that a callback reported has an exact time, and therefore no `sinceWithin`.
+      if (!previous || link === 'inferred' || !sinceWithin) {
         return []
       }
       const { recordedAt } = fact.metadata
-      const knownAt = maxTimestamp(recordedAt, before.reportedBy.fact.metadata.recordedAt)
-      const eventIds = [before.reportedBy.fact.id, fact.id] as const
+      const knownAt = maxTimestamp(recordedAt, previous.reportedBy.fact.metadata.recordedAt)
+      const eventIds = [previous.reportedBy.fact.id, fact.id] as const
       const times = { occurredAt: at, recordedAt, knownAt }
-      return [{ life: life.life, expected: before.value, found: value, within: sinceWithin, eventIds, ...times }]
+      return [{ life: life.life, expected: previous.value, found: value, within: sinceWithin, eventIds, ...times }]
     }),
   )
+}
 
-/** True if one of our own requests explains the owner that a look found: it asked for that owner, and had not been carried out before. */
+/** True if one of our operations explains the owner that a check found: it requested that owner and had not been confirmed earlier. */
 export const isOwnerRequested = (operations: readonly Operation[], { found, occurredAt, recordedAt }: ReconciledOwnerChange): boolean => {
-  const latest = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
+  const latestRequestTime = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
   return operations.some(({ kind, status, parameters, requestedAt, confirmation }) => {
-    // A room that is created for nobody in particular may be anybody's.
-    const asked = kind === 'create-room' ? (parameters.owner ?? found) : parameters.newOwner
-    const wasDoneBefore = confirmation !== null && confirmation.recordedAt < recordedAt
-    return asked === found && status !== 'rejected' && requestedAt <= latest && !wasDoneBefore
+    // A create that specifies no owner matches any owner.
+    const requestedOwner = kind === 'create-room' ? (parameters.owner ?? found) : parameters.newOwner
+    const wasConfirmedEarlier = confirmation !== null && confirmation.recordedAt < recordedAt
+    return requestedOwner === found && status !== 'rejected' && requestedAt <= latestRequestTime && !wasConfirmedEarlier
   })
 }
 
-/** A change that a look found, and that a callback should have reported and has not. */
+/** A change that a reconciliation check found, and whose callback has not arrived. */
 export interface UnreportedChange {
-  /** The event of the look. */
+  /** The event that the check recorded. */
   readonly eventId: string
   readonly recordedAt: string
-  /** The room has another owner, and no command of ours explains it: an anomaly. */
+  /** Whether this is an owner change that no command sent through this service explains. Such a change is an anomaly. */
   readonly isUnexplainedOwner: boolean
 }
 
-/** Changes of a room that callbacks should have reported, by all that is known now. Takes time in proportion to the room's facts. */
+/** Returns the changes to a room whose callbacks are still missing. The running time is proportional to the number of facts. */
 export const findUnreportedChanges = ({
-  facts: sorted,
+  facts,
   operations,
-  snapshot: past,
+  snapshot,
 }: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>): readonly UnreportedChange[] => {
-  if (!sorted.some(isFound)) {
+  if (!facts.some(isFromReconciliation)) {
     return []
   }
-  const placed = placeFacts(sorted, summarizeFact, past?.from)
-  const owners = findReconciledOwnerChanges(placed).map((found) => ({
-    eventId: found.eventIds[1],
-    recordedAt: found.recordedAt,
-    isUnexplainedOwner: !isOwnerRequested(operations, found),
+  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  const ownerChanges = findReconciledOwnerChanges(placed).map((change) => ({
+    eventId: change.eventIds[1],
+    recordedAt: change.recordedAt,
+    isUnexplainedOwner: !isOwnerRequested(operations, change),
   }))
   const callbacks = placed.filter(({ fact: { metadata } }) => metadata.source === 'callback')
-  const others = placed.filter((found) => {
-    const { fact, life, beginsLife: begins } = found
-    if (!isFound(fact)) {
+  const otherChanges = placed.filter((finding) => {
+    const { fact, life, beginsLife } = finding
+    if (!isFromReconciliation(fact)) {
       return false
     }
-    // A room that is first heard of by a look may be older than the ledger, unless we have created it.
+    // A room that a check discovers for the first time may predate the ledger. No callback is expected then, unless we created the room.
     if (fact.type === 'RoomObserved') {
-      return begins && (life > 1 || isCreatedByUs(operations, fact))
+      return beginsLife && (life > 1 || isCreatedByUs(operations, fact))
     }
-    const isCarried =
-      fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && reportedFields.some((field) => field in fact.data.info))
-    return isCarried && !callbacks.some((callback) => reports(callback, found))
+    const isCallbackExpected =
+      fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && updateCallbackFields.some((field) => field in fact.data.info))
+    return isCallbackExpected && !callbacks.some((callback) => reportsSameChange(callback, finding))
   })
-  return [...owners, ...others.map(({ fact }) => ({ eventId: fact.id, recordedAt: fact.metadata.recordedAt, isUnexplainedOwner: false }))]
+  return [
+    ...ownerChanges,
+    ...otherChanges.map(({ fact }) => ({ eventId: fact.id, recordedAt: fact.metadata.recordedAt, isUnexplainedOwner: false })),
+  ]
 }
 
-const isFound = ({ metadata }: RecordedFact): boolean => metadata.source === 'reconciliation'
+const isFromReconciliation = ({ metadata }: RecordedFact): boolean => metadata.source === 'reconciliation'
 
-/** The fields that the vendor's callback of an update carries (trtc 67938); the other fields change without one. */
-const reportedFields: readonly (keyof RoomInfo)[] = [
+/** The fields in the vendor's update callback (TRTC document 67938). Other fields change without a callback. */
+const updateCallbackFields: readonly (keyof RoomInfo)[] = [
   'roomName',
   'maxMemberCount',
   'isMessageDisabled',
@@ -110,10 +117,10 @@ const isCreatedByUs = (operations: readonly Operation[], { metadata: { operation
   operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room')
 
 /**
- * True if a callback reports the change that a look found: it happened between the last moment at which the old value was known and the
- * look.
+ * True if a callback reports the change that a check found. The callback's event time must be between the last time at which the old value
+ * was known and the check, allowing for clock skew.
  */
-const reports = (report: PlacedFact<RecordedFact>, finding: PlacedFact<RecordedFact>): boolean => {
+const reportsSameChange = (report: PlacedFact<RecordedFact>, finding: PlacedFact<RecordedFact>): boolean => {
   const { fact: callback, at } = report
   const { fact: found, at: foundAt } = finding
   if (callback.type !== found.type || Date.parse(at) - Date.parse(foundAt) > maxVendorClockLeadMs) {

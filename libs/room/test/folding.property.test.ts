@@ -61,7 +61,7 @@ describe('folding', () => {
       fc.property(arbitraryShuffledFacts, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
         const atOnce = foldRoom(again)
         // Without the short cut for facts that are newer than all before.
-        expect({ sorted: atOnce.facts, life: atOnce.life }).toEqual(foldFacts(again.map(toFoldedFact)))
+        expect({ facts: atOnce.facts, life: atOnce.life }).toEqual(foldFacts(again.map(toFoldedFact)))
         expect(again.reduce((state, fact) => evolveRoom(state, [fact]), initialRoom)).toEqual(atOnce)
         let state = initialRoom
         for (let start = 0, i = 0; start < again.length; i += 1) {

@@ -10,7 +10,7 @@ describe('reading an event of another version', () => {
   })
   it('given one of a newer version, when read, then reading stops and says what to do', () => {
     const newer = stored(currentSchemaVersion + 1)
-    expect(() => toRoomEvent(newer)).toThrow(`event e-9 has schema ${currentSchemaVersion + 1}`)
-    expect(() => toRoomEvent(newer)).toThrow('update Room Ledger')
+    expect(() => toRoomEvent(newer)).toThrow(`Event e-9 has schema version ${currentSchemaVersion + 1}`)
+    expect(() => toRoomEvent(newer)).toThrow('Upgrade Room Ledger')
   })
 })

@@ -1,38 +1,41 @@
-import { acceptedButNotDone } from '../operations.js'
 import type { RecordedFact } from '../events.js'
+import { acceptedButNotDone } from '../operations.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../owner-trail.js'
 import { maxTimestamp, type PlacedFact } from '../timeline.js'
-import { isOwnerRequested, findReconciledOwnerChanges } from '../unreported-changes.js'
+import { findReconciledOwnerChanges, isOwnerRequested } from '../unreported-changes.js'
 import { findOperatorsNewToRoom } from './operators-new-to-room.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 
 export interface AnomalyOptions {
-  /** A callback may take so long from the happening to the receipt, in milliseconds. */
+  /** A callback is late if it arrives more than this many milliseconds after the event that it reports. */
   readonly lateMs: number
 }
 
-/** The owner before is not the one that a callback names: a change is missing. What only a look shows is an unreported change. */
-const findOwnerGaps = ({ facts: sorted, snapshot: past }: AnomalySearchInput) => {
-  const { items, gaps } = readOwnerTrail(sorted.map(toOwnerTrailEntry), {}, past?.from)
+/**
+ * Finds callbacks whose previous owner differs from the last known owner, which means that a change is missing. Changes that only a check
+ * revealed are left to `findUnreportedOwners`.
+ */
+const findOwnerGaps = ({ facts, snapshot }: AnomalySearchInput) => {
+  const { items, gaps } = readOwnerTrail(facts.map(toOwnerTrailEntry), {}, snapshot?.from)
   return gaps.flatMap(({ life, expected, found, eventId }) => {
-    const place = items.findIndex((item) => item.eventId === eventId && item.link === 'inferred')
-    if (place < 0) {
+    const index = items.findIndex((item) => item.eventId === eventId && item.link === 'inferred')
+    if (index < 0) {
       return []
     }
-    const { recordedAt, sinceWithin } = items[place]!
-    const before = items[place - 1]!
-    const times = { occurredAt: sinceWithin!.by, recordedAt, knownAt: maxTimestamp(recordedAt, before.recordedAt) }
-    return [{ life, ...times, expected, found, eventIds: [before.eventId, eventId] }]
+    const { recordedAt, sinceWithin } = items[index]!
+    const previous = items[index - 1]!
+    const times = { occurredAt: sinceWithin!.by, recordedAt, knownAt: maxTimestamp(recordedAt, previous.recordedAt) }
+    return [{ life, ...times, expected, found, eventIds: [previous.eventId, eventId] }]
   })
 }
 
-/** Owners that only a look at the vendor found: no callback reported the change, and nobody asked for it here. */
+/** Finds owner changes that a check discovered, that no callback reported, and that were not requested through this service. */
 const findUnreportedOwners = ({ placed, operations }: AnomalySearchInput) =>
-  findReconciledOwnerChanges(placed).filter((found) => !isOwnerRequested(operations, found))
+  findReconciledOwnerChanges(placed).filter((change) => !isOwnerRequested(operations, change))
 
 /**
- * Callbacks that came long after what they report; `delayMs` from the happening to the receipt. One that was backfilled was received
- * before it was recorded, and nobody claims that it was late where nobody knows when.
+ * Finds callbacks that arrived long after the event that they report. `delayMs` is the time from the event to its receipt. A backfilled
+ * callback is measured by its original receipt time, and is never reported as late if that time is unknown.
  */
 const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOptions) =>
   placed.flatMap(({ fact, life }) => {
@@ -45,72 +48,75 @@ const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOp
   })
 
 /**
- * Reports of a room after its end, with no create between, and looks at the vendor that showed it there again. The end itself may be
- * reported twice: by a look, and by the callback. `life` is the one that had ended.
+ * Finds changes to a destroyed room with no create in between, and checks that found a destroyed room to exist. A second destroy is not an
+ * anomaly, because a check and a callback may both report the same one. `life` is the life that had ended.
  */
 const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
-  let end: PlacedFact<RecordedFact> | undefined
+  let lastDestroy: PlacedFact<RecordedFact> | undefined
   return placed.flatMap((next) => {
-    const { fact, beginsLife: begins, afterDestroy } = next
-    const before = end
-    if (begins) {
-      end = undefined
+    const { fact, beginsLife, afterDestroy } = next
+    const destroy = lastDestroy
+    if (beginsLife) {
+      lastDestroy = undefined
     }
     if (fact.type === 'RoomDestroyed' && !afterDestroy) {
-      end = next
+      lastDestroy = next
     }
-    if (!before || !(begins ? fact.type === 'RoomObserved' : afterDestroy && fact.type !== 'RoomDestroyed')) {
+    const isUnexpected = beginsLife ? fact.type === 'RoomObserved' : afterDestroy && fact.type !== 'RoomDestroyed'
+    if (!destroy || !isUnexpected) {
       return []
     }
-    const destroyedAt = before.fact.metadata.occurredAt
+    const destroyedAt = destroy.fact.metadata.occurredAt
     const { type, id, metadata } = fact
     return [
       {
-        life: before.life,
-        ...getAnomalyTimes(fact, before.fact.metadata.recordedAt),
+        life: destroy.life,
+        ...getAnomalyTimes(fact, destroy.fact.metadata.recordedAt),
         type,
         actor: metadata.actor,
         destroyedAt,
-        eventIds: [before.fact.id, id],
+        eventIds: [destroy.fact.id, id],
       },
     ]
   })
 }
 
-/** Operations that a look at the vendor confirmed, because no callback had until then; `unverified`: what not even the look showed. */
+/** Finds operations that a check confirmed because no callback had arrived. `unverified` lists the fields that the check could not confirm. */
 const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, confirmation }) => {
     if (confirmation?.source !== 'reconciliation') {
       return []
     }
     const { eventId, occurredAt, recordedAt, unverified } = confirmation
-    const shown = { occurredAt, recordedAt, knownAt: recordedAt, operationId, operation, requestedBy, ...(unverified && { unverified }) }
-    return [{ ...shown, eventIds: [requestEventId, eventId] }]
+    const details = { occurredAt, recordedAt, knownAt: recordedAt, operationId, operation, requestedBy, ...(unverified && { unverified }) }
+    return [{ ...details, eventIds: [requestEventId, eventId] }]
   })
 
 /**
- * Operations that the vendor said OK to and did not do. Shown by the request and its rejection; of those that versions before
- * took for confirmed, by the look that contradicted them.
+ * Finds operations that the vendor accepted but did not carry out. The evidence is the request and its rejection. Earlier releases recorded
+ * no rejection in this case, so for their operations the contradicting check is used instead.
  */
-const findNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
+const findAcceptedButNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, cause }) => {
     if (cause !== acceptedButNotDone) {
       return []
     }
-    const end =
+    const finalEvent =
       calls.find((event) => event.type === 'RequestRejected' && event.data.operationId === operationId) ??
       placed.find(({ fact: { type, metadata } }) => type === 'RoomObserved' && metadata.operationId === operationId)?.fact
-    return end ? [{ ...getAnomalyTimes(end), operationId, operation, requestedBy, eventIds: [requestEventId, end.id] }] : []
+    return finalEvent
+      ? [{ ...getAnomalyTimes(finalEvent), operationId, operation, requestedBy, eventIds: [requestEventId, finalEvent.id] }]
+      : []
   })
 
-/** Facts whose time by the vendor (`claimedAt`) cannot be true. They stand where they count: as of their receipt. */
+/** Finds facts with an implausible vendor timestamp (`claimedAt`). Such facts are ordered by their receipt time. */
 const findImplausibleTimes = ({ placed }: AnomalySearchInput) =>
   placed.flatMap(({ fact, life }) => {
     const { claimedAt } = fact.metadata
     return claimedAt === undefined ? [] : [{ life, ...getAnomalyTimes(fact), type: fact.type, claimedAt, eventIds: [fact.id] }]
   })
 
-/** The record begins later than it once did. The first event that is left shows it. */
+/** Detects that events were deleted from the start of the stream. The evidence is the first remaining event. */
 const findMissingEvents = ({ placed, calls, firstRevision: missing }: AnomalySearchInput) => {
   if (missing <= 0) {
     return []
@@ -119,7 +125,7 @@ const findMissingEvents = ({ placed, calls, firstRevision: missing }: AnomalySea
   return first ? [{ ...getAnomalyTimes(first), missing, eventIds: [first.id] }] : []
 }
 
-/** The finder of each kind. `eventIds`: the events that show the anomaly, in the order in which they count; the last one is the odd one. */
+/** The finder for each anomaly kind. In each result, `eventIds` lists the evidence in event-time order, ending with the anomalous event. */
 export const anomalyFinders = {
   'owner-change-unreported': findUnreportedOwners,
   'owner-gap': findOwnerGaps,
@@ -127,7 +133,7 @@ export const anomalyFinders = {
   'changed-after-destroy': findChangesAfterDestroy,
   'confirmed-by-reconciliation': findConfirmedByReconciliation,
   'operator-new-to-room': findOperatorsNewToRoom,
-  'accepted-but-not-done': findNotDone,
+  'accepted-but-not-done': findAcceptedButNotDone,
   'implausible-time': findImplausibleTimes,
   'events-missing': findMissingEvents,
 }

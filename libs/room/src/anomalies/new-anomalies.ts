@@ -1,16 +1,16 @@
 import { clockToleranceMs } from '../decide.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
 import { isAnomalousOperation, isRequest } from '../operations.js'
-import { getActorKey } from './operators-new-to-room.js'
-import { summarizeFact, placeNextFact } from '../timeline.js'
-import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
-import type { AnomalyOptions } from './finders.js'
 import type { RoomState } from '../room-state.js'
+import { placeNextFact, summarizeFact } from '../timeline.js'
+import type { AnomalyOptions } from './finders.js'
+import { getActorKey } from './operators-new-to-room.js'
+import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
 
 /**
- * The anomalies that events which came in since add to those before. Most callbacks come in their order, into a room that exists,
- * by accounts that have acted there: they are looked at alone, however long the room is.
- * @returns undefined where the others may have changed too: the room is to be searched whole
+ * Finds the anomalies that were added between two states of a room, without searching its whole history. This works for most callbacks,
+ * which arrive in order, for an active room, from an account that has acted in that room before.
+ * @returns the new anomalies, or undefined if existing anomalies may have changed and the whole room must be searched
  */
 export const findNewAnomalies = (
   roomId: string,
@@ -18,31 +18,33 @@ export const findNewAnomalies = (
   state: RoomState,
   options: AnomalyOptions,
 ): readonly Anomaly[] | undefined => {
-  // If its beginning was removed at the store, the rest may have been searched with it.
-  if (previous.firstRevision > 0 || state.reviews !== previous.reviews || mayChangeByOperations(previous, state)) {
+  // If the start of the stream was deleted from the store, the existing anomalies may have been computed from the deleted events.
+  if (previous.firstRevision > 0 || state.reviews !== previous.reviews || mayOperationsAffectAnomalies(previous, state)) {
     return undefined
   }
-  const acted = previous.snapshot?.actors.acted ?? []
-  const requests = previous.calls.filter(isRequest)
-  if (!state.calls.slice(previous.calls.length).every((call) => !isRequest(call) || hasActed(requests, call, acted))) {
+  const snapshotActors = previous.snapshot?.actors.acted ?? []
+  const earlierRequests = previous.calls.filter(isRequest)
+  const newCalls = state.calls.slice(previous.calls.length)
+  if (newCalls.some((call) => isRequest(call) && !hasActedBefore(earlierRequests, call, snapshotActors))) {
     return undefined
   }
   if (state.facts === previous.facts) {
     return []
   }
 
-  const { life, facts: sorted } = previous
-  const last = sorted.at(-1)
-  if (life?.status !== 'active' || !last || state.facts[sorted.length - 1] !== last) {
+  const { life, facts: earlierFacts } = previous
+  const last = earlierFacts.at(-1)
+  if (life?.status !== 'active' || !last || state.facts[earlierFacts.length - 1] !== last) {
     return undefined
   }
-  const facts = state.facts.slice(sorted.length)
+  const newFacts = state.facts.slice(earlierFacts.length)
   let { owner } = life
   let newest = last
-  for (const fact of facts) {
+  for (const fact of newFacts) {
     const { actor, operationId } = fact.metadata
-    const isAnswer = operationId !== undefined && state.operations.some((operation) => operation.operationId === operationId)
-    if (!(isAnswer || actor.kind === 'system' || hasActed(sorted, fact, acted)) || !followsFrom(fact, owner, newest)) {
+    const confirmsOperation = operationId !== undefined && state.operations.some((operation) => operation.operationId === operationId)
+    const hasKnownActor = confirmsOperation || actor.kind === 'system' || hasActedBefore(earlierFacts, fact, snapshotActors)
+    if (!hasKnownActor || !continuesOwnerChain(fact, owner, newest)) {
       return undefined
     }
     if (fact.type === 'OwnerChanged') {
@@ -50,20 +52,22 @@ export const findNewAnomalies = (
     }
     newest = fact
   }
-  const placed = facts.map((fact) => placeNextFact({ life: life.life, isOpen: true }, fact, summarizeFact(fact)))
-  return runAnomalyFinders(roomId, { placed, facts, operations: [], calls: [], firstRevision: 0 }, options, [
-    'late-callback',
-    'implausible-time',
-  ])
+  const placed = newFacts.map((fact) => placeNextFact({ life: life.life, isOpen: true }, fact, summarizeFact(fact)))
+  const input = { placed, facts: newFacts, operations: [], calls: [], firstRevision: 0 }
+  return runAnomalyFinders(roomId, input, options, ['late-callback', 'implausible-time'])
 }
 
 /**
- * True if an earlier event is an action of the same account or credential, and answers no request.
- * @param acted see `Actors`
+ * True if the event's actor also caused an earlier event that is not the result of an operation.
+ * @param snapshotActors the keys of the actors in the room's snapshot
  */
-const hasActed = (before: readonly RoomEvent[], { metadata: { actor, occurredAt } }: RoomEvent, acted: readonly string[]): boolean =>
-  acted.includes(getActorKey(actor)) ||
-  before.some(
+const hasActedBefore = (
+  earlierEvents: readonly RoomEvent[],
+  { metadata: { actor, occurredAt } }: RoomEvent,
+  snapshotActors: readonly string[],
+): boolean =>
+  snapshotActors.includes(getActorKey(actor)) ||
+  earlierEvents.some(
     ({ metadata }) =>
       metadata.operationId === undefined &&
       metadata.actor.id === actor.id &&
@@ -71,31 +75,30 @@ const hasActed = (before: readonly RoomEvent[], { metadata: { actor, occurredAt 
       metadata.occurredAt <= occurredAt,
   )
 
-const saysNothingOfOwners = new Set<RecordedFact['type']>(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
+const typesWithoutOwner = new Set<RecordedFact['type']>(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
 
-/** True if a fact leaves the chain of owners as it was, or only adds to it. Changes of one millisecond may change places. */
-const followsFrom = (fact: RecordedFact, owner: string | null, { metadata: { occurredAt } }: RecordedFact): boolean => {
+/** True if a fact leaves the owner trail unchanged or only extends it. A change in the same millisecond as the last fact may be reordered. */
+const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadata: { occurredAt } }: RecordedFact): boolean => {
   if (fact.type !== 'OwnerChanged') {
-    return saysNothingOfOwners.has(fact.type)
+    return typesWithoutOwner.has(fact.type)
   }
   const { from, to } = fact.data
   return from === owner && to !== owner && fact.metadata.source === 'callback' && fact.metadata.occurredAt > occurredAt
 }
 
-/** True if a changed operation is an anomaly, or was, or may explain an owner that a look at the vendor found. */
-const mayChangeByOperations = ({ operations: before }: RoomState, { facts: sorted, operations }: RoomState): boolean => {
-  if (operations === before) {
+/** True if an operation has changed that is or was anomalous, or that may explain an owner found by a reconciliation check. */
+const mayOperationsAffectAnomalies = ({ operations: previousOperations }: RoomState, { facts, operations }: RoomState): boolean => {
+  if (operations === previousOperations) {
     return false
   }
-  const look = sorted.findLast(({ type, metadata }) => type === 'RoomObserved' || metadata.source === 'reconciliation')
-  const lookedAt = look ? Date.parse(look.metadata.occurredAt) + clockToleranceMs : -Infinity
+  const lastCheck = facts.findLast(({ type, metadata }) => type === 'RoomObserved' || metadata.source === 'reconciliation')
+  const latestRequestTime = lastCheck ? Date.parse(lastCheck.metadata.occurredAt) + clockToleranceMs : -Infinity
   return operations.some((operation, index) => {
-    const earlier = before[index]
-    return (
-      operation !== earlier &&
-      (Date.parse(operation.requestedAt) <= lookedAt ||
-        isAnomalousOperation(operation) ||
-        (earlier !== undefined && isAnomalousOperation(earlier)))
-    )
+    const previous = previousOperations[index]
+    if (operation === previous) {
+      return false
+    }
+    const wasAnomalous = previous !== undefined && isAnomalousOperation(previous)
+    return Date.parse(operation.requestedAt) <= latestRequestTime || isAnomalousOperation(operation) || wasAnomalous
   })
 }

@@ -1,62 +1,68 @@
 import { isFact, type Actor, type RoomEvent } from '../events.js'
 import { isRequest } from '../operations.js'
-import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 import type { RoomActors } from '../room-state.js'
+import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 
 /**
- * The first action of each actor in the room, in the order in which it happened: accounts, credentials of the vendor's REST
- * API, and those of this service. The very first is none. A fact that answers a request of ours is the action of the credential that asked.
+ * Finds each actor's first action in a room, in event-time order. An actor is an account, or a credential for this service or the vendor's
+ * REST API. The room's very first actor is not an anomaly. A fact that confirms one of our requests counts as the requester's action.
  *
- * `life`: of a fact; a request belongs to none. `onBehalfOf`: whom the credential said it acts for. `namedBefore`: an earlier fact had
- * named this account as an owner or administrator of the room.
+ * Each result may include:
+ * - `life`: set only for a fact, because a request does not belong to a life.
+ * - `onBehalfOf`: the person that the credential claimed to act for.
+ * - `namedBefore`: whether an earlier fact listed the account as an owner or administrator of the room.
  */
-export const findOperatorsNewToRoom = (record: AnomalySearchInput) => findActors(record).operatorsNewToRoom
+export const findOperatorsNewToRoom = (input: AnomalySearchInput) => scanActors(input).operatorsNewToRoom
 
-/** Accounts and credentials that have acted in a room, and accounts that were named in it. */
-export const collectRoomActors = (record: AnomalySearchInput): RoomActors => findActors(record).actors
+/** Returns the accounts and credentials that have acted in a room, and the accounts that its facts mention. */
+export const collectRoomActors = (input: AnomalySearchInput): RoomActors => scanActors(input).actors
 
 export const getActorKey = ({ kind, id }: Actor): string => JSON.stringify([kind, id])
 
-const findActors = ({ placed, calls, operations, snapshot: past }: AnomalySearchInput) => {
-  const isHeld = ({ metadata }: RoomEvent): boolean => !past || metadata.occurredAt > past.until
-  // Facts keep the order in which they count; a request of the same moment stands behind them.
-  const happened = [...placed.map(({ fact }) => fact), ...calls].filter(isHeld).toSorted(byTime)
-  const lives = new Map(placed.map(({ fact, life }) => [fact.id, life]))
-  const asked = new Set(operations.map(({ operationId }) => operationId))
-  const acted = new Set(past?.actors.acted)
-  let firstRecordedAt = past?.actors.firstRecordedAt
-  const named = new Set(past?.actors.named)
-  const operatorsNewToRoom = happened.flatMap((event) => {
+const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput) => {
+  const isAfterSnapshot = ({ metadata }: RoomEvent): boolean => !snapshot || metadata.occurredAt > snapshot.until
+  // The sort is stable, so facts keep their order, and a request sorts after facts with the same time.
+  const events = [...placed.map(({ fact }) => fact), ...calls].filter(isAfterSnapshot).toSorted(compareByEventTime)
+  const lifeByFactId = new Map(placed.map(({ fact, life }) => [fact.id, life]))
+  const operationIds = new Set(operations.map(({ operationId }) => operationId))
+  const actorKeys = new Set(snapshot?.actors.acted)
+  let firstRecordedAt = snapshot?.actors.firstRecordedAt
+  const mentionedAccounts = new Set(snapshot?.actors.named)
+  const operatorsNewToRoom = events.flatMap((event) => {
     const { id, type, metadata } = event
     const { actor, operationId } = metadata
-    const acts = isFact(event) ? operationId === undefined || !asked.has(operationId) : isRequest(event)
-    const who = getActorKey(actor)
-    const isNew = acts && actor.kind !== 'system' && !acted.has(who)
-    const namedBefore = actor.kind === 'account' && named.has(actor.id)
-    for (const account of namedIn(event)) {
-      named.add(account)
+    const isAction = isFact(event) ? operationId === undefined || !operationIds.has(operationId) : isRequest(event)
+    const actorKey = getActorKey(actor)
+    const isNew = isAction && actor.kind !== 'system' && !actorKeys.has(actorKey)
+    const namedBefore = actor.kind === 'account' && mentionedAccounts.has(actor.id)
+    for (const account of getMentionedAccounts(event)) {
+      mentionedAccounts.add(account)
     }
     if (!isNew) {
       return []
     }
-    acted.add(who)
+    actorKeys.add(actorKey)
     if (firstRecordedAt === undefined) {
       firstRecordedAt = metadata.recordedAt
       return []
     }
-    const life = lives.get(id)
+    const life = lifeByFactId.get(id)
     const onBehalfOf = isRequest(event) ? event.data.requestedBy.onBehalfOf : undefined
-    const shown = { ...(life !== undefined && { life }), ...getAnomalyTimes(event, firstRecordedAt), type, actor }
-    return [{ ...shown, ...(onBehalfOf !== undefined && { onBehalfOf }), namedBefore, eventIds: [id] }]
+    const details = { ...(life !== undefined && { life }), ...getAnomalyTimes(event, firstRecordedAt), type, actor }
+    return [{ ...details, ...(onBehalfOf !== undefined && { onBehalfOf }), namedBefore, eventIds: [id] }]
   })
-  const actors: RoomActors = { ...(firstRecordedAt !== undefined && { firstRecordedAt }), acted: [...acted], named: [...named] }
+  const actors: RoomActors = {
+    ...(firstRecordedAt !== undefined && { firstRecordedAt }),
+    acted: [...actorKeys],
+    named: [...mentionedAccounts],
+  }
   return { operatorsNewToRoom, actors }
 }
 
-const byTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEvent): number =>
+const compareByEventTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEvent): number =>
   a.occurredAt < b.occurredAt ? -1 : a.occurredAt > b.occurredAt ? 1 : 0
 
-const namedIn = (event: RoomEvent): readonly string[] => {
+const getMentionedAccounts = (event: RoomEvent): readonly string[] => {
   switch (event.type) {
     case 'RoomCreated':
     case 'RoomObserved':

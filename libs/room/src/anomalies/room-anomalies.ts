@@ -1,47 +1,47 @@
 import type { Review } from '../reviews.js'
+import type { RoomState } from '../room-state.js'
 import { anomalyFinders, type AnomalyOptions } from './finders.js'
 import { toAnomalySearchInput, type AnomalySearchInput } from './search-input.js'
-import type { RoomState } from '../room-state.js'
 
 export type AnomalyKind = keyof typeof anomalyFinders
 export const anomalyKinds = Object.keys(anomalyFinders) as AnomalyKind[]
 
-/** Names of release 9db1f1e. */
+/** Maps the kind names that release 9db1f1e used to their current names. */
 export const legacyAnomalyKinds: Readonly<Record<string, AnomalyKind>> = { 'new-operator': 'operator-new-to-room' }
 
-/** Milliseconds that a callback may take from the happening to the receipt, where nobody says otherwise. */
+/** By default, a callback is late if it arrives more than this long after the event that it reports. */
 export const defaultLateCallbackMs = 60_000
 
-/** Something that an auditor should look at, and what shows it. */
+/** Something in a room's events that an auditor should review, with the supporting evidence. */
 export type Anomaly = {
   readonly [Kind in AnomalyKind]: {
     readonly kind: Kind
     readonly roomId: string
-    /** Absent: nobody has written down a look at it. */
+    /** Omitted if the anomaly has not been reviewed. */
     readonly reviews?: readonly Review[]
   } & Readonly<ReturnType<(typeof anomalyFinders)[Kind]>[number]>
 }[AnomalyKind]
 
-/** The anomalies of a room, newest first, by all that is known now. Takes time in proportion to the room's events. */
+/** Returns a room's current anomalies, newest first. The running time is proportional to the number of events. */
 export const findRoomAnomalies = (roomId: string, state: RoomState, options: AnomalyOptions): readonly Anomaly[] => {
-  const found = runAnomalyFinders(roomId, toAnomalySearchInput(state), options)
-  return found.map((anomaly) => withReviews(anomaly, state)).toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
+  const anomalies = runAnomalyFinders(roomId, toAnomalySearchInput(state), options)
+  return anomalies.map((anomaly) => withReviews(anomaly, state)).toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
 }
 
 export const runAnomalyFinders = (
   roomId: string,
-  record: AnomalySearchInput,
+  input: AnomalySearchInput,
   options: AnomalyOptions,
   kinds = anomalyKinds,
 ): readonly Anomaly[] =>
-  kinds.flatMap((kind) => anomalyFinders[kind](record, options).map((found) => ({ kind, roomId, ...found }) as Anomaly))
+  kinds.flatMap((kind) => anomalyFinders[kind](input, options).map((details) => ({ kind, roomId, ...details }) as Anomaly))
 
 const withReviews = (anomaly: Anomaly, { reviews }: RoomState): Anomaly => {
-  const own = reviews.filter(({ eventId, kinds }) => eventId === anomaly.eventIds.at(-1) && kinds.includes(anomaly.kind))
-  return own.length === 0 ? anomaly : { ...anomaly, reviews: own.map(({ review }) => review) }
+  const matching = reviews.filter(({ eventId, kinds }) => eventId === anomaly.eventIds.at(-1) && kinds.includes(anomaly.kind))
+  return matching.length === 0 ? anomaly : { ...anomaly, reviews: matching.map(({ review }) => review) }
 }
 
-/** Identifies an anomaly of a room, and orders them. The last of the events is the odd one. */
+/** Returns a key that identifies and sorts an anomaly within its room. The last of `eventIds` is the anomalous event. */
 export const getAnomalyKey = ({ knownAt, occurredAt, eventIds, kind }: Anomaly): readonly string[] => [
   knownAt,
   occurredAt,
@@ -49,8 +49,11 @@ export const getAnomalyKey = ({ knownAt, occurredAt, eventIds, kind }: Anomaly):
   kind,
 ]
 
-/** RFC 3339 UTC times of one format compare as text. */
+/** Compares two keys part by part. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
 export const compareAnomalyKeys = (a: readonly string[], b: readonly string[]): number => {
-  const differs = a.findIndex((part, place) => part !== b[place])
-  return differs < 0 ? 0 : a[differs]! < b[differs]! ? -1 : 1
+  const firstDifference = a.findIndex((part, index) => part !== b[index])
+  if (firstDifference < 0) {
+    return 0
+  }
+  return a[firstDifference]! < b[firstDifference]! ? -1 : 1
 }

@@ -1,25 +1,28 @@
 import type { RecordedFact, RoomEvent } from '../events.js'
-import { maxTimestamp, summarizeFact, placeFacts, type PlacedFact } from '../timeline.js'
 import type { RoomState } from '../room-state.js'
+import { maxTimestamp, placeFacts, summarizeFact, type PlacedFact } from '../timeline.js'
 
-/** A room, made ready for those that look for anomalies. */
+/** A room's state, prepared once for all anomaly finders. */
 export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot'> {
-  /** The facts in the order in which they count, with the life of each. */
+  /** The facts in event-time order, each with its life. */
   readonly placed: readonly PlacedFact<RecordedFact>[]
 }
 
 export const toAnomalySearchInput = (state: RoomState): AnomalySearchInput => ({
   ...state,
-  placed: placeFacts(state.facts, summarizeFact, state.snapshot?.from).map(timedAsPlaced),
+  placed: placeFacts(state.facts, summarizeFact, state.snapshot?.from).map(withEffectiveTime),
 })
 
-/** A fact with the time at which it counts. */
-const timedAsPlaced = (placed: PlacedFact<RecordedFact>): PlacedFact<RecordedFact> => {
+/** Sets a fact's `occurredAt` to the time at which the fact takes effect. */
+const withEffectiveTime = (placed: PlacedFact<RecordedFact>): PlacedFact<RecordedFact> => {
   const { fact, at } = placed
   return { ...placed, fact: { ...fact, metadata: { ...fact.metadata, occurredAt: at } } }
 }
 
-/** The times of an odd event. @param otherRecordedAt of the other event that shows it */
+/**
+ * Returns the timestamps of an anomalous event. `knownAt` is the time by which all the evidence had been recorded.
+ * @param otherRecordedAt the recording time of the other event in the evidence, if there is one
+ */
 export const getAnomalyTimes = ({ metadata: { occurredAt, recordedAt } }: RoomEvent, otherRecordedAt = recordedAt) => ({
   occurredAt,
   recordedAt,
