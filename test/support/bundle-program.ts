@@ -10,7 +10,7 @@ const entries = [
   'apps/service/src/infrastructure/read-side/thread',
   'apps/sandbox/src/main',
   'libs/store/src/sqlite/copy-file',
-  'libs/store/src/sqlite/soundness',
+  'libs/store/src/sqlite/integrity',
   'test/support/own-addresses',
 ]
 /** What programs read or run as it is written. */

@@ -199,7 +199,7 @@ describe('a SQLite store, to the doctor', () => {
     ])
     rmSync(path())
     new DatabaseSync(path()).exec('CREATE TABLE t (x)')
-    expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'fix', says: expect.stringMatching(/not one of Room Ledger/) }])
+    expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'fix', says: expect.stringMatching(/not a Room Ledger store/) }])
     writeFileSync(join(folder, 'file'), '')
     const impossible = settings({ EVENT_STORE_URL: `sqlite:${join(folder, 'file', 'ledger.db')}` })
     expect(await checkEventStore(impossible)).toMatchObject([

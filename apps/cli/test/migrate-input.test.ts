@@ -55,7 +55,7 @@ describe('stores that cannot be opened', () => {
     writeFileSync(file('notes.txt'), 'not a database, however long it may be. '.repeat(20))
     await expect(exists('notes.txt')).rejects.toThrow(/--from .*notes\.txt is not a SQLite database/)
     new DatabaseSync(file('other.db')).exec('CREATE TABLE t (x)')
-    await expect(exists('other.db')).rejects.toThrow(/not one of Room Ledger/)
+    await expect(exists('other.db')).rejects.toThrow(/not a Room Ledger store/)
   })
 
   it('given a service that has the source open, then it says to stop it', async () => {
@@ -89,7 +89,7 @@ describe('stores that cannot be opened', () => {
         () => expect.fail('it opened'),
         (error: Error) => error,
       )
-      expect(error.message).toMatch(new RegExp(`^--to esdb://127.0.0.1:${port}: .*no server answers`))
+      expect(error.message).toMatch(new RegExp(`^--to esdb://127.0.0.1:${port}: .*the server is not responding`))
       expect(error.message).not.toContain('hidden')
       await exists(`${n}.db`)
     })

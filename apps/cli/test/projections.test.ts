@@ -130,10 +130,10 @@ describe('on EventStoreDB', () => {
   it('given that no service was ever there, then they are not deployed, also not by asking', async () => {
     for (let time = 0; time < 2; time += 1) {
       const { code, stdout } = await run(env(), 'status')
-      expect([code, stdout]).toEqual([1, expect.stringMatching(/^owner-trail +Stopped .*it is not deployed$/m)])
+      expect([code, stdout]).toEqual([1, expect.stringMatching(/^owner-trail +Stopped .*the projection is not deployed$/m)])
     }
     const rebuilt = await run(env(), 'rebuild', 'owner-trail')
-    expect([rebuilt.code, rebuilt.stderr]).toEqual([1, expect.stringMatching(/is not there\. Start the service/)])
+    expect([rebuilt.code, rebuilt.stderr]).toEqual([1, expect.stringMatching(/does not exist\. Restart the service/)])
   })
 
   it('given events, then all run; given a rebuild, then the epoch is the next', async () => {

@@ -1,6 +1,6 @@
 /**
- * The globals of EventStoreDB's projection language (V1), as far as the ledger's projections use them.
- * Left out of the main program: these names exist only inside a projection.
+ * Declares the globals of EventStoreDB's projection language (V1) that the ledger's projections use. The main TypeScript project excludes
+ * this file, because these names exist only inside a projection.
  */
 
 interface ProjectionEvent {
@@ -17,13 +17,13 @@ interface Entry {
   [name: string]: unknown
 }
 
-/** Ours keep no state: what a handler returns would replace it. */
+/** The ledger's projections are stateless. Their handlers return nothing, because a return value would replace the state. */
 type ProjectionHandler = (state: object, event: ProjectionEvent) => void
 
 declare function fromCategory(name: string): { when(handlers: { [type: string]: ProjectionHandler }): void }
 declare function emit(stream: string, type: string, body: object): void
 
-/** The data of every event of a room stream, all in one: which fields are there depends on the type. */
+/** The combined fields of all room event types. The event's type determines which fields are present. */
 interface RoomEventData {
   readonly roomId: string
   readonly owner?: string

@@ -1,48 +1,48 @@
 import { createKeyedBatcher, forEachConcurrent } from '#async'
 import type { EventStore } from './event-store.js'
-import type { EventToAppend } from './event.js'
+import type { EventToAppend, RecordedEvent } from './event.js'
 import { AggregateStore } from './aggregate-store.js'
 import { chunkForAppend } from './append-rules.js'
 
 /**
- * Appends events to a stream that many write to; each stands in it once. Resolves when all of them are durable.
- * @throws StoreUnavailable whether they stand there is then not known
+ * Appends events to a stream that has many writers, and stores each event ID only once. Resolves when all events are durable.
+ *
+ * @throws StoreUnavailable if the store failed. The events may or may not have been written.
  */
 export type AppendOnce = (stream: string, events: readonly EventToAppend[]) => Promise<void>
 
 export interface AppendOnceOptions {
   /**
-   * True if an event may come again at any time, with the same id: then the ids of its stream are read and held. Otherwise each call has
-   * new ids, and only the end of the stream is read. Default: true.
+   * Whether the same event ID may be appended again at any time. If true, all IDs in the stream are read and cached. If false, every call
+   * must use new IDs, and only the last event of the stream is read. Default: true.
    */
   readonly repeats?: boolean
 }
 
-/** Ids that are held, of all streams together, at about 100 bytes each; a stream of more is read through each time. */
-const maxIds = 500_000
+/** Limits the ID cache across all streams, at about 100 bytes per ID. A stream with more IDs is read in full for each append. */
+const maxCachedIds = 500_000
 
 /**
- * A store that recognises repeated events is asked to do so. Elsewhere events are appended at the head that is known: of two writers the
- * second is refused, and reads on. Events that come while an append is under way go together in the next.
+ * Relies on the store's own deduplication if it is dependable. Otherwise, appends at the last known revision, so that the slower of two
+ * writers gets a conflict and reads the other's events. Events that arrive while an append is in flight are batched into the next append.
  */
 export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOnceOptions = {}): AppendOnce => {
   if (store.alwaysDeduplicates) {
     return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
   }
 
-  // The set grows in place: an id that is in the stream stays there.
   const streams = new AggregateStore<Set<string> | undefined>({
     store,
     initialState: () => undefined,
-    evolve: (ids = new Set(), events) => (repeats ? events.reduce((all, { id }) => all.add(id), ids) : undefined),
+    evolve: repeats ? addEventIds : () => undefined,
     lastEventOnly: !repeats,
     weigh: (ids) => ids?.size ?? 0,
-    maxWeight: maxIds,
+    maxWeight: maxCachedIds,
   })
   return createKeyedBatcher(async (stream: string, calls: readonly (readonly EventToAppend[])[]) => {
-    const eachOnce = [...new Map(calls.flat().map((event) => [event.id, event])).values()]
-    for (const some of chunkForAppend(eachOnce, sizeOf)) {
-      await streams.handle(stream, (ids) => ({ events: some.filter(({ id }) => !ids?.has(id)), result: undefined }), {
+    const uniqueEvents = [...new Map(calls.flat().map((event) => [event.id, event])).values()]
+    for (const chunk of chunkForAppend(uniqueEvents, getJsonLength)) {
+      await streams.handle(stream, (storedIds) => ({ events: chunk.filter(({ id }) => !storedIds?.has(id)), result: undefined }), {
         verifyAuthor: false,
       })
     }
@@ -50,4 +50,12 @@ export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOn
   })
 }
 
-const sizeOf = (event: EventToAppend): number => JSON.stringify(event).length
+/** Mutating the set is safe, because an ID never leaves its stream. */
+const addEventIds = (ids: Set<string> = new Set(), events: readonly RecordedEvent[]): Set<string> => {
+  for (const { id } of events) {
+    ids.add(id)
+  }
+  return ids
+}
+
+const getJsonLength = (event: EventToAppend): number => JSON.stringify(event).length

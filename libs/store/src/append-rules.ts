@@ -2,43 +2,46 @@ import type { ExpectedRevision } from './event-store.js'
 import type { EventToAppend } from './event.js'
 
 /**
- * Refuses what no store could return as it was: names that are empty or not well-formed Unicode (a lone surrogate would be
- * stored as another character), a body that is not an object (EventStoreDB's projections fail on it), one id twice in an append,
- * and a revision below 0.
+ * Rejects an append that a store could not read back unchanged:
  *
- * @throws TypeError a defect of the caller
+ * - a name that is empty or not well-formed Unicode, because a lone surrogate would be stored as a different character
+ * - data or metadata that is not an object, because EventStoreDB projections fail on it
+ * - the same event ID twice
+ * - a negative or fractional expected revision
+ *
+ * @throws TypeError which indicates a bug in the caller
  */
 export const assertAppendable = (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): void => {
-  assertName('stream', stream)
+  assertName('stream name', stream)
   if (typeof expected === 'number' && !(Number.isSafeInteger(expected) && expected >= 0)) {
-    throw new TypeError(`expected revision must be a whole number from 0 on, not ${expected}`)
+    throw new TypeError(`The expected revision must be a non-negative integer, but is ${expected}`)
   }
   const ids = new Set<string>()
   for (const { id, type, data, metadata } of events) {
-    assertName('event id', id)
+    assertName('event ID', id)
     assertName('event type', type)
     assertObject('data', type, data)
     assertObject('metadata', type, metadata)
     if (ids.has(id)) {
-      throw new TypeError(`event id ${id} stands twice in one append to ${stream}`)
+      throw new TypeError(`Event ID ${id} appears twice in one append to ${stream}`)
     }
     ids.add(id)
   }
 }
 
-const assertName = (what: string, name: string): void => {
+const assertName = (label: string, name: string): void => {
   if (name === '' || !name.isWellFormed()) {
-    throw new TypeError(`${what} must be non-empty, well-formed Unicode: ${JSON.stringify(name)}`)
+    throw new TypeError(`The ${label} must be non-empty, well-formed Unicode: ${JSON.stringify(name)}`)
   }
 }
 
-const assertObject = (what: string, type: string, value: unknown): void => {
+const assertObject = (field: string, type: string, value: unknown): void => {
   if (typeof value !== 'object' || value === null) {
-    throw new TypeError(`${what} of event ${type} must be an object`)
+    throw new TypeError(`The ${field} of event ${type} must be an object`)
   }
 }
 
-/** The result of the check: write it, it was written before (up to `revision`), or the stream is not as expected. */
+/** What to do with an append: write it, acknowledge it as already written (ending at `revision`), or reject it as a conflict. */
 export type AppendCheck =
   | { readonly kind: 'append' }
   | { readonly kind: 'idempotent'; readonly revision: number }
@@ -48,42 +51,61 @@ const append: AppendCheck = { kind: 'append' }
 const conflict: AppendCheck = { kind: 'conflict' }
 
 /**
- * The rule of expectations and retries, as EventStoreDB has it.
+ * Applies EventStoreDB's rules for expected revisions and retries.
  *
- * An expectation that the stream has outgrown is a retry when exactly these ids stand directly behind the expected
- * revision. Where the expectation holds (`any`, `exists`, or the head itself), events that are all known, in this order
- * and without a gap, are a retry too; known and new ones mixed are a conflict. EventStoreDB differs in one point: with
- * the head itself expected it writes known ids a second time, which no retry ever asks for.
+ * - If the stream has grown past the expected revision, the append is a retry when exactly these IDs directly follow that revision.
+ * - If the expectation is met (`any`, `exists`, or the current revision), the append is a retry when all its events are already stored,
+ *   consecutively and in the same order. A mix of stored and new events is a conflict.
  *
- * @param head revision of the stream's last event, -1 when it has none
- * @param known for each event to append, the revision at which its id stands in this stream already
+ * EventStoreDB differs in one case: if the current revision is expected, it writes known IDs a second time. No retry sends such an append.
+ *
+ * @param head the revision of the stream's last event, or -1 if the stream is empty
+ * @param storedRevisions for each event to append, the revision at which the stream already contains its ID
  */
-export const checkAppend = (expected: ExpectedRevision, head: number, known: readonly (number | undefined)[]): AppendCheck => {
-  const [first] = known
-  const held = expected === 'any' || (expected === 'exists' ? head >= 0 : head === (expected === 'noStream' ? -1 : expected))
-  if (first === undefined) {
-    return held && known.every((revision) => revision === undefined) ? append : conflict
+export const checkAppend = (expected: ExpectedRevision, head: number, storedRevisions: readonly (number | undefined)[]): AppendCheck => {
+  const [firstRevision] = storedRevisions
+  const isMet = isExpectationMet(expected, head)
+  if (firstRevision === undefined) {
+    return isMet && storedRevisions.every((revision) => revision === undefined) ? append : conflict
   }
-  const standTogether = known.every((revision, index) => revision === first + index)
-  const whereExpected = held || first === (expected === 'noStream' ? 0 : Number(expected) + 1)
-  return standTogether && whereExpected ? { kind: 'idempotent', revision: first + known.length - 1 } : conflict
+  const areConsecutive = storedRevisions.every((revision, index) => revision === firstRevision + index)
+  const startWhereExpected = isMet || firstRevision === (expected === 'noStream' ? 0 : Number(expected) + 1)
+  return areConsecutive && startWhereExpected ? { kind: 'idempotent', revision: firstRevision + storedRevisions.length - 1 } : conflict
 }
 
-/** Limits of one append: far below EventStoreDB's (1 MiB), whatever a text becomes as JSON within JSON. */
+const isExpectationMet = (expected: ExpectedRevision, head: number): boolean => {
+  switch (expected) {
+    case 'any':
+      return true
+    case 'exists':
+      return head >= 0
+    case 'noStream':
+      return head === -1
+    default:
+      return head === expected
+  }
+}
+
+/** The limits for one append. They stay well below EventStoreDB's limit of 1 MiB, to leave room for escaping JSON inside JSON. */
 export const appendLimits = { events: 200, characters: 256 * 1024 }
 
-/** Cuts a list into parts that one append can hold, in its order. @param sizeOf characters */
-export const chunkForAppend = <T>(all: readonly T[], sizeOf: (one: T) => number): readonly (readonly T[])[] => {
-  const appends: T[][] = []
+/**
+ * Splits a list into chunks that each fit in one append, and preserves the order.
+ *
+ * @param getSize returns the size of an item in characters
+ */
+export const chunkForAppend = <T>(items: readonly T[], getSize: (item: T) => number): readonly (readonly T[])[] => {
+  const chunks: T[][] = []
+  // Starting at infinity makes the first item open a chunk.
   let characters = Infinity
-  for (const one of all) {
-    const size = sizeOf(one)
+  for (const item of items) {
+    const size = getSize(item)
     characters += size
-    if (characters > appendLimits.characters || appends.at(-1)!.length === appendLimits.events) {
-      appends.push([])
+    if (characters > appendLimits.characters || chunks.at(-1)!.length === appendLimits.events) {
+      chunks.push([])
       characters = size
     }
-    appends.at(-1)!.push(one)
+    chunks.at(-1)!.push(item)
   }
-  return appends
+  return chunks
 }

@@ -2,9 +2,10 @@ import type { RecordedEvent } from './event.js'
 import type { EventStore } from './event-store.js'
 
 /**
- * Finds a place in a stream by halves.
- * @param isBefore true for the first events of the stream, up to the place, and false from there on
- * @returns revision of the first event that is not before it; the one after the last event where all are
+ * Runs a binary search over a stream.
+ *
+ * @param isBefore must return true for all events before the target, and false for the target and all later events
+ * @returns the revision of the first event for which `isBefore` is false, or the stream's next revision if there is no such event
  * @throws StoreUnavailable
  */
 export const bisectStream = async (store: EventStore, stream: string, isBefore: (event: RecordedEvent) => boolean): Promise<number> => {

@@ -2,74 +2,90 @@ import { createCipheriv, createDecipheriv, createSecretKey, hash } from 'node:cr
 import { tryParseJson } from '#formats'
 import type { EventLog } from './event-store.js'
 
-/** Closes texts that clients carry back and are not to read, such as cursors. */
+/** Encrypts cursors and other strings that clients send back to the service but must not be able to read. */
 export interface CursorCipher {
-  /** @returns base64url; the same for the same text */
-  readonly encrypt: (text: string) => string
-  /** @returns undefined for anything that this seal did not make */
-  readonly decrypt: (opaque: string) => string | undefined
+  /** Returns base64url. The same plaintext always gives the same cursor. */
+  readonly encrypt: (plaintext: string) => string
+  /** Returns undefined for any string that this cipher did not produce. */
+  readonly decrypt: (cursor: string) => string | undefined
 }
 
-/** AES key wrap (RFC 5649) encrypts and authenticates short texts without a nonce: the same text comes out the same. */
-const cipher = 'id-aes256-wrap-pad'
+/** AES key wrap (RFC 5649) encrypts and authenticates short strings without a nonce, so its output is deterministic. */
+const algorithm = 'id-aes256-wrap-pad'
 const initialValue = Buffer.from('a65959a6', 'hex')
-/** Begins what is sealed: no text that earlier releases gave out in plain base64url begins with it. */
-const mark = 's'
-const isClosed = /^s[\w-]{22,}$/
-/** Names whose sealed form is held, because a new cipher costs a fifth of what the feed does with an event. */
-const maxNames = 50_000
+/** The first character of every ciphertext. No legacy cursor, which is plain base64url, starts with it. */
+const ciphertextPrefix = 's'
+const ciphertextPattern = /^s[\w-]{22,}$/
+/** Encrypted stream names are cached, because creating a cipher takes a fifth of the time that the feed spends on an event. */
+const maxCachedStreamNames = 50_000
 
-const createSeal = (secret: string): CursorCipher => {
+const createCursorCipher = (secret: string): CursorCipher => {
   const key = createSecretKey(hash('sha256', `cursors ${secret}`, 'buffer'))
-  const close = (text: string): string => mark + createCipheriv(cipher, key, initialValue).update(text).toString('base64url')
-  const open = (sealed: string): string | undefined => {
-    const bytes = Buffer.from(sealed.slice(mark.length), 'base64url')
-    if (mark + bytes.toString('base64url') !== sealed) {
+
+  const wrap = (plaintext: string): string =>
+    ciphertextPrefix + createCipheriv(algorithm, key, initialValue).update(plaintext).toString('base64url')
+
+  const unwrap = (ciphertext: string): string | undefined => {
+    const bytes = Buffer.from(ciphertext.slice(ciphertextPrefix.length), 'base64url')
+    const isCanonical = ciphertextPrefix + bytes.toString('base64url') === ciphertext
+    if (!isCanonical) {
       return undefined
     }
     try {
-      return createDecipheriv(cipher, key, initialValue).update(bytes).toString()
+      return createDecipheriv(algorithm, key, initialValue).update(bytes).toString()
     } catch {
       return undefined
     }
   }
-  const names = new Map<string, string>()
-  const closeName = (name: string): string => {
-    const known = names.get(name)
-    if (known !== undefined) {
-      return known
+
+  const wrappedNames = new Map<string, string>()
+  const wrapStreamName = (name: string): string => {
+    const cached = wrappedNames.get(name)
+    if (cached !== undefined) {
+      return cached
     }
-    if (names.size === maxNames) {
-      names.clear()
+    if (wrappedNames.size === maxCachedStreamNames) {
+      wrappedNames.clear()
     }
-    const closed = close(name)
-    names.set(name, closed)
-    return closed
+    const wrapped = wrap(name)
+    wrappedNames.set(name, wrapped)
+    return wrapped
   }
+
   return {
-    // Of `7@room-a` only the name is secret.
-    encrypt: (text) => {
-      const [numbers] = /^[\d.]+(?=@)/.exec(text) ?? []
-      return numbers === undefined ? close(text) : `${numbers.replaceAll('.', '_')}-${closeName(text.slice(numbers.length + 1))}`
+    encrypt: (plaintext) => {
+      // In a stream cursor such as `7@room-a`, only the stream name is secret.
+      const [numbers] = /^[\d.]+(?=@)/.exec(plaintext) ?? []
+      if (numbers === undefined) {
+        return wrap(plaintext)
+      }
+      return `${numbers.replaceAll('.', '_')}-${wrapStreamName(plaintext.slice(numbers.length + 1))}`
     },
-    decrypt: (opaque) => {
-      const [, numbers, sealed = opaque] = /^([\d_]+)-(.+)$/.exec(opaque) ?? []
-      const text = isClosed.test(sealed) ? open(sealed) : undefined
-      return numbers === undefined || text === undefined ? text : `${numbers.replaceAll('_', '.')}@${text}`
+    decrypt: (cursor) => {
+      const [, numbers, ciphertext = cursor] = /^([\d_]+)-(.+)$/.exec(cursor) ?? []
+      const plaintext = ciphertextPattern.test(ciphertext) ? unwrap(ciphertext) : undefined
+      if (numbers === undefined || plaintext === undefined) {
+        return plaintext
+      }
+      return `${numbers.replaceAll('_', '.')}@${plaintext}`
     },
   }
 }
 
-/** The stream that a ledger begins with. The id of its first event is random, goes along to another store, and no route shows it. */
+/**
+ * The first stream of every ledger. The ID of its first event is the secret for cursors: it is random, it is preserved when the ledger
+ * moves to another store, and no endpoint exposes it.
+ */
 export const ledgerStream = 'ledger'
 
-/** Of the ledgers that this process has opened, by the id of the first event. */
-const seals = new Map<string, CursorCipher>()
-/** Of the ledger that was opened last. */
-let newest: CursorCipher | undefined
+/** The ciphers of all ledgers that this process has opened, by secret. */
+const ciphersBySecret = new Map<string, CursorCipher>()
+/** The cipher of the most recently opened ledger. */
+let currentCipher: CursorCipher | undefined
 
 /**
- * The seal of a ledger, the same wherever it is kept. From then on `toOpaque` uses it.
+ * Loads a ledger's cipher, which is the same in any store that the ledger is moved to. `encryptCursor` uses this cipher from then on.
+ *
  * @throws StoreUnavailable
  */
 export const loadCursorCipher = async (store: EventLog): Promise<CursorCipher> => {
@@ -77,73 +93,78 @@ export const loadCursorCipher = async (store: EventLog): Promise<CursorCipher> =
   for await (const { id } of store.readStream(ledgerStream, { limit: 1 })) {
     secret = id
   }
-  newest = seals.get(secret) ?? createSeal(secret)
-  seals.set(secret, newest)
-  return newest
+  currentCipher = ciphersBySecret.get(secret) ?? createCursorCipher(secret)
+  ciphersBySecret.set(secret, currentCipher)
+  return currentCipher
 }
 
-/** Texts that clients carry back and are not to read, sealed for the ledger that this process serves. */
-export const encryptCursor = (text: string): string => newest?.encrypt(text) ?? toPlain(text)
+/** Encrypts a cursor with the cipher of the ledger that this process serves. Uses plain base64url until a cipher has been loaded. */
+export const encryptCursor = (plaintext: string): string => currentCipher?.encrypt(plaintext) ?? encodeLegacyCursor(plaintext)
 
-/** @returns undefined for anything that `toOpaque`, here or in an earlier release, did not make */
-export const decryptCursor = (opaque: string): string | undefined => openAny(opaque)?.text ?? fromPlain(opaque)
+/** Returns the plaintext of an encrypted or legacy cursor, or undefined for any other string. */
+export const decryptCursor = (cursor: string): string | undefined => decryptWithAnyCipher(cursor)?.plaintext ?? decodeLegacyCursor(cursor)
 
-/** `count`: a whole number from 0 on. */
-type Kind = 'text' | 'count'
-type Parts<Kinds extends readonly Kind[]> = { readonly [Place in keyof Kinds]: Kinds[Place] extends 'text' ? string : number }
+/** The type of one value in a list cursor. `text` is a string, and `count` is a non-negative integer. */
+type ValueKind = 'text' | 'count'
+type CursorValues<Kinds extends readonly ValueKind[]> = { readonly [Index in keyof Kinds]: Kinds[Index] extends 'text' ? string : number }
 
-/** The cursor of a list: a few values that only this service reads. */
-export const encodeListCursor = (...parts: readonly (string | number)[]): string => encryptCursor(JSON.stringify(parts))
+/** Encodes the pagination state of a list as a cursor that only this service can read. */
+export const encodeListCursor = (...values: readonly (string | number)[]): string => encryptCursor(JSON.stringify(values))
 
-/** @returns undefined for a cursor that does not hold such values */
-export const decodeListCursor = <const Kinds extends readonly Kind[]>(cursor: string, kinds: Kinds): Parts<Kinds> | undefined => {
-  const parts = tryParseJson(decryptCursor(cursor) ?? '')
-  if (!Array.isArray(parts) || parts.length !== kinds.length) {
+/** Returns undefined if the cursor does not contain values of the given kinds. */
+export const decodeListCursor = <const Kinds extends readonly ValueKind[]>(
+  cursor: string,
+  kinds: Kinds,
+): CursorValues<Kinds> | undefined => {
+  const values = tryParseJson(decryptCursor(cursor) ?? '')
+  if (!Array.isArray(values) || values.length !== kinds.length) {
     return undefined
   }
-  const fits = (part: unknown, place: number): boolean =>
-    kinds[place] === 'text' ? typeof part === 'string' : Number.isSafeInteger(part) && (part as number) >= 0
-  return parts.every(fits) ? (parts as unknown as Parts<Kinds>) : undefined
+  const hasExpectedKind = (value: unknown, index: number): boolean =>
+    kinds[index] === 'text' ? typeof value === 'string' : Number.isSafeInteger(value) && (value as number) >= 0
+  return values.every(hasExpectedKind) ? (values as unknown as CursorValues<Kinds>) : undefined
 }
 
-/** True if it looks like a sealed place in a stream, of whichever ledger. */
-export const isEncryptedStreamCursor = (text: string): boolean => /^[\d_]+-s[\w-]{22,}$/.test(text)
+/** Checks whether a string has the format of an encrypted stream cursor, from this ledger or any other. */
+export const isEncryptedStreamCursor = (value: string): boolean => /^[\d_]+-s[\w-]{22,}$/.test(value)
 
 /**
- * Changes what a cursor holds, wherever one is kept.
- * @param reword its text; the same one where nothing is to change
- * @returns undefined for what is no cursor
+ * Changes the plaintext inside a stored cursor.
+ *
+ * @param transform returns the new plaintext, or its argument if nothing has to change
+ * @returns the new cursor, or undefined if `value` is not a cursor
  */
-export const rewriteCursor = (text: string, reword: (inside: string) => string): string | undefined => {
-  const sealed = openAny(text)
-  if (sealed) {
-    return sealed.seal(reword(sealed.text))
+export const rewriteCursor = (value: string, transform: (plaintext: string) => string): string | undefined => {
+  const decrypted = decryptWithAnyCipher(value)
+  if (decrypted) {
+    return decrypted.encrypt(transform(decrypted.plaintext))
   }
-  const inside = fromPlain(text)
-  // Other words may be base64url by chance.
-  if (inside === undefined || !/^([\da-f]+@.+|\[.*\])$/s.test(inside)) {
+  const plaintext = decodeLegacyCursor(value)
+  // An ordinary word can be valid base64url by chance, so the content must look like a cursor too.
+  if (plaintext === undefined || !/^([\da-f]+@.+|\[.*\])$/s.test(plaintext)) {
     return undefined
   }
-  const reworded = reword(inside)
-  return reworded === inside ? text : encryptCursor(maskEventIdsInCursor(reworded))
+  const transformed = transform(plaintext)
+  return transformed === plaintext ? value : encryptCursor(maskEventIdsInCursor(transformed))
 }
 
-/** Cursors of the feed began with parts of two event ids, which may be computed from what is erased. */
-export const maskEventIdsInCursor = (inside: string): string => inside.replace(/^[\da-f]{16}(?=\d{1,15}@)/, '-'.repeat(16))
+/** A legacy feed cursor starts with fragments of two event IDs. They are masked because an event ID may be derived from erased data. */
+export const maskEventIdsInCursor = (plaintext: string): string => plaintext.replace(/^[\da-f]{16}(?=\d{1,15}@)/, '-'.repeat(16))
 
-const openAny = (opaque: string) => {
-  for (const { decrypt: open, encrypt: seal } of seals.values()) {
-    const text = open(opaque)
-    if (text !== undefined) {
-      return { text, seal }
+const decryptWithAnyCipher = (cursor: string): { plaintext: string; encrypt: CursorCipher['encrypt'] } | undefined => {
+  for (const { decrypt, encrypt } of ciphersBySecret.values()) {
+    const plaintext = decrypt(cursor)
+    if (plaintext !== undefined) {
+      return { plaintext, encrypt }
     }
   }
   return undefined
 }
 
-/** As releases 9db1f1e and 965de60 gave them out. */
-const toPlain = (text: string): string => Buffer.from(text).toString('base64url')
-const fromPlain = (opaque: string): string | undefined => {
-  const text = Buffer.from(opaque, 'base64url').toString()
-  return toPlain(text) === opaque ? text : undefined
+/** The unencrypted cursor format of releases 9db1f1e and 965de60. */
+const encodeLegacyCursor = (plaintext: string): string => Buffer.from(plaintext).toString('base64url')
+
+const decodeLegacyCursor = (cursor: string): string | undefined => {
+  const plaintext = Buffer.from(cursor, 'base64url').toString()
+  return encodeLegacyCursor(plaintext) === cursor ? plaintext : undefined
 }

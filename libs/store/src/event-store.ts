@@ -1,137 +1,153 @@
 import type { EventToAppend, RecordedEvent } from './event.js'
 
-/** The expected state of a stream: any, no event (`noStream`), some event (`exists`), or the revision of its last event. */
+/** The expected state of a stream: anything (`any`), empty (`noStream`), not empty (`exists`), or the revision of its last event. */
 export type ExpectedRevision = 'any' | 'noStream' | 'exists' | number
 
-/**
- * An append either happened (now, or earlier with the same ids) or met another revision than expected.
- * `idempotent` says whether it had happened earlier; EventStoreDB does not say it.
- */
+/** An append either succeeds or conflicts with the stream's actual revision. */
 export type AppendResult =
-  | { readonly ok: true; readonly revision: number; readonly position: bigint; readonly idempotent: boolean | 'unknown' }
-  | { readonly ok: false; readonly expected: ExpectedRevision; /** -1 when the stream has no event */ readonly actual: number }
+  | {
+      readonly ok: true
+      readonly revision: number
+      readonly position: bigint
+      /** Whether an earlier append had already written these event IDs. EventStoreDB does not report this, so it may be `unknown`. */
+      readonly idempotent: boolean | 'unknown'
+    }
+  | {
+      readonly ok: false
+      readonly expected: ExpectedRevision
+      /** The revision of the stream's last event, or -1 if the stream is empty. */
+      readonly actual: number
+    }
 
 export interface ReadStreamOptions {
   readonly direction?: 'forwards' | 'backwards'
-  /** First revision to give (inclusive). Default: the first event forwards, the last one backwards. */
+  /** The first revision to return (inclusive). Default: the first event when reading forward, and the last when reading backward. */
   readonly from?: number
-  /** At most this many events. Default: all. */
+  /** The maximum number of events. Default: no limit. */
   readonly limit?: number
 }
 
 export interface ReadAllOptions {
-  /** Give events after this position (exclusive). Default: from the beginning. */
+  /** Returns only events after this position (exclusive). Default: the start of the log. */
   readonly after?: bigint
-  /** Only streams whose name begins with one of these. Default: every stream. */
+  /** Includes only streams whose name starts with one of these prefixes. Default: all streams. */
   readonly prefixes?: readonly string[]
   readonly limit?: number
 }
 
 export interface FollowOptions {
-  /** Give events after this position (exclusive). Default: from the beginning. */
+  /** Returns only events after this position (exclusive). Default: the start of the log. */
   readonly after?: bigint
-  /** Only streams whose name begins with one of these. Default: every stream. */
+  /** Includes only streams whose name starts with one of these prefixes. Default: all streams. */
   readonly prefixes?: readonly string[]
-  /** Under load, events may gather for some tenths of a second. Call `wakeFollowers` to get them sooner. Default false. */
+  /** Lets the store batch events for a few hundred milliseconds under load. Call `wakeFollowers` to get them sooner. Default: false. */
   readonly canWait?: boolean
-  /** Ends it at once; the iteration then finishes without an error. */
+  /** Ends the iteration immediately, without an error. */
   readonly signal?: AbortSignal
 }
 
-/** A recorded event, and what takes its place. */
+/** A recorded event and the event that replaces it. */
 export interface EventReplacement {
   readonly before: RecordedEvent
   readonly after: RecordedEvent
 }
 
-/** Recorded events that are others now (`EventStore.rewrite`). */
+/** Describes what `EventStore.rewrite` changed. */
 export interface RewriteSummary {
-  /** The streams that they stand in, and those that they stood in. */
+  /** The streams that contain the rewritten events, and the streams that contained them before. */
   readonly streams: readonly string[]
-  /** Ids that are others now, each with the new one. */
-  readonly ids: readonly (readonly [before: string, now: string])[]
+  /** The event IDs that changed, each paired with its replacement. */
+  readonly ids: readonly (readonly [before: string, after: string])[]
 }
 
 export interface LogBatch {
   readonly events: readonly RecordedEvent[]
-  /** Everything up to here has been looked at, also what the prefixes left out. */
+  /** The log has been scanned up to this position, including events that the prefixes filtered out. */
   readonly position: bigint
-  /** Nothing was behind it in the log: what follows is live. */
+  /** True if the batch reached the end of the log, so the following batches are live. */
   readonly caughtUp: boolean
-  /** Streams that somebody deleted for good, as far as the store allows it; their events may still be among those of the log. */
+  /** Streams that were permanently deleted, if the store supports deletion. Their events may still appear in the log. */
   readonly deleted?: readonly string[]
-  /** Events up to here that are others now than the follower may have got them. Left out: those who rewrite them tell it another way. */
+  /**
+   * Events up to `position` that were rewritten, possibly after the follower received them. If a store never sets this, the code that
+   * rewrites events must notify the followers itself.
+   */
   readonly rewritten?: RewriteSummary
 }
 
-/** The readable part of a store: everything computed from the log needs no more. */
+/** The read-only part of an event store. It is all that a read model needs. */
 export interface EventLog {
-  /** Human-readable name of the engine, for logs and test output. */
+  /** The name of the storage engine, for logs and test output. */
   readonly engine: string
 
-  /** Reads one stream; a missing or deleted one gives nothing, one that was truncated begins later. Sees every append that was acknowledged before the reading began. */
+  /**
+   * Reads one stream, including every append that was acknowledged before the read started. A missing or deleted stream yields no events.
+   * A truncated stream starts at a later revision.
+   */
   readStream(stream: string, options?: ReadStreamOptions): AsyncIterable<RecordedEvent>
 
-  /** Reads the whole log in the order of positions, as far as it reached when the reading began, then ends. */
+  /** Reads the log in position order. Ends at the event that was the last one when the read started. */
   readAll(options?: ReadAllOptions): AsyncIterable<RecordedEvent>
 
   /**
-   * Catches up from `after`, then goes on live, without a gap and without a repeat, in batches of what lies ready. Says that it
-   * has caught up each time it reaches the end of the log. Reads at the consumer's pace: a slow one holds nothing back but itself.
+   * A catch-up subscription: yields the events after `after` in batches, then continues with live events, without gaps or duplicates.
+   * Sets `caughtUp` each time it reaches the end of the log. It reads at the consumer's pace, so a slow consumer delays only itself.
    */
   follow(options?: FollowOptions): AsyncIterable<LogBatch>
 
-  /** Has the followers of this log read on now: under load they let events gather first. Left out: they never do. */
+  /** Makes all followers read now instead of waiting to batch more events. Absent if this store's followers never wait. */
   readonly wakeFollowers?: () => void
 
-  /** Position of the last event in the log; -1n when it is empty. */
+  /** Returns the position of the last event in the log, or -1n if the log is empty. */
   head(): Promise<bigint>
 
-  /** The last event of all streams whose name begins with one of these; undefined when there is none. */
+  /** Returns the newest event across all streams whose name starts with one of the prefixes, if there is one. */
   last(prefixes: readonly string[]): Promise<RecordedEvent | undefined>
 
-  /** True if an event of that id stands in the stream. Left out: only reading tells. */
+  /** Checks whether the stream contains an event with this ID. Absent if the only way to find out is to read the stream. */
   hasEvent?(stream: string, id: string): boolean
 
-  /** True if the stream was found deleted for good when it was last read. Left out: this store deletes none. */
+  /** Returns true if the last read of the stream found it permanently deleted. Absent if the store never deletes streams. */
   isDeleted?(stream: string): boolean
 
   close(): Promise<void>
 }
 
-/**
- * The store of events. Every adapter passes the same conformance suite (`libs/store/test/conformance.ts`).
- */
+/** The event store port. Every adapter passes the same conformance suite (`libs/store/test/conformance.ts`). */
 export interface EventStore extends EventLog {
   /**
-   * True if it recognises an event that is appended again with `any`, however late. EventStoreDB does for as long as it has the id in
-   * memory, and always where a revision is expected.
+   * True if the store detects a duplicate event that is appended with `any`, no matter how much later. EventStoreDB does so only while
+   * the ID is in its memory cache. It always detects duplicates when a specific revision is expected.
    */
   readonly alwaysDeduplicates: boolean
 
   /**
-   * Revision of the stream's last event, -1 when there is none: a lookup in memory as a rule. Left out: other processes may write,
-   * and only reading tells.
+   * Returns the revision of the stream's last event, or -1 if the stream is empty. This is usually a lookup in memory. Absent if other
+   * processes may write to the store, because then only a read can tell.
+   *
    * @throws StoreUnavailable
    */
   readonly revisionOf?: (stream: string) => number
 
   /**
-   * Appends all events, or none. Durable when it resolves.
-   * A retry with the same ids and the same expectation answers `ok` with the revision and position of the first time, and
-   * writes nothing (the rule in full: `checkAppend`). Without events it only checks the expectation; revision and position are
-   * then those of the stream's last event, -1 and -1n when it has none.
-   * @throws StoreUnavailable when the store cannot be reached or cannot write (disk full); the events may still have been written.
+   * Appends all events or none. The events are durable when the promise resolves.
+   *
+   * A retry with the same IDs and the same expected revision writes nothing, and returns the revision and position of the first append.
+   * See `checkAppend` for the full rules. An append without events only checks the expected revision. It returns the revision and
+   * position of the stream's last event, or -1 and -1n if the stream is empty.
+   *
+   * @throws StoreUnavailable if the store is unreachable or cannot write, as on a full disk. The events may still have been written.
    * @throws StreamDeleted
-   * @throws TypeError when a name is empty or no well-formed Unicode, or one id stands twice in `events`.
+   * @throws TypeError if a name is empty or not well-formed Unicode, or if `events` contains the same ID twice
    */
   append(stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendResult>
 
   /**
-   * Puts other content in the place of recorded events: id, type, data and metadata, and the stream for all events of one. Each stream
-   * changes as a whole. The last event of the log cannot be rewritten. Left out: this store keeps what was written for good.
-   * @returns false: another process has rewritten one of them since it was read, and nothing has changed
-   * @throws StoreUnavailable any number of the streams may have been rewritten
+   * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. Each
+   * stream changes atomically. The last event in the log cannot be rewritten. Absent if the store cannot change events.
+   *
+   * @returns false if another process rewrote one of the events after it was read. Nothing is changed in that case.
+   * @throws StoreUnavailable in which case any number of the streams may have been rewritten
    */
   readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
 
@@ -139,42 +155,47 @@ export interface EventStore extends EventLog {
   readonly rewriteVersion?: () => number
 
   /**
-   * Present if other processes may rewrite events too: looks for their rewritings, and shows them from then on.
-   * @returns the position of the last rewriting: a follower that has passed it has heard of all; -1n before the first
+   * Loads the rewrites that other processes have made, and applies them to all later reads. Absent if no other process can rewrite events.
+   *
+   * @returns the position of the last rewrite, or -1n if there is none. A follower past that position has been told of every rewrite.
    * @throws StoreUnavailable
    */
   readonly syncRewrites?: () => Promise<bigint>
 
   /**
-   * Removes from the disk what rewritten events held; others read and append meanwhile. Left out: the disk is not the store's own.
-   * @throws StoreUnavailable nothing has changed then
+   * Removes the old content of rewritten events from the disk. Reads and appends continue in the meantime. Absent if the store does not
+   * control the disk.
+   *
+   * @throws StoreUnavailable in which case nothing has changed
    */
   readonly compact?: () => Promise<void>
 
   /**
-   * Checks that an append would work now. Tried for real if no append has shown it lately, without leaving anything that grows.
-   * @throws StoreUnavailable with what is wrong, and what to do where it does not end by itself
+   * Checks that an append would succeed now. Unless an append succeeded recently, it makes a test write. Repeated checks do not make the
+   * store grow.
+   *
+   * @throws StoreUnavailable with the cause, and with the fix if the problem will not go away by itself
    */
   assertWritable(): Promise<void>
 }
 
-/** The store cannot be reached or cannot write. The outward answer is 503. */
+/** The store is unreachable or cannot write. Clients get a 503 response. */
 export class StoreUnavailable extends Error {
   override readonly name: string = 'StoreUnavailable'
 }
 
-/** Somebody deleted the stream at the server for good (a hard deletion): nothing can be written to it any more. */
+/** The stream was permanently deleted on the server (a hard delete), so it can never be written to again. */
 export class StreamDeleted extends Error {
   override readonly name = 'StreamDeleted'
   constructor(stream: string, options?: ErrorOptions) {
-    super(`the stream ${stream} was deleted at the store`, options)
+    super(`Stream ${stream} was permanently deleted from the event store`, options)
   }
 }
 
-/** The log is another one than it was when it was first read: an older copy was restored while this process ran. */
+/** The log no longer contains events that were read earlier, because an older backup was restored while this process was running. */
 export class LogReplaced extends Error {
   override readonly name = 'LogReplaced'
   constructor() {
-    super('the log at the store is shorter than it was, or another one: an older copy was restored')
+    super('The event log was truncated or replaced, which happens when an older backup is restored')
   }
 }

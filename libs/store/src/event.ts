@@ -1,9 +1,9 @@
-/** JSON as it is stored: no `undefined`, no `Date`, no functions. */
+/** JSON as it is stored: no `undefined`, no `Date`, and no functions. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 export type JsonObject = { readonly [key: string]: Json }
 
 export interface EventToAppend {
-  /** A UUID. Appending the same id again with the same expectation is a retry, not a second event. */
+  /** A UUID. Appending the same ID again with the same expected revision counts as a retry and does not create a second event. */
   readonly id: string
   readonly type: string
   readonly data: JsonObject
@@ -12,8 +12,8 @@ export interface EventToAppend {
 
 export interface RecordedEvent extends EventToAppend {
   readonly stream: string
-  /** Place in its stream: 0 for the first, then one more each. */
+  /** The zero-based index of the event in its stream. */
   readonly revision: number
-  /** Place in the whole log. Grows from event to event, with holes; only its order means anything. */
+  /** The position in the global log. Positions increase but may have gaps, so use them only for ordering. */
   readonly position: bigint
 }

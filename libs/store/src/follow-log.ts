@@ -1,18 +1,18 @@
-import { setImmediate as nextRound } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { LogBatch } from './event-store.js'
 
-/** Says that the log has grown. It carries no events, so nothing is lost where it is late or comes once too often. */
+/** Notifies followers that the log has grown. It carries no events, so a late or spurious notification is harmless. */
 export interface LogGrowthSignal {
-  /** How often the log has grown so far. To be read before looking at the log. */
+  /** The number of notifications so far. Read it before reading the log. */
   readonly count: number
-  /** The log has grown, or may have. */
+  /** Reports that the log has grown, or may have. */
   notify(): void
-  /** Resolves when it has grown more often than that, or when `ended` is given. */
-  waitForGrowth(count: number, ended: AbortSignal): Promise<void>
+  /** Resolves when there have been more than `count` notifications, or when the signal aborts. */
+  waitForGrowth(count: number, signal: AbortSignal): Promise<void>
 }
 
 export const createLogGrowthSignal = (): LogGrowthSignal => {
-  const waiting = new Set<() => void>()
+  const waiters = new Set<() => void>()
   let count = 0
   return {
     get count() {
@@ -20,20 +20,20 @@ export const createLogGrowthSignal = (): LogGrowthSignal => {
     },
     notify: () => {
       count += 1
-      for (const wake of waiting) {
+      for (const wake of waiters) {
         wake()
       }
     },
-    waitForGrowth: (seen, ended) =>
+    waitForGrowth: (seenCount, signal) =>
       new Promise((resolve) => {
         const wake = (): void => {
-          waiting.delete(wake)
-          ended.removeEventListener('abort', wake)
+          waiters.delete(wake)
+          signal.removeEventListener('abort', wake)
           resolve()
         }
-        waiting.add(wake)
-        ended.addEventListener('abort', wake)
-        if (count > seen || ended.aborted) {
+        waiters.add(wake)
+        signal.addEventListener('abort', wake)
+        if (count > seenCount || signal.aborted) {
           wake()
         }
       }),
@@ -41,47 +41,49 @@ export const createLogGrowthSignal = (): LogGrowthSignal => {
 }
 
 export interface FollowLogDeps {
-  /** Reads what is behind a position, as much as makes a good batch. */
+  /** Reads one batch of events after a position. */
   readonly read: (after: bigint) => LogBatch | Promise<LogBatch>
   readonly growth: LogGrowthSignal
-  /** Ends the iteration at once, whatever it is doing. */
+  /** Ends the iteration immediately, even during a read. */
   readonly signal: AbortSignal
 }
 
-/** Reads to the end of the log, says so, waits until it has grown, and reads on: `EventLog.follow` of each adapter. */
-export async function* followLog({ read, growth, signal: ended }: FollowLogDeps, after = -1n): AsyncGenerator<LogBatch> {
+/** Implements `EventLog.follow` for every adapter: reads to the end of the log, reports `caughtUp`, waits for growth, and repeats. */
+export async function* followLog({ read, growth, signal }: FollowLogDeps, after = -1n): AsyncGenerator<LogBatch> {
   let position = after
-  let reported: bigint | undefined
-  while (!ended.aborted) {
-    // Before reading, so that no growth in between is missed.
+  let lastCaughtUpAt: bigint | undefined
+  while (!signal.aborted) {
+    // Get the count before reading, so that an append during the read is not missed.
     const { count } = growth
-    const batch = await unlessEnded(read(position), ended)
-    if (!batch || ended.aborted) {
+    const batch = await raceAgainstAbort(read(position), signal)
+    if (!batch || signal.aborted) {
       return
     }
     position = batch.position
-    if (batch.events.length > 0 || batch.deleted?.length || (batch.caughtUp && reported !== position)) {
+    const isNewlyCaughtUp = batch.caughtUp && lastCaughtUpAt !== position
+    if (batch.events.length > 0 || batch.deleted?.length || isNewlyCaughtUp) {
       yield batch
     }
     if (batch.caughtUp) {
-      reported = position
+      lastCaughtUpAt = position
+      await growth.waitForGrowth(count, signal)
+    } else {
+      await yieldToEventLoop()
     }
-    // Other work of the process gets a turn between two batches.
-    await (batch.caughtUp ? growth.waitForGrowth(count, ended) : nextRound())
   }
 }
 
-/** The result of the work, or undefined at once when `ended` is given: a reading may wait long for a store that is away. */
-const unlessEnded = async <T>(work: T | Promise<T>, ended: AbortSignal): Promise<T | undefined> => {
-  const { promise: end, resolve } = Promise.withResolvers<undefined>()
-  const stop = () => resolve(undefined)
-  ended.addEventListener('abort', stop)
-  if (ended.aborted) {
-    stop()
+/** Resolves to undefined as soon as the signal aborts, because a read can wait a long time for an unavailable store. */
+const raceAgainstAbort = async <T>(result: T | Promise<T>, signal: AbortSignal): Promise<T | undefined> => {
+  const { promise: aborted, resolve } = Promise.withResolvers<undefined>()
+  const onAbort = (): void => resolve(undefined)
+  signal.addEventListener('abort', onAbort)
+  if (signal.aborted) {
+    onAbort()
   }
   try {
-    return await Promise.race([work, end])
+    return await Promise.race([result, aborted])
   } finally {
-    ended.removeEventListener('abort', stop)
+    signal.removeEventListener('abort', onAbort)
   }
 }

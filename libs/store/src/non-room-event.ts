@@ -1,7 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import type { EventToAppend, JsonObject } from './event.js'
 
-/** An event that is about no room, with the least metadata that any event has. @param recordedAt RFC 3339 */
+/**
+ * Creates an event that does not belong to a room. It has only the metadata that every event needs.
+ *
+ * @param recordedAt an RFC 3339 timestamp
+ */
 export const createNonRoomEvent = (type: string, data: JsonObject, recordedAt: string, id: string = randomUUID()): EventToAppend => ({
   id,
   type,

@@ -12,7 +12,7 @@ const appendTo = (store: EventStore) => {
   return (one: EventToAppend) => append('s', [one])
 }
 
-/** As EventStoreDB is: what comes again to any revision may be written twice. */
+/** Models EventStoreDB, which may write an event twice if it is appended again with `any`. */
 const forgetful = (store: EventStore): EventStore => ({
   ...store,
   alwaysDeduplicates: false,
@@ -25,10 +25,10 @@ const forgetful = (store: EventStore): EventStore => ({
 })
 
 describe.each([
-  ['recognises what comes again', (store: EventStore) => store],
-  ['does not recognise it', forgetful],
-])('appending to the end of a stream of a store that %s', (_, of) => {
-  it('given several who write at once, each of them many, then all stands there once', async () => {
+  ['always deduplicates', (store: EventStore) => store],
+  ['may not deduplicate', forgetful],
+])('appending new event IDs to a store that %s', (_, of) => {
+  it('stores each event once when several writers append concurrently', async () => {
     const store = of(createMemoryStore())
     const writers = [1, 2, 3].map(() => appendTo(store))
     const events = Array.from({ length: 200 }, () => event())
@@ -36,7 +36,7 @@ describe.each([
     expect((await idsOf(store)).toSorted()).toEqual(events.map(({ id }) => id).toSorted())
   })
 
-  it('given a store that is away for a while, then who asks meanwhile is told, and who asks later is served', async () => {
+  it('rejects appends during an outage, and accepts them afterward', async () => {
     const memory = createMemoryStore()
     let away = false
     const store = of({
@@ -59,7 +59,7 @@ describe.each([
     expect(await idsOf(store)).toEqual([first.id, third.id])
   })
 
-  it('given appends that were written though the store said it is away, then those who come after stand there once all the same', async () => {
+  it('stores each event once, even if the responses to earlier appends were lost', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(fc.boolean(), { minLength: 1, maxLength: 12 }), async (losesAnswer) => {
         const memory = createMemoryStore()

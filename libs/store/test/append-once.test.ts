@@ -13,7 +13,7 @@ const event = (n: number): EventToAppend => ({
 const idsIn = async (store: EventStore, stream: string): Promise<string[]> =>
   (await Array.fromAsync(store.readStream(stream))).map(({ id }) => id)
 
-describe('events that may come again stand once', () => {
+describe('appending events that may be repeated', () => {
   let double: Double
   let store: EventStore
   beforeEach(async () => {
@@ -25,7 +25,7 @@ describe('events that may come again stand once', () => {
     await double.close()
   })
 
-  it('given a server that was started again, when an event comes again to another process, then it stands once', async () => {
+  it('ignores an event that another process repeats after a server restart', async () => {
     await createAppendOnce(store)('kept-a', [event(1)])
     await store.append('plain', [event(1)], 'any')
     await createAppendOnce(store)('kept-a', [event(2)])
@@ -34,18 +34,18 @@ describe('events that may come again stand once', () => {
     await createAppendOnce(store)('kept-a', [event(1)])
     await store.append('plain', [event(1)], 'any')
     expect(await idsIn(store, 'kept-a')).toEqual([event(1).id, event(2).id])
-    // The server itself has forgotten it.
+    // Without createAppendOnce, the restarted server stores the duplicate.
     expect(await idsIn(store, 'plain')).toHaveLength(2)
   })
 
-  it('given two processes, when the same events come to both at once, then each stands once', async () => {
+  it('stores each event once when two processes append the same events concurrently', async () => {
     const both = [createAppendOnce(store), createAppendOnce(store)]
     await Promise.all(Array.from({ length: 30 }, (_, n) => both.map((once) => once('kept-b', [event(n)]))).flat())
     const ids = await idsIn(store, 'kept-b')
     expect(ids.toSorted()).toEqual(Array.from({ length: 30 }, (_, n) => event(n).id))
   })
 
-  it('given many at once, some twice and some that stand there, then each stands once, in few appends', async () => {
+  it('drops duplicates from a large batch, and writes the rest in few appends', async () => {
     const appends: number[] = []
     const counted = {
       ...store,
@@ -60,7 +60,7 @@ describe('events that may come again stand once', () => {
     expect(appends).toEqual([2, 198, 100])
   })
 
-  it('given a store that recognises what it has, then streams are not mixed up, and what comes again adds nothing', async () => {
+  it('deduplicates per stream on a store that always deduplicates', async () => {
     const memory = createMemoryStore()
     const once = createAppendOnce(memory)
     for (const n of [1, 2, 1]) {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { bisectStream } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 
-it('given a stream of any length and any place in it, then that place is found', async () => {
+it('finds every revision in streams of any length', async () => {
   for (let length = 0; length <= 9; length += 1) {
     const store = createMemoryStore()
     const events = Array.from({ length }, (_, n) => ({ id: `e${n}`, type: 'T', data: {}, metadata: {} }))

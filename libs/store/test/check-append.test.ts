@@ -16,7 +16,7 @@ const check = (expected: 'any' | 'noStream' | 'exists' | number, written: readon
 
 const runs = { numRuns: 2_000 }
 
-it('never lets an id into a stream twice', () => {
+it('never allows the same ID twice in a stream', () => {
   fc.assert(
     fc.property(expectation, stream, events, (expected, written, wanted) => {
       const repeated = wanted.filter((id) => written.includes(id))
@@ -26,7 +26,7 @@ it('never lets an id into a stream twice', () => {
   )
 })
 
-it('answers the repetition of any append that was written, whatever came after it, with the revision of the first time', () => {
+it('recognizes a retry and returns the original revision, even after later appends', () => {
   fc.assert(
     fc.property(expectation, stream, events, stream, (expected, written, wanted, later) => {
       fc.pre(wanted.length > 0 && check(expected, written, wanted).kind === 'append')
@@ -37,7 +37,7 @@ it('answers the repetition of any append that was written, whatever came after i
   )
 })
 
-it('calls idempotent only what stands in the stream in one piece, directly behind a revision that was expected', () => {
+it('treats an append as a retry only if its events are stored consecutively, right after the expected revision', () => {
   fc.assert(
     fc.property(expectation, stream, events, (expected, written, wanted) => {
       const verdict = check(expected, written, wanted)
@@ -53,7 +53,7 @@ it('calls idempotent only what stands in the stream in one piece, directly behin
   )
 })
 
-it('writes new events exactly where the expectation holds', () => {
+it('accepts new events if and only if the expected revision matches', () => {
   fc.assert(
     fc.property(expectation, stream, (expected, written) => {
       const head = written.length - 1

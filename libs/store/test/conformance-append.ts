@@ -3,53 +3,53 @@ import type { EventStore, ExpectedRevision, Json } from '../src/index.js'
 import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, createUniqueCategory } from './store-fixture.js'
 
 interface Case {
-  readonly standing: number
+  readonly existing: number
   readonly expected: ExpectedRevision
   readonly ok: boolean
 }
 const cases: readonly Case[] = [
-  { standing: 0, expected: 'any', ok: true },
-  { standing: 3, expected: 'any', ok: true },
-  { standing: 0, expected: 'noStream', ok: true },
-  { standing: 3, expected: 'noStream', ok: false },
-  { standing: 0, expected: 'exists', ok: false },
-  { standing: 3, expected: 'exists', ok: true },
-  { standing: 3, expected: 2, ok: true },
-  { standing: 3, expected: 1, ok: false },
-  { standing: 3, expected: 0, ok: false },
-  { standing: 3, expected: 3, ok: false },
-  { standing: 0, expected: 0, ok: false },
+  { existing: 0, expected: 'any', ok: true },
+  { existing: 3, expected: 'any', ok: true },
+  { existing: 0, expected: 'noStream', ok: true },
+  { existing: 3, expected: 'noStream', ok: false },
+  { existing: 0, expected: 'exists', ok: false },
+  { existing: 3, expected: 'exists', ok: true },
+  { existing: 3, expected: 2, ok: true },
+  { existing: 3, expected: 1, ok: false },
+  { existing: 3, expected: 0, ok: false },
+  { existing: 3, expected: 3, ok: false },
+  { existing: 0, expected: 0, ok: false },
 ]
 
 export const describeAppendConformance = (store: () => EventStore): void => {
   describe('append', () => {
-    it.each(cases)('to a stream of $standing events, expecting $expected: ok is $ok', async ({ standing, expected, ok }) => {
+    it.each(cases)('returns ok: $ok when it expects $expected on a stream of $existing events', async ({ existing, expected, ok }) => {
       const stream = `${createUniqueCategory()}-1`
-      if (standing > 0) {
-        await appendOk(store(), stream, numberedEvents(standing))
+      if (existing > 0) {
+        await appendOk(store(), stream, numberedEvents(existing))
       }
       const result = await store().append(stream, [numberedEvent(100), numberedEvent(101)], expected)
       const after = await collect(store().readStream(stream))
       expect(result).toMatchObject(
-        ok ? { ok, revision: standing + 1, position: after.at(-1)?.position } : { ok, expected, actual: standing - 1 },
+        ok ? { ok, revision: existing + 1, position: after.at(-1)?.position } : { ok, expected, actual: existing - 1 },
       )
-      expect(getEventNumbers(after).slice(standing)).toEqual(ok ? [100, 101] : [])
+      expect(getEventNumbers(after).slice(existing)).toEqual(ok ? [100, 101] : [])
     })
 
     it.each(cases)(
-      'of no events to a stream of $standing, expecting $expected, only checks: ok is $ok',
-      async ({ standing, expected, ok }) => {
+      'with no events writes nothing and returns ok: $ok when it expects $expected on a stream of $existing events',
+      async ({ existing, expected, ok }) => {
         const stream = `${createUniqueCategory()}-1`
-        const before = standing > 0 ? (await appendOk(store(), stream, numberedEvents(standing))).position : -1n
+        const before = existing > 0 ? (await appendOk(store(), stream, numberedEvents(existing))).position : -1n
         const result = await store().append(stream, [], expected)
         expect(result).toMatchObject(
-          ok ? { ok: true, revision: standing - 1, position: before } : { ok: false, expected, actual: standing - 1 },
+          ok ? { ok: true, revision: existing - 1, position: before } : { ok: false, expected, actual: existing - 1 },
         )
-        expect(await collect(store().readStream(stream))).toHaveLength(standing)
+        expect(await collect(store().readStream(stream))).toHaveLength(existing)
       },
     )
 
-    it('keeps the events of one append together, at rising revisions and positions', async () => {
+    it('keeps the events of one append together, with increasing revisions and positions', async () => {
       const category = createUniqueCategory()
       const batches = Array.from({ length: 20 }, (_, batch) => numberedEvents(5).map((e) => ({ ...e, metadata: { batch } })))
       await Promise.all(batches.map((events) => appendOk(store(), `${category}-1`, events)))
@@ -63,14 +63,14 @@ export const describeAppendConformance = (store: () => EventStore): void => {
       }
     })
 
-    it('writes none of several events when it conflicts', async () => {
+    it('writes none of its events when it conflicts', async () => {
       const category = createUniqueCategory()
       await appendOk(store(), `${category}-1`, [numberedEvent(1)])
       await store().append(`${category}-1`, numberedEvents(10), 'noStream')
       expect(await collect(store().readAll({ prefixes: [`${category}-`] }))).toHaveLength(1)
     })
 
-    it('lets exactly one of many writers have each revision', async () => {
+    it('lets exactly one of many concurrent writers win each revision', async () => {
       const stream = `${createUniqueCategory()}-1`
       await appendOk(store(), stream, [numberedEvent(0)])
       for (let revision = 0; revision < 10; revision += 1) {
@@ -83,7 +83,7 @@ export const describeAppendConformance = (store: () => EventStore): void => {
       expect(await collect(store().readStream(stream))).toHaveLength(11)
     })
 
-    it('gives back every kind of text and JSON as it was', async () => {
+    it('preserves unusual strings and JSON values exactly', async () => {
       const stream = `${createUniqueCategory()}-räume/😀 %2F'"\\`
       const odd: Json = {
         text: 'ünï 😀 \u0000 \u2028 "quoted" \\ \ud800',
@@ -103,7 +103,7 @@ export const describeAppendConformance = (store: () => EventStore): void => {
       expect(new Set(read.map((e) => e.stream))).toEqual(new Set([stream]))
     })
 
-    it('refuses what it could not give back, as the defect that it is', async () => {
+    it('throws a TypeError for input that could not be read back unchanged', async () => {
       const stream = `${createUniqueCategory()}-1`
       const twice = numberedEvent()
       await expect(store().append('', [numberedEvent()], 'any')).rejects.toThrow(TypeError)

@@ -12,8 +12,8 @@ import {
 } from './store-fixture.js'
 
 export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnderTest>): void => {
-  describe('the question whether it can be written', () => {
-    it('is answered as often as it is asked, and leaves nothing that grows', async () => {
+  describe('assertWritable', () => {
+    it('can be called repeatedly without growing the log, and fails once the store is closed', async () => {
       const { store, reopen, close } = await makeStore()
       await store.assertWritable()
       const again = reopen ? await reopen() : store
@@ -29,7 +29,7 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
   })
 
   describe('closing', () => {
-    it('keeps everything: after opening again the same events stand at the same places, and retries are still known', async () => {
+    it('preserves events, positions, and retry detection when the store is reopened', async () => {
       const { store, reopen, close } = await makeStore()
       if (!reopen) {
         return close()
@@ -46,13 +46,13 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
       await close()
     })
 
-    it('ends subscriptions without an error, and refuses what is asked afterwards', async () => {
+    it('ends subscriptions without an error, and rejects later calls', async () => {
       const { store, close } = await makeStore()
       const subscription = flattenBatches(store.follow({ prefixes: [`${createUniqueCategory()}-`] }))[Symbol.asyncIterator]()
       await expectWithin('caught up', subscription.next())
       const waiting = collect({ [Symbol.asyncIterator]: () => subscription })
       const busy = store.follow()[Symbol.asyncIterator]()
-      await expectWithin('something to be busy with', busy.next())
+      await expectWithin('the first batch', busy.next())
       await store.close()
       await expectWithin('the end of the waiting subscription', waiting)
       expect(await expectWithin('the end of the busy subscription', busy.next())).toMatchObject({ done: true })

@@ -12,7 +12,7 @@ import {
   flattenBatches,
 } from './store-fixture.js'
 
-/** Follows the log until it has that many events, or, with `caughtUp`, until the store says that there is no more for now. */
+/** Follows the log until it has received `enough` events or, if `enough` is `caughtUp`, until it reaches the end of the log. */
 const follow = async (store: EventStore, options: FollowOptions, enough: number | 'caughtUp'): Promise<RecordedEvent[]> => {
   const events: RecordedEvent[] = []
   for await (const item of flattenBatches(store.follow(options))) {
@@ -28,7 +28,7 @@ const follow = async (store: EventStore, options: FollowOptions, enough: number 
 
 export const describeFollowConformance = (store: () => EventStore): void => {
   describe('a subscription', () => {
-    it('shows every event once and in order to all subscribers, whenever they join, while writers write', async () => {
+    it('delivers every event once and in order to subscribers that join at any time during writes', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
       const perWriter = 100
@@ -54,7 +54,7 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(await expectWithin('the rest from the middle', fromMiddle)).toEqual(inLog.slice(151))
     })
 
-    it('says that it caught up, after what was there and before what is new, and how far it looked', async () => {
+    it('reports caughtUp with the scanned position between existing events and live events', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
       await appendOk(store(), `${category}-1`, numberedEvents(2))
@@ -81,7 +81,7 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(rest).toEqual([2, 'caughtUp'])
     })
 
-    it('catches up over many events without losing its place', async () => {
+    it('catches up on thousands of events in order', async () => {
       const category = createUniqueCategory()
       for (let n = 0; n < 3; n += 1) {
         await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
@@ -90,7 +90,7 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(getEventNumbers(seen)).toEqual([0, 1, 2].flatMap(() => Array.from({ length: 1_000 }, (_, n) => n)))
     })
 
-    it('picks up where another one ended, after the last event that one saw', async () => {
+    it('resumes after the last event that an earlier subscription received', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
       await appendOk(store(), `${category}-1`, numberedEvents(20))
@@ -102,7 +102,7 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(getEventNumbers(seen)).toEqual(Array.from({ length: 20 }, (_, n) => n))
     })
 
-    it('sees several prefixes and nothing else, also live', async () => {
+    it('filters live events by several prefixes', async () => {
       const category = createUniqueCategory()
       const seeing = follow(store(), { prefixes: [`${category}a-`, `${category}c-`] }, 4)
       for (const [n, letter] of ['a', 'b', 'c', 'b', 'a', 'd', 'c'].entries()) {
@@ -111,14 +111,14 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(getEventNumbers(await expectWithin('four events', seeing))).toEqual([0, 2, 4, 6])
     })
 
-    it('ends at once and without an error when aborted, while it waits', async () => {
+    it('ends immediately and without an error when it is aborted while waiting', async () => {
       const stop = new AbortController()
       const waiting = follow(store(), { signal: stop.signal, prefixes: [`${createUniqueCategory()}-`] }, 1)
       setTimeout(() => stop.abort(), 50)
       expect(await expectWithin('the end of a waiting subscription', waiting, 5_000)).toEqual([])
     })
 
-    it('ends at once when aborted, though more events lie ready', async () => {
+    it('ends immediately when it is aborted, even if more events are available', async () => {
       const category = createUniqueCategory()
       for (let n = 0; n < 3; n += 1) {
         await appendOk(store(), `${category}-${n}`, numberedEvents(1_000))
@@ -132,17 +132,17 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(batches).toBe(1)
     })
 
-    it('does not begin when it was aborted before', async () => {
+    it('yields nothing if its signal is already aborted', async () => {
       expect(await expectWithin('the end', follow(store(), { signal: AbortSignal.abort() }, 1))).toEqual([])
     })
 
-    it('holds no writer back when its reader is slow', async () => {
+    it('does not block writers when its consumer is slow', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
       const slow = flattenBatches(store().follow({ prefixes }))[Symbol.asyncIterator]()
       await appendOk(store(), `${category}-1`, [numberedEvent(0)])
       await slow.next()
-      await expectWithin('appends beside a reader that stands still', appendOk(store(), `${category}-1`, numberedEvents(1_000)))
+      await expectWithin('an append while a reader is paused', appendOk(store(), `${category}-1`, numberedEvents(1_000)))
       const rest: RecordedEvent[] = []
       while (rest.length < 1_000) {
         const { value, done } = await expectWithin('the next event', slow.next())

@@ -10,18 +10,18 @@ export const describeReadConformance = (store: () => EventStore): void => {
     const count = 10_000
     beforeAll(async () => {
       const events = numberedEvents(count)
-      // In pieces, since some stores limit the size of one append.
+      // Append in chunks, because some stores limit the size of one append.
       for (let start = 0; start < count; start += 1000) {
         await appendOk(store(), stream, events.slice(start, start + 1000))
       }
     })
 
-    it('gives nothing for a stream that is not there', async () => {
+    it('yields nothing for a missing stream', async () => {
       expect(await collect(store().readStream(`${createUniqueCategory()}-1`))).toEqual([])
       expect(await collect(store().readStream(`${createUniqueCategory()}-1`, { direction: 'backwards', from: 3 }))).toEqual([])
     })
 
-    it('gives 10,000 events, in order and in the reverse order', async () => {
+    it('reads 10,000 events forward and backward', async () => {
       const forwards = await collect(store().readStream(stream))
       expect(getEventNumbers(forwards)).toEqual(upTo(count))
       expect(forwards.map(({ revision }) => revision)).toEqual(upTo(count))
@@ -40,11 +40,11 @@ export const describeReadConformance = (store: () => EventStore): void => {
       { options: { direction: 'backwards', from: 0 }, gives: [0] },
       { options: { direction: 'backwards', from: 20_000, limit: 1 }, gives: [9_999] },
       { options: { direction: 'backwards', from: 5_000, limit: 2 }, gives: [5_000, 4_999] },
-    ] as const)('takes $options', async ({ options, gives }) => {
+    ] as const)('applies the options $options', async ({ options, gives }) => {
       expect(getEventNumbers(await collect(store().readStream(stream, options)))).toEqual(gives)
     })
 
-    it('knows its last revision without being read, or does not say', async () => {
+    it('returns the last revision from revisionOf, if the store supports it', async () => {
       const { revisionOf } = store()
       if (!revisionOf) {
         return
@@ -55,11 +55,11 @@ export const describeReadConformance = (store: () => EventStore): void => {
       expect(revisionOf(growing)).toBe(2)
     })
 
-    it('gives more than one page when asked for so many', async () => {
+    it('reads across pages when the limit exceeds the page size', async () => {
       expect(getEventNumbers(await collect(store().readStream(stream, { from: 10, limit: 1_501 })))).toEqual(upTo(1_511).slice(10))
     })
 
-    it('can be left half way, again and again', async () => {
+    it('can be abandoned partway many times without affecting the store', async () => {
       for (let round = 0; round < 20; round += 1) {
         const seen: unknown[] = []
         for await (const { data } of store().readStream(stream)) {
@@ -75,7 +75,7 @@ export const describeReadConformance = (store: () => EventStore): void => {
   })
 
   describe('reading the log', () => {
-    it('gives the events of all streams in the order they were written', async () => {
+    it('returns the events of all streams in write order', async () => {
       const category = createUniqueCategory()
       const start = await store().head()
       for (let n = 0; n < 30; n += 1) {
@@ -87,7 +87,7 @@ export const describeReadConformance = (store: () => EventStore): void => {
       expect(ours.map(({ revision }) => revision)).toEqual(upTo(30).map((n) => Math.floor(n / 3)))
     })
 
-    it('gives only streams that begin with a prefix, whatever characters it has', async () => {
+    it('matches prefixes literally, even if they contain special characters', async () => {
       const category = createUniqueCategory()
       for (const rest of ['a-1', 'a_1', 'a%1', 'aB-1', 'A-1', 'b*-1', 'b?-1', 'é-1', '\u{10FFFF}-1']) {
         await appendOk(store(), `${category}${rest}`, [numberedEvent()])
@@ -107,7 +107,7 @@ export const describeReadConformance = (store: () => EventStore): void => {
       expect(await collect(store().readAll({ prefixes: [] }))).toEqual([])
     })
 
-    it('goes on after any position, up to a limit, through what the prefixes leave out', async () => {
+    it('applies after and limit correctly when the prefixes skip many events', async () => {
       const category = createUniqueCategory()
       for (let n = 0; n < 4; n += 1) {
         await appendOk(store(), `${category}-1`, [numberedEvent(n)])
@@ -125,7 +125,7 @@ export const describeReadConformance = (store: () => EventStore): void => {
       expect(getEventNumbers(await collect(store().readAll({ prefixes: [`${category}noise-`], limit: 1_501 })))).toHaveLength(1_501)
     })
 
-    it('knows the last event of streams that begin with a prefix', async () => {
+    it('finds the last event of the streams that match a prefix', async () => {
       const category = createUniqueCategory()
       const last = (...prefixes: string[]) => store().last(prefixes.map((prefix) => category + prefix))
       expect(await last('')).toBeUndefined()
@@ -140,7 +140,7 @@ export const describeReadConformance = (store: () => EventStore): void => {
       expect(await store().last([])).toBeUndefined()
     })
 
-    it('knows its head: nothing that was acknowledged stands behind it', async () => {
+    it('reports a head that includes every acknowledged event', async () => {
       const category = createUniqueCategory()
       const { position } = await appendOk(store(), `${category}-1`, numberedEvents(3))
       const head = await store().head()

@@ -17,20 +17,20 @@ const expectCount = async (store: EventStore, stream: string, count: number) =>
   expect((await collect(store.readStream(stream))).map(({ revision }) => revision)).toEqual(Array.from({ length: count }, (_, n) => n))
 
 export const describeRetryConformance = (store: () => EventStore): void => {
-  describe('append with ids that were written before', () => {
+  describe('appending IDs that are already stored', () => {
     it.each<{ expected: ExpectedRevision; later: number }>([
       { expected: 0, later: 0 },
       { expected: 0, later: 5 },
       { expected: 'any', later: 0 },
       { expected: 'any', later: 5 },
       { expected: 'exists', later: 5 },
-    ])('is answered as the first time when $expected is expected, $later events later', async ({ expected, later }) => {
+    ])('returns the original result when it expects $expected after $later more events', async ({ expected, later }) => {
       const { stream, events, first, count } = await written(store(), later)
       expect(await store().append(stream, events, expected)).toMatchObject({ ok: true, revision: first.revision, position: first.position })
       await expectCount(store(), stream, count)
     })
 
-    it('is answered as the first time when no stream was expected', async () => {
+    it('returns the original result when it expects noStream', async () => {
       const stream = `${createUniqueCategory()}-1`
       const events = numberedEvents(2)
       const first = await appendOk(store(), stream, events, 'noStream')
@@ -43,13 +43,13 @@ export const describeRetryConformance = (store: () => EventStore): void => {
       await expectCount(store(), stream, 3)
     })
 
-    it('takes a first part of what was written for a retry, too', async () => {
+    it('treats a prefix of the original events as a retry', async () => {
       const { stream, events, first } = await written(store(), 1)
       expect(await store().append(stream, events.slice(0, 2), 0)).toMatchObject({ ok: true, revision: first.revision - 1 })
       await expectCount(store(), stream, 5)
     })
 
-    it('goes by the ids alone: other data does not overwrite what is written', async () => {
+    it('compares only the IDs, and does not overwrite the stored data', async () => {
       const { stream, events } = await written(store(), 1)
       expect(
         await store().append(
@@ -66,18 +66,22 @@ export const describeRetryConformance = (store: () => EventStore): void => {
       expected: ExpectedRevision
       pick: (events: ReturnType<typeof numberedEvents>) => ReturnType<typeof numberedEvents>
     }>([
-      { name: 'the second id differs', expected: 0, pick: ([a]) => [a!, numberedEvent()] },
-      { name: 'the first id differs', expected: 0, pick: ([a, b]) => [numberedEvent(), b!, a!] },
-      { name: 'more than was written', expected: 0, pick: (events) => [...events, numberedEvent(), numberedEvent(), numberedEvent()] },
-      { name: 'they stand later than expected', expected: 'noStream', pick: (events) => events },
-      { name: 'a new event follows them', expected: 'any', pick: (events) => [...events, numberedEvent()] },
+      { name: 'the second ID differs', expected: 0, pick: ([a]) => [a!, numberedEvent()] },
+      { name: 'the first ID differs', expected: 0, pick: ([a, b]) => [numberedEvent(), b!, a!] },
+      {
+        name: 'it has more events than the original',
+        expected: 0,
+        pick: (events) => [...events, numberedEvent(), numberedEvent(), numberedEvent()],
+      },
+      { name: 'the events are stored at a later revision', expected: 'noStream', pick: (events) => events },
+      { name: 'a new event follows the stored ones', expected: 'any', pick: (events) => [...events, numberedEvent()] },
     ])('is a conflict when $name (expecting $expected)', async ({ expected, pick }) => {
       const { stream, events, count } = await written(store(), 2)
       expect(await store().append(stream, pick(events), expected)).toEqual({ ok: false, expected, actual: count - 1 })
       await expectCount(store(), stream, count)
     })
 
-    it('answers the same call made twice at once with one write', async () => {
+    it('writes once when the same append is made concurrently', async () => {
       const stream = `${createUniqueCategory()}-1`
       const events = numberedEvents(2)
       const results = await Promise.all(Array.from({ length: 6 }, () => store().append(stream, events, 'noStream')))
@@ -85,7 +89,7 @@ export const describeRetryConformance = (store: () => EventStore): void => {
       await expectCount(store(), stream, 2)
     })
 
-    it('counts ids per stream', async () => {
+    it('allows the same IDs in a different stream', async () => {
       const category = createUniqueCategory()
       const events = numberedEvents(2)
       await appendOk(store(), `${category}-1`, events, 'noStream')

@@ -8,8 +8,8 @@ import { describeDurabilityConformance } from './conformance-durability.js'
 import type { StoreUnderTest } from './store-fixture.js'
 
 /**
- * What every event store must do. It asks for nothing but the port: other events may stand in the log,
- * positions may have holes, and all tests share one store.
+ * Defines the tests that every event store must pass. They rely only on the port: the log may contain other events, positions may have
+ * gaps, and the tests share one store.
  */
 export const describeEventStoreConformance = (name: string, makeStore: () => Promise<StoreUnderTest>): void => {
   describe(`${name} as an event store`, () => {

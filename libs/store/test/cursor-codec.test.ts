@@ -4,77 +4,77 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { ledgerStream, decryptCursor, loadCursorCipher, rewriteCursor, encryptCursor, type CursorCipher } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 
-const sealOfLedger = async (id: string = randomUUID()): Promise<CursorCipher> => {
+const createLedgerCipher = async (id: string = randomUUID()): Promise<CursorCipher> => {
   const store = createMemoryStore()
   await store.append(ledgerStream, [{ id, type: 'LedgerBegun', data: {}, metadata: {} }], 'noStream')
   return loadCursorCipher(store)
 }
-/** As earlier releases gave texts out. */
+/** Encodes a cursor in the legacy, unencrypted format. */
 const plain = (text: string): string => Buffer.from(text).toString('base64url')
 const text = fc.string({ minLength: 1, maxLength: 100, unit: 'grapheme' })
 
-describe('what is sealed for a ledger', () => {
+describe('cursor encryption', () => {
   let one: CursorCipher
   let other: CursorCipher
-  beforeAll(async () => void ([one, other] = await Promise.all([sealOfLedger(), sealOfLedger()])))
+  beforeAll(async () => void ([one, other] = await Promise.all([createLedgerCipher(), createLedgerCipher()])))
 
-  it('given any text, then only its ledger opens it, wherever that is kept, and it is always the same', async () => {
+  it('is deterministic, and can be reversed only by the same ledger, in any store', async () => {
     const id = randomUUID()
-    const [first, second] = [await sealOfLedger(id), await sealOfLedger(id)]
+    const [first, second] = [await createLedgerCipher(id), await createLedgerCipher(id)]
     fc.assert(
-      fc.property(text, (inside) => {
-        const sealed = first.encrypt(inside)
-        expect(sealed).toMatch(/^[\w-]+$/)
-        expect(sealed.length).toBeLessThan(25 + Buffer.byteLength(inside) * 1.34)
-        expect([second.encrypt(inside), second.decrypt(sealed), other.decrypt(sealed)]).toEqual([sealed, inside, undefined])
+      fc.property(text, (plaintext) => {
+        const cursor = first.encrypt(plaintext)
+        expect(cursor).toMatch(/^[\w-]+$/)
+        expect(cursor.length).toBeLessThan(25 + Buffer.byteLength(plaintext) * 1.34)
+        expect([second.encrypt(plaintext), second.decrypt(cursor), other.decrypt(cursor)]).toEqual([cursor, plaintext, undefined])
       }),
     )
   })
 
-  it('given a place in a room, then its numbers are to be seen, and the name of the room is not', () => {
+  it('hides the room name in a stream cursor, but not the numbers', () => {
     expect(one.encrypt('1774546156000.7@live_ann')).toMatch(/^1774546156000_7-s[\w-]{22}$/)
     expect(one.decrypt(one.encrypt('1774546156000.7@live_ann'))).toBe('1774546156000.7@live_ann')
   })
 
-  it('given a name that was altered anywhere, then it is not opened', () => {
-    const sealed = one.encrypt('room-live_ann')
-    for (let at = 0; at < sealed.length; at += 1) {
-      for (const altered of [sealed.slice(0, at), sealed.slice(0, at) + (sealed[at] === 'A' ? 'B' : 'A') + sealed.slice(at + 1)]) {
+  it('rejects a cursor that was truncated or altered at any position', () => {
+    const cursor = one.encrypt('room-live_ann')
+    for (let at = 0; at < cursor.length; at += 1) {
+      for (const altered of [cursor.slice(0, at), cursor.slice(0, at) + (cursor[at] === 'A' ? 'B' : 'A') + cursor.slice(at + 1)]) {
         expect(one.decrypt(altered)).toBeUndefined()
       }
     }
   })
 
-  it('given several ledgers in one process, then what was given out for each is read, and what earlier releases gave out', () => {
+  it('decrypts legacy cursors and the cursors of every ledger that this process has opened', () => {
     fc.assert(
-      fc.property(text, (inside) => {
-        for (const opaque of [one.encrypt(inside), other.encrypt(inside), encryptCursor(inside), plain(inside)]) {
-          expect(decryptCursor(opaque)).toBe(inside)
+      fc.property(text, (plaintext) => {
+        for (const cursor of [one.encrypt(plaintext), other.encrypt(plaintext), encryptCursor(plaintext), plain(plaintext)]) {
+          expect(decryptCursor(cursor)).toBe(plaintext)
         }
       }),
     )
   })
 })
 
-describe('a cursor that is reworded', () => {
-  const forget = (inside: string) => inside.replaceAll('ann', 'erased:7')
+describe('rewriteCursor', () => {
+  const eraseAnn = (plaintext: string) => plaintext.replaceAll('ann', 'erased:7')
 
   it.each(['7@room-live_ann', '1774546156000.7@live_ann', '["live_ann",0]'])(
-    'given %s, then the name in it is replaced',
-    async (inside) => {
-      const { encrypt: seal } = await sealOfLedger()
-      expect(rewriteCursor(seal(inside), forget)).toBe(seal(forget(inside)))
-      expect(decryptCursor(rewriteCursor(plain('7@room-live_ann'), forget)!)).toBe('7@room-live_erased:7')
+    'replaces the account name in the cursor for %s',
+    async (plaintext) => {
+      const { encrypt } = await createLedgerCipher()
+      expect(rewriteCursor(encrypt(plaintext), eraseAnn)).toBe(encrypt(eraseAnn(plaintext)))
+      expect(decryptCursor(rewriteCursor(plain('7@room-live_ann'), eraseAnn)!)).toBe('7@room-live_erased:7')
     },
   )
 
-  it('given one of the feed from an earlier release, then it loses its parts of event ids too', () => {
-    expect(decryptCursor(rewriteCursor(plain('0123abcd0123abcd7@live_ann'), forget)!)).toBe('----------------7@live_erased:7')
+  it('masks the event ID fragments when it changes a legacy feed cursor', () => {
+    expect(decryptCursor(rewriteCursor(plain('0123abcd0123abcd7@live_ann'), eraseAnn)!)).toBe('----------------7@live_erased:7')
     const other = plain('0123abcd0123abcd7@live_ben')
-    expect(rewriteCursor(other, forget)).toBe(other)
+    expect(rewriteCursor(other, eraseAnn)).toBe(other)
   })
 
-  it.each(['', 'start', 'now', 'live_ann', 'ann', '7@room-live_ann'])('given %j, which is no cursor, then it is left to others', (other) =>
-    expect(rewriteCursor(other, forget)).toBeUndefined(),
+  it.each(['', 'start', 'now', 'live_ann', 'ann', '7@room-live_ann'])('returns undefined for %j, which is not a cursor', (other) =>
+    expect(rewriteCursor(other, eraseAnn)).toBeUndefined(),
   )
 })

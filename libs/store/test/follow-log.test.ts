@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createLogGrowthSignal, followLog, type LogBatch } from '../src/index.js'
 
-it('given a reading that waits for the store, when its follower is aborted, then following ends without it', async () => {
+it('ends an aborted follower without waiting for its pending read', async () => {
   const stop = new AbortController()
   const read = () => {
     stop.abort()

@@ -1,7 +1,7 @@
 import { describeEventStoreConformance } from './conformance.js'
 import { createMemoryStore } from './memory-store.js'
 
-describeEventStoreConformance('the memory store of the tests', async () => {
+describeEventStoreConformance('the in-memory test store', async () => {
   const store = createMemoryStore()
   return { store, close: () => store.close() }
 })

@@ -12,7 +12,7 @@ import {
   type RecordedEvent,
 } from '../src/index.js'
 
-/** The port in its simplest form: for tests of what stands on it, and to show that the conformance suite asks for no more. */
+/** A minimal event store for testing code that uses the port. It also shows that the conformance suite requires only the port. */
 export const createMemoryStore = (): EventStore => {
   const log: RecordedEvent[] = []
   const closing = new AbortController()

@@ -4,13 +4,13 @@ import { createClock } from '../src/index.js'
 
 const still = () => 0
 
-it('does not fall while the wall clock is behind, and goes on with it', () => {
+it('does not go backward when the wall clock is set back', () => {
   const wall = [1_000, 2_000, 500, 1_999, 2_001]
   const clock = createClock(() => wall.shift()!, still)
   expect([clock.now(), clock.now(), clock.now(), clock.now(), clock.now()]).toEqual([1_000, 2_000, 2_000, 2_000, 2_001])
 })
 
-it('goes at half the pace while the wall clock is behind, until that has caught up', () => {
+it('runs at half speed until the wall clock has caught up', () => {
   let [wall, steady] = [10_000_000, 0]
   const clock = createClock(
     () => wall,
@@ -24,7 +24,7 @@ it('goes at half the pace while the wall clock is behind, until that has caught 
   expect(after(1_000)).toBe(wall)
 })
 
-it('never falls, whatever the wall clock is set to, and is never behind it', () => {
+it('never decreases and is never behind the wall clock, whatever the wall clock does', () => {
   fc.assert(
     fc.property(
       fc.array(fc.record({ jump: fc.integer({ min: -10_000_000, max: 10_000_000 }), passed: fc.nat(5_000) }), { maxLength: 50 }),
@@ -47,13 +47,13 @@ it('never falls, whatever the wall clock is set to, and is never behind it', () 
   )
 })
 
-it('writes RFC 3339 with milliseconds, on the same clock', () => {
+it('formats timestamps as RFC 3339 with milliseconds, using the same monotonic time', () => {
   const wall = [Date.UTC(2026, 2, 26, 17, 29, 16), 0]
   const clock = createClock(() => wall.shift()!, still)
   expect([clock.timestamp(), clock.timestamp()]).toEqual(['2026-03-26T17:29:16.000Z', '2026-03-26T17:29:16.000Z'])
 })
 
-it('goes by the wall clock if nothing else is said', () => {
+it('uses the system clock by default', () => {
   const before = Date.now()
   const said = createClock().now()
   expect(said >= before && said <= Date.now()).toBe(true)

@@ -1,15 +1,15 @@
 import { randomUUID } from 'node:crypto'
 import type { EventStore, EventToAppend, ExpectedRevision, LogBatch, RecordedEvent } from '../src/index.js'
 
-/** What an adapter's tests hand to the conformance suite. */
+/** The store and lifecycle hooks that an adapter provides to the conformance suite. */
 export interface StoreUnderTest {
   readonly store: EventStore
-  /** Closes the store and opens it again on what it has kept. Left out where there is nothing to keep. */
+  /** Closes the store and opens it again with the same data. Absent if the store is not persistent. */
   readonly reopen?: () => Promise<EventStore>
   readonly close: () => Promise<void>
 }
 
-/** A category of its own for each test, since the store may hold other people's events. */
+/** Each test uses its own category, because the store may contain events from other tests. */
 export const createUniqueCategory = (): string => `conformance${randomUUID().replaceAll('-', '')}`
 
 export const numberedEvent = (n = 0, extra: Partial<EventToAppend> = {}): EventToAppend => ({
@@ -32,13 +32,13 @@ export const collect = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
 
 export const getEventNumbers = (events: readonly RecordedEvent[]) => events.map(({ data }) => data['n'])
 
-/** The end of the log was reached. */
+/** Marks the point at which a follower reached the end of the log. */
 interface CaughtUp {
   readonly caughtUp: true
   readonly position: bigint
 }
 
-/** What a follower sees, one by one. */
+/** Yields a follower's events and caught-up markers one at a time. */
 export async function* flattenBatches(batches: AsyncIterable<LogBatch>): AsyncGenerator<RecordedEvent | CaughtUp> {
   for await (const { events, position, caughtUp } of batches) {
     yield* events
@@ -50,7 +50,7 @@ export async function* flattenBatches(batches: AsyncIterable<LogBatch>): AsyncGe
 
 export const isCaughtUp = (item: RecordedEvent | CaughtUp): item is CaughtUp => 'caughtUp' in item
 
-/** Appends and insists that it worked. */
+/** Appends events, and throws if the append conflicts. */
 export const appendOk = async (store: EventStore, stream: string, events: readonly EventToAppend[], expected: ExpectedRevision = 'any') => {
   const result = await store.append(stream, events, expected)
   if (!result.ok) {
@@ -59,11 +59,11 @@ export const appendOk = async (store: EventStore, stream: string, events: readon
   return result
 }
 
-/** Fails loudly instead of hanging when what is waited for never comes. The default is what a busy machine may take. */
+/** Fails with a description instead of hanging if the promise never settles. The default timeout allows for a busy machine. */
 export const expectWithin = async <T>(what: string, promise: Promise<T>, ms = 60_000): Promise<T> => {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what}: not within ${ms} ms`)), ms)
+    timer = setTimeout(() => reject(new Error(`Timed out after ${ms} ms waiting for: ${what}`)), ms)
   })
   return Promise.race([promise, late]).finally(() => clearTimeout(timer))
 }

@@ -5,13 +5,13 @@ import { createThrottle } from '../src/index.js'
 it('spaces out continuous calls, and passes the first call after an idle period immediately', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const begun = performance.now()
-  const made: number[] = []
-  const ask = createThrottle(() => made.push(performance.now() - begun), new Backoff({ initialMs: 20, maxMs: 50 }))
+  const startedAt = performance.now()
+  const callTimes: number[] = []
+  const throttled = createThrottle(() => callTimes.push(performance.now() - startedAt), new Backoff({ initialMs: 20, maxMs: 50 }))
   for (let ms = 0; ms < 200; ms += 1, vi.advanceTimersByTime(1)) {
-    ask()
+    throttled()
   }
   vi.advanceTimersByTime(1000)
-  ask()
-  expect(made).toEqual([0, 20, 60, 110, 160, 210, 1200])
+  throttled()
+  expect(callTimes).toEqual([0, 20, 60, 110, 160, 210, 1200])
 })

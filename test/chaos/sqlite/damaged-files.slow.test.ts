@@ -57,7 +57,7 @@ describe('the program on damaged files', () => {
     await flipIn('room-ledger.db')
     const program = start()
     expect(await program.ended).toMatchObject({ code: 1 })
-    expect(program.stderr()).toMatch(/^EVENT_STORE_URL: .*room-ledger\.db is damaged: .* not as it was written\. .*backup.*\n$/)
+    expect(program.stderr()).toMatch(/^EVENT_STORE_URL: .*room-ledger\.db is damaged: .* is corrupt\. .*backup.*\n$/)
     expect(program.stdout()).toBe('')
   })
 

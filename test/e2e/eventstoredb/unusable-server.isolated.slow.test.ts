@@ -102,24 +102,24 @@ describe('a service whose EventStoreDB cannot be used', () => {
   const at = (host: string) => `esdb://guest:${secret}@${host}`
   const cases: readonly Case[] = [
     { name: 'a scheme of another store', url: () => `postgres://guest:${secret}@host/db`, code: 78, remedy: /must be sqlite:PATH, or an/ },
-    { name: 'a port that is none', url: () => at('host:port?tls=true'), code: 78, remedy: /cannot be read\..* Like esdb:\/\// },
+    { name: 'a port that is none', url: () => at('host:port?tls=true'), code: 78, remedy: /cannot be parsed\..* Example: esdb:\/\// },
     {
       name: 'an option without effect',
       url: () => at('host:2113?tlsVerifyCert=false'),
       code: 78,
-      remedy: /name the authority with tlsCAFile/,
+      remedy: /Set tlsCAFile to the CA certificate/,
     },
     {
       name: 'a CA file that is not there',
       url: () => at('host:2113?tlsCAFile=/nowhere/ca.crt'),
       code: 78,
-      remedy: /a file that is not there/,
+      remedy: /userKeyFile does not exist/,
     },
     {
       name: 'a wrong password',
       url: async () => (await double({ tls: true, users })).urlAs('admin', secret),
       code: 1,
-      remedy: /access denied. Check user and password/,
+      remedy: /access denied. Check the user and password/,
     },
     {
       name: 'a server that runs no projections',
@@ -135,39 +135,39 @@ describe('a service whose EventStoreDB cannot be used', () => {
         return server.url
       },
       code: 1,
-      remedy: /may not manage projections. Name one of the group \$admins/,
+      remedy: /may not manage projections. Connect as a member of the group \$admins/,
     },
     {
       name: 'an ACL that keeps the log',
       url: () => acls.urlAs('guest', secret),
       code: 1,
-      remedy: /ACLs.* has to read \$all/,
+      remedy: /ACLs.* must be able to read \$all/,
     },
     {
       name: 'an ACL that keeps a stream from being written',
       url: () => acls.urlAs('reader', secret),
       code: 1,
-      remedy: /access denied. .*ACLs.* read and write the streams/,
+      remedy: /access denied. .*ACLs.* read and write streams/,
     },
     {
       name: 'a host that nobody knows',
       url: () => at('nobody.invalid:2113?tls=true'),
       code: 78,
-      remedy: /host name is not known/,
+      remedy: /host name could not be resolved/,
       waits: true,
     },
     {
       name: 'a server with TLS whose authority is not named',
       url: async () => (await double({ tls: true, users })).urlAs('guest', secret).replace(/&tlsCAFile=.*/, ''),
       code: 1,
-      remedy: /certificate is not trusted: name the authority with tlsCAFile/,
+      remedy: /certificate is not trusted\. Set tlsCAFile/,
       waits: true,
     },
     {
       name: 'tls=true for a server without TLS',
       url: async () => (await double()).urlAs('guest', secret).replace('tls=false', 'tls=true'),
       code: 1,
-      remedy: /does not speak TLS: .* needs tls=false/,
+      remedy: /does not use TLS\. .* needs tls=false/,
       waits: true,
     },
     {
@@ -178,7 +178,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
         return server.url
       },
       code: 1,
-      remedy: /no server answers. Check host, port, tls/,
+      remedy: /the server is not responding. Check host, port, tls/,
       waits: true,
     },
   ]
@@ -207,7 +207,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
     const server = await double()
     await server.stop()
     const program = await start(server.url)
-    await eventually(() => /EVENT_STORE_URL: .*no server answers.*Waiting for it\n$/.test(program.stderr()))
+    await eventually(() => /EVENT_STORE_URL: .*the server is not responding.*Waiting for it\n$/.test(program.stderr()))
     await server.start()
     expect((await fetch(`${await urlOf(program)}/health/ready`)).status).toBe(200)
     expect(program.stderr().trimEnd().split('\n')).toHaveLength(1)

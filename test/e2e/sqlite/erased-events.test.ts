@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
 import { toMerkleLeaf } from '#audit'
-import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/soundness.js'
+import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/integrity.js'
 import { startReceiver } from '../../support/receiver.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 

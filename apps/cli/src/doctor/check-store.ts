@@ -84,7 +84,7 @@ const checkProjections = async (projections: Projections): Promise<readonly Doct
   } catch (error) {
     const { name, message } = error as Error
     // A refusal names the setting itself.
-    return [fixFinding('projections', name === 'ProjectionsRefused' ? message : `EVENT_STORE_URL: ${message}`)]
+    return [fixFinding('projections', name === 'ProjectionRequestRejected' ? message : `EVENT_STORE_URL: ${message}`)]
   }
 }
 

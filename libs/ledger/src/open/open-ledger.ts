@@ -58,7 +58,7 @@ const isWrongAddress = async (eventStore: EventStoreSettings, { name }: Error): 
   if (eventStore.kind === 'sqlite') {
     return false
   }
-  if (name === 'ConnectionStringRefused') {
+  if (name === 'InvalidConnectionString') {
     return true
   }
   const hosts = /^[^:]+:\/\/(?:.*@)?([^/?]*)/s.exec(eventStore.connectionString)?.[1]?.split(',') ?? []

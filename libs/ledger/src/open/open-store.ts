@@ -38,8 +38,7 @@ export const openStore = async (
   }
   // The driver takes a while to load: only where it is needed.
   const { openEventStoreDb } = await import('#store/eventstoredb')
-  const options = { ...settings, ...(patience !== undefined && { patience }), waiting }
-  const { store, projections, rewritten } = await openEventStoreDb({ ...options, logger })
+  const { store, projections, rewritten } = await openEventStoreDb({ ...settings, logger, retryForMs: patience, onWaiting: waiting })
   return {
     store,
     projections: (projectionsLogger) => {

@@ -1,68 +1,77 @@
 import { WrongExpectedVersionError } from '@eventstore/db-client'
-import { checkAppend, type AppendResult, type EventToAppend, type ExpectedRevision, type RecordedEvent } from '#store'
+import { checkAppend, type AppendResult, type EventStore, type EventToAppend, type ExpectedRevision, type RecordedEvent } from '#store'
 import { createBatchAppender } from './batch-append.js'
 import type { EsdbConnection } from './connection.js'
 import type { EsdbReader } from './read.js'
 import { createRetryPolicy } from './retry.js'
 
 /**
- * Appends, again and again while the outcome is unknown, always with the same ids and the expectation of the first time:
- * by those the server recognises what it has. With another expectation it would write the events twice.
+ * Retries an append while its outcome is unknown. Every attempt uses the original event IDs and expected revision, because the server
+ * deduplicates by those. With a different expected revision, it would write the events twice.
  */
-export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbReader, patience: number) => {
-  const appendOnce = createBatchAppender(connection)
-  return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendResult> => {
-    const retrying = createRetryPolicy(connection, patience)
+export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbReader, retryForMs: number): EventStore['append'] => {
+  const tryAppend = createBatchAppender(connection)
+  return async (stream, events, expected) => {
+    const retryPolicy = createRetryPolicy(connection, retryForMs)
     if (events.length === 0) {
-      return checkOnly(reader, stream, expected)
+      return checkExpectedRevision(reader, stream, expected)
     }
     for (;;) {
       try {
-        const { revision, position = await positionAt(reader, stream, revision) } = await appendOnce(stream, events, expected)
-        return { ok: true, revision, position, idempotent: 'unknown' }
+        const { revision, position } = await tryAppend(stream, events, expected)
+        return { ok: true, revision, position: position ?? (await readPosition(reader, stream, revision)), idempotent: 'unknown' }
       } catch (error) {
         if (error instanceof WrongExpectedVersionError) {
-          return { ok: false, expected, actual: await actualOf(error, reader, stream) }
+          return { ok: false, expected, actual: await getActualRevision(error, reader, stream) }
         }
-        await retrying.failed(error)
+        await retryPolicy.waitOrThrow(error)
       }
-      // Without a revision to compare from, the server only remembers ids in memory, and forgets them when it restarts.
-      const written = typeof expected === 'number' || expected === 'noStream' ? undefined : await findWritten(reader, stream, events)
-      if (written) {
-        return { ok: true, revision: written.revision, position: written.position, idempotent: true }
+      // Without a specific revision, the server deduplicates only by IDs in its memory, which a restart clears. So check before retrying.
+      if (expected === 'any' || expected === 'exists') {
+        const stored = await findLastAppendedEvent(reader, stream, events)
+        if (stored) {
+          return { ok: true, revision: stored.revision, position: stored.position, idempotent: true }
+        }
       }
     }
   }
 }
 
-const lastOf = async (reader: EsdbReader, stream: string): Promise<RecordedEvent | undefined> => {
+const readLastEvent = async (reader: EsdbReader, stream: string): Promise<RecordedEvent | undefined> => {
   const [last] = await Array.fromAsync(reader.stream(stream, { direction: 'backwards', limit: 1 }))
   return last
 }
 
-const checkOnly = async (reader: EsdbReader, stream: string, expected: ExpectedRevision): Promise<AppendResult> => {
-  const { revision, position } = (await lastOf(reader, stream)) ?? { revision: -1, position: -1n }
+const checkExpectedRevision = async (reader: EsdbReader, stream: string, expected: ExpectedRevision): Promise<AppendResult> => {
+  const { revision, position } = (await readLastEvent(reader, stream)) ?? { revision: -1, position: -1n }
   if (checkAppend(expected, revision, []).kind === 'conflict') {
     return { ok: false, expected, actual: revision }
   }
   return { ok: true, revision, position, idempotent: false }
 }
 
-/** The server gives no position of a repeated append whose event is truncated away: then there is none, -1n. */
-const positionAt = async (reader: EsdbReader, stream: string, revision: number): Promise<bigint> => {
+/** Looks up the position that the server omitted for a repeated append. Returns -1n if the event has been truncated. */
+const readPosition = async (reader: EsdbReader, stream: string, revision: number): Promise<bigint> => {
   const [event] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
   return event?.revision === revision ? event.position : -1n
 }
 
-const actualOf = async ({ actualVersion }: WrongExpectedVersionError, reader: EsdbReader, stream: string): Promise<number> => {
+const getActualRevision = async ({ actualVersion }: WrongExpectedVersionError, reader: EsdbReader, stream: string): Promise<number> => {
   if (actualVersion === 'no_stream') {
     return -1
   }
-  return typeof actualVersion === 'bigint' ? Number(actualVersion) : ((await lastOf(reader, stream))?.revision ?? -1)
+  if (typeof actualVersion === 'bigint') {
+    return Number(actualVersion)
+  }
+  return (await readLastEvent(reader, stream))?.revision ?? -1
 }
 
-/** @returns the last of `events` as it stands in the stream */
-const findWritten = async (reader: EsdbReader, stream: string, events: readonly EventToAppend[]): Promise<RecordedEvent | undefined> => {
+/** Returns the stored copy of the last of `events`, or undefined if the stream does not contain it. */
+const findLastAppendedEvent = async (
+  reader: EsdbReader,
+  stream: string,
+  events: readonly EventToAppend[],
+): Promise<RecordedEvent | undefined> => {
   const { id } = events.at(-1)!
   for await (const event of reader.stream(stream, { direction: 'backwards' })) {
     if (event.id === id) {

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { unpackToCommandError } from '@eventstore/db-client/dist/streams/appendToStream/unpackError.js'
 import { convertToCommandError } from '@eventstore/db-client/dist/utils/CommandError.js'
 import type { StreamsClient } from '@eventstore/db-client/generated/streams_grpc_pb.js'
-import type { BatchAppendReq as Request, BatchAppendResp as Answer } from '@eventstore/db-client/generated/streams_pb.js'
+import type { BatchAppendReq as BatchRequest, BatchAppendResp as BatchResponse } from '@eventstore/db-client/generated/streams_pb.js'
 import { type EventToAppend, type ExpectedRevision, chunkForAppend } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { CallStalled } from './iterate-call.js'
@@ -12,16 +12,21 @@ import { prepareStreamingCall } from './streaming-call.js'
 
 const { BatchAppendReq } = streams
 
-/** One append as messages of a shared call, recognised by its correlation id. The server takes 16 MiB in each. */
-const appendRequests = (correlationId: string, stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Request[] => {
-  const parts = chunkForAppend(events.map(toMessage), (message) => message.getData().length + message.getCustomMetadata().length)
-  const requests = parts.map((part) => new BatchAppendReq().setCorrelationId(toUuid(correlationId)).setProposedMessagesList([...part]))
-  requests[0]!.setOptions(toOptions(stream, expected))
+/** Splits one append into requests that share a correlation ID. The server accepts up to 16 MiB per request. */
+const buildRequests = (
+  correlationId: string,
+  stream: string,
+  events: readonly EventToAppend[],
+  expected: ExpectedRevision,
+): BatchRequest[] => {
+  const chunks = chunkForAppend(events.map(toMessage), (message) => message.getData().length + message.getCustomMetadata().length)
+  const requests = chunks.map((chunk) => new BatchAppendReq().setCorrelationId(toUuid(correlationId)).setProposedMessagesList([...chunk]))
+  requests[0]!.setOptions(buildOptions(stream, expected))
   requests.at(-1)!.setIsFinal(true)
   return requests
 }
 
-const toMessage = ({ id, type, data, metadata }: EventToAppend) => {
+const toMessage = ({ id, type, data, metadata }: EventToAppend): BatchRequest.ProposedMessage => {
   const message = new BatchAppendReq.ProposedMessage()
     .setId(toUuid(id))
     .setData(Buffer.from(JSON.stringify(data)))
@@ -30,108 +35,112 @@ const toMessage = ({ id, type, data, metadata }: EventToAppend) => {
   return message
 }
 
-/** Without a deadline: it would be a moment by our clock that the server compares with its own. */
-const toOptions = (stream: string, expected: ExpectedRevision) => {
+/** Sets no deadline, because the server would compare a time from this machine's clock with its own clock. */
+const buildOptions = (stream: string, expected: ExpectedRevision): BatchRequest.Options => {
   const identifier = new shared.StreamIdentifier().setStreamName(Buffer.from(stream))
   const options = new BatchAppendReq.Options().setStreamIdentifier(identifier)
-  if (expected === 'any') {
-    return options.setAny(new shared.Empty())
+  switch (expected) {
+    case 'any':
+      return options.setAny(new shared.Empty())
+    case 'noStream':
+      return options.setNoStream(new shared.Empty())
+    case 'exists':
+      return options.setStreamExists(new shared.Empty())
+    default:
+      return options.setStreamPosition(String(expected))
   }
-  if (expected === 'noStream') {
-    return options.setNoStream(new shared.Empty())
-  }
-  return expected === 'exists' ? options.setStreamExists(new shared.Empty()) : options.setStreamPosition(String(expected))
 }
 
 const toUuid = (id: string) => new shared.UUID().setString(id)
 
-interface Appended {
-  /** Of the last event. */
+interface AppendAcknowledgment {
+  /** The revision of the last event. */
   readonly revision: number
-  /** Of the last event; `undefined` where the server does not give it: it had the events already. */
+  /** The position of the last event. The server may omit it if it already had the events. */
   readonly position: bigint | undefined
 }
 
-type Call = ReturnType<StreamsClient['batchAppend']>
-/** Appends that wait for an answer, by correlation id. */
-type Pending = Map<string, PromiseWithResolvers<Appended>>
+type BatchCall = ReturnType<StreamsClient['batchAppend']>
+/** The appends that are waiting for a response, by correlation ID. */
+type PendingAppends = Map<string, PromiseWithResolvers<AppendAcknowledgment>>
 
-/** Milliseconds without an answer, after which the outcome is unknown. */
-const patience = 5_000
+/** If no response arrives within this time, the outcome of the append is unknown. */
+const responseTimeoutMs = 5_000
+const grpcUnavailable = 14
 
 /**
- * Sends appends down one call that stays open: it costs client and server a good part less than a call for each. The
- * client could do so by itself, but keeps what is pending of all its calls in one map for the whole process, and when
- * one of them breaks, an answer on another ends in an exception that nobody can catch. Here each call has its own.
+ * Sends all appends over one long-lived gRPC call, which costs both client and server much less than one call per append.
+ *
+ * The official client can do this too, but it tracks the pending appends of all its calls in one process-wide map. When one call breaks, a
+ * response on another call throws an exception that cannot be caught. Here, each call has its own map.
+ *
+ * @returns a function that makes one attempt to append. It throws the client's own errors, even if the outcome is unknown.
  */
 export const createBatchAppender = (connection: EsdbConnection) => {
-  const opened = new WeakMap<StreamsClient, Call>()
-  const kept = new WeakMap<Call, Pending>()
+  const openCalls = new WeakMap<StreamsClient, BatchCall>()
+  const pendingByCall = new WeakMap<BatchCall, PendingAppends>()
 
-  const create = (grpc: StreamsClient, ...options: Parameters<StreamsClient['batchAppend']>): Call => {
+  const createCall = (grpc: StreamsClient, ...options: Parameters<StreamsClient['batchAppend']>): BatchCall => {
     const call = grpc.batchAppend(...options)
-    kept.set(call, followAnswers(call))
+    pendingByCall.set(call, handleResponses(call))
     return call
   }
-  // A follower would pass appends on, and the client would stay there when the leader has changed.
-  const open = (): Promise<Call> => prepareStreamingCall(connection.client, 'append', create, opened)()
+  // This call requires the leader. Otherwise a follower node would forward the appends, and the client would never move to a new leader.
+  const getCall = (): Promise<BatchCall> => prepareStreamingCall(connection.client, 'append', createCall, openCalls)()
 
-  /**
-   * Tried once.
-   * @throws the client's own errors, also where the outcome is unknown
-   */
-  return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<Appended> => {
-    const call = await open()
-    const pending = kept.get(call)!
+  return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendAcknowledgment> => {
+    const call = await getCall()
+    const pending = pendingByCall.get(call)!
     const correlationId = randomUUID()
-    const answer = Promise.withResolvers<Appended>()
+    const response = Promise.withResolvers<AppendAcknowledgment>()
     const timer = setTimeout(() => {
-      // The cause of the silence may last for ever.
-      leaveServer(call, 'no answer in time')
-      answer.reject(new CallStalled('no answer in time'))
-    }, patience)
-    pending.set(correlationId, answer)
-    for (const request of appendRequests(correlationId, stream, events, expected)) {
+      // This node may never respond again, so give up on the whole call.
+      abandonServer(call, 'The request timed out')
+      response.reject(new CallStalled('The request timed out'))
+    }, responseTimeoutMs)
+    pending.set(correlationId, response)
+    for (const request of buildRequests(correlationId, stream, events, expected)) {
       call.write(request)
     }
-    return answer.promise.finally(() => {
+    return response.promise.finally(() => {
       clearTimeout(timer)
       pending.delete(correlationId)
     })
   }
 }
 
-/** Ends the call as if the server had gone: the client looks for another one then, and what is pending is sent again there. */
-const leaveServer = (call: Call, why: string): void => {
-  // gRPC: unavailable.
-  call.destroy(Object.assign(new Error(why), { code: 14, details: why }))
+/** Ends the call as if the server were unavailable. The client then looks for another node, and the pending appends are retried there. */
+const abandonServer = (call: BatchCall, reason: string): void => {
+  call.destroy(Object.assign(new Error(reason), { code: grpcUnavailable, details: reason }))
   call.cancel()
 }
 
-const followAnswers = (call: Call): Pending => {
-  const pending: Pending = new Map()
-  const failAll = (error: Error) => {
+const handleResponses = (call: BatchCall): PendingAppends => {
+  const pending: PendingAppends = new Map()
+  const rejectAll = (error: Error): void => {
     for (const { reject } of pending.values()) {
       reject(error)
     }
   }
-  call.on('data', (answer: Answer) => {
-    const error = answer.getError()
-    // "Server Is Not Ready" and the like: the node's word about itself, which ends every other kind of call.
+  call.on('data', (response: BatchResponse) => {
+    const error = response.getError()
+    // Errors such as "Server Is Not Ready" concern the node, not the append. They end every other kind of call, so end this one too.
     if (error?.getDetails()?.getTypeName() === 'google.protobuf.Empty') {
-      return leaveServer(call, error.getMessage())
+      abandonServer(call, error.getMessage())
+      return
     }
-    const waiting = pending.get(answer.getCorrelationId()?.getString() ?? '')
+    const append = pending.get(response.getCorrelationId()?.getString() ?? '')
     if (error) {
-      const stream = Buffer.from(answer.getStreamIdentifier()?.getStreamName_asU8() ?? []).toString('utf8')
-      return waiting?.reject(unpackToCommandError(error, stream))
+      const stream = Buffer.from(response.getStreamIdentifier()?.getStreamName_asU8() ?? []).toString('utf8')
+      append?.reject(unpackToCommandError(error, stream))
+      return
     }
-    const success = answer.getSuccess()!
+    const success = response.getSuccess()!
     const position = success.getPosition()
-    waiting?.resolve({ revision: Number(success.getCurrentRevision()), position: position && BigInt(position.getCommitPosition()) })
+    append?.resolve({ revision: Number(success.getCurrentRevision()), position: position && BigInt(position.getCommitPosition()) })
   })
-  call.on('error', (error) => failAll(convertToCommandError(error)))
-  // The server may end a call in good order.
-  call.on('end', () => failAll(new CallStalled('the call ended without an answer')))
+  call.on('error', (error) => rejectAll(convertToCommandError(error)))
+  // The server may also end a call without an error.
+  call.on('end', () => rejectAll(new CallStalled('The call ended without a response')))
   return pending
 }

@@ -6,75 +6,83 @@ import { readLogRange } from './read-range.js'
 import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
 
-/** Milliseconds for one answer. */
-const silence = 3_000
-/** Of the newest events, a link may still be under way. */
-const recentEvents = 50
-/** Unlinked events are counted so far. */
-const countedTo = 500
+/** How long a read waits for the server's next message. */
+const idleTimeoutMs = 3_000
+/** This many of the newest events are read directly from the log, because their links may not have been written yet. */
+const recentEventCount = 50
+/** Counting unlinked events stops at this number. */
+const maxUnlinkedCount = 500
+
+interface LinkedEvent {
+  readonly event: RecordedEvent
+  /** The revision of the link in the category stream. */
+  readonly linkRevision: number
+}
 
 /**
- * Finds the newest events of a category, such as `room`, by the links that the server's projection `$by_category` writes to
- * `$ce-room`. A filtered reading of the log looks at every event in between, and after a rebuild those are very many.
- * @param patience milliseconds for which a server that is unavailable is asked again
+ * Finds the newest events of a category, such as `room`, through the links that the `$by_category` system projection writes to `$ce-room`.
+ * A filtered read of the log would scan every event in between, and a projection rebuild leaves a very large number of those.
+ *
+ * @param retryForMs how long to retry while the server is unavailable
  */
-export const createCategoryReader = (connection: EsdbConnection, patience: number) => {
-  const readRecent = () =>
-    readLogRange(connection, { patience, silence }, { direction: 'backwards', limit: recentEvents, pattern: '^[^$-][^-]*-' })
+export const createCategoryReader = (connection: EsdbConnection, retryForMs: number) => {
+  const timeouts = { retryForMs, idleTimeoutMs }
+  const readRecentEvents = (): Promise<RecordedEvent[]> =>
+    readLogRange(connection, timeouts, { direction: 'backwards', limit: recentEventCount, pattern: '^[^$-][^-]*-' })
 
-  /** The newest link of a category whose event is still there and fits. */
-  const lastLinked = (category: string, types?: ReadonlySet<string>) =>
-    withRetry(connection, patience, async () => {
-      const range = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
-      const open = () => connection.client.readStream(`$ce-${category}`, range)
-      for await (const resolved of iterateCall<ResolvedEvent>(open, connection.closing, silence)) {
+  /** Finds the newest link in a category whose event still exists and, if `types` is given, has one of those types. */
+  const findLastLinked = (category: string, types?: ReadonlySet<string>): Promise<LinkedEvent | undefined> =>
+    withRetry(connection, retryForMs, async () => {
+      const options = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
+      const startCall = () => connection.client.readStream(`$ce-${category}`, options)
+      for await (const resolved of iterateCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs)) {
         const event = toRecordedEvent(resolved)
         if (event && resolved.link && (!types || types.has(event.type))) {
-          return { event, link: Number(resolved.link.revision) }
+          return { event, linkRevision: Number(resolved.link.revision) }
         }
       }
       return undefined
     })
 
+  const findLastLinkedPosition = async (category: string): Promise<bigint> => (await findLastLinked(category))?.event.position ?? -1n
+
   const isLinked = async ({ stream, position }: RecordedEvent): Promise<boolean> =>
-    ((await lastLinked(stream.slice(0, stream.indexOf('-'))))?.event.position ?? -1n) >= position
+    (await findLastLinkedPosition(stream.slice(0, stream.indexOf('-')))) >= position
 
   return {
     /**
-     * The number of the newest entry in a category's stream of links that names an event of those types; -1: there is none. A
-     * projection does not say how far it is beyond what it handled.
+     * Returns the revision of the newest link to an event of the given types, or -1 if there is none. The types matter because a
+     * projection reports only the last event that it handled, not the events that it skipped after that.
      */
-    lastEntry: async (category: string, types?: ReadonlySet<string>): Promise<number> => (await lastLinked(category, types))?.link ?? -1,
+    lastEntry: async (category: string, types?: ReadonlySet<string>): Promise<number> =>
+      (await findLastLinked(category, types))?.linkRevision ?? -1,
 
-    /** How many events of a category have no link yet, counted to 500. */
+    /** Counts the events of a category that have no link yet, up to 500. */
     countUnlinked: async (category: string): Promise<number> => {
       const prefix = `${category}-`
-      // In this order: what is linked in the meantime counts.
-      const recent = await readRecent()
-      const linkedTo = (await lastLinked(category))?.event.position ?? -1n
-      const isComplete = recent.length < recentEvents || (await isLinked(recent.at(-1)!))
-      const range = { direction: 'forwards', limit: countedTo, prefixes: [prefix], ...(linkedTo >= 0n && { from: linkedTo }) } as const
-      const events = isComplete
-        ? recent.filter(({ stream }) => stream.startsWith(prefix))
-        : await readLogRange(connection, { patience, silence }, range)
-      return events.filter(({ position }) => position > linkedTo).length
+      // Read the events before the links, so that an event that is linked between the two reads counts as linked.
+      const recentEvents = await readRecentEvents()
+      const linkedPosition = await findLastLinkedPosition(category)
+      const includesAllUnlinked = recentEvents.length < recentEventCount || (await isLinked(recentEvents.at(-1)!))
+      const from = linkedPosition >= 0n ? linkedPosition : undefined
+      const candidates = includesAllUnlinked
+        ? recentEvents.filter(({ stream }) => stream.startsWith(prefix))
+        : await readLogRange(connection, timeouts, { direction: 'forwards', limit: maxUnlinkedCount, prefixes: [prefix], from })
+      return candidates.filter(({ position }) => position > linkedPosition).length
     },
 
-    /**
-     * The newest event of several categories.
-     * @returns `unknown` while `$by_category` is behind, or does not run
-     */
+    /** Returns the newest event across several categories, or `unknown` if `$by_category` is lagging or not running. */
     last: async (categories: readonly string[]): Promise<RecordedEvent | undefined | 'unknown'> => {
-      const recent = await readRecent()
-      const found = recent.find(({ stream }) => categories.some((category) => stream.startsWith(`${category}-`)))
-      if (found || recent.length < recentEvents) {
-        return found
+      const recentEvents = await readRecentEvents()
+      const recentMatch = recentEvents.find(({ stream }) => categories.some((category) => stream.startsWith(`${category}-`)))
+      if (recentMatch || recentEvents.length < recentEventCount) {
+        return recentMatch
       }
-      if (!(await isLinked(recent.at(-1)!))) {
+      if (!(await isLinked(recentEvents.at(-1)!))) {
         return 'unknown'
       }
-      const linked = await Promise.all(categories.map((category) => lastLinked(category)))
-      return linked.flatMap((one) => (one ? [one.event] : [])).toSorted((a, b) => (a.position > b.position ? -1 : 1))[0]
+      const lastLinks = await Promise.all(categories.map((category) => findLastLinked(category)))
+      return lastLinks.flatMap((link) => (link ? [link.event] : [])).toSorted((a, b) => (a.position > b.position ? -1 : 1))[0]
     },
   }
 }

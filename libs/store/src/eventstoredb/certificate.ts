@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { connect, type PeerCertificate, type TLSSocket } from 'node:tls'
 
-/** Milliseconds for a server to show its certificate. */
-const patienceMs = 3_000
+const handshakeTimeoutMs = 3_000
 
 /**
- * Looks at the certificates of the hosts that a connection string names, since the client says of all flaws the same, and of some
- * nothing.
- * @returns what is wrong with the first that is not sound, and the remedy; undefined where nothing is, or no host speaks TLS
+ * Inspects the certificate of each host in a connection string. The client reports most certificate problems with the same message, and
+ * some not at all.
+ *
+ * @returns the problem with the first invalid certificate and how to fix it, or undefined if there is none or no host uses TLS
  */
 export const diagnoseCertificates = async (connectionString: string): Promise<string | undefined> => {
   const [, hosts = '', query = ''] = /^esdb:\/\/(?:.*@)?([^/?]+)\/?\??(.*)$/s.exec(connectionString.trim()) ?? []
@@ -15,47 +15,54 @@ export const diagnoseCertificates = async (connectionString: string): Promise<st
   if (options.get('tls') === 'false') {
     return undefined
   }
-  const file = options.get('tlscafile')
-  const ca = file === undefined ? undefined : readFileSync(file)
+  const caFile = options.get('tlscafile')
+  const ca = caFile === undefined ? undefined : readFileSync(caFile)
   for (const host of hosts.split(',')) {
-    const [name = '', port = '2113'] = host.split(':')
-    const flaw = await flawOf(name, Number(port), ca)
-    if (flaw !== undefined) {
-      return flaw
+    const [hostname = '', port = '2113'] = host.split(':')
+    const problem = await diagnoseHost(hostname, Number(port), ca)
+    if (problem !== undefined) {
+      return problem
     }
   }
   return undefined
 }
 
-const flawOf = (host: string, port: number, ca: Buffer | undefined): Promise<string | undefined> =>
+const diagnoseHost = (host: string, port: number, ca: Buffer | undefined): Promise<string | undefined> =>
   new Promise((resolve) => {
-    // Only looked at: nothing is sent, and the client itself checks what it trusts.
-    const socket = connect({ host, port, ca, servername: host, rejectUnauthorized: false, ALPNProtocols: ['h2'], timeout: patienceMs })
-    const end = (flaw?: string): void => {
+    // Accepting any certificate is safe here, because this socket sends no data. The real client does its own verification.
+    const socket = connect({
+      host,
+      port,
+      ca,
+      servername: host,
+      rejectUnauthorized: false,
+      ALPNProtocols: ['h2'],
+      timeout: handshakeTimeoutMs,
+    })
+    const finish = (problem?: string): void => {
       socket.destroy()
-      resolve(flaw)
+      resolve(problem)
     }
-    socket.once('secureConnect', () => end(describe(host, socket)))
-    socket.once('error', () => end()).once('timeout', () => end())
+    socket.once('secureConnect', () => finish(describeCertificateProblem(host, socket)))
+    socket.once('error', () => finish()).once('timeout', () => finish())
   })
 
-const describe = (host: string, socket: TLSSocket): string | undefined => {
-  // Node's types say Error; what it gives is the code.
+const describeCertificateProblem = (host: string, socket: TLSSocket): string | undefined => {
+  // Node's types declare an Error, but the actual value is the error code.
   const error = socket.authorizationError as unknown as string | Error | undefined
   if (!error) {
     return undefined
   }
-  const { valid_to: until, valid_from: from, subjectaltname = 'no name' }: PeerCertificate = socket.getPeerCertificate()
-  const at = (time: string) => new Date(time).toISOString()
-  if (Date.parse(until) < Date.now()) {
-    return `${host}: its certificate was valid until ${at(until)}: renew it`
+  const { valid_to: validTo, valid_from: validFrom, subjectaltname: names = 'none' }: PeerCertificate = socket.getPeerCertificate()
+  if (Date.parse(validTo) < Date.now()) {
+    return `The certificate of ${host} expired at ${new Date(validTo).toISOString()}. Renew it`
   }
-  if (Date.parse(from) > Date.now()) {
-    return `${host}: its certificate is valid from ${at(from)} on: check the clocks`
+  if (Date.parse(validFrom) > Date.now()) {
+    return `The certificate of ${host} is not valid until ${new Date(validFrom).toISOString()}. Check the clocks`
   }
   const code = typeof error === 'string' ? error : ((error as NodeJS.ErrnoException).code ?? error.message)
   if (/ALTNAME/i.test(code)) {
-    return `${host}: its certificate is for ${subjectaltname} and not for this name: use one that it has, or renew it with this one`
+    return `The certificate of ${host} does not match that host name (valid names: ${names}). Use a valid name, or reissue the certificate`
   }
-  return `${host}: its certificate is not trusted: name the authority with tlsCAFile in the connection string`
+  return `The certificate of ${host} is not trusted. Set tlsCAFile in the connection string to the CA certificate`
 }

@@ -3,101 +3,111 @@ import { StoreUnavailable, StreamDeleted } from '#store'
 import { passwordEncodingHint } from './connection.js'
 
 /**
- * The meaning of an error of the client.
- * `deleted`: the stream, for good. `away`: the outcome is unknown, ask again. `stuck`: the same, and the client itself must be replaced. `defect`: anything else.
+ * The meaning of an error from the EventStoreDB client.
+ *
+ * - `missing`: the stream does not exist.
+ * - `deleted`: the stream was permanently deleted.
+ * - `tooLarge`: the append exceeds the server's size limit.
+ * - `denied`: authentication or authorization failed.
+ * - `unavailable`: the outcome is unknown, and the call should be retried.
+ * - `stuck`: like `unavailable`, but the client must be replaced first.
+ * - `other`: any other error, usually a bug.
  */
-export type ClientErrorKind = 'missing' | 'deleted' | 'tooLarge' | 'denied' | 'away' | 'stuck' | 'defect'
+export type ClientErrorKind = 'missing' | 'deleted' | 'tooLarge' | 'denied' | 'unavailable' | 'stuck' | 'other'
 
-const faultOfType = new Map<string, ClientErrorKind>([
+const kindsByErrorType = new Map<string, ClientErrorKind>([
   [ErrorType.STREAM_NOT_FOUND, 'missing'],
   [ErrorType.STREAM_DELETED, 'deleted'],
   [ErrorType.MAXIMUM_APPEND_SIZE_EXCEEDED, 'tooLarge'],
   [ErrorType.ACCESS_DENIED, 'denied'],
-  [ErrorType.NOT_LEADER, 'away'],
-  [ErrorType.UNAVAILABLE, 'away'],
-  [ErrorType.DEADLINE_EXCEEDED, 'away'],
-  [ErrorType.CANCELLED, 'away'],
-  [ErrorType.TIMEOUT, 'away'],
+  [ErrorType.NOT_LEADER, 'unavailable'],
+  [ErrorType.UNAVAILABLE, 'unavailable'],
+  [ErrorType.DEADLINE_EXCEEDED, 'unavailable'],
+  [ErrorType.CANCELLED, 'unavailable'],
+  [ErrorType.TIMEOUT, 'unavailable'],
 ])
 
-/** gRPC status codes: cancelled, unknown, deadline, exhausted, aborted, internal (a server that stops), unavailable. */
-const awayCodes = new Set([1, 2, 4, 8, 10, 13, 14])
+/** The gRPC codes CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED, INTERNAL (sent during shutdown), and UNAVAILABLE. */
+const unavailableCodes = new Set([1, 2, 4, 8, 10, 13, 14])
+/** The gRPC codes PERMISSION_DENIED and UNAUTHENTICATED. */
 const deniedCodes = new Set([7, 16])
 
 /**
- * Goes by the gRPC code where the class says too little: a dead server gives a plain `Error` of code 14, one that stops
- * an `UnknownError` of code 13.
+ * Falls back to the gRPC code if the error class is not specific enough. A dead server causes a plain `Error` with code 14, and a server
+ * that is shutting down causes an `UnknownError` with code 13.
  */
 export const classifyClientError = (error: unknown): ClientErrorKind => {
   if (!(error instanceof Error) || error instanceof TypeError || error instanceof RangeError) {
-    return 'defect'
+    return 'other'
   }
-  // It is what the port promises: there was no more patience.
+  // This error comes from a nested call that has already used up its retries.
   if (error instanceof StoreUnavailable) {
-    return 'defect'
+    return 'other'
   }
-  const byType = isCommandError(error) ? faultOfType.get(error.type) : undefined
-  if (byType) {
-    return byType
+  const kind = isCommandError(error) ? kindsByErrorType.get(error.type) : undefined
+  if (kind) {
+    return kind
   }
   const code: unknown = 'code' in error ? error.code : undefined
   if (typeof code === 'number') {
-    return deniedCodes.has(code) ? 'denied' : awayCodes.has(code) ? 'away' : 'defect'
+    if (deniedCodes.has(code)) {
+      return 'denied'
+    }
+    return unavailableCodes.has(code) ? 'unavailable' : 'other'
   }
   if (typeof code === 'string' && code.startsWith('ERR_STREAM')) {
-    return 'away'
+    return 'unavailable'
   }
   if (isCommandError(error)) {
-    return error.type === ErrorType.UNKNOWN ? 'away' : 'defect'
+    return error.type === ErrorType.UNKNOWN ? 'unavailable' : 'other'
   }
-  // Neither: the discovery of a cluster failed, or the channel was shut. The client remembers such a failure for good.
+  // An error without a type or code means that cluster discovery failed or the channel was shut down. The client never recovers from it.
   return 'stuck'
 }
 
-/** True if asking again may help. */
-export const isTransient = (error: unknown): boolean => ['away', 'stuck'].includes(classifyClientError(error))
+/** Returns true if a retry may succeed. */
+export const isTransient = (error: unknown): boolean => ['unavailable', 'stuck'].includes(classifyClientError(error))
 
-/** The error as the port promises it, once there is no more patience. */
+/** Converts a client error that will not be retried to the error that the `EventStore` port documents. */
 export const translateClientError = (error: unknown): unknown => {
-  const unavailable = (why: string) => new StoreUnavailable(`EventStoreDB store: ${why}`, { cause: error })
+  const createUnavailableError = (problem: string) => new StoreUnavailable(`EventStoreDB store: ${problem}`, { cause: error })
   switch (classifyClientError(error)) {
-    case 'away':
+    case 'unavailable':
     case 'stuck':
-      return unavailable(`no server answers. ${unreachable(error)}`)
+      return createUnavailableError(`the server is not responding. ${diagnoseMisconfiguration(error) ?? defaultConnectionHint}`)
     case 'denied':
-      return unavailable(
-        `access denied. Check user and password in the connection string, and the ACLs: the user has to read $all, and to read and write the streams. ${passwordEncodingHint}`,
+      return createUnavailableError(
+        `access denied. Check the user and password in the connection string, and the ACLs. The user must be able to read $all and to read and write streams. ${passwordEncodingHint}`,
       )
     case 'deleted':
       return new StreamDeleted((error as StreamDeletedError).streamName, { cause: error })
     case 'tooLarge':
-      return new RangeError('EventStoreDB store: an append above the size limit of the server (1 MiB)', { cause: error })
+      return new RangeError("EventStoreDB store: the append exceeds the server's size limit (1 MiB)", { cause: error })
     default:
       return error
   }
 }
 
-/** True if nobody answers, for no reason that a setting could remove: the server may only not be up yet. */
+/** Returns true if the server is not responding and nothing points to a wrong setting, so it may still be starting. */
 export const isServerStarting = (error: unknown): boolean =>
-  error instanceof StoreUnavailable && isTransient(error.cause) && !misfit(error.cause)
+  error instanceof StoreUnavailable && isTransient(error.cause) && !diagnoseMisconfiguration(error.cause)
 
-const unreachable = (error: unknown): string =>
-  misfit(error) ?? 'Check host, port, tls and tlsCAFile in the connection string, and that the server runs'
+const defaultConnectionHint = 'Check host, port, tls and tlsCAFile in the connection string, and that the server is running'
 
 /**
- * Names the setting and the remedy for a server that cannot be reached, as far as the client's own words say: they come
- * from TLS and from the system, and the discovery of a cluster swallows them.
+ * Names the wrong setting and its fix, if the client's error message reveals them. The relevant messages come from TLS and the operating
+ * system. Cluster discovery swallows them.
  */
-const misfit = (error: unknown): string | undefined => {
-  const words = error instanceof Error ? error.message : ''
-  if (/certificate/i.test(words)) {
-    return 'Its certificate is not trusted: name the authority with tlsCAFile in the connection string'
+const diagnoseMisconfiguration = (error: unknown): string | undefined => {
+  const message = error instanceof Error ? error.message : ''
+  if (/certificate/i.test(message)) {
+    return 'Its certificate is not trusted. Set tlsCAFile in the connection string to the CA certificate'
   }
-  if (/wrong version number/i.test(words)) {
-    return 'It does not speak TLS: a server that is started insecure needs tls=false in the connection string'
+  if (/wrong version number/i.test(message)) {
+    return 'It does not use TLS. A server in insecure mode needs tls=false in the connection string'
   }
-  if (/name resolution failed/i.test(words)) {
-    return 'The host name is not known: check it in the connection string'
+  if (/name resolution failed/i.test(message)) {
+    return 'The host name could not be resolved. Check it in the connection string'
   }
   return undefined
 }

@@ -2,92 +2,103 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 
-/** Nothing can be reached with such a connection string; the message says what is wrong with it, without its password. */
+/** The connection string is unusable. The message explains why, and never contains the password. */
 export class InvalidConnectionString extends Error {
-  override readonly name = 'ConnectionStringRefused'
+  override readonly name = 'InvalidConnectionString'
 }
 
-/** The client cuts a password at a colon, without a word. */
+/** This hint is needed because the client silently truncates a password at a colon. */
 export const passwordEncodingHint = 'In a password, characters such as : % ? @ / must be percent-encoded (a colon as %3A)'
 
-/** Milliseconds: many calls fail at once, and one new client is enough for all. */
-const renewAtMostEvery = 500
-/** Milliseconds. */
-const maxClosing = 3_000
+/** Many calls fail at the same time, and one new client is enough for all of them. */
+const minRenewalIntervalMs = 500
+const closeTimeoutMs = 3_000
 
-/** The one client of a store. @param logger gets what the client says of the connection string @throws ConnectionStringRefused */
-export const openEsdbConnection = (connectionString: string, logger?: Logger) => {
+export interface EsdbConnection {
+  /** The current client. Do not keep a reference to it, because `renew` may replace it. */
+  readonly client: EventStoreDBClient
+  /** Aborts when the connection is closed. */
+  readonly closing: AbortSignal
+  /** Replaces a client that is stuck. */
+  readonly renew: () => void
+  readonly close: () => Promise<void>
+}
+
+/**
+ * Creates the one client that a store uses for all calls.
+ *
+ * @param logger receives the client's warnings about the connection string
+ * @throws InvalidConnectionString
+ */
+export const openEsdbConnection = (connectionString: string, logger?: Logger): EsdbConnection => {
   const closing = new AbortController()
-  let client = openClient(connectionString, logger)
-  let madeAt = performance.now()
+  let client = createClient(connectionString, logger)
+  let clientCreatedAt = performance.now()
   return {
-    /** Ask for it at each use: it may be replaced. */
-    get client(): EventStoreDBClient {
+    get client() {
       return client
     },
     closing: closing.signal,
-    /** Puts a new client in the place of one that is stuck. */
-    renew: (): void => {
-      if (closing.signal.aborted || performance.now() - madeAt < renewAtMostEvery) {
+    renew: () => {
+      if (closing.signal.aborted || performance.now() - clientCreatedAt < minRenewalIntervalMs) {
         return
       }
-      // The old one is left to its calls, which end by themselves: disposing of it would leave them waiting for ever.
-      client = openClient(connectionString)
-      madeAt = performance.now()
+      // The old client is not disposed of, because that would leave its calls waiting forever. They end by themselves.
+      client = createClient(connectionString)
+      clientCreatedAt = performance.now()
     },
-    close: async (): Promise<void> => {
+    close: async () => {
       closing.abort()
-      await Promise.race([client.dispose(), delay(maxClosing, undefined, { ref: false })])
+      await Promise.race([client.dispose(), delay(closeTimeoutMs, undefined, { ref: false })])
     },
   }
 }
-export type EsdbConnection = ReturnType<typeof openEsdbConnection>
 
 /**
- * Runs what warns on the console, as the client does of an option that it does not know: it quotes the whole connection string, with
- * the password in it, and underlines the place.
+ * Runs `work` and redirects its console warnings to the log, without the lines that quote the connection string. The client warns about an
+ * unknown option by printing the whole string, including the password, and underlining the option.
  */
-const withoutQuotes = <T>(connectionString: string, logger: Logger | undefined, work: () => T): T => {
-  const shown = globalThis.console
-  const { warn } = shown
-  const isQuote = (line: string) => line.includes(connectionString.trim().replace(/\/+$/, '')) || /^\s*\^+$/.test(line)
-  shown.warn = (text: unknown) => {
-    const lines = String(text).split('\n')
-    logger?.warn(`EventStoreDB connection string: ${lines.filter((line) => !isQuote(line)).join(' ')}`)
+const withRedactedWarnings = <T>(connectionString: string, logger: Logger | undefined, work: () => T): T => {
+  const globalConsole = globalThis.console
+  const originalWarn = globalConsole.warn
+  const isQuoteOrUnderline = (line: string): boolean => line.includes(connectionString.trim().replace(/\/+$/, '')) || /^\s*\^+$/.test(line)
+  globalConsole.warn = (warning: unknown) => {
+    const lines = String(warning).split('\n')
+    logger?.warn(`EventStoreDB connection string: ${lines.filter((line) => !isQuoteOrUnderline(line)).join(' ')}`)
   }
   try {
     return work()
   } finally {
-    shown.warn = warn
+    globalConsole.warn = originalWarn
   }
 }
 
-const openClient = (connectionString: string, logger?: Logger): EventStoreDBClient => {
-  const refuse = (why: string): never => {
-    throw new InvalidConnectionString(`EventStoreDB connection string: ${why}. Like esdb://user:password@host:2113?tls=true`)
-  }
+const createInvalidError = (problem: string): InvalidConnectionString =>
+  new InvalidConnectionString(`EventStoreDB connection string: ${problem}. Example: esdb://user:password@host:2113?tls=true`)
+
+const createClient = (connectionString: string, logger?: Logger): EventStoreDBClient => {
   if (!/^esdb(\+discover)?:\/\//.test(connectionString)) {
-    refuse('it must begin with esdb:// or esdb+discover://')
+    throw createInvalidError('it must begin with esdb:// or esdb+discover://')
   }
-  // Parsed, warned about and ignored by the client: an operator who sets it believes something that is not so.
+  // The client ignores this option with only a warning, which would mislead the operator who set it.
   if (/tlsVerifyCert=false/i.test(connectionString)) {
-    refuse('tlsVerifyCert=false has no effect; name the authority with tlsCAFile')
+    throw createInvalidError('tlsVerifyCert=false has no effect. Set tlsCAFile to the CA certificate instead')
   }
-  // Would report conflicts with a wrong revision.
+  // With this option, the client reports the wrong revision for a conflict.
   if (/throwOnAppendFailure=false/i.test(connectionString)) {
-    refuse('throwOnAppendFailure=false is not supported')
+    throw createInvalidError('throwOnAppendFailure=false is not supported')
   }
   try {
-    return withoutQuotes(connectionString, logger, () => EventStoreDBClient.connectionString(connectionString))
+    return withRedactedWarnings(connectionString, logger, () => EventStoreDBClient.connectionString(connectionString))
   } catch (error) {
-    // The client's own message may quote the string, and with it the password.
-    const aboutFile = error instanceof Error && error.message.includes('certificate')
-    return refuse(
-      aboutFile ? 'tlsCAFile, userCertFile or userKeyFile names a file that is not there' : `it cannot be read. ${passwordEncodingHint}`,
+    // The client's message is not passed on, because it may quote the connection string and its password.
+    const isFileError = error instanceof Error && error.message.includes('certificate')
+    throw createInvalidError(
+      isFileError ? 'the file in tlsCAFile, userCertFile, or userKeyFile does not exist' : `it cannot be parsed. ${passwordEncodingHint}`,
     )
   }
 }
 
-/** The client leaves credentials away where there is no TLS, without a word. */
+/** Without TLS, the client silently omits the credentials. */
 export const hasUnsentCredentials = (connectionString: string): boolean =>
   /^[^:]+:\/\/[^/?]*@/.test(connectionString) && /[?&]tls=false/i.test(connectionString)

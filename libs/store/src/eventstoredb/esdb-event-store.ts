@@ -5,50 +5,52 @@ import type { EsdbReader } from './read.js'
 import { createStoreClosedError } from './retry.js'
 import { createLogFollower } from './log-follower.js'
 
-/** Appends that may wait for the server, each for as long as there is patience; beyond that one is refused at once. */
-const maxUnderWay = 10_000
-/** Milliseconds for which an append that went well says that the next one will. */
-const provenForMs = 2_000
-/** Always the same: the server writes it once, and from then on says that it has it. Its writer had to work for that answer. */
-const writeCheck: EventToAppend = { id: '5d1f0c52-6a0b-4d0e-9a53-1c0f6f0c7a11', type: 'WriteChecked', data: {}, metadata: {} }
+/** Each append in flight may wait for up to `retryForMs`. Beyond this limit, an append is rejected immediately. */
+const maxAppendsInFlight = 10_000
+/** For this long after a successful append, `assertWritable` skips its test write. */
+const recentWriteMs = 2_000
+/** The test write always has the same ID, so the server stores it only once. A duplicate still goes through the server's writer. */
+const writeCheckEvent: EventToAppend = { id: '5d1f0c52-6a0b-4d0e-9a53-1c0f6f0c7a11', type: 'WriteChecked', data: {}, metadata: {} }
 
 export interface EsdbEventStoreDeps {
   readonly connection: EsdbConnection
   readonly reader: EsdbReader
   readonly retryForMs: number
-  /** Position of the last event in the log when it was opened. */
+  /** The position of the last event in the log when the store was opened. */
   readonly head: bigint
 }
 
 /**
- * The store on EventStoreDB 22.10 or later.
+ * Implements the event store on EventStoreDB 22.10 or later.
  *
- * Calls are tried again by themselves for a while, appends with the same ids and the same expectation; subscriptions go
- * on by themselves for as long as it takes. The server's own events (streams that begin with `$`) are not shown. Whether an
- * append is `idempotent` the server does not say: what stands before the end of the log as it was known before was there already,
- * of anything else it is `unknown`.
+ * Failed calls are retried for `retryForMs`, and appends keep their event IDs and expected revision. Subscriptions reconnect indefinitely.
+ * System streams, whose names start with `$`, are hidden.
+ *
+ * The server does not report whether it deduplicated an append. If the returned position was already known to exist before the append,
+ * `idempotent` is true. Otherwise it is `unknown`.
  */
-export const createEsdbEventStore = ({ connection, reader, retryForMs: patience, head }: EsdbEventStoreDeps): EventStore => {
+export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: EsdbEventStoreDeps): EventStore => {
   const { closing } = connection
-  const appendToServer = createRetryingAppender(connection, reader, patience)
-  const { follow, hurry } = createLogFollower(connection, reader)
-  const underWay = new Set<Promise<unknown>>()
-  let writtenAt = -Infinity
-  let newest = head
+  const appendToServer = createRetryingAppender(connection, reader, retryForMs)
+  const { follow, wake } = createLogFollower(connection, reader)
+  const appendsInFlight = new Set<Promise<unknown>>()
+  let lastWriteAt = -Infinity
+  let knownHead = head
+
   const append: EventStore['append'] = async (stream, events, expected) => {
-    const before = newest
+    const headBeforeAppend = knownHead
     const result = await appendToServer(stream, events, expected)
-    // Any answer shows that the server's writer works. Without events it is a read.
+    // Even a conflict proves that the server's writer works. An append without events is only a read.
     if (events.length > 0) {
-      writtenAt = performance.now()
+      lastWriteAt = performance.now()
     }
     if (!result.ok || result.idempotent !== 'unknown') {
       return result
     }
-    if (result.position > newest) {
-      newest = result.position
+    if (result.position > knownHead) {
+      knownHead = result.position
     }
-    return result.position <= before ? { ...result, idempotent: true } : result
+    return result.position <= headBeforeAppend ? { ...result, idempotent: true } : result
   }
 
   return {
@@ -56,19 +58,19 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs: patience,
     alwaysDeduplicates: false,
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)
-      if (underWay.size >= maxUnderWay) {
-        throw new StoreUnavailable('EventStoreDB store: more waits to be written than the server takes')
+      if (appendsInFlight.size >= maxAppendsInFlight) {
+        throw new StoreUnavailable('EventStoreDB store: the write queue is full because the server cannot keep up')
       }
       const result = append(stream, events, expected)
-      underWay.add(result)
-      return result.finally(() => underWay.delete(result))
+      appendsInFlight.add(result)
+      return result.finally(() => appendsInFlight.delete(result))
     },
     readStream: (stream, options = {}) => reader.stream(stream, options),
     readAll: async function* (options = {}) {
       yield* reader.log(options, await reader.head())
     },
     follow: (options = {}) => follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing),
-    wakeFollowers: hurry,
+    wakeFollowers: wake,
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),
@@ -76,15 +78,15 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs: patience,
       if (closing.aborted) {
         throw createStoreClosedError()
       }
-      if (performance.now() - writtenAt > provenForMs) {
-        await append('writeCheck', [writeCheck], 'noStream')
+      if (performance.now() - lastWriteAt > recentWriteMs) {
+        await append('writeCheck', [writeCheckEvent], 'noStream')
       }
     },
     close: async () => {
       if (closing.aborted) {
         return
       }
-      await Promise.allSettled(underWay)
+      await Promise.allSettled(appendsInFlight)
       await connection.close()
     },
   }

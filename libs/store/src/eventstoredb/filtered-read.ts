@@ -3,62 +3,62 @@ import { convertGrpcEvent } from '@eventstore/db-client/dist/utils/convertGrpcEv
 import { ReadStream } from '@eventstore/db-client/dist/streams/utils/ReadStream.js'
 import shared from '@eventstore/db-client/generated/shared_pb.js'
 import streams from '@eventstore/db-client/generated/streams_pb.js'
-import type { ReadReq as Request } from '@eventstore/db-client/generated/streams_pb.js'
+import type { ReadReq as ReadRequest, ReadResp as ReadResponse } from '@eventstore/db-client/generated/streams_pb.js'
 import services from '@eventstore/db-client/generated/streams_grpc_pb.js'
 import { prepareStreamingCall } from './streaming-call.js'
 
 export interface LogRange {
   readonly direction: 'forwards' | 'backwards'
-  /** Inclusive forwards, exclusive backwards. Left out: the beginning forwards, the end backwards. */
-  readonly from?: bigint
+  /** Inclusive when reading forward, and exclusive when reading backward. Defaults to the start or the end of the log, respectively. */
+  readonly from?: bigint | undefined
   readonly limit: number | 'live'
-  /** Left out, none, or an empty one among them: every stream that fits the pattern. */
+  /** Stream name prefixes. If the list is absent, is empty, or contains an empty string, `pattern` is used instead. */
   readonly prefixes?: readonly string[] | undefined
-  /** Regular expression of .NET for names of streams. Default: every stream but the system's. */
+  /** A .NET regular expression for stream names. Default: all streams except system streams. */
   readonly pattern?: string
 }
 
 /**
- * Reads the log, filtered by the server. The protocol has it, and so has every server since 20.6, but the client's own
- * `readAll` sends "no filter" whatever it is given.
+ * Reads the log with a server-side filter. The protocol and every server since 20.6 support this, but the client's own `readAll` always
+ * sends "no filter", whatever its options.
  */
 export const readLogFiltered = (client: EventStoreDBClient, range: LogRange): ReadStream<ResolvedEvent> => {
-  const request = requestOf(range)
-  const create = prepareStreamingCall(client, 'readAllFiltered', (grpc, metadata, options) => grpc.read(request, metadata, options))
-  return new ReadStream<ResolvedEvent>(create, convertGrpcEvent, {})
+  const request = buildReadRequest(range)
+  const startCall = prepareStreamingCall(client, 'readAllFiltered', (grpc, metadata, options) => grpc.read(request, metadata, options))
+  return new ReadStream<ResolvedEvent>(startCall, convertGrpcEvent, {})
 }
 
-/** Stands for any message, whatever is in it. */
-const message = new streams.ReadResp().setEvent(new streams.ReadResp.ReadEvent())
-/** First byte of the message `caught_up` (field 8), which servers from 23.10 on send right after they have confirmed a subscription. */
+/** Substitutes for every message, so that none has to be deserialized. */
+const placeholderEvent = new streams.ReadResp().setEvent(new streams.ReadResp.ReadEvent())
+/** The first byte of a `caught_up` message (field 8). Servers since 23.10 send one right after they confirm a subscription. */
 const caughtUpTag = 0x42
-const toNews = (bytes: Buffer) => (bytes[0] === caughtUpTag ? new streams.ReadResp() : message)
+const toNotification = (bytes: Buffer): ReadResponse => (bytes[0] === caughtUpTag ? new streams.ReadResp() : placeholderEvent)
 
 /**
- * Says that the log has grown, once for each new event and now and then besides, from now on and without end. Nothing
- * of an event is unpacked: a follower that wants it reads it.
+ * Subscribes to the end of the log, and emits `true` for each new event, and occasionally without one. Events are not deserialized. A
+ * follower that wants them must read them separately.
  */
 export const subscribeToLogGrowth = (client: EventStoreDBClient): ReadStream<true> => {
-  const request = requestOf({ direction: 'backwards', limit: 'live' })
+  const request = buildReadRequest({ direction: 'backwards', limit: 'live' })
   const { path, requestSerialize } = services.StreamsService.read
-  const create = prepareStreamingCall(client, 'listenToLog', (grpc, metadata, options) =>
-    grpc.makeServerStreamRequest(path, requestSerialize, toNews, request, metadata, options),
+  const startCall = prepareStreamingCall(client, 'listenToLog', (grpc, metadata, options) =>
+    grpc.makeServerStreamRequest(path, requestSerialize, toNotification, request, metadata, options),
   )
-  return new ReadStream<true>(create, () => true, {})
+  return new ReadStream<true>(startCall, () => true, {})
 }
 
-/** How many events the server looks at in one go. */
+/** How many events the server scans at a time while it filters. */
 const searchWindow = 500
 
-const requestOf = ({ direction, from, limit, prefixes = [], pattern = '^[^$]' }: LogRange): Request => {
+const buildReadRequest = ({ direction, from, limit, prefixes = [], pattern = '^[^$]' }: LogRange): ReadRequest => {
   const { Options } = streams.ReadReq
-  const all = new Options.AllOptions()
+  const start = new Options.AllOptions()
   if (from !== undefined) {
-    all.setPosition(new Options.Position().setCommitPosition(String(from)).setPreparePosition(String(from)))
+    start.setPosition(new Options.Position().setCommitPosition(String(from)).setPreparePosition(String(from)))
   } else if (direction === 'forwards') {
-    all.setStart(new shared.Empty())
+    start.setStart(new shared.Empty())
   } else {
-    all.setEnd(new shared.Empty())
+    start.setEnd(new shared.Empty())
   }
 
   const expression = new Options.FilterOptions.Expression()
@@ -70,7 +70,7 @@ const requestOf = ({ direction, from, limit, prefixes = [], pattern = '^[^$]' }:
   const filter = new Options.FilterOptions().setStreamIdentifier(expression).setMax(searchWindow).setCheckpointintervalmultiplier(1)
 
   const uuid = new Options.UUIDOption().setString(new shared.Empty())
-  const options = new Options().setAll(all).setUuidOption(uuid).setFilter(filter)
+  const options = new Options().setAll(start).setUuidOption(uuid).setFilter(filter)
   if (limit === 'live') {
     options.setSubscription(new Options.SubscriptionOptions())
   } else {

@@ -4,68 +4,81 @@ import { classifyClientError } from './client-errors.js'
 
 export type CancelableCall = Pick<StreamingRead<ResolvedEvent>, 'cancel'>
 
-/** The server neither sent anything nor broke off, for too long. */
+/** The server sent neither a response nor an error in time. */
 export class CallStalled extends Error {
-  /** gRPC: deadline exceeded. */
+  /** The gRPC status code DEADLINE_EXCEEDED. */
   readonly code = 4
 }
 
+const ticksPerTimeout = 4
+
 /**
- * Makes one call, iterates over its answers, and ends it whenever the iteration ends. The client gives reads no deadline
- * of its own, so a server that stands still would be waited for without end. A stream that is not there gives nothing.
+ * Starts a streaming call, yields its messages, and cancels the call however the iteration ends. A missing stream yields nothing.
  *
- * @param silence milliseconds to wait for the next answer; left out for a call that may be silent
+ * @param idleTimeoutMs how long to wait for the next message. The client sets no deadline on reads, so it would wait forever for a frozen
+ * server. Omit it for a call that may stay silent.
  */
-export async function* iterateCall<T>(open: () => CancelableCall, ended: AbortSignal, silence?: number): AsyncGenerator<T> {
-  const opened = open()
-  // It is one; the client's types only say it in an older way.
-  const call = opened as unknown as Readable
-  const stop = (why?: Error) => void call.destroy(why)
-  let over = false
+export async function* iterateCall<T>(startCall: () => CancelableCall, signal: AbortSignal, idleTimeoutMs?: number): AsyncGenerator<T> {
+  const call = startCall()
+  // The call is a Readable, but the client declares it with older stream types.
+  const stream = call as unknown as Readable
+  let isFinished = false
   let source: Readable | undefined
-  // The client keeps each call until its source has come to its end, and waits for that when it is disposed of: so the
-  // rest of what is read no more has to flow off.
-  const flowOff = () => source?.unpipe().resume()
-  call.on('pipe', (from: Readable) => {
-    source = from
-    if (over) {
-      flowOff()
+
+  // The client tracks each call until its gRPC source has ended, and `dispose` waits for that. So unread messages must be discarded.
+  const discardRemaining = (): void => void source?.unpipe().resume()
+  stream.on('pipe', (pipedFrom: Readable) => {
+    source = pipedFrom
+    if (isFinished) {
+      discardRemaining()
     }
   })
-  // A failure after the iteration has ended would otherwise end the process.
-  call.on('error', () => undefined)
-  let quiet = 0
-  let held = false
-  const timer = silence && setInterval(() => !held && (quiet += 1) > 4 && stop(new CallStalled('no answer in time')), silence / 4)
-  const leave = () => {
+  // Without a listener, an error after the iteration has ended would crash the process.
+  stream.on('error', () => undefined)
+
+  let idleTicks = 0
+  let isConsumerBusy = false
+  const onTick = (): void => {
+    if (isConsumerBusy) {
+      return
+    }
+    idleTicks += 1
+    if (idleTicks > ticksPerTimeout) {
+      stream.destroy(new CallStalled('The request timed out'))
+    }
+  }
+  const timer = idleTimeoutMs ? setInterval(onTick, idleTimeoutMs / ticksPerTimeout) : undefined
+
+  const cleanUp = (): void => {
     clearInterval(timer)
-    ended.removeEventListener('abort', end)
-    // An error here belongs to a call that is not wanted any more.
-    void opened.cancel().catch(() => undefined)
-    over = true
-    flowOff()
+    signal.removeEventListener('abort', onAbort)
+    // The call is no longer needed, so an error from canceling it does not matter.
+    void call.cancel().catch(() => undefined)
+    isFinished = true
+    discardRemaining()
   }
-  // An iteration that was abandoned never comes back to let `finally` run.
-  const end = () => {
-    stop()
-    leave()
+  // Clean up here too, because an abandoned iterator never runs its `finally` block.
+  const onAbort = (): void => {
+    stream.destroy()
+    cleanUp()
   }
-  ended.addEventListener('abort', end)
-  if (ended.aborted) {
-    end()
+  signal.addEventListener('abort', onAbort)
+  if (signal.aborted) {
+    onAbort()
   }
+
   try {
-    for await (const item of call as AsyncIterable<T>) {
-      held = true
-      yield item
-      held = false
-      quiet = 0
+    for await (const message of stream as AsyncIterable<T>) {
+      isConsumerBusy = true
+      yield message
+      isConsumerBusy = false
+      idleTicks = 0
     }
   } catch (error) {
     if (classifyClientError(error) !== 'missing') {
       throw error
     }
   } finally {
-    leave()
+    cleanUp()
   }
 }

@@ -17,149 +17,156 @@ import type { EsdbReader } from './read.js'
 import { createJitteredBackoff } from './retry.js'
 import { maxEventsPerBatch, createSharedLogReads } from './shared-reads.js'
 
-/** Milliseconds between two readings while the log grows: what comes meanwhile is read in one go. */
-const gatherMs = { first: 100, max: 400 }
-/** From so many events in a reading on the pauses grow, if all followers can wait: few long readings cost less. */
-const many = 20
-/** Milliseconds without news after which the server is asked for them anew: the line may be dead. */
-const silence = 30_000
-/** Milliseconds. */
-const patienceBetween = 1_000
+/** The interval between polls while the log is growing. Events that arrive in between are read as one batch. */
+const pollInterval = { initialMs: 100, maxMs: 400 }
+/** The interval grows when a poll returns at least this many events and all followers can wait, because fewer, larger reads cost less. */
+const busyPollEventCount = 20
+/** The subscription is restarted if it is silent for this long, because the connection may be dead. */
+const idleTimeoutMs = 30_000
+/** The delay before a follower tries again after the reader has used up its own retries. */
+const retryDelayMs = 1_000
 
 /**
- * Follows the log, with one reading for all followers that stand at the same place. A log that grows is read again and again; of one
- * that rests, the server reports the next event. It would drop a subscriber that takes in each event of a busy log.
+ * Implements `follow` for EventStoreDB. Followers at the same position share one read.
+ *
+ * While the log is growing, it is polled. While it is idle, a subscription waits for the next event. A permanent subscription would not
+ * work, because the server drops a subscriber that cannot keep up with every event of a busy log.
  */
 export const createLogFollower = (
   connection: EsdbConnection,
   reader: Pick<EsdbReader, 'log' | 'head' | 'stream' | 'isDeleted'>,
-  listen = subscribeToLogGrowth,
+  subscribe = subscribeToLogGrowth,
   pause = pauseFor,
 ) => {
   const { closing } = connection
   const growth = createLogGrowthSignal()
-  /** Prefixes that any follower wants. */
-  const prefixes = new Set<string>()
-  /** Where the readings stand that have been at the end of the log, and keep up with it. */
-  let end: bigint | undefined
-  /** Events that were read since the last pause began. */
-  let taken = 0
-  let canAllWait = true
-  /** The log will be read again soon, whatever the server reports. */
+  /** The union of all followers' prefixes. */
+  const allPrefixes = new Set<string>()
+  /** The position of the followers that have reached the end of the log and are keeping up with it. */
+  let livePosition: bigint | undefined
+  let eventsSinceLastPoll = 0
+  let canAllFollowersWait = true
+  /** True if the log will be read again soon, even without a notification from the server. */
   let isPolling = false
-  /** The newest event that was read, and how often the log turned out not to hold it any more. */
-  let mark: RecordedEvent | undefined
-  let replaced = 0
+  /** The event that was read most recently. If it disappears, the log was replaced. */
+  let lastReadEvent: RecordedEvent | undefined
+  let logReplacementCount = 0
 
-  /** A server that was away may come back with an older copy of its files. */
-  const checkLog = async (): Promise<void> => {
-    if (!mark) {
+  /** A server that was unavailable may have been restored from an older backup. */
+  const detectLogReplacement = async (): Promise<void> => {
+    if (!lastReadEvent) {
       return
     }
-    const { stream, revision, id, position } = mark
-    const [found] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
-    const isTruncated = reader.isDeleted(stream) || (found !== undefined && found.revision > revision)
-    const isThere = found?.id === id && found.position === position
-    if (isThere || (isTruncated && (await reader.head()) >= position)) {
+    const { stream, revision, id, position } = lastReadEvent
+    const [stored] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
+    const isTruncated = reader.isDeleted(stream) || (stored !== undefined && stored.revision > revision)
+    const stillExists = stored?.id === id && stored.position === position
+    if (stillExists || (isTruncated && (await reader.head()) >= position)) {
       return
     }
-    mark = undefined
-    end = undefined
-    replaced += 1
-    readings.forget()
+    lastReadEvent = undefined
+    livePosition = undefined
+    logReplacementCount += 1
+    sharedReads.clear()
   }
 
-  const readBehind = async (after: bigint): Promise<LogBatch> => {
+  const readBatchAfter = async (after: bigint): Promise<LogBatch> => {
     const deleted = new Set<string>()
-    const read = (last?: bigint) =>
-      Array.fromAsync(reader.log({ after, prefixes: [...prefixes], limit: maxEventsPerBatch }, last, (stream) => deleted.add(stream)))
-    let events = await read()
+    const readUpTo = (endPosition?: bigint): Promise<RecordedEvent[]> =>
+      Array.fromAsync(
+        reader.log({ after, prefixes: [...allPrefixes], limit: maxEventsPerBatch }, endPosition, (stream) => deleted.add(stream)),
+      )
+    let events = await readUpTo()
     let head = -1n
     if (events.length === 0) {
-      // Only where nothing more comes does it matter how far other streams have grown.
+      // The head is needed only when no events match, to advance the position past the events of other streams.
       head = await reader.head()
-      events = await read(head)
+      events = await readUpTo(head)
     }
-    taken += events.length
-    mark = events.at(-1) ?? mark
+    eventsSinceLastPoll += events.length
+    lastReadEvent = events.at(-1) ?? lastReadEvent
     const position = events.at(-1)?.position ?? (head > after ? head : after)
-    // Else the next reading may be far off, and what stands behind these events in other streams would count as not looked at.
-    const keepsUp = isPolling && after === end
-    const caughtUp = events.length === 0 || (keepsUp && events.length < maxEventsPerBatch)
-    if (caughtUp || keepsUp) {
-      end = position
+    // A partial batch counts as caught up only during polling. Otherwise the next read might be a long time away, and until then the
+    // position would not cover later events in other streams.
+    const isKeepingUp = isPolling && after === livePosition
+    const caughtUp = events.length === 0 || (isKeepingUp && events.length < maxEventsPerBatch)
+    if (caughtUp || isKeepingUp) {
+      livePosition = position
     }
     return { events, position, caughtUp, deleted: [...deleted] }
   }
 
-  const readings = createSharedLogReads(readBehind, growth)
+  const sharedReads = createSharedLogReads(readBatchAfter, growth)
 
-  const watch = async (): Promise<void> => {
-    const pauses = createJitteredBackoff(closing)
+  /** Alternates between waiting for an event and polling until the log is idle again. */
+  const watchLog = async (): Promise<void> => {
+    const reconnectBackoff = createJitteredBackoff(closing)
     while (!closing.aborted) {
       try {
-        let isListening = false
-        for await (const _ of iterateCall<true>(() => listen(connection.client), closing, silence)) {
-          pauses.reset()
-          if (isListening) {
+        // The first message confirms the subscription. The second one means that the log has grown.
+        let isSubscribed = false
+        for await (const _ of iterateCall<true>(() => subscribe(connection.client), closing, idleTimeoutMs)) {
+          reconnectBackoff.reset()
+          if (isSubscribed) {
             break
           }
-          await checkLog()
-          // Earlier events were not reported.
-          isListening = true
+          await detectLogReplacement()
+          isSubscribed = true
+          // The subscription does not report events from before it started, so the followers must check for them.
           growth.notify()
         }
       } catch (error) {
         if (classifyClientError(error) === 'stuck') {
           connection.renew()
         }
-        await pauses.next()
+        await reconnectBackoff.wait()
       }
+
       isPolling = true
-      const gathering = new Backoff({ initialMs: gatherMs.first, maxMs: gatherMs.max })
+      const pollBackoff = new Backoff(pollInterval)
       do {
-        if (taken < many || !canAllWait) {
-          gathering.reset()
+        if (eventsSinceLastPoll < busyPollEventCount || !canAllFollowersWait) {
+          pollBackoff.reset()
         }
-        taken = 0
+        eventsSinceLastPoll = 0
         growth.notify()
-        await pause(gathering.next(), closing)
-        await readings.idle()
-      } while (taken > 0 && !closing.aborted)
+        await pause(pollBackoff.next(), closing)
+        await sharedReads.waitUntilIdle()
+      } while (eventsSinceLastPoll > 0 && !closing.aborted)
       isPolling = false
     }
   }
-  let watching: Promise<void> | undefined
+  let watcher: Promise<void> | undefined
 
-  /** @param ended ends it at once, whatever it is doing */
-  const follow = ({ after, prefixes: wanted = [''], canWait = false }: FollowOptions, ended: AbortSignal): AsyncGenerator<LogBatch> => {
-    canAllWait &&= canWait
-    for (const prefix of wanted) {
-      prefixes.add(prefix)
+  /** @param signal ends the iteration immediately, even during a read */
+  const follow = ({ after, prefixes = [''], canWait = false }: FollowOptions, signal: AbortSignal): AsyncGenerator<LogBatch> => {
+    canAllFollowersWait &&= canWait
+    for (const prefix of prefixes) {
+      allPrefixes.add(prefix)
     }
-    readings.forget()
-    const begunAt = replaced
+    sharedReads.clear()
+    const replacementCountAtStart = logReplacementCount
+    const isMatch = (stream: string): boolean => prefixes.some((prefix) => stream.startsWith(prefix))
     const read = async (position: bigint): Promise<LogBatch> => {
-      while (!ended.aborted) {
-        if (replaced !== begunAt) {
+      while (!signal.aborted) {
+        if (logReplacementCount !== replacementCountAtStart) {
           throw new LogReplaced()
         }
         try {
-          const batch = await readings.read(position)
-          const isWanted = (stream: string) => wanted.some((prefix) => stream.startsWith(prefix))
-          return { ...batch, events: batch.events.filter(({ stream }) => isWanted(stream)), deleted: batch.deleted?.filter(isWanted) ?? [] }
+          const batch = await sharedReads.read(position)
+          return { ...batch, events: batch.events.filter(({ stream }) => isMatch(stream)), deleted: batch.deleted?.filter(isMatch) ?? [] }
         } catch (error) {
-          // The reader has been patient already.
-          if (!ended.aborted && !(error instanceof StoreUnavailable)) {
+          // The reader gives up after its retry budget, but a follower waits for the server indefinitely.
+          if (!signal.aborted && !(error instanceof StoreUnavailable)) {
             throw error
           }
-          await pauseFor(patienceBetween, ended)
+          await pauseFor(retryDelayMs, signal)
         }
       }
       return { events: [], position, caughtUp: false }
     }
-    watching ??= watch()
-    return followLog({ read, growth, signal: ended }, after)
+    watcher ??= watchLog()
+    return followLog({ read, growth, signal }, after)
   }
-  return { follow, hurry: growth.notify }
+  return { follow, wake: growth.notify }
 }

@@ -10,75 +10,83 @@ import { createEsdbReader } from './read.js'
 import { createRewritableStore } from './rewriting/rewritable-store.js'
 
 export interface EsdbEventStoreOptions {
-  /** `esdb://user:password@host:2113?tls=true`, see the vendor's description of connection strings. */
+  /** For example, `esdb://user:password@host:2113?tls=true`. See the EventStoreDB documentation for the options. */
   readonly connectionString: string
   /** Receives warnings about the connection string, which never include the password. */
   readonly logger?: Logger | undefined
-  /** Milliseconds for which a server that is unavailable is asked again, before a call ends with `StoreUnavailable`. Default 10,000. */
-  readonly patience?: number
-  /** A server that is not up yet is waited for, without end; called with what is wrong, at once and then every minute. Default: it is refused. */
-  readonly waiting?: ((message: string) => void) | undefined
+  /** How long a call is retried while the server is unavailable, before it throws `StoreUnavailable`. Default: 10,000. */
+  readonly retryForMs?: number | undefined
+  /**
+   * If set, opening waits indefinitely for a server that is not up yet, instead of failing. The callback receives the connection error
+   * after the first failure, and then once a minute.
+   */
+  readonly onWaiting?: ((message: string) => void) | undefined
 }
 
-/** Milliseconds between two words about a server that is waited for. */
-const sayEvery = 60_000
+const waitingReportIntervalMs = 60_000
 
-/** Milliseconds: what is wrong is to be said within 15 s of the start of a service, loading included. */
-const openingPatience = 6_000
+/** The service must report a connection problem within 15 seconds of starting, which includes the time to load its code. */
+const retryAtStartupForMs = 6_000
 
 /**
- * Opens EventStoreDB for all that one process does with it: one connection, since the client does not stand several. The
- * server is asked for the log's head, so that what is wrong shows now.
+ * Opens the event store and the projections over one shared connection, because the client library is unreliable with several clients in
+ * one process. It reads the head of the log right away, so that a connection problem shows up at startup.
  *
- * @throws ConnectionStringRefused
- * @throws StoreUnavailable no server answers and none is waited for, or access is denied
+ * @throws InvalidConnectionString
+ * @throws StoreUnavailable if access is denied, or if the server does not respond and `onWaiting` is not set
  * @example
  * const { store, projections } = await openEventStoreDb({ connectionString: 'esdb://127.0.0.1:2113?tls=false' })
- * const running = projections(projectionDefinitions, { check: checkDefinition })
+ * const running = projections(projectionDefinitions, { check: validateProjection })
  * await running.start()
  */
 export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
-  const { connectionString, logger, patience = 10_000, waiting } = options
+  const { connectionString, logger, retryForMs = 10_000, onWaiting } = options
   const connection = openEsdbConnection(connectionString, logger)
   if (hasUnsentCredentials(connectionString)) {
     logger?.warn('The EventStoreDB connection string has tls=false, so the user and password are not sent')
   }
+
   let head: bigint | undefined
-  let saidAt = -Infinity
+  let lastReportedAt = -Infinity
   while (head === undefined) {
     try {
-      head = await createEsdbReader(connection, Math.min(patience, openingPatience)).head()
+      head = await createEsdbReader(connection, Math.min(retryForMs, retryAtStartupForMs)).head()
     } catch (error) {
-      const flaw = error instanceof StoreUnavailable ? await diagnoseCertificates(connectionString) : undefined
-      if (!waiting || flaw !== undefined || !isServerStarting(error)) {
+      const certificateProblem = error instanceof StoreUnavailable ? await diagnoseCertificates(connectionString) : undefined
+      if (certificateProblem !== undefined) {
         await connection.close()
-        throw flaw === undefined ? error : new StoreUnavailable(`EventStoreDB store: no connection. ${flaw}`, { cause: error })
+        throw new StoreUnavailable(`EventStoreDB store: cannot connect. ${certificateProblem}`, { cause: error })
       }
-      if (performance.now() - saidAt > sayEvery) {
-        waiting((error as Error).message)
-        saidAt = performance.now()
+      if (!onWaiting || !isServerStarting(error)) {
+        await connection.close()
+        throw error
+      }
+      if (performance.now() - lastReportedAt > waitingReportIntervalMs) {
+        onWaiting((error as Error).message)
+        lastReportedAt = performance.now()
       }
     }
   }
-  const reader = createEsdbReader(connection, patience)
-  const { store, rewritten } = await createRewritableStore(createEsdbEventStore({ connection, reader, retryForMs: patience, head })).catch(
-    async (error: unknown) => {
-      await connection.close()
-      throw error
-    },
-  )
+
+  const reader = createEsdbReader(connection, retryForMs)
+  const serverStore = createEsdbEventStore({ connection, reader, retryForMs, head })
+  const { store, rewritten } = await createRewritableStore(serverStore).catch(async (error: unknown) => {
+    await connection.close()
+    throw error
+  })
   return {
     store,
-    /** Rewritten events: the server's projections still show the old ones. */
+    /** Identifies the streams with rewritten events. The server's projections still reflect the original events of those streams. */
     rewritten,
     /**
-     * The projections of that server, over the connection of the store; they end with it.
-     * @throws what `check` throws for a text that cannot be sent
+     * Creates the manager for the server's projections. It shares the store's connection, so it stops working when the store is closed.
+     *
+     * @throws the error from `check` if a projection's source is invalid
      */
     projections: (definitions: readonly ProjectionDefinition[], projectionOptions: EsdbProjectionsOptions): Projections =>
       createEsdbProjections(connection, reader, store, definitions, projectionOptions),
   }
 }
 
-/** Opens the store alone. @throws as `openEventStoreDb` */
+/** Opens only the event store. Throws the same errors as `openEventStoreDb`. */
 export const openEsdbEventStore = async (options: EsdbEventStoreOptions): Promise<EventStore> => (await openEventStoreDb(options)).store

@@ -6,24 +6,29 @@ import { readLogFiltered, type LogRange } from './filtered-read.js'
 import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
 
+interface ReadTimeouts {
+  /** How long to retry while the server is unavailable. */
+  readonly retryForMs: number
+  /** A read is canceled and restarted if the server sends nothing for this long. */
+  readonly idleTimeoutMs: number
+}
+
 /**
- * Reads a few events of the log: fewer than the limit only where there are no more. The server counts marks of deletion against the
- * limit, so a reading that they have cut short is repeated with a larger one.
- * @param patience milliseconds for which a server that is unavailable is asked again
- * @param silence milliseconds without an answer after which a read is broken off and begun again
+ * Reads a small range of the log. Returns fewer events than the limit only if there are no more. The server counts tombstones against the
+ * limit, so a read that they cut short is repeated with a larger limit.
  */
 export const readLogRange = async (
   connection: EsdbConnection,
-  { patience, silence }: { readonly patience: number; readonly silence: number },
+  { retryForMs, idleTimeoutMs }: ReadTimeouts,
   range: LogRange & { readonly limit: number },
 ): Promise<RecordedEvent[]> => {
   for (let { limit } = range; ; limit *= 4) {
-    const open = () => readLogFiltered(connection.client, { ...range, limit })
-    const read = await withRetry(connection, patience, () =>
-      Array.fromAsync(iterateCall<ResolvedEvent>(open, connection.closing, silence), toRecordedEvent),
+    const startCall = () => readLogFiltered(connection.client, { ...range, limit })
+    const received = await withRetry(connection, retryForMs, () =>
+      Array.fromAsync(iterateCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs), toRecordedEvent),
     )
-    const events = read.filter((event) => event !== undefined)
-    if (events.length >= range.limit || read.length < limit) {
+    const events = received.filter((event) => event !== undefined)
+    if (events.length >= range.limit || received.length < limit) {
       return events.slice(0, range.limit)
     }
   }

@@ -1,4 +1,4 @@
-import { BACKWARDS, END, FORWARDS, START, type ResolvedEvent, type StreamDeletedError } from '@eventstore/db-client'
+import { BACKWARDS, END, FORWARDS, START, type ReadRevision, type ResolvedEvent, type StreamDeletedError } from '@eventstore/db-client'
 import type { ReadAllOptions, ReadStreamOptions, RecordedEvent } from '#store'
 import { createCategoryReader } from './categories.js'
 import type { EsdbConnection } from './connection.js'
@@ -9,39 +9,38 @@ import { readLogRange } from './read-range.js'
 import { isTombstone, isSystemStream, toRecordedEvent } from './recorded-event.js'
 import { createStoreClosedError, createRetryPolicy } from './retry.js'
 
-/** Milliseconds without an answer after which a read is broken off and begun again where it stood. */
-const silence = 5_000
+/** If the server sends nothing for this long, the read is canceled and resumed from its last event. */
+const idleTimeoutMs = 5_000
 
-/** Reads go on behind the last event that came, however often the server goes away in between, as long as there is patience. */
-export const createEsdbReader = (connection: EsdbConnection, patience: number) => {
+/** Creates reads that resume after the last received event when the connection fails. They give up after `retryForMs` without progress. */
+export const createEsdbReader = (connection: EsdbConnection, retryForMs: number) => {
   const { closing } = connection
   const deletedStreams = new Set<string>()
 
   /**
-   * @param open begins to read where the reading stands
-   * @param isDone there is nothing left to ask for
-   * @param deleted gets each stream that is found deleted, and the position of its mark where that was read
-   * @param isWanted false for what was given already
+   * @param startCall starts a read from the caller's current position
+   * @param isDone returns true if there is nothing left to request
+   * @param onDeleted receives each deleted stream, with the position of its tombstone if the tombstone was read
+   * @param isNew returns false for an event that was already yielded
    */
-  async function* resumed(
-    open: () => CancelableCall,
+  async function* readWithResume(
+    startCall: () => CancelableCall,
     isDone: () => boolean,
-    deleted: (stream: string, markedAt?: bigint) => void,
-    isWanted: (event: RecordedEvent) => boolean = () => true,
+    onDeleted: (stream: string, tombstonePosition?: bigint) => void,
+    isNew: (event: RecordedEvent) => boolean = () => true,
   ): AsyncGenerator<RecordedEvent> {
-    const retrying = createRetryPolicy(connection, patience)
+    const retryPolicy = createRetryPolicy(connection, retryForMs)
     while (!isDone()) {
       try {
-        for await (const resolved of iterateCall<ResolvedEvent>(open, closing, silence)) {
+        for await (const resolved of iterateCall<ResolvedEvent>(startCall, closing, idleTimeoutMs)) {
           const event = toRecordedEvent(resolved)
           if (isTombstone(resolved)) {
-            deleted(resolved.event!.streamId, resolved.event!.position?.commit)
+            onDeleted(resolved.event!.streamId, resolved.event!.position?.commit)
           }
-          if (!event || !isWanted(event)) {
-            continue
+          if (event && isNew(event)) {
+            retryPolicy.recordProgress()
+            yield event
           }
-          retrying.progressed()
-          yield event
         }
         if (closing.aborted) {
           throw createStoreClosedError()
@@ -49,92 +48,103 @@ export const createEsdbReader = (connection: EsdbConnection, patience: number) =
         return
       } catch (error) {
         if (classifyClientError(error) === 'deleted') {
-          return deleted((error as StreamDeletedError).streamName)
+          onDeleted((error as StreamDeletedError).streamName)
+          return
         }
-        await retrying.failed(error)
+        await retryPolicy.waitOrThrow(error)
       }
     }
   }
 
-  async function* stream(name: string, { direction = 'forwards', from, limit }: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
-    const step = direction === 'forwards' ? 1 : -1
-    let next = from ?? (step > 0 ? 0 : undefined)
-    let left = limit ?? Number.MAX_SAFE_INTEGER
-    const open = () =>
+  async function* readStream(name: string, { direction = 'forwards', from, limit }: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
+    const isForward = direction === 'forwards'
+    let nextRevision = from ?? (isForward ? 0 : undefined)
+    let remaining = limit ?? Number.MAX_SAFE_INTEGER
+    const startCall = (): CancelableCall =>
       connection.client.readStream(name, {
-        direction: step > 0 ? FORWARDS : BACKWARDS,
-        fromRevision: next === undefined ? END : next === 0 && step > 0 ? START : BigInt(next),
-        maxCount: left,
+        direction: isForward ? FORWARDS : BACKWARDS,
+        fromRevision: toReadRevision(nextRevision, isForward),
+        maxCount: remaining,
       })
     deletedStreams.delete(name)
-    const isDone = () => isSystemStream(name) || left <= 0 || (next !== undefined && next < 0)
-    for await (const event of resumed(open, isDone, (stream) => deletedStreams.add(stream))) {
-      next = event.revision + step
-      left -= 1
+    const isDone = (): boolean => isSystemStream(name) || remaining <= 0 || (nextRevision !== undefined && nextRevision < 0)
+    for await (const event of readWithResume(startCall, isDone, (stream) => deletedStreams.add(stream))) {
+      nextRevision = event.revision + (isForward ? 1 : -1)
+      remaining -= 1
       yield event
     }
   }
 
   /**
-   * @param last position of the last event to give; left out: what the server sends before it ends the reading
-   * @param deleted called with each stream whose mark of deletion is met
+   * @param endPosition the last position to return. If omitted, the read continues until the server ends it.
+   * @param onDeleted receives each stream whose tombstone is read
    */
-  async function* log(
+  async function* readLog(
     { after = -1n, prefixes, limit = Number.MAX_SAFE_INTEGER }: ReadAllOptions,
-    last?: bigint,
-    deleted?: (stream: string) => void,
-  ) {
+    endPosition?: bigint,
+    onDeleted?: (stream: string) => void,
+  ): AsyncGenerator<RecordedEvent> {
     let position = after
-    let left = limit
-    const open = () =>
+    let remaining = limit
+    const startCall = (): CancelableCall =>
       readLogFiltered(connection.client, {
         direction: 'forwards',
-        ...(position >= 0n && { from: position }),
-        // The event that stands at the position itself comes once more.
-        limit: Math.min(left + 1, Number.MAX_SAFE_INTEGER),
+        from: position >= 0n ? position : undefined,
+        // Request one extra event, because the server also returns the event at `position`.
+        limit: Math.min(remaining + 1, Number.MAX_SAFE_INTEGER),
         prefixes,
       })
-    const isDone = () => prefixes?.length === 0 || left <= 0 || (last !== undefined && position >= last)
-    // The server counts marks of deletion against the limit: a reading that met one may have ended early.
-    let mayGoOn = true
-    const marked = (stream: string, markedAt = position): void => {
-      deleted?.(stream)
-      if (markedAt <= position) {
-        return
+    const isDone = (): boolean => prefixes?.length === 0 || remaining <= 0 || (endPosition !== undefined && position >= endPosition)
+    // The server counts tombstones against the limit, so a read that included one may have ended early.
+    let mayHaveMore = true
+    const onTombstone = (stream: string, tombstonePosition = position): void => {
+      onDeleted?.(stream)
+      if (tombstonePosition > position) {
+        position = tombstonePosition
+        mayHaveMore = true
       }
-      position = markedAt
-      mayGoOn = true
     }
-    while (mayGoOn) {
-      mayGoOn = false
-      for await (const event of resumed(open, isDone, marked, (event) => event.position > position)) {
-        if (last !== undefined && event.position > last) {
+    while (mayHaveMore) {
+      mayHaveMore = false
+      for await (const event of readWithResume(startCall, isDone, onTombstone, (event) => event.position > position)) {
+        if (endPosition !== undefined && event.position > endPosition) {
           return
         }
         position = event.position
-        left -= 1
+        remaining -= 1
         yield event
-        if (left === 0) {
+        if (remaining === 0) {
           return
         }
       }
     }
   }
 
-  /** @param prefixes left out: every stream but the system's */
-  const newest = async (prefixes?: readonly string[]): Promise<RecordedEvent | undefined> =>
-    prefixes?.length === 0
-      ? undefined
-      : (await readLogRange(connection, { patience, silence }, { direction: 'backwards', limit: 1, prefixes }))[0]
-  const head = async (): Promise<bigint> => (await newest())?.position ?? -1n
+  /** @param prefixes defaults to all streams except system streams */
+  const scanForLastEvent = async (prefixes?: readonly string[]): Promise<RecordedEvent | undefined> => {
+    if (prefixes?.length === 0) {
+      return undefined
+    }
+    const [last] = await readLogRange(connection, { retryForMs, idleTimeoutMs }, { direction: 'backwards', limit: 1, prefixes })
+    return last
+  }
+  const head = async (): Promise<bigint> => (await scanForLastEvent())?.position ?? -1n
 
-  const categories = createCategoryReader(connection, patience)
+  const categoryReader = createCategoryReader(connection, retryForMs)
+  /** Uses the category streams if every prefix names a whole category, such as `room-`. Otherwise, scans the log backward. */
   const last = async (prefixes: readonly string[]): Promise<RecordedEvent | undefined> => {
-    const named = prefixes.map((prefix) => /^([^$-][^-]*)-$/.exec(prefix)?.[1])
-    const found = named.every((name) => name !== undefined) ? await categories.last(named) : 'unknown'
-    return found === 'unknown' ? newest(prefixes) : found
+    const categories = prefixes.map((prefix) => /^([^$-][^-]*)-$/.exec(prefix)?.[1])
+    const event = categories.every((category) => category !== undefined) ? await categoryReader.last(categories) : 'unknown'
+    return event === 'unknown' ? scanForLastEvent(prefixes) : event
   }
 
-  return { stream, log, head, last, isDeleted: (name: string) => deletedStreams.has(name) }
+  return { stream: readStream, log: readLog, head, last, isDeleted: (name: string) => deletedStreams.has(name) }
 }
 export type EsdbReader = ReturnType<typeof createEsdbReader>
+
+const toReadRevision = (revision: number | undefined, isForward: boolean): ReadRevision => {
+  if (revision === undefined) {
+    return END
+  }
+  return revision === 0 && isForward ? START : BigInt(revision)
+}

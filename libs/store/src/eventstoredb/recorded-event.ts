@@ -1,13 +1,13 @@
 import type { ResolvedEvent } from '@eventstore/db-client'
 import type { JsonObject, RecordedEvent } from '#store'
 
-/** An event of the server's own, or of a stream's metadata: hidden from the port. */
+/** System streams contain the server's own events and stream metadata. The event store hides them. */
 export const isSystemStream = (stream: string): boolean => stream.startsWith('$')
 
-/** The server's mark at the end of a stream that was deleted for good. Its revision is the greatest number there is. */
+/** A tombstone is the event that the server appends to a permanently deleted stream. It has the maximum possible revision. */
 export const isTombstone = ({ event }: ResolvedEvent): boolean => event?.type === '$streamDeleted'
 
-/** @returns undefined where the event is the server's own, or a link whose target is gone */
+/** Returns undefined for a system event, a tombstone, or a link whose target no longer exists. */
 export const toRecordedEvent = (resolved: ResolvedEvent): RecordedEvent | undefined => {
   const { event } = resolved
   if (!event || isSystemStream(event.streamId) || isTombstone(resolved)) {
@@ -16,16 +16,16 @@ export const toRecordedEvent = (resolved: ResolvedEvent): RecordedEvent | undefi
   return {
     id: event.id,
     type: event.type,
-    data: asObject(event.data),
-    metadata: asObject(event.metadata),
+    data: toJsonObject(event.data),
+    metadata: toJsonObject(event.metadata),
     stream: event.streamId,
-    // A stream never comes near 2^53 events.
+    // The conversion is safe, because a stream never comes close to 2^53 events.
     revision: Number(event.revision),
-    // The server's position is a pair; without explicit transactions, which gRPC does not know, both halves are the same.
+    // The commit and prepare positions differ only in explicit transactions, which the gRPC API does not support.
     position: event.position?.commit ?? -1n,
   }
 }
 
-/** Other programs may write events that are not JSON: the place is kept, the body is not ours to read. */
-const asObject = (value: unknown): JsonObject =>
+/** Other programs may write events that are not JSON. Such an event keeps its revision and position, but is returned with an empty body. */
+const toJsonObject = (value: unknown): JsonObject =>
   typeof value === 'object' && value !== null && !(value instanceof Uint8Array) ? (value as JsonObject) : {}

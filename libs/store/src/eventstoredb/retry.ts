@@ -4,74 +4,83 @@ import { pauseFor, StoreUnavailable } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { translateClientError, classifyClientError, isTransient } from './client-errors.js'
 
-/** Pauses between tries: longer each time, and never quite the same, so that many callers do not come back at once. */
-export const createJitteredBackoff = (signal: AbortSignal) => {
+interface JitteredBackoff {
+  /** Waits for the next delay, or until the signal aborts. */
+  readonly wait: () => Promise<void>
+  readonly reset: () => void
+}
+
+/** Creates an exponential backoff with jitter, so that many callers do not retry at the same moment. */
+export const createJitteredBackoff = (signal: AbortSignal): JitteredBackoff => {
   const backoff = new Backoff({ initialMs: 20, maxMs: 500 })
   return {
-    /** Ends early when the signal is given. */
-    next: async (): Promise<void> => {
+    wait: async () => {
       await pauseFor(backoff.next() * (0.5 + Math.random() / 2), signal)
     },
-    reset: (): void => backoff.reset(),
+    reset: () => backoff.reset(),
   }
 }
 
-export const createStoreClosedError = (): StoreUnavailable => new StoreUnavailable('EventStoreDB store: it was closed')
+export const createStoreClosedError = (): StoreUnavailable => new StoreUnavailable('EventStoreDB store: the store is closed')
+
+interface RetryPolicy {
+  /** Waits for the backoff delay if the call should be retried. Otherwise, throws the translated error. */
+  readonly waitOrThrow: (error: unknown) => Promise<void>
+  /** Resets the retry budget and the backoff after the call has received data. */
+  readonly recordProgress: () => void
+}
 
 /**
- * Decides after each failure whether to try again.
- * @param patience milliseconds without success after which it is given up
- * @param passes whether trying again may help
- * @throws StoreUnavailable the store was closed
+ * Creates the retry state for one call.
+ *
+ * @param retryForMs how long to keep retrying without progress
+ * @throws StoreUnavailable if the store is closed
  */
-export const createRetryPolicy = ({ closing, renew }: EsdbConnection, patience: number, passes = isTransient) => {
-  if (closing.aborted) {
-    throw createStoreClosedError()
+export const createRetryPolicy = ({ closing, renew }: EsdbConnection, retryForMs: number, isRetryable = isTransient): RetryPolicy => {
+  const assertOpen = (): void => {
+    if (closing.aborted) {
+      throw createStoreClosedError()
+    }
   }
-  const pauses = createJitteredBackoff(closing)
-  let since = performance.now()
+  assertOpen()
+  const backoff = createJitteredBackoff(closing)
+  let lastProgressAt = performance.now()
   return {
-    /** Waits and returns when there is patience left for another try. @throws what the port promises, otherwise */
-    failed: async (error: unknown): Promise<void> => {
-      if (closing.aborted) {
-        throw createStoreClosedError()
-      }
+    waitOrThrow: async (error) => {
+      assertOpen()
       if (classifyClientError(error) === 'stuck') {
         renew()
       }
-      if (!passes(error) || performance.now() - since > patience) {
+      if (!isRetryable(error) || performance.now() - lastProgressAt > retryForMs) {
         throw translateClientError(error)
       }
-      // The answer names the leader, who was just elected: there is nothing to wait for.
+      // This error names the newly elected leader, so there is no reason to wait long.
       if (error instanceof NotLeaderError) {
-        pauses.reset()
+        backoff.reset()
       }
-      await pauses.next()
-      if (closing.aborted) {
-        throw createStoreClosedError()
-      }
+      await backoff.wait()
+      assertOpen()
     },
-    /** Something came through: patience starts again. */
-    progressed: (): void => {
-      since = performance.now()
-      pauses.reset()
+    recordProgress: () => {
+      lastProgressAt = performance.now()
+      backoff.reset()
     },
   }
 }
 
-/** Does something that does no harm when it is done twice, until it comes through. For the rest see `createRetrying`. */
+/** Retries an idempotent operation until it succeeds or the retry policy gives up. See `createRetryPolicy`. */
 export const withRetry = async <T>(
   connection: EsdbConnection,
-  patience: number,
-  work: () => Promise<T>,
-  passes = isTransient,
+  retryForMs: number,
+  operation: () => Promise<T>,
+  isRetryable = isTransient,
 ): Promise<T> => {
-  const retrying = createRetryPolicy(connection, patience, passes)
+  const retryPolicy = createRetryPolicy(connection, retryForMs, isRetryable)
   for (;;) {
     try {
-      return await work()
+      return await operation()
     } catch (error) {
-      await retrying.failed(error)
+      await retryPolicy.waitOrThrow(error)
     }
   }
 }

@@ -1,41 +1,47 @@
 import { LRUCache } from 'lru-cache'
 import type { LogGrowthSignal, LogBatch } from '#store'
 
-/** Events in the longest batch. */
 export const maxEventsPerBatch = 500
 
-interface Reading {
+interface SharedRead {
   readonly batch: Promise<LogBatch>
-  /** How often the log had grown when it began. */
-  readonly begun: number
-  /** There was more than it holds: what it holds never changes. */
+  /** The count of the growth signal when the read started. */
+  readonly growthCount: number
+  /** A full batch stays valid when the log grows, because new events cannot change it. */
   isFull?: true
 }
 
 /**
- * Reads behind a position once for all followers that stand there. What came to the end of the log is read anew when the log has grown
- * since that reading began.
+ * Lets all followers at the same position share one read. A batch that reached the end of the log is read again if the log has grown since
+ * that read started.
  */
 export const createSharedLogReads = (read: (after: bigint) => Promise<LogBatch>, growth: Pick<LogGrowthSignal, 'count'>) => {
-  /** The newest, by where they begin: one follower may be a little ahead of another. */
-  const readings = new LRUCache<bigint, Reading>({ max: 4 })
-  let newest: Promise<unknown> | undefined
+  /** The most recent reads, by start position. Several are kept, because one follower may be slightly ahead of another. */
+  const recentReads = new LRUCache<bigint, SharedRead>({ max: 4 })
+  let latestRead: Promise<unknown> | undefined
   return {
     read: (after: bigint): Promise<LogBatch> => {
-      const held = readings.get(after)
-      if (held && (held.isFull || held.begun === growth.count)) {
-        return held.batch
+      const cached = recentReads.get(after)
+      if (cached && (cached.isFull || cached.growthCount === growth.count)) {
+        return cached.batch
       }
-      const reading: Reading = { batch: read(after), begun: growth.count }
-      readings.set(after, reading)
-      newest = reading.batch.then(
-        ({ events }) => void (events.length === maxEventsPerBatch && (reading.isFull = true)),
-        () => void (readings.peek(after) === reading && readings.delete(after)),
-      )
-      return reading.batch
+      const sharedRead: SharedRead = { batch: read(after), growthCount: growth.count }
+      recentReads.set(after, sharedRead)
+      const markIfFull = ({ events }: LogBatch): void => {
+        if (events.length === maxEventsPerBatch) {
+          sharedRead.isFull = true
+        }
+      }
+      const evictFailedRead = (): void => {
+        if (recentReads.peek(after) === sharedRead) {
+          recentReads.delete(after)
+        }
+      }
+      latestRead = sharedRead.batch.then(markIfFull, evictFailedRead)
+      return sharedRead.batch
     },
-    /** Resolves when the newest reading has ended, however it did. */
-    idle: async () => void (await newest),
-    forget: () => readings.clear(),
+    /** Resolves when the most recent read has succeeded or failed. */
+    waitUntilIdle: async (): Promise<void> => void (await latestRead),
+    clear: (): void => recentReads.clear(),
   }
 }

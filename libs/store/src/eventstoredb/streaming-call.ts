@@ -3,36 +3,37 @@ import services from '@eventstore/db-client/generated/streams_grpc_pb.js'
 import type { StreamsClient } from '@eventstore/db-client/generated/streams_grpc_pb.js'
 
 type Metadata = NonNullable<Parameters<StreamsClient['read']>[1]>
-type Options = NonNullable<Parameters<StreamsClient['read']>[2]>
+type CallOptions = NonNullable<Parameters<StreamsClient['read']>[2]>
 
-/** Private parts of the client. It is the last version under its name, and `package.json` names it exactly. */
-interface Inside {
+/** Private methods of the client. They will not change: `package.json` pins the last version published under this package name. */
+interface ClientInternals {
   GRPCStreamCreator<Call>(
     client: typeof StreamsClient,
     name: string,
     create: (client: StreamsClient) => Call,
-    opened?: WeakMap<StreamsClient, Call>,
+    cache?: WeakMap<StreamsClient, Call>,
   ): () => Promise<Call>
-  callArguments(base: { requiresLeader: boolean }, options: { deadline: number }): [Metadata, Options]
+  callArguments(base: { requiresLeader: boolean }, options: { deadline: number }): [Metadata, CallOptions]
 }
 
 /**
- * A call that may stay open, on the client's own connection and with its credentials.
- * @param opened keeps the call for as long as it lives, so that it is opened once. It then requires the leader: a follower ends
- *   it with the leader's address, and the client moves there. Without it any member will do.
- * @returns opens it
+ * Prepares a gRPC call without a deadline, using the client's own connection and credentials.
+ *
+ * @param openCalls caches the call while it is open, so that it is reused. A cached call requires the leader: a follower node ends it with
+ * the leader's address, and the client reconnects there. Without this parameter, any node can serve the call.
+ * @returns a function that starts the call
  */
 export const prepareStreamingCall = <Call>(
   client: EventStoreDBClient,
   name: string,
-  create: (grpc: StreamsClient, metadata: Metadata, options: Options) => Call,
-  opened?: WeakMap<StreamsClient, Call>,
+  create: (grpc: StreamsClient, metadata: Metadata, options: CallOptions) => Call,
+  openCalls?: WeakMap<StreamsClient, Call>,
 ): (() => Promise<Call>) => {
-  const inside = client as unknown as Inside
-  return inside.GRPCStreamCreator(
+  const internals = client as unknown as ClientInternals
+  return internals.GRPCStreamCreator(
     services.StreamsClient,
     name,
-    (grpc) => create(grpc, ...inside.callArguments({ requiresLeader: opened !== undefined }, { deadline: Infinity })),
-    opened,
+    (grpc) => create(grpc, ...internals.callArguments({ requiresLeader: openCalls !== undefined }, { deadline: Infinity })),
+    openCalls,
   )
 }

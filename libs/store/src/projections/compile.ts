@@ -2,145 +2,149 @@ import vm from 'node:vm'
 import type { RecordedEvent } from '#store'
 import type { ProjectionDefinition } from './definitions.js'
 
-/** The text of a projection is at fault, not the machine: trying again does not help. */
+/** The projection's source code has a bug, so retrying will not help. */
 export class ProjectionFault extends Error {
   override readonly name = 'ProjectionFault'
 }
 
-/** An event that a handler asked for. */
+/** An event that a handler passed to `emit`. */
 export interface Emission {
-  /** The event that was handled. */
+  /** The event that the handler was processing. */
   readonly cause: RecordedEvent
   readonly stream: string
   readonly type: string
-  /** JSON text. */
+  /** The event body, serialized as JSON. */
   readonly data: string
 }
 
-/** A projection that can be run, and what of the log it handles. */
+/** A projection that is ready to run, and the events that it subscribes to. */
 export interface CompiledProjection {
-  /** The one category of streams that it reads. */
+  /** The stream category that the projection reads. */
   readonly category: string
-  /** The types of events that it has handlers for. */
+  /** The event types that the projection has handlers for. */
   readonly types: ReadonlySet<string>
   /**
-   * Hands events of these types to their handlers, in their order.
-   * @throws ProjectionFault that names the event at which a handler threw; another Error when the machine left it no time
+   * Passes events to their handlers, in order. Every event must have one of `types`.
+   *
+   * @throws ProjectionFault if a handler throws. The message names the event.
+   * @throws Error if the run timed out because the machine was busy
    */
   run(events: readonly RecordedEvent[]): readonly Emission[]
 }
 
 type Handler = (state: object, event: object) => void
+type ScriptRunner = (script: vm.Script, context: vm.Context) => void
 
-/** A text that does not come to an end must not keep the process for good: milliseconds for so many events in one batch. */
-const limit = { timeout: 5_000 }
-const batchSize = 2_000
+/** Keeps an endless loop in a projection from blocking the process. The timeout is in milliseconds and applies to each batch of events. */
+const runOptions = { timeout: 5_000 }
+const eventsPerBatch = 2_000
 
-/** The machine was busy or asleep: the text is not at fault. */
-class Starved extends Error {
-  override readonly message = 'the machine left the projection no time'
+/** The projection timed out because the machine was busy or suspended, not because of a bug in its code. */
+class CpuStarved extends Error {
+  override readonly message = 'The projection timed out because it did not get enough CPU time'
 }
 
-/** Runs scripts within the limit. It is one of real time, so a text is at fault only once it has used half of it of the processor. */
-const boundedRuns = () => {
-  let usedMs = 0
-  return (script: vm.Script, context: vm.Context): void => {
-    const begun = process.threadCpuUsage()
+/** The timeout measures wall-clock time, so a script is blamed only after it has used at least half of the timeout in CPU time. */
+const createTimeLimitedRunner = (): ScriptRunner => {
+  let cpuTimeMs = 0
+  return (script, context) => {
+    const usageAtStart = process.threadCpuUsage()
     try {
-      script.runInContext(context, limit)
-      usedMs = 0
+      script.runInContext(context, runOptions)
+      cpuTimeMs = 0
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
         throw error
       }
-      const { user, system } = process.threadCpuUsage(begun)
-      usedMs += (user + system) / 1_000
-      throw usedMs < limit.timeout / 2 ? new Starved() : error
+      const { user, system } = process.threadCpuUsage(usageAtStart)
+      cpuTimeMs += (user + system) / 1_000
+      throw cpuTimeMs < runOptions.timeout / 2 ? new CpuStarved() : error
     }
   }
 }
 
 /**
- * Compiles a projection's text and lets it define itself, in a realm of its own. It may use what our texts use of
- * EventStoreDB's language (`types/dialect.d.ts`): `fromCategory(name).when(handlers)` with a handler for each type, and `emit`.
+ * Compiles a projection and runs its top-level code in a separate VM context. Supports the subset of EventStoreDB's projection API that
+ * the ledger uses (`libs/store/dialect/dialect.d.ts`): `fromCategory(name).when(handlers)` with one handler per event type, and `emit`.
  *
- * @throws ProjectionFault that names the projection, when its text does not compile or asks for anything else
+ * @throws ProjectionFault if the source does not compile or uses any other API. The message names the projection.
  */
-export const compileProjection = (definition: ProjectionDefinition, runBounded = boundedRuns()): CompiledProjection => {
+export const compileProjection = (definition: ProjectionDefinition, runScript = createTimeLimitedRunner()): CompiledProjection => {
   const { name, source } = definition
   const context = vm.createContext(vm.constants.DONT_CONTEXTIFY, { codeGeneration: { strings: false, wasm: false } })
-  const realm = vm.runInContext('globalThis', context) as Record<string, unknown>
+  const globals = vm.runInContext('globalThis', context) as Record<string, unknown>
   const handlers = new Map<string, Handler>()
   let category = ''
-  let current: RecordedEvent | undefined
-  let emitted: Emission[] = []
+  let currentEvent: RecordedEvent | undefined
+  let emissions: Emission[] = []
 
-  const when = (given: Readonly<Record<string, Handler>>): void => {
-    for (const [type, handler] of Object.entries(given)) {
+  const when = (handlersByType: Readonly<Record<string, Handler>>): void => {
+    for (const [type, handler] of Object.entries(handlersByType)) {
       if (type.startsWith('$')) {
         throw new Error(`${type} is not supported`)
       }
       handlers.set(type, handler)
     }
   }
-  realm['fromCategory'] = (...names: readonly string[]) => {
+  globals['fromCategory'] = (...names: readonly string[]) => {
     if (names.length !== 1 || category !== '') {
-      throw new Error('a projection reads one category')
+      throw new Error('A projection must read exactly one category')
     }
     category = names[0]!
     return { when }
   }
-  realm['emit'] = (stream: string, type: string, body: object) => {
-    emitted.push({ cause: current!, stream, type, data: JSON.stringify(body) })
+  globals['emit'] = (stream: string, type: string, body: object) => {
+    emissions.push({ cause: currentEvent!, stream, type, data: JSON.stringify(body) })
   }
   try {
-    runBounded(new vm.Script(source, { filename: `${name}.js` }), context)
+    runScript(new vm.Script(source, { filename: `${name}.js` }), context)
     if (handlers.size === 0) {
-      throw new Error('it has no handlers: it must call fromCategory().when()')
+      throw new Error('The projection has no handlers. It must call fromCategory().when()')
     }
   } catch (error) {
-    if (error instanceof Starved) {
-      return compileProjection(definition, runBounded)
+    if (error instanceof CpuStarved) {
+      return compileProjection(definition, runScript)
     }
-    throw new ProjectionFault(`projection ${name}: ${String(error)}`)
+    throw new ProjectionFault(`Projection ${name}: ${String(error)}`)
   }
 
-  // Only code that begins in the realm can be cut off there.
-  const callRun = new vm.Script('$run()')
+  // The timeout applies only to code that is started inside the context, so the handlers are called through this script.
+  const runBatchScript = new vm.Script('$run()')
   return {
     category,
     types: new Set(handlers.keys()),
     run: (events) => {
-      emitted = []
-      let next = 0
-      realm['$run'] = () => {
-        for (const end = next + batchSize; next < end && next < events.length; next += 1) {
-          current = events[next]!
-          handlers.get(current.type)!({}, viewOf(current))
+      emissions = []
+      let nextIndex = 0
+      globals['$run'] = () => {
+        const batchEnd = Math.min(nextIndex + eventsPerBatch, events.length)
+        for (; nextIndex < batchEnd; nextIndex += 1) {
+          currentEvent = events[nextIndex]!
+          handlers.get(currentEvent.type)!({}, toHandlerEvent(currentEvent))
         }
       }
       try {
-        while (next < events.length) {
-          runBounded(callRun, context)
+        while (nextIndex < events.length) {
+          runScript(runBatchScript, context)
         }
       } catch (error) {
-        if (error instanceof Starved) {
+        if (error instanceof CpuStarved) {
           throw error
         }
-        throw new ProjectionFault(`${String(error)} (event ${current?.revision}@${current?.stream}, ${current?.type})`)
+        throw new ProjectionFault(`${String(error)} (event ${currentEvent?.revision}@${currentEvent?.stream}, ${currentEvent?.type})`)
       }
-      return emitted
+      return emissions
     },
   }
 }
 
-/** The event as a handler sees it. */
-const viewOf = ({ stream, id, type, revision, data, metadata }: RecordedEvent): object => ({
+/** Converts an event to the shape that EventStoreDB passes to a handler. */
+const toHandlerEvent = ({ stream, id, type, revision, data, metadata }: RecordedEvent): object => ({
   streamId: stream,
   eventId: id,
   eventType: type,
   sequenceNumber: revision,
-  // Some handlers need no body, and it may be long.
+  // The body is serialized lazily, because it can be large and some handlers do not need it.
   get bodyRaw() {
     return JSON.stringify(data)
   },
@@ -150,8 +154,8 @@ const viewOf = ({ stream, id, type, revision, data, metadata }: RecordedEvent): 
 })
 
 /**
- * To be called before a text is sent to a server: EventStoreDB takes a broken one without a word and then fails to list any
- * projection at all.
+ * Call this before sending a projection to a server. EventStoreDB silently accepts broken source code, and then fails to list any
+ * projections at all.
  *
  * @throws ProjectionFault
  */

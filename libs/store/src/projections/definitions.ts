@@ -1,25 +1,33 @@
 import { readFileSync } from 'node:fs'
 
-/** A projection: its text in EventStoreDB's projection language (V1), and what the deployment needs to know of it. */
+/** A projection's source code, in EventStoreDB's projection language (V1), and the settings needed to deploy it. */
 export interface ProjectionDefinition {
   readonly name: string
-  /** Changes when old output no longer fits the text: the projection is then rebuilt from the beginning. */
+  /** Increase this when existing output no longer matches the source. The projection is then rebuilt from the start of the log. */
   readonly version: number
   readonly source: string
-  /** The text may call `emit` (EventStoreDB: `emitEnabled`). */
+  /** Whether the source may call `emit`. EventStoreDB calls this setting `emitEnabled`. */
   readonly emits: boolean
 }
 
-/** The texts lie beside this file, as they are: in the sources, and in the build, where they are copied to. */
-const read = (name: string): string => readFileSync(new URL(`./${name}.js`, import.meta.url), 'utf8')
+/** The source files are in this directory. The build copies them unchanged. */
+const readSource = (name: string): string => readFileSync(new URL(`./${name}.js`, import.meta.url), 'utf8')
 
-/** A projection cannot import: its text is put together from its own file and what both projections share. */
-const define = (name: string, version: number): ProjectionDefinition => ({
+/** A projection cannot import modules, so the shared helpers are prepended to its own file. */
+const defineProjection = (name: string, version: number): ProjectionDefinition => ({
   name,
   version,
-  source: `${read('reading-and-writing')}\n${read(name)}`,
+  source: `${readSource('reading-and-writing')}\n${readSource(name)}`,
   emits: true,
 })
 
-/** The projections of the ledger. A change of what they emit needs a new version: old entries are then replaced. */
-export const projectionDefinitions: readonly ProjectionDefinition[] = [define('room-history', 2), define('owner-trail', 2)]
+/**
+ * The ledger's projections. Any change to what they emit needs a new version, so that the old entries are replaced.
+ *
+ * Avoid cosmetic edits to the `.js` files, even to comments. At startup, each instance compares its source with the server's byte for
+ * byte. If they differ at the same version, it redeploys its own, so two releases on one server would overwrite each other at every start.
+ */
+export const projectionDefinitions: readonly ProjectionDefinition[] = [
+  defineProjection('room-history', 2),
+  defineProjection('owner-trail', 2),
+]

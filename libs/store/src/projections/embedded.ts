@@ -5,85 +5,93 @@ import { compileProjection, ProjectionFault, type CompiledProjection, type Emiss
 import type { ProjectionDefinition } from './definitions.js'
 import type { EmittedEvent, Projections } from './projections.js'
 
-/** Of all entries that are held together, as JSON. */
-const maxCharacters = 8 * 1024 * 1024
-/** Events that a text handles before others get their turn. */
-const eventsAtOnce = 500
-/** Namespace of the ids of emitted events. */
-const namespace = '0c9a3c1e-5c0e-5d6a-9c0f-3d1c4d7f2a11'
+/** Limits the total size of all cached entries, measured as JSON. */
+const maxCachedCharacters = 8 * 1024 * 1024
+/** Limits how many events a projection processes before other work can run. */
+const eventsPerRun = 500
+/** The UUID namespace for the IDs of emitted events. */
+const idNamespace = '0c9a3c1e-5c0e-5d6a-9c0f-3d1c4d7f2a11'
 
-interface Output {
-  /** Of the last event of the source that was handled; -1 before the first. */
+interface CachedOutput {
+  /** The revision of the last source event that was processed, or -1 if there is none. */
   readonly revision: number
   readonly entries: readonly EmittedEvent[]
   readonly characters: number
 }
 
+/** A projection applied to the stream of one room. */
+interface RoomProjection {
+  readonly sourceStream: string
+  readonly project: (events: readonly RecordedEvent[]) => readonly Emission[]
+}
+
 /**
- * Runs the projections over the events of one room when their output is asked for, for stores that cannot run them themselves. Each
- * entry follows from one event alone: so the output is cached, and extended as the room grows.
+ * Runs the projections in this process, for stores that cannot run them. A room's events are projected when its output is read. Each
+ * entry depends on only one event, so the output is cached and extended as the room's stream grows.
  *
  * @example
  * const projections = createEmbeddedProjections(store, projectionDefinitions)
  * for await (const entry of projections.readEmitted('ownerTrail-room1')) console.log(entry.data)
  */
 export const createEmbeddedProjections = (store: EventLog, definitions: readonly ProjectionDefinition[]): Projections => {
-  const outputs = new LRUCache<string, Output>({ maxSize: maxCharacters, sizeCalculation: ({ characters }) => characters + 1 })
-  const compiled = new Map<string, CompiledProjection>()
-  const processed = new Map<string, number>()
+  const outputs = new LRUCache<string, CachedOutput>({ maxSize: maxCachedCharacters, sizeCalculation: ({ characters }) => characters + 1 })
+  const compiledByName = new Map<string, CompiledProjection>()
+  const processedCounts = new Map<string, number>()
   /** Counts the rebuilds. Output that was read before a rebuild may contain erased data, and is not cached. */
   let generation = 0
-  const assertKnown = (name: string): void => {
-    if (!definitions.some((one) => one.name === name)) {
-      throw new Error(`no projection is called ${name}`)
+
+  const assertKnownProjection = (name: string): void => {
+    if (!definitions.some((definition) => definition.name === name)) {
+      throw new Error(`Unknown projection: ${name}`)
     }
   }
 
-  /** @param stream what the entries are emitted to: `roomHistory-{roomId}` of the projection `room-history` */
-  const projectionOf = (stream: string) => {
-    const [category, room] = [stream.slice(0, stream.indexOf('-')), stream.slice(stream.indexOf('-'))]
-    const definition = definitions.find(({ name }) => name.replace(/-./g, ([, letter]) => letter!.toUpperCase()) === category)
+  /** Finds the projection that emits to a stream. For example, `room-history` emits to `roomHistory-{roomId}`. */
+  const findProjection = (outputStream: string): RoomProjection | undefined => {
+    const separatorIndex = outputStream.indexOf('-')
+    const outputCategory = outputStream.slice(0, separatorIndex)
+    const definition = definitions.find(({ name }) => toCamelCase(name) === outputCategory)
     if (!definition) {
       return undefined
     }
-    if (!compiled.has(definition.name)) {
-      compiled.set(definition.name, compileProjection(definition))
+    if (!compiledByName.has(definition.name)) {
+      compiledByName.set(definition.name, compileProjection(definition))
     }
-    const { category: source, types, run } = compiled.get(definition.name)!
+    const { category, types, run } = compiledByName.get(definition.name)!
     return {
-      source: source + room,
-      handle: (all: readonly RecordedEvent[]): readonly Emission[] => {
-        const events = all.filter(({ type }) => types.has(type))
-        processed.set(definition.name, (processed.get(definition.name) ?? 0) + events.length)
-        return runWithRetries(run, events)
+      sourceStream: category + outputStream.slice(separatorIndex),
+      project: (events) => {
+        const handledEvents = events.filter(({ type }) => types.has(type))
+        processedCounts.set(definition.name, (processedCounts.get(definition.name) ?? 0) + handledEvents.length)
+        return runWithRetries(run, handledEvents)
       },
     }
   }
 
-  const entriesOf = async (stream: string): Promise<readonly EmittedEvent[]> => {
-    const projection = projectionOf(stream)
+  const loadEntries = async (stream: string): Promise<readonly EmittedEvent[]> => {
+    const projection = findProjection(stream)
     if (!projection) {
       return []
     }
-    const { source, handle } = projection
+    const { sourceStream, project } = projection
     const generationAtStart = generation
-    const held = outputs.get(stream) ?? { revision: -1, entries: [], characters: 0 }
-    const emitted: Emission[] = []
-    let { revision } = held
-    const gathered: RecordedEvent[] = []
-    for await (const event of store.readStream(source, { from: revision + 1 })) {
+    const cached = outputs.get(stream) ?? { revision: -1, entries: [], characters: 0 }
+    const emissions: Emission[] = []
+    const batch: RecordedEvent[] = []
+    let { revision } = cached
+    for await (const event of store.readStream(sourceStream, { from: revision + 1 })) {
       revision = event.revision
-      gathered.push(event)
-      if (gathered.length === eventsAtOnce) {
-        emitted.push(...handle(gathered.splice(0)))
+      batch.push(event)
+      if (batch.length === eventsPerRun) {
+        emissions.push(...project(batch.splice(0)))
       }
     }
-    if (revision === held.revision) {
-      return held.entries
+    if (revision === cached.revision) {
+      return cached.entries
     }
-    emitted.push(...handle(gathered))
-    const entries = [...held.entries, ...emitted.map((emission, index) => toEntry(emission, held.entries.length + index))]
-    const characters = emitted.reduce((sum, { data }) => sum + data.length, held.characters)
+    emissions.push(...project(batch))
+    const entries = [...cached.entries, ...emissions.map((emission, index) => toEntry(emission, cached.entries.length + index))]
+    const characters = emissions.reduce((sum, { data }) => sum + data.length, cached.characters)
     if (generation === generationAtStart) {
       outputs.set(stream, { revision, entries, characters })
     }
@@ -94,12 +102,11 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
     start: async () => undefined,
     stop: async () => outputs.clear(),
     readEmitted: async function* (stream, { direction = 'forwards', from, limit = Infinity } = {}) {
-      const entries = await entriesOf(stream)
-      const wanted =
-        direction === 'forwards' ? entries.slice(from ?? 0) : entries.slice(0, from === undefined ? undefined : from + 1).toReversed()
-      yield* wanted.slice(0, limit)
+      const entries = await loadEntries(stream)
+      const ordered = direction === 'forwards' ? entries.slice(from ?? 0) : entries.slice(0, (from ?? Infinity) + 1).toReversed()
+      yield* ordered.slice(0, limit)
     },
-    readEmittedFor: async (stream, events) => (projectionOf(stream)?.handle(events) ?? []).map(({ data }) => JSON.parse(data) as Json),
+    readEmittedFor: async (stream, events) => (findProjection(stream)?.project(events) ?? []).map(({ data }) => JSON.parse(data) as Json),
     areRunning: async () => true,
     status: async () => {
       const head = await store.head()
@@ -112,27 +119,29 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
         caughtUp: true,
         epoch: 1,
         version,
-        eventsProcessed: processed.get(name) ?? 0,
+        eventsProcessed: processedCounts.get(name) ?? 0,
       }))
     },
-    enable: async (name) => assertKnown(name),
+    enable: async (name) => assertKnownProjection(name),
     rebuild: async (name) => {
-      assertKnown(name)
+      assertKnownProjection(name)
       generation += 1
       outputs.clear()
     },
   }
 }
 
-/** A machine that was busy or asleep left the text no time: that is no fault of it. */
-const runWithRetries = (run: CompiledProjection['run'], events: readonly RecordedEvent[], tries = 3): readonly Emission[] => {
+const toCamelCase = (name: string): string => name.replace(/-./g, ([, letter]) => letter!.toUpperCase())
+
+/** Retries a run that timed out because the machine was busy or suspended. */
+const runWithRetries = (run: CompiledProjection['run'], events: readonly RecordedEvent[], retriesLeft = 3): readonly Emission[] => {
   try {
     return run(events)
   } catch (error) {
-    if (error instanceof ProjectionFault || tries === 0) {
+    if (error instanceof ProjectionFault || retriesLeft === 0) {
       throw error
     }
-    return runWithRetries(run, events, tries - 1)
+    return runWithRetries(run, events, retriesLeft - 1)
   }
 }
 
@@ -142,9 +151,9 @@ const toEntry = ({ cause, stream, type, data }: Emission, revision: number): Emi
   return {
     stream,
     revision,
-    // Lazy: few callers need it, and it takes longer than all the rest.
+    // The ID is computed lazily, because few callers need it and it costs more than the rest of the entry.
     get id() {
-      return v5(`${revision}@${stream}`, namespace)
+      return v5(`${revision}@${stream}`, idNamespace)
     },
     type,
     data: JSON.parse(data) as Json,

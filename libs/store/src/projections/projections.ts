@@ -1,9 +1,9 @@
 import type { Json, JsonObject, RecordedEvent } from '#store'
 
-/** An event that a projection wrote. */
+/** An event that a projection emitted. */
 export interface EmittedEvent {
   readonly stream: string
-  /** Grows by one; after a rebuild the numbers go on, they do not begin again. */
+  /** Increases by one per entry. On EventStoreDB, the numbering continues after a rebuild instead of restarting. */
   readonly revision: number
   readonly id: string
   readonly type: string
@@ -12,7 +12,7 @@ export interface EmittedEvent {
 }
 
 export interface ReadEmittedOptions {
-  /** First revision to give (inclusive). Default: the first visible one forwards, the last one backwards. */
+  /** The first revision to return (inclusive). Default: the first visible entry, or the last when reading backward. */
   readonly from?: number
   readonly direction?: 'forwards' | 'backwards'
   readonly limit?: number
@@ -21,39 +21,44 @@ export interface ReadEmittedOptions {
 export interface ProjectionStatus {
   readonly name: string
   readonly status: 'Running' | 'Stopped' | 'Faulted'
-  /** Why it is faulted, or what it waits for; `null` when there is nothing to say. */
+  /** Why the projection is faulted or what it is waiting for, or null if there is nothing to report. */
   readonly stateReason: string | null
-  /** Everything in the log up to here has been handled; -1n before the first event. */
+  /** The projection has processed its input up to this position. It is -1n before the first event. */
   readonly position: bigint
-  /** Position of the last event in the log; the projection has caught up when `position >= head`. */
+  /** The position of the last input event. The projection has caught up when `position >= head`. */
   readonly head: bigint
   readonly caughtUp: boolean
-  /** How often it was rebuilt: 1 for the first run. */
+  /** Starts at 1 and increases with each rebuild. */
   readonly epoch: number
   readonly version: number
-  /** Events handed to a handler in this epoch. */
+  /** The number of events passed to a handler in this epoch. */
   readonly eventsProcessed: number
 }
 
-/** Projections that run, here or at the server, and what they emitted. */
+/** Manages the projections and reads their output. They run either in this process or on the EventStoreDB server. */
 export interface Projections {
-  /** Deploys them where a server runs them; resolves before they have caught up. */
+  /** Deploys the projections if a server runs them. Does not wait for them to catch up. */
   start(): Promise<void>
-  /** Frees the memory of this process; a server's projections go on. */
+  /** Frees the memory used in this process. Projections on a server keep running. */
   stop(): Promise<void>
-  /** Reads an emitted stream; a missing one gives nothing. Only the current epoch is shown. */
+  /** Reads the current epoch's entries from an emitted stream. A missing stream yields nothing. */
   readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>
-  /** The entries for consecutive events of the source, in their order. */
+  /** Returns the entries that were emitted for consecutive source events, in the same order. */
   readEmittedFor(stream: string, events: readonly RecordedEvent[]): Promise<readonly Json[]>
   status(): Promise<ProjectionStatus[]>
-  /** True if the status of each is `Running`. Unlike `status`, it does not count the events that they are behind. */
+  /** Returns true if every projection is `Running`. It is cheaper than `status`, because it does not measure their lag. */
   areRunning(): Promise<boolean>
   /**
-   * Starts a new epoch: old output disappears at once, the log is read from the beginning.
-   * Resolves when it has caught up with the log as it stood at the call.
-   * @throws when the name is unknown, or the projection faults on the way.
+   * Starts a new epoch: the old output disappears immediately, and the log is processed again from the start. Resolves when the
+   * projection has caught up with the events that existed at the time of the call.
+   *
+   * @throws if the name is unknown, or if the projection faults during the rebuild
    */
   rebuild(name: string): Promise<void>
-  /** Lets a faulted projection go on from its checkpoint. @throws when the name is unknown. */
+  /**
+   * Resumes a faulted projection from its checkpoint.
+   *
+   * @throws if the name is unknown
+   */
   enable(name: string): Promise<void>
 }

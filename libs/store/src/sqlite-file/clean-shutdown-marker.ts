@@ -1,50 +1,55 @@
 import { readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 
-const markOf = (file: string): string => `${file}-seal`
+const getMarkerPath = (file: string): string => `${file}-seal`
+
+/** A marker contains the file's size in bytes and its modification time in nanoseconds. */
+const markerPattern = /^\d+ \d{19}\n$/
 
 /**
- * Writes beside a closed file what size it has and when it was last changed. SQLite does not notice when a file is altered between
- * two starts; without the mark the next start checks the whole file. A disk that cannot take the mark is no error.
+ * Records the size and modification time of a closed SQLite file in a marker next to it. SQLite does not notice if a file is altered
+ * between two runs, so without a marker the next startup checks the whole file. A failure to write the marker is ignored.
  */
 export const writeCleanShutdownMarker = (file: string): void => {
   try {
-    // An earlier time, since a change in the next milliseconds would have that of the last one; whole seconds, which copies keep.
-    const earlier = Math.floor(Date.now() / 1000) - 10
-    utimesSync(file, earlier, earlier)
-    const text = describeFile(file)
-    if (text !== undefined) {
-      writeFileSync(markOf(file), text)
+    // Backdate the file, because a change in the next few milliseconds could otherwise get the same timestamp. Use whole seconds, because
+    // copies preserve those.
+    const backdatedSeconds = Math.floor(Date.now() / 1000) - 10
+    utimesSync(file, backdatedSeconds, backdatedSeconds)
+    const fingerprint = getFingerprint(file)
+    if (fingerprint !== undefined) {
+      writeFileSync(getMarkerPath(file), fingerprint)
     }
   } catch {
-    rmSync(markOf(file), { force: true })
+    rmSync(getMarkerPath(file), { force: true })
   }
 }
 
 /**
- * Compares the file with its mark and removes the mark, so that it can never be older than the file.
- * @returns `altered` also for a copy that has a time of its own; `none` after a crash, and for a mark that another release wrote in a form
- * of its own
+ * Compares a file with its marker, then deletes the marker so that it can never become stale.
+ *
+ * @returns `altered` if the file differs, even if it is only a copy with a new modification time. Returns `none` after a crash, or if
+ * another release wrote the marker in a different format.
  */
 export const consumeCleanShutdownMarker = (file: string): 'intact' | 'altered' | 'none' => {
-  let mark: string
+  let marker: string
   try {
-    mark = readFileSync(markOf(file), 'latin1')
+    marker = readFileSync(getMarkerPath(file), 'latin1')
   } catch {
     return 'none'
   }
-  const state = mark === describeFile(file) ? 'intact' : form.test(mark) ? 'altered' : 'none'
-  rmSync(markOf(file), { force: true })
-  return state
+  const isIntact = marker === getFingerprint(file)
+  rmSync(getMarkerPath(file), { force: true })
+  if (isIntact) {
+    return 'intact'
+  }
+  return markerPattern.test(marker) ? 'altered' : 'none'
 }
 
-/** Size and time in nanoseconds. */
-const form = /^\d+ \d{19}\n$/
-
-const describeFile = (file: string): string | undefined => {
-  const found = statSync(file, { bigint: true, throwIfNoEntry: false })
-  // A write-ahead log that was not taken over yet belongs to the file too.
-  if (!found?.size || statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) {
+const getFingerprint = (file: string): string | undefined => {
+  const stats = statSync(file, { bigint: true, throwIfNoEntry: false })
+  // A write-ahead log that has not been checkpointed is part of the database, and the fingerprint would not cover it.
+  if (!stats?.size || statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) {
     return undefined
   }
-  return `${found.size} ${found.mtimeNs}\n`
+  return `${stats.size} ${stats.mtimeNs}\n`
 }

@@ -1,4 +1,4 @@
-/** Tools for every SQLite file of the service: transactions, the meaning of errors, locks, and a clean-shutdown mark. */
+/** Helpers that all of the service's SQLite files share: transactions, error classification, locks, and the clean shutdown marker. */
 export { consumeCleanShutdownMarker, writeCleanShutdownMarker } from './clean-shutdown-marker.js'
 export { isSqliteBusyError, isSqliteCorruptionError, isSqliteError, getSqliteResultCode } from './errors.js'
 export { lockSqliteFile, acquireFileSwapLock } from './lock-file.js'

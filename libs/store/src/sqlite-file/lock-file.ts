@@ -1,34 +1,37 @@
 import { DatabaseSync } from 'node:sqlite'
 
 /**
- * Keeps other processes from a SQLite file that stays open to other threads and to reading tools: an empty database beside it,
- * `{path}-lock`, is held in an exclusive transaction. The operating system releases it when the process ends, however it ends.
- * It is never deleted: another process might be taking the lock on the deleted file at that moment.
+ * Locks other instances out of a SQLite file, while other threads and read-only tools can still open it.
  *
- * @returns the lock; disposing of it releases it
- * @throws SQLite's error, for which `isBusy` holds while another one has the lock
+ * The lock is an exclusive transaction on an empty database named `{path}-lock`, so the operating system releases it even if the process
+ * crashes. The lock file is never deleted, because another process could be locking the deleted file at that moment.
+ *
+ * @returns the lock. Dispose of it to release it.
+ * @throws a SQLite error that satisfies `isSqliteBusyError`, if the file is already locked
  */
-export const lockSqliteFile = (path: string): Disposable => holdExclusively(`${path}-lock`, 0)
+export const lockSqliteFile = (path: string): Disposable => acquireExclusiveLock(`${path}-lock`, 0)
 
 /**
- * Keeps the other threads of this process from opening a SQLite file while one replaces it; both take this lock, and await nothing while
- * they hold it. SQLite opens a file, its write-ahead log and their shared memory one after another, by name. A thread that gets the old
- * file and the new shared memory truncates that under the writer, and the process dies of SIGBUS.
+ * Prevents one thread from opening a SQLite file while another thread of this process replaces it. Both threads must acquire this lock,
+ * and must not await anything while they hold it.
  *
- * The lock is a database in memory that all threads share (sqlite.org/src/file/src/memdb.c), so it is released when its thread ends.
+ * SQLite opens a database, its write-ahead log, and its shared memory file one after another, by name. A thread that gets the old database
+ * and the new shared memory truncates that memory while the writer is using it, and the process dies of SIGBUS.
  *
- * @returns the lock; disposing of it releases it
- * @throws SQLite's error, for which `isBusy` holds, after five seconds of waiting
+ * The lock is an in-memory database that all threads share (sqlite.org/src/file/src/memdb.c), so it is released when its thread exits.
+ *
+ * @returns the lock. Dispose of it to release it.
+ * @throws a SQLite error that satisfies `isSqliteBusyError`, after waiting five seconds
  */
-export const acquireFileSwapLock = (): Disposable => holdExclusively('file:/room-ledger-file-names?vfs=memdb', 5_000)
+export const acquireFileSwapLock = (): Disposable => acquireExclusiveLock('file:/room-ledger-file-names?vfs=memdb', 5_000)
 
-const holdExclusively = (name: string, timeout: number): Disposable => {
-  const holder = new DatabaseSync(name, { timeout })
+const acquireExclusiveLock = (location: string, timeoutMs: number): Disposable => {
+  const db = new DatabaseSync(location, { timeout: timeoutMs })
   try {
-    holder.exec('BEGIN EXCLUSIVE')
-    return holder
+    db.exec('BEGIN EXCLUSIVE')
+    return db
   } catch (error) {
-    holder.close()
+    db.close()
     throw error
   }
 }

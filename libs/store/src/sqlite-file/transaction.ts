@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 
-/** Runs `work` in one transaction that may write: all that it writes is kept, or nothing. */
+/** Runs `work` in a write transaction. Commits if it returns, and rolls back if it throws. */
 export const inTransaction = <Result>(db: DatabaseSync, work: () => Result): Result => {
   db.exec('BEGIN IMMEDIATE')
   try {
@@ -8,7 +8,7 @@ export const inTransaction = <Result>(db: DatabaseSync, work: () => Result): Res
     db.exec('COMMIT')
     return result
   } catch (error) {
-    // SQLite may have rolled back by itself, as it does when the disk is full.
+    // SQLite may have rolled back already, as it does when the disk is full.
     if (db.isTransaction) {
       db.exec('ROLLBACK')
     }

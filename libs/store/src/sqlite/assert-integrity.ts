@@ -1,97 +1,99 @@
 import { statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as delay } from 'node:timers/promises'
 import { consumeCleanShutdownMarker } from '#store/sqlite-file'
 import { getHeadFilePath, readHeadFile, type AcknowledgedHead } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
+import { checkIntegrity, checkIntegrityInWorker, describeCorruption, type BackgroundIntegrityCheck } from './integrity.js'
 import { storeFormatVersion, matchesSchema } from './schema.js'
-import { checkIntegrity, checkIntegrityInWorker, describeCorruption, type BackgroundIntegrityCheck } from './soundness.js'
 
 export interface IntegrityCheckLimits {
-  /** Bytes: a file up to this size is checked right here, without a thread of its own. */
+  /** A file up to this size is checked on the calling thread. A larger file is checked in a worker. */
   readonly maxInlineBytes: number
-  /** Milliseconds that opening waits for the check of a larger one, and after which one that was closed in good order is checked. */
+  /** How long opening waits for the worker's result. After a clean shutdown, it is instead the delay before the check starts. */
   readonly waitMs: number
 }
 
-const usualPatience: IntegrityCheckLimits = { maxInlineBytes: 32 * 1024 * 1024, waitMs: 10_000 }
+const defaultLimits: IntegrityCheckLimits = { maxInlineBytes: 32 * 1024 * 1024, waitMs: 10_000 }
 
-interface GoesOn extends BackgroundIntegrityCheck {
-  /** There is no reason to doubt the file but that a disk may lose what it holds. */
+interface PendingIntegrityCheck extends BackgroundIntegrityCheck {
+  /** True if the file is unchanged since a clean shutdown, so that only a failing disk could have corrupted it. */
   readonly isTrusted: boolean
 }
 
 /**
- * Checks that the file holds each acknowledged event as it was written. Not a byte of it is changed: the end that SQLite would
- * drop as a repair is evidence, or can still be saved.
+ * Checks that the file contains every acknowledged event exactly as it was written. Never modifies the file, because any data that SQLite
+ * would discard during recovery is evidence and may still be salvageable.
  *
- * @param format of the file
- * @returns a check that has found nothing so far and goes on, where the file is too large to wait for its end; or one that comes
- * later, where the file is as it was closed
- * @throws StoreFileRefused `damaged`
+ * @param format the format version of the file
+ * @returns a check that continues in the background, if the file is too large to wait for or is unchanged since a clean shutdown.
+ * Returns undefined if the check is complete.
+ * @throws UnusableStoreFile with the reason `damaged`
  */
-export const assertStoreIntegrity = async (path: string, format: number, patience = usualPatience): Promise<GoesOn | undefined> => {
+export const assertStoreIntegrity = async (
+  path: string,
+  format: number,
+  limits = defaultLimits,
+): Promise<PendingIntegrityCheck | undefined> => {
   const head = readHeadFile(path)
   if (head === 'damaged') {
-    throw createDamagedFileError(
-      getHeadFilePath(path),
-      `it does not say how far ${path} has to reach. If that is known to be whole, delete this one`,
-    )
+    const problem = `the position of the last event in ${path} cannot be read from it. If you know that the database is complete, delete this head file`
+    throw createDamagedFileError(getHeadFilePath(path), problem)
   }
-  const flaw = flawInReach(path, format, head)
-  if (flaw) {
-    throw createDamagedFileError(path, flaw)
-  }
+  throwIfCorrupt(path, checkSchemaAndHead(path, format, head))
 
-  const inspection = { path, unchecked: format < storeFormatVersion }
+  const options = { path, lacksChecksums: format < storeFormatVersion }
   if (consumeCleanShutdownMarker(path) === 'intact') {
-    const later = checkIntegrityInWorker({ ...inspection, rowsOnly: true }, patience.waitMs)
-    later.stayBehind()
-    return { ...later, isTrusted: true }
+    const delayedCheck = checkIntegrityInWorker({ ...options, rowsOnly: true }, limits.waitMs)
+    delayedCheck.unref()
+    return { ...delayedCheck, isTrusted: true }
   }
-  if (inspection.unchecked || sizeOf(path) + sizeOf(`${path}-wal`) <= patience.maxInlineBytes) {
-    const found = checkIntegrity(inspection)
-    if (found !== undefined) {
-      throw createDamagedFileError(path, found)
-    }
+  if (options.lacksChecksums || getFileSize(path) + getFileSize(`${path}-wal`) <= limits.maxInlineBytes) {
+    throwIfCorrupt(path, checkIntegrity(options))
     return undefined
   }
-  const aside = checkIntegrityInWorker(inspection)
-  const enough = new AbortController()
-  const wait = pause(patience.waitMs, 'goes on' as const, { signal: enough.signal }).catch(() => undefined)
-  const found = await Promise.race([aside.flaw, wait])
-  enough.abort()
-  if (found === 'goes on') {
-    aside.stayBehind()
-    return { ...aside, isTrusted: false }
+  const check = checkIntegrityInWorker(options)
+  const timeoutController = new AbortController()
+  const timeout = delay(limits.waitMs, 'timedOut' as const, { signal: timeoutController.signal }).catch(() => undefined)
+  const result = await Promise.race([check.corruption, timeout])
+  timeoutController.abort()
+  if (result === 'timedOut') {
+    check.unref()
+    return { ...check, isTrusted: false }
   }
-  if (found !== undefined) {
-    throw createDamagedFileError(path, found)
-  }
+  throwIfCorrupt(path, result)
   return undefined
 }
 
-const flawInReach = (path: string, format: number, head: AcknowledgedHead | 'absent' | 'damaged'): string | undefined => {
+const throwIfCorrupt = (path: string, corruption: string | undefined): void => {
+  if (corruption !== undefined) {
+    throw createDamagedFileError(path, corruption)
+  }
+}
+
+/** Runs the checks that are fast for a file of any size. Returns a description of the corruption, if there is any. */
+const checkSchemaAndHead = (path: string, format: number, head: AcknowledgedHead | 'absent'): string | undefined => {
   try {
     using db = new DatabaseSync(path, { readOnly: true })
     const sql = db.prepare("SELECT sql FROM sqlite_schema WHERE name = 'events'").get()?.['sql']
     if (!matchesSchema(String(sql), format)) {
-      return sql === undefined ? 'its table of events is missing' : 'its table of events is not as it was made'
+      return sql === undefined ? 'the events table is missing' : 'the schema of the events table was altered'
     }
-    if (typeof head === 'string' || head.position === 0) {
+    if (head === 'absent' || head.position === 0) {
       return undefined
     }
-    const last = Number(db.prepare('SELECT max(position) AS last FROM events').get()?.['last'] ?? 0)
-    if (last < head.position) {
-      return `it ends at position ${last}, but events up to ${head.position} were acknowledged (${getHeadFilePath(path)})`
+    const lastPosition = Number(db.prepare('SELECT max(position) AS last FROM events').get()?.['last'] ?? 0)
+    if (lastPosition < head.position) {
+      return `it ends at position ${lastPosition}, but events up to ${head.position} were acknowledged (${getHeadFilePath(path)})`
     }
-    const found = db.prepare('SELECT checksum FROM events WHERE position = ?').get(head.position)?.['checksum']
-    return found === head.checksum
-      ? undefined
-      : `the event at position ${head.position} is not the one that was acknowledged (${getHeadFilePath(path)})`
+    const checksum = db.prepare('SELECT checksum FROM events WHERE position = ?').get(head.position)?.['checksum']
+    if (checksum !== head.checksum) {
+      return `the event at position ${head.position} is not the one that was acknowledged (${getHeadFilePath(path)})`
+    }
+    return undefined
   } catch (error) {
     return describeCorruption(error)
   }
 }
 
-const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
+const getFileSize = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0

@@ -4,52 +4,54 @@ import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { fileURLToPath } from 'node:url'
 
-// Runs as a program of its own too, which loads this file alone: so it imports nothing but Node's modules.
+// This file is also the entry point of a child process that loads nothing else, so it may import only Node's built-in modules.
 
-const program = fileURLToPath(new URL(import.meta.url))
-const task = 'copy-content'
+const scriptPath = fileURLToPath(new URL(import.meta.url))
+const copyCommand = 'copy-content'
 
 /**
- * Copies what a SQLite file holds now, and nothing of what it held before: `VACUUM INTO` reads one state while others write on. The copy
- * is on the disk when this resolves. It takes seconds, in a process of its own: a thread could not be ended before SQLite is done.
+ * Copies the current content of a SQLite file, without any remnants of deleted data. `VACUUM INTO` reads a snapshot while writes
+ * continue. The copy is durable when the promise resolves.
  *
- * @param signal ends it at once, and leaves an unfinished copy
+ * Copying takes seconds. It runs in a child process, because a worker thread cannot be terminated until SQLite returns.
+ *
+ * @param signal stops the copy immediately and leaves an incomplete file
  */
 export const createCompactedCopy = async (from: string, to: string, signal: AbortSignal): Promise<void> => {
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', program, task, from, to], {
+  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', scriptPath, copyCommand, from, to], {
     stdio: ['ignore', 'ignore', 'pipe'],
   })
-  const end = () => child.kill('SIGKILL')
-  signal.addEventListener('abort', end)
-  let said = ''
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (said += text))
+  const killChild = (): boolean => child.kill('SIGKILL')
+  signal.addEventListener('abort', killChild)
+  let stderr = ''
+  child.stderr.setEncoding('utf8').on('data', (chunk: string) => (stderr += chunk))
   try {
-    const [code] = await once(child, 'close')
-    if (code !== 0 && !signal.aborted) {
-      throw new Error(/Error: .*/.exec(said)?.[0] ?? `the copy ended with ${code}`)
+    const [exitCode] = await once(child, 'close')
+    if (exitCode !== 0 && !signal.aborted) {
+      throw new Error(/Error: .*/.exec(stderr)?.[0] ?? `The process that copies the database exited with code ${exitCode}`)
     }
   } finally {
-    signal.removeEventListener('abort', end)
+    signal.removeEventListener('abort', killChild)
   }
 }
 
-const copy = (from: string, to: string): void => {
+const vacuumInto = (from: string, to: string): void => {
   rmSync(to, { force: true })
-  // SQLite takes an empty file as it is, and would make one that others can read.
+  // Create the file first to set its mode. SQLite accepts an existing empty file, and would otherwise create one that other users can read.
   writeFileSync(to, '', { mode: 0o600 })
   {
     using db = new DatabaseSync(from, { readOnly: true })
     db.prepare('VACUUM INTO ?').run(to)
   }
-  const file = openSync(to, 'r+')
+  const descriptor = openSync(to, 'r+')
   try {
-    fsyncSync(file)
+    fsyncSync(descriptor)
   } finally {
-    closeSync(file)
+    closeSync(descriptor)
   }
 }
 
-const [, , asked, from, to] = process.argv
-if (asked === task && from && to) {
-  copy(from, to)
+const [, , command, from, to] = process.argv
+if (command === copyCommand && from && to) {
+  vacuumInto(from, to)
 }

@@ -4,65 +4,65 @@ import { DatabaseSync } from 'node:sqlite'
 import { inTransaction } from '#store/sqlite-file'
 import { getHeadFilePath, readHeadFile } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
+import { computeRowChecksum, type EventRow } from './integrity.js'
 import { addChecksumColumnSql, sqliteApplicationId, storeFormatVersion, eventsTableSql } from './schema.js'
-import { computeRowChecksum, type EventRow } from './soundness.js'
 
 /**
- * Makes an empty store. It gets its name last: a crash leaves either no store or a complete one.
+ * Creates an empty store. The file is written under a temporary name and then renamed, so a crash never leaves a partial store.
  *
- * @throws StoreFileRefused `damaged`, when there was a store whose file is lost or cut down to nothing
+ * @throws UnusableStoreFile with the reason `damaged`, if the head file shows that a store existed but its file is missing or empty
  */
 export const createStoreFile = (path: string): void => {
   const head = readHeadFile(path)
   if (head === 'damaged' || (head !== 'absent' && head.position > 0)) {
-    const acknowledged = head === 'damaged' ? 'events' : `${head.position} events`
-    const remedy = 'To begin with an empty store, delete that file too'
-    throw createDamagedFileError(path, `there is nothing in it, but ${getHeadFilePath(path)} counts ${acknowledged}. ${remedy}`)
+    const lostEvents = head === 'damaged' ? 'events' : `${head.position} events`
+    const remedy = 'To start with an empty store, delete that head file too'
+    throw createDamagedFileError(path, `it is missing or empty, but ${getHeadFilePath(path)} shows that it had ${lostEvents}. ${remedy}`)
   }
-  const draft = `${path}-new`
-  for (const leftover of [draft, `${draft}-journal`]) {
+  const temporaryPath = `${path}-new`
+  for (const leftover of [temporaryPath, `${temporaryPath}-journal`]) {
     rmSync(leftover, { force: true })
   }
   {
-    using db = new DatabaseSync(draft)
+    using db = new DatabaseSync(temporaryPath)
     db.exec(
       `PRAGMA synchronous = FULL; BEGIN; PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion}; ${eventsTableSql} COMMIT`,
     )
   }
-  renameSync(draft, path)
+  renameSync(temporaryPath, path)
   syncDirectory(dirname(path))
 }
 
-/** The new name itself must survive a power cut. Windows neither needs nor knows it. */
+/** Makes a rename survive a power failure. Windows neither needs nor supports this. */
 export const syncDirectory = (path: string): void => {
   if (process.platform === 'win32') {
     return
   }
-  const directory = openSync(path, 'r')
+  const descriptor = openSync(path, 'r')
   try {
-    fsyncSync(directory)
+    fsyncSync(descriptor)
   } finally {
-    closeSync(directory)
+    closeSync(descriptor)
   }
 }
 
-const rowsASlice = 2_000
+const rowsPerBatch = 2_000
 
 /**
- * Brings a file of format 1, which has been checked, up to date: all of it in one transaction, so that a crash or a full disk
- * leaves it as it was. Some ten seconds for a million events, once; it needs as much space again meanwhile.
+ * Upgrades a format 1 file that has passed the integrity check. It uses one transaction, so a crash or a full disk leaves the file
+ * unchanged. The upgrade takes about ten seconds per million events, and temporarily doubles the disk usage.
  */
 export const upgradeStoreFile = (db: DatabaseSync): void =>
   inTransaction(db, () => {
     db.exec(addChecksumColumnSql)
-    const slice = db.prepare(
-      `SELECT position, stream, revision, id, type, data, metadata FROM events WHERE position > ? ORDER BY position LIMIT ${rowsASlice}`,
+    const selectBatch = db.prepare(
+      `SELECT position, stream, revision, id, type, data, metadata FROM events WHERE position > ? ORDER BY position LIMIT ${rowsPerBatch}`,
     )
-    const set = db.prepare('UPDATE events SET checksum = ? WHERE position = ?')
-    let rows: EventRow[]
-    for (let last = 0; (rows = slice.all(last) as unknown as EventRow[]).length > 0; last = rows.at(-1)!.position) {
+    const setChecksum = db.prepare('UPDATE events SET checksum = ? WHERE position = ?')
+    const readBatchAfter = (position: number): EventRow[] => selectBatch.all(position) as unknown as EventRow[]
+    for (let rows = readBatchAfter(0); rows.length > 0; rows = readBatchAfter(rows.at(-1)!.position)) {
       for (const row of rows) {
-        set.run(computeRowChecksum(row), row.position)
+        setChecksum.run(computeRowChecksum(row), row.position)
       }
     }
     db.exec(`PRAGMA user_version = ${storeFormatVersion}`)

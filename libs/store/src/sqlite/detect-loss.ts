@@ -3,108 +3,110 @@ import { crc32 } from 'node:zlib'
 import type { Logger } from 'pino'
 import { StoreUnavailable } from '#store'
 
-// Two ways in which acknowledged events could be lost unnoticed: a write-ahead log that is cut short, and a file that is deleted while open.
+// Detects two ways to lose acknowledged events silently: a truncated write-ahead log, and a database that is deleted while it is open.
 
 /**
- * The newest event that was acknowledged. SQLite reads a write-ahead log up to the first damaged frame and takes that for its
- * end: without this record the loss of the events behind it would go unnoticed.
+ * The newest acknowledged event, which is recorded in a separate head file. SQLite treats the first corrupt frame of a write-ahead log as
+ * its end, so without this record, the loss of all later events would go unnoticed.
  */
 export interface AcknowledgedHead {
-  /** 0 while there is no event. */
+  /** The event's position, or 0 if the store is empty. */
   readonly position: number
   readonly checksum: number
 }
 
-export type HeadFile = ReturnType<typeof openHeadFile>
+export interface HeadFile {
+  readonly write: (head: AcknowledgedHead) => void
+  readonly close: () => void
+}
 
 export const getHeadFilePath = (path: string): string => `${path}-head`
 
-const lengthOfText = 48
+const headFileBytes = 48
 
-const toText = ({ position, checksum }: AcknowledgedHead): string => {
-  const text = `${position} ${checksum}`
-  return `${text} ${crc32(text)}`.padEnd(lengthOfText - 1).concat('\n')
+const serializeHead = ({ position, checksum }: AcknowledgedHead): string => {
+  const fields = `${position} ${checksum}`
+  return `${fields} ${crc32(fields)}`.padEnd(headFileBytes - 1).concat('\n')
 }
 
-/** @returns `absent` beside a file that was copied alone, or comes from a release that wrote none */
+/** Returns `absent` if the database was copied without its head file, or was written by a release that has no head file. */
 export const readHeadFile = (path: string): AcknowledgedHead | 'absent' | 'damaged' => {
   if (!existsSync(getHeadFilePath(path))) {
     return 'absent'
   }
-  const text = readFileSync(getHeadFilePath(path), 'latin1')
-  const [position, checksum] = text.split(' ').map(Number)
+  const content = readFileSync(getHeadFilePath(path), 'latin1')
+  const [position, checksum] = content.split(' ').map(Number)
   const head = { position: position ?? Number.NaN, checksum: checksum ?? Number.NaN }
-  return toText(head) === text ? head : 'damaged'
+  return serializeHead(head) === content ? head : 'damaged'
 }
 
 /**
- * Opens it for as long as the store is open. It is written after each commit, over the same few bytes and without waiting for
- * the disk: a killed process loses none of that, and after a power cut it names an earlier event than the store's last.
+ * Opens the head file for the lifetime of the store. It is overwritten in place after each commit, without an fsync. Killing the process
+ * loses no write. After a power failure, the file may name an earlier event than the store's last, which is harmless.
  */
-export const openHeadFile = (path: string, head: AcknowledgedHead) => {
-  const file = openSync(getHeadFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
+export const openHeadFile = (path: string, head: AcknowledgedHead): HeadFile => {
+  const descriptor = openSync(getHeadFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
   try {
-    writeSync(file, toText(head), 0, 'latin1')
-    // A new file must be on the disk once; from then on only its bytes change.
-    fsyncSync(file)
+    writeSync(descriptor, serializeHead(head), 0, 'latin1')
+    // A new file must be synced once. After that, its size never changes.
+    fsyncSync(descriptor)
   } catch (error) {
-    closeSync(file)
+    closeSync(descriptor)
     throw error
   }
   return {
-    write: (next: AcknowledgedHead): void => {
+    write: (newHead) => {
       try {
-        writeSync(file, toText(next), 0, 'latin1')
+        writeSync(descriptor, serializeHead(newHead), 0, 'latin1')
       } catch {
-        // The events themselves are on disk, and the next commit writes this again.
+        // The events themselves are durable, and the next commit writes the head file again.
       }
     },
-    close: () => closeSync(file),
+    close: () => closeSync(descriptor),
   }
 }
 
-/** Milliseconds between two looks, which take some microseconds each. */
-const lookEveryMs = 200
+/** The minimum interval between two identity checks, which take a few microseconds each. */
+const identityCheckIntervalMs = 200
 
 /**
- * Watches that the names of open files still lead to them. A file that is deleted or replaced stays open, and whatever is
- * written into it is lost when the process ends.
+ * Checks that the paths of the open database and its write-ahead log still point to the same files. A file that is deleted or replaced
+ * stays open, and everything written to it is lost when the process exits.
  *
- * @param path as the settings name it: a link that leads elsewhere now is noticed too
- * @param wal write-ahead log of the file, which exists since the first read
- * @param log gets the loss once
- * @returns an assertion, cheap enough for each commit, that throws StoreUnavailable when a name leads to no file or to another one
+ * @param path the path as configured, so that a retargeted symbolic link is detected too
+ * @param walPath the write-ahead log, which exists after the first read
+ * @param logger receives one error for each loss
+ * @returns an assertion that is cheap enough to run on every commit. It throws StoreUnavailable if either file is missing or was replaced.
  */
-export const createFileIdentityCheck = (path: string, wal: string, logger: Logger | undefined): (() => void) => {
-  const opened = [path, wal].map((name) => ({ name, identity: identityOf(name) }))
-  let lookedAt = performance.now()
+export const createFileIdentityCheck = (path: string, walPath: string, logger: Logger | undefined): (() => void) => {
+  const openFiles = [path, walPath].map((name) => ({ name, identity: getFileIdentity(name) }))
+  let lastPassedAt = performance.now()
   let isReported = false
   return () => {
-    if (performance.now() - lookedAt < lookEveryMs) {
+    if (performance.now() - lastPassedAt < identityCheckIntervalMs) {
       return
     }
-    const lost = opened.find(({ name, identity }) => identityOf(name) !== identity)
-    if (!lost) {
-      // Only a good look counts: a lost file is refused each time, and one that was put back is used at once.
-      lookedAt = performance.now()
+    const lostFile = openFiles.find(({ name, identity }) => getFileIdentity(name) !== identity)
+    if (!lostFile) {
+      // Only success is cached. Every call fails while a file is missing, and a file that is moved back is usable immediately.
+      lastPassedAt = performance.now()
       isReported = false
       return
     }
-    const message = `SQLite store: ${lost.name} was deleted, moved or replaced while it was open. ${remedyFor(lost.name === wal)}`
+    const remedy = lostFile.name === walPath ? lostWalRemedy : lostDatabaseRemedy
+    const message = `SQLite store: ${lostFile.name} was deleted, moved or replaced while it was open. Writes are suspended. ${remedy}`
     if (!isReported) {
-      logger?.error({ file: lost.name }, message)
+      logger?.error({ file: lostFile.name }, message)
     }
     isReported = true
     throw new StoreUnavailable(message)
   }
 }
 
-const remedyFor = (isWal: boolean): string =>
-  isWal
-    ? 'Nothing is written any more. Stop the service with SIGTERM and start it again: what it holds goes into the ledger as it stops'
-    : 'Nothing is written any more. Do not stop the service yet, it still holds the ledger: see docs/how-to/repair-a-damaged-store.md'
+const lostWalRemedy = 'Stop the service with SIGTERM and start it again. It saves the affected events to the database during shutdown'
+const lostDatabaseRemedy = 'Do not stop the service yet, because it still has the ledger open. See docs/how-to/repair-a-damaged-store.md'
 
-const identityOf = (name: string): string | undefined => {
-  const found = statSync(name, { bigint: true, throwIfNoEntry: false })
-  return found && `${found.dev} ${found.ino}`
+const getFileIdentity = (path: string): string | undefined => {
+  const stats = statSync(path, { bigint: true, throwIfNoEntry: false })
+  return stats && `${stats.dev} ${stats.ino}`
 }

@@ -1,29 +1,30 @@
 import { rm, writeFile } from 'node:fs/promises'
 import { StoreUnavailable } from '#store'
 
-/** More than a page: some limits let the first one through. */
-const bytes = Buffer.alloc(64 * 1024)
+/** The probe is larger than one page, because some limits still allow a file's first page to be written. */
+const probeContent = Buffer.alloc(64 * 1024)
 
-const reasons: Readonly<Record<string, string>> = {
+const reasonsByErrorCode: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full',
-  EDQUOT: 'the quota of the disk is used up',
-  EFBIG: 'the limit for the size of files is reached',
+  EDQUOT: 'the disk quota is exceeded',
+  EFBIG: 'the file size limit is exceeded',
   EROFS: 'the file system is read-only',
 }
 
 /**
- * Writes a small file beside the ledger and removes it. An append alone would not show that the disk is full: the write-ahead
- * log reuses its space for a while.
+ * Writes a small file next to the database, then deletes it. An append alone would not reveal a full disk, because the write-ahead log
+ * can reuse its existing space for a while.
+ *
  * @throws StoreUnavailable
  */
 export const assertDiskHasSpace = async (path: string): Promise<void> => {
-  const file = `${path}-probe`
+  const probePath = `${path}-probe`
   try {
-    await writeFile(file, bytes, { mode: 0o600 })
+    await writeFile(probePath, probeContent, { mode: 0o600 })
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException
-    throw new StoreUnavailable(`SQLite store: ${reasons[code] ?? message}`, { cause: error })
+    throw new StoreUnavailable(`SQLite store: ${reasonsByErrorCode[code] ?? message}`, { cause: error })
   } finally {
-    await rm(file, { force: true }).catch(() => undefined)
+    await rm(probePath, { force: true }).catch(() => undefined)
   }
 }

@@ -3,9 +3,9 @@ import { getSqliteResultCode } from '#store/sqlite-file'
 
 export type StoreFileErrorReason = 'notADatabase' | 'notOurs' | 'newerFormat' | 'inUse' | 'inaccessible' | 'damaged'
 
-/** The file cannot be this service's store. It was left as it is. */
+/** The file cannot be used as this service's event store. It has not been modified. */
 export class UnusableStoreFile extends Error {
-  override readonly name = 'StoreFileRefused'
+  override readonly name = 'UnusableStoreFile'
   readonly reason: StoreFileErrorReason
 
   constructor(reason: StoreFileErrorReason, message: string, options?: ErrorOptions) {
@@ -14,26 +14,25 @@ export class UnusableStoreFile extends Error {
   }
 }
 
-const remedy =
-  'It is left as it is. Restore a backup of it, or see docs/how-to/repair-a-damaged-store.md for what can still be read out of it'
+const damagedFileRemedy = 'The file was not modified. Restore a backup, or see docs/how-to/repair-a-damaged-store.md to salvage its events'
 
-export const createDamagedFileError = (path: string, flaw: string, cause?: unknown): UnusableStoreFile =>
-  new UnusableStoreFile('damaged', `${path} is damaged: ${flaw}. ${remedy}`, { cause })
+export const createDamagedFileError = (path: string, problem: string, cause?: unknown): UnusableStoreFile =>
+  new UnusableStoreFile('damaged', `${path} is damaged: ${problem}. ${damagedFileRemedy}`, { cause })
 
-/** SQLite result codes that say that the disk, or another program, is in the way: https://sqlite.org/rescode.html */
-const unavailable = new Map([
+/** The SQLite result codes that point to the disk, the machine, or another program: https://sqlite.org/rescode.html */
+const unavailableReasonsByCode = new Map([
   [5, 'the file is locked by another program'],
   [6, 'the file is locked'],
   [7, 'out of memory'],
   [8, 'the file is read-only'],
-  [10, 'the disk reports an error'],
+  [10, 'the disk reported an I/O error'],
   [11, 'the file is damaged'],
   [13, 'the disk is full'],
   [14, 'the file cannot be opened'],
 ])
 
-/** The error as the port promises it: trouble with the disk is `StoreUnavailable`, anything else a defect as it was thrown. */
+/** Converts a disk or locking error to `StoreUnavailable`. Any other error indicates a bug and is returned unchanged. */
 export const translateSqliteError = (error: unknown): unknown => {
-  const reason = unavailable.get(getSqliteResultCode(error) ?? -1)
+  const reason = unavailableReasonsByCode.get(getSqliteResultCode(error) ?? -1)
   return reason ? new StoreUnavailable(`SQLite store: ${reason}`, { cause: error }) : error
 }

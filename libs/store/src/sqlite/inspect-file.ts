@@ -4,39 +4,46 @@ import { getSqliteResultCode } from '#store/sqlite-file'
 import { createDamagedFileError, UnusableStoreFile } from './errors.js'
 import { sqliteApplicationId, storeFormatVersion } from './schema.js'
 
+interface DatabaseHeader {
+  readonly applicationId: number
+  readonly format: number
+}
+
+const notADatabaseCode = 26
+
 /**
- * Checks that a file is ours to open, without changing a byte of it.
+ * Checks that a file is a Room Ledger store that this release can open. Does not modify the file.
  *
- * @returns its format; `absent` when there is nothing yet (no file, or one without content)
- * @throws StoreFileRefused
+ * @returns the format version, or `absent` if the file is missing or empty
+ * @throws UnusableStoreFile
  */
 export const readStoreFormat = (path: string): 'absent' | number => {
-  const size = sizeOf(path)
-  const walSize = sizeOf(`${path}-wal`)
+  const size = getFileSize(path)
+  const walSize = getFileSize(`${path}-wal`)
   if (!size && !walSize) {
     return 'absent'
   }
-  // Opened, SQLite would delete the log beside it.
+  // SQLite would delete the write-ahead log if it opened the empty database.
   if (!size) {
     throw createDamagedFileError(path, 'it is empty, but its write-ahead log is not')
   }
-  const { application, format } = walSize ? identityThroughSqlite(path) : identityInHeader(path)
-  if (application !== sqliteApplicationId) {
-    throw new UnusableStoreFile('notOurs', `${path} is a SQLite database, but not one of Room Ledger`)
+  const { applicationId, format } = walSize ? readHeaderWithSqlite(path) : readHeaderFromFile(path)
+  if (applicationId !== sqliteApplicationId) {
+    throw new UnusableStoreFile('notOurs', `${path} is a SQLite database, but not a Room Ledger store`)
   }
   if (format > storeFormatVersion) {
     throw new UnusableStoreFile(
       'newerFormat',
-      `${path} was written by a newer release (format ${format}; this one reads up to ${storeFormatVersion}). Run that release or a later one`,
+      `${path} was written by a newer release (format ${format}; this release supports up to ${storeFormatVersion}). Run that release or a later one`,
     )
   }
   if (format < 1) {
-    throw createDamagedFileError(path, `its header names format ${format}`)
+    throw createDamagedFileError(path, `its header has the invalid format version ${format}`)
   }
   return format
 }
 
-/** Whether there is a store of ours that can be opened, by what its header says. */
+/** Checks whether the file's header identifies a Room Ledger store that this release can open. */
 export const isSqliteEventStore = (path: string): boolean => {
   try {
     return readStoreFormat(path) !== 'absent'
@@ -45,41 +52,42 @@ export const isSqliteEventStore = (path: string): boolean => {
   }
 }
 
-const sizeOf = (path: string): number | undefined => {
-  const found = statSync(path, { throwIfNoEntry: false })
-  if (found && !found.isFile()) {
+const getFileSize = (path: string): number | undefined => {
+  const stats = statSync(path, { throwIfNoEntry: false })
+  if (stats && !stats.isFile()) {
     throw new UnusableStoreFile('notADatabase', `${path} is not a file`)
   }
-  return found?.size
+  return stats?.size
 }
 
-/** https://sqlite.org/fileformat.html#the_database_header */
-const identityInHeader = (path: string) => {
+/** The offsets are documented at https://sqlite.org/fileformat.html#the_database_header. */
+const readHeaderFromFile = (path: string): DatabaseHeader => {
   const header = Buffer.alloc(100)
-  const file = openSync(path, 'r')
+  const descriptor = openSync(path, 'r')
   try {
-    readSync(file, header, 0, 100, 0)
+    readSync(descriptor, header, 0, 100, 0)
   } finally {
-    closeSync(file)
+    closeSync(descriptor)
   }
   if (header.toString('latin1', 0, 16) !== 'SQLite format 3\0') {
-    throw notADatabase(path)
+    throw createNotADatabaseError(path)
   }
-  return { application: header.readInt32BE(68), format: header.readInt32BE(60) }
+  return { applicationId: header.readInt32BE(68), format: header.readInt32BE(60) }
 }
 
-/** With a write-ahead log beside it, the header in the file itself may be out of date. Reading only, SQLite leaves both as they are. */
-const identityThroughSqlite = (path: string) => {
+/** If there is a write-ahead log, the header in the main file may be stale. A read-only connection modifies neither file. */
+const readHeaderWithSqlite = (path: string): DatabaseHeader => {
   try {
     using db = new DatabaseSync(path, { readOnly: true })
-    const pragma = (name: string) => Number(db.prepare(`PRAGMA ${name}`).get()?.[name])
-    return { application: pragma('application_id'), format: pragma('user_version') }
+    const readPragma = (name: string): number => Number(db.prepare(`PRAGMA ${name}`).get()?.[name])
+    return { applicationId: readPragma('application_id'), format: readPragma('user_version') }
   } catch (error) {
-    if (getSqliteResultCode(error) === 26) {
-      throw notADatabase(path, error)
+    if (getSqliteResultCode(error) === notADatabaseCode) {
+      throw createNotADatabaseError(path, error)
     }
     throw error
   }
 }
 
-const notADatabase = (path: string, cause?: unknown) => new UnusableStoreFile('notADatabase', `${path} is not a SQLite database`, { cause })
+const createNotADatabaseError = (path: string, cause?: unknown): UnusableStoreFile =>
+  new UnusableStoreFile('notADatabase', `${path} is not a SQLite database`, { cause })

@@ -12,114 +12,122 @@ import { storeFormatVersion } from './schema.js'
 export interface StoreFile {
   readonly db: DatabaseSync
   readonly head: HeadFile
-  /** Where it is, whatever links lead there. */
+  /** The real path of the file, with symbolic links resolved. */
   readonly path: string
   /**
-   * Puts a copy (`copyContent`) in the place of the file, with what was appended since; `db` is another one then.
-   * @returns false while the search for damage runs, or somebody reads the write-ahead log: nothing has changed
+   * Replaces the file with a copy from `createCompactedCopy`, after adding the events that were appended since the copy was made.
+   * Afterward, `db` is a new connection.
+   *
+   * @returns false, and leaves the file unchanged, while the integrity check is running or a reader is using the write-ahead log
    */
-  replaceWith(copy: string): boolean
-  /** The search for damage may go on while the store is already in use: what it has found, or why it failed. */
+  replaceWith(copyPath: string): boolean
+  /**
+   * The result of the integrity check, which may still be running while the store is in use. Resolves to a description of the corruption,
+   * or to undefined if there is none. Rejects if the check itself fails.
+   */
   readonly corruption: Promise<string | undefined>
-  /** @param isSound false: damage was found, and the next start must look for all of it */
-  close(isSound: boolean): Promise<void>
+  /** @param isIntact false if corruption was found, so that the next startup checks the whole file */
+  close(isIntact: boolean): Promise<void>
 }
 
 /**
- * Opens the file for this process alone; makes it, and its directory, when there is none. A file of an earlier format is
- * brought up to date.
+ * Opens the store file and locks it for this process. Creates the file and its directory if needed, and upgrades an older format.
  *
- * @throws StoreFileRefused the file is left untouched
+ * @throws UnusableStoreFile without modifying the file
  */
-export const openStoreFile = async (path: string, patience?: IntegrityCheckLimits): Promise<StoreFile> => {
+export const openStoreFile = async (path: string, limits?: IntegrityCheckLimits): Promise<StoreFile> => {
   try {
     mkdirSync(dirname(resolve(path)), { recursive: true })
-    return await openLocked(resolve(path), patience)
+    return await lockAndOpen(resolve(path), limits)
   } catch (error) {
-    const isOfSystem = error instanceof Error && (isSqliteError(error) || 'syscall' in error)
-    if (!isOfSystem || error instanceof UnusableStoreFile) {
+    const isSystemError = error instanceof Error && (isSqliteError(error) || 'syscall' in error)
+    if (!isSystemError || error instanceof UnusableStoreFile) {
       throw error
     }
     throw new UnusableStoreFile('inaccessible', `${path} cannot be opened: ${error.message}`, { cause: error })
   }
 }
 
-const openLocked = async (named: string, patience: IntegrityCheckLimits | undefined): Promise<StoreFile> => {
-  // One name for one file, so that two links to it share one lock, and its threads one channel.
-  const path = existsSync(named) ? realpathSync(named) : join(realpathSync(dirname(named)), basename(named))
+const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits | undefined): Promise<StoreFile> => {
+  // Resolve symbolic links, so that all paths to one file share the same lock and the same channel between threads.
+  const path = existsSync(configuredPath)
+    ? realpathSync(configuredPath)
+    : join(realpathSync(dirname(configuredPath)), basename(configuredPath))
   readStoreFormat(path)
-  using opening = new DisposableStack()
-  opening.use(lockStore(path))
-  // Once more: another process may have made the file before this one had the lock.
+  using cleanup = new DisposableStack()
+  cleanup.use(lockStore(path))
+  // Check again, because another process may have created the file before this one got the lock.
   const format = readStoreFormat(path)
   if (format === 'absent') {
     createStoreFile(path)
-  }
-  // Of a copy that was not finished.
-  else {
+  } else {
+    // An interrupted compaction leaves its copy behind.
     rmSync(`${path}-new`, { force: true })
   }
-  const inspecting = format === 'absent' ? undefined : await assertStoreIntegrity(path, format, patience)
-  opening.defer(() => void inspecting?.end())
-  let isChecked = inspecting?.isTrusted ?? true
-  inspecting?.flaw.then(
+
+  const pendingCheck = format === 'absent' ? undefined : await assertStoreIntegrity(path, format, limits)
+  cleanup.defer(() => void pendingCheck?.cancel())
+  let isChecked = pendingCheck?.isTrusted ?? true
+  pendingCheck?.corruption.then(
     () => (isChecked = true),
     () => undefined,
   )
-  let { ino } = statSync(path)
-  let isClosedWell = false
-  opening.defer(() => {
-    // Another file may stand there now.
-    if (isClosedWell && statSync(path, { throwIfNoEntry: false })?.ino === ino) {
+
+  let inode = statSync(path).ino
+  let isCleanShutdown = false
+  cleanup.defer(() => {
+    // The path may point to a different file by now.
+    if (isCleanShutdown && statSync(path, { throwIfNoEntry: false })?.ino === inode) {
       writeCleanShutdownMarker(path)
     }
   })
+
   let db = openDatabase(path)
-  opening.defer(() => db.close())
+  cleanup.defer(() => db.close())
   if (format !== 'absent' && format < storeFormatVersion) {
     upgradeStoreFile(db)
   }
-  const head = opening.adopt(openHeadFile(path, headOf(db)), (file) => file.close())
-  const opened = opening.move()
+  const head = cleanup.adopt(openHeadFile(path, queryHead(db)), (file) => file.close())
+  const resources = cleanup.move()
   return {
     get db() {
       return db
     },
     head,
     path,
-    replaceWith: (copy) => {
-      if (inspecting?.isRunning()) {
+    replaceWith: (copyPath) => {
+      if (pendingCheck?.isRunning()) {
         return false
       }
-      addNewest(db, copy)
-      // Only an empty one has nothing to say of the file that comes.
+      copyNewEvents(db, copyPath)
+      // The write-ahead log must be empty, or SQLite could apply its pages to the new file.
       if (db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {
         return false
       }
       using _ = acquireFileSwapLock()
       db.close()
       try {
-        renameSync(copy, path)
+        renameSync(copyPath, path)
         for (const suffix of ['-wal', '-shm']) {
           rmSync(path + suffix, { force: true })
         }
         syncDirectory(dirname(path))
       } finally {
         db = openDatabase(path)
-        // Its write-ahead log is there from the first reading on.
-        headOf(db)
-        ino = statSync(path).ino
+        // The first read creates the new write-ahead log.
+        queryHead(db)
+        inode = statSync(path).ino
       }
       return true
     },
-    corruption: inspecting?.flaw ?? Promise.resolve(undefined),
-    close: async (isSound) => {
-      isClosedWell = isSound && isChecked
-      // As long as somebody reads the file, SQLite leaves its write-ahead log.
-      if (isClosedWell) {
-        await inspecting?.end()
+    corruption: pendingCheck?.corruption ?? Promise.resolve(undefined),
+    close: async (isIntact) => {
+      isCleanShutdown = isIntact && isChecked
+      // Stop the check first, because SQLite does not remove the write-ahead log while another connection is open.
+      if (isCleanShutdown) {
+        await pendingCheck?.cancel()
       }
-      opened.dispose()
+      resources.dispose()
     },
   }
 }
@@ -131,15 +139,15 @@ const lockStore = (path: string): Disposable => {
     if (!isSqliteBusyError(error)) {
       throw error
     }
-    const remedy = 'one service at a time keeps a SQLite store. Stop the service first, or name another file'
-    throw new UnusableStoreFile('inUse', `${path} is in use by another process: ${remedy}`, { cause: error })
+    const remedy = 'Only one process at a time can open a SQLite store. Stop the service first, or use a different file'
+    throw new UnusableStoreFile('inUse', `${path} is in use by another process. ${remedy}`, { cause: error })
   }
 }
 
-/** A short wait only: it stops the whole process. */
-const lockWaitMs = 100
+/** The timeout is short, because waiting for a lock blocks the event loop. */
+const busyTimeoutMs = 100
 
-const settings = `
+const pragmas = `
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = FULL;
   PRAGMA journal_size_limit = ${64 * 1024 * 1024};
@@ -148,9 +156,9 @@ const settings = `
 `
 
 const openDatabase = (path: string): DatabaseSync => {
-  const db = new DatabaseSync(path, { timeout: lockWaitMs })
+  const db = new DatabaseSync(path, { timeout: busyTimeoutMs })
   try {
-    db.exec(settings)
+    db.exec(pragmas)
     return db
   } catch (error) {
     db.close()
@@ -158,9 +166,9 @@ const openDatabase = (path: string): DatabaseSync => {
   }
 }
 
-/** Appends to a copy of the file what the file has had since. */
-const addNewest = (db: DatabaseSync, copy: string): void => {
-  db.prepare('ATTACH ? AS copy').run(copy)
+/** Adds the events that were appended after the copy was made. */
+const copyNewEvents = (db: DatabaseSync, copyPath: string): void => {
+  db.prepare('ATTACH ? AS copy').run(copyPath)
   try {
     const columns = 'position, stream, revision, id, type, data, metadata, checksum'
     db.exec(
@@ -171,7 +179,7 @@ const addNewest = (db: DatabaseSync, copy: string): void => {
   }
 }
 
-const headOf = (db: DatabaseSync): AcknowledgedHead => {
+const queryHead = (db: DatabaseSync): AcknowledgedHead => {
   const { position = 0, checksum = 0 } = db.prepare('SELECT position, checksum FROM events ORDER BY position DESC LIMIT 1').get() ?? {}
   return { position: Number(position), checksum: Number(checksum) }
 }

@@ -6,15 +6,15 @@ import { acquireFileSwapLock } from '#store/sqlite-file'
 import { createSqliteLogReader, guardLogReader, type LogPage, type SqliteLogReader } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
 
-/** Pages that are held for others who follow in step. */
-const pagesHeld = 4
+/** How many recent pages are cached for other followers at the same position. */
+const maxCachedPages = 4
 
-/** The thread that writes has rewritten events, or has put another file in the place of the one that the others have open. */
+/** Tells reader threads to reopen the file, because the writer has rewritten events or replaced the file. */
 export const eventsRewrittenMessage = { rewritten: true } as const
 
 /**
- * Between the threads of this process that have the same file open: the one that writes says that there is something new in it, with
- * `null`, or `rewritten`; one that reads says in words what damage it has found.
+ * Opens the channel between the threads that have the same file open. The writer posts `null` after commits, and `eventsRewrittenMessage`
+ * after a rewrite. A reader that finds corruption posts a string that describes it.
  */
 export const openCommitChannel = (path: string): BroadcastChannel => {
   const channel = new BroadcastChannel(`room-ledger commits ${path}`)
@@ -22,70 +22,71 @@ export const openCommitChannel = (path: string): BroadcastChannel => {
   return channel
 }
 
-/** Opens the log of a store that another thread of this process has open, to read it beside that thread. @throws StoreUnavailable */
+/**
+ * Opens a read-only view of a store that another thread of this process writes to.
+ *
+ * @throws StoreUnavailable
+ */
 export const openSqliteEventLog = (path: string): EventLog => {
   const closing = new AbortController()
   const growth = createLogGrowthSignal()
-  const commits = openCommitChannel(realpathSync(path))
-  const open = () => {
+  const commitChannel = openCommitChannel(realpathSync(path))
+  const connect = (): { db: DatabaseSync; reader: SqliteLogReader } => {
     using _ = acquireFileSwapLock()
     const db = new DatabaseSync(path, { readOnly: true, timeout: 2_000 })
-    return { db, reader: sharePages(createSqliteLogReader(db)) }
+    return { db, reader: withPageCache(createSqliteLogReader(db)) }
   }
-  let opened = open()
-  commits.addEventListener('message', (event) => {
+  let connection = connect()
+  commitChannel.addEventListener('message', (event) => {
     const { data } = event as unknown as { readonly data: typeof eventsRewrittenMessage | string | null }
     if (typeof data === 'object' && data?.rewritten) {
-      opened.db.close()
-      opened = open()
+      connection.db.close()
+      connection = connect()
     }
     growth.notify()
   })
-  const damaged = ({ message }: Error): void => commits.postMessage(message)
-  const assertOpen = () => {
+  const reportCorruption = ({ message }: Error): void => commitChannel.postMessage(message)
+  const assertOpen = (): void => {
     if (closing.signal.aborted) {
-      throw new StoreUnavailable('SQLite store: it was closed')
+      throw new StoreUnavailable('SQLite store: the store is closed')
     }
   }
+  const reader = guardLogReader(() => connection.reader, assertOpen, reportCorruption)
   return {
-    ...createPagedEventLog(
-      guardLogReader(() => opened.reader, assertOpen, damaged),
-      growth,
-      closing.signal,
-    ),
+    ...createPagedEventLog(reader, growth, closing.signal),
     close: async () => {
       if (closing.signal.aborted) {
         return
       }
       closing.abort()
-      commits.close()
-      opened.db.close()
+      commitChannel.close()
+      connection.db.close()
     },
   }
 }
 
-/** Several that follow the log in step have each page read and parsed once. */
-const sharePages = (reader: SqliteLogReader): SqliteLogReader => {
-  const held = new Map<number, LogPage>()
-  const pageAfter = (after: number, end: number): LogPage => {
-    const known = held.get(after)
-    if (known) {
-      return known
+/** Caches recent log pages, so that a page is read and parsed only once for all followers at the same position. */
+const withPageCache = (reader: SqliteLogReader): SqliteLogReader => {
+  const pagesByStart = new Map<number, LogPage>()
+  const getPageAfter = (after: number, end: number): LogPage => {
+    const cached = pagesByStart.get(after)
+    if (cached) {
+      return cached
     }
     const page = reader.logPage(after, end, undefined, Number.MAX_SAFE_INTEGER)
-    held.set(after, page)
-    if (held.size > pagesHeld) {
-      held.delete(held.keys().next().value!)
+    pagesByStart.set(after, page)
+    if (pagesByStart.size > maxCachedPages) {
+      pagesByStart.delete(pagesByStart.keys().next().value!)
     }
     return page
   }
   return {
     ...reader,
     logPage: (after, end, prefixes, limit) => {
-      const { events, position } = pageAfter(after, end)
-      const wanted = prefixes ? events.filter(({ stream }) => prefixes.some((prefix) => stream.startsWith(prefix))) : events
-      // One that is cut ends with its last event.
-      return wanted.length <= limit ? { events: wanted, position } : reader.logPage(after, end, prefixes, limit)
+      const { events, position } = getPageAfter(after, end)
+      const matching = prefixes ? events.filter(({ stream }) => prefixes.some((prefix) => stream.startsWith(prefix))) : events
+      // The cached position does not apply to a page that the limit cuts short, so such a page is read separately.
+      return matching.length <= limit ? { events: matching, position } : reader.logPage(after, end, prefixes, limit)
     },
   }
 }

@@ -1,92 +1,108 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { StoreUnavailable, type JsonObject, type RecordedEvent } from '#store'
-import { computeRowChecksum, type EventRow } from './soundness.js'
 import { translateSqliteError } from './errors.js'
+import { computeRowChecksum, type EventRow } from './integrity.js'
 
-/** Reading a page stops the process for that long: so it is kept small, in rows and in bytes. */
-const rowsAPage = 500
-const charactersAPage = 2 * 1024 * 1024
-/** How much of the log one page may search for the streams that are asked for. */
-const positionsAPage = 5_000
+/** Reading a page blocks the event loop, so pages are limited in both row count and size. */
+const maxRowsPerPage = 500
+const maxCharactersPerPage = 2 * 1024 * 1024
+/** Limits how much of the log one page scans for matching streams. */
+const maxPositionsPerPage = 5_000
 
 export interface StreamPage {
   readonly events: readonly RecordedEvent[]
-  /** There may be more, though fewer than asked for were given. */
+  /** True if the page is full, so more events may follow even if it has fewer than were requested. */
   readonly more: boolean
 }
 
 export interface LogPage {
   readonly events: readonly RecordedEvent[]
-  /** Everything up to this position has been looked at. */
+  /** The log has been scanned up to this position. */
   readonly position: number
 }
 
-export type SqliteLogReader = ReturnType<typeof createSqliteLogReader>
+/** Synchronous reads. Each one is small enough to run on the event loop. */
+export interface SqliteLogReader {
+  /** Returns the position of the last event, or -1 if the log is empty. */
+  readonly head: () => number
+  readonly streamPage: (stream: string, direction: 'forwards' | 'backwards', from: number, limit: number) => StreamPage
+  /** Returns the revision of the stream's last event, or -1 if the stream is empty. */
+  readonly revisionOf: (stream: string) => number
+  readonly hasEvent: (stream: string, id: string) => boolean
+  /** Returns the newest event across all streams whose name starts with one of the prefixes. */
+  readonly lastEvent: (prefixes: readonly string[]) => RecordedEvent | undefined
+  /** Scans the log from `after` (exclusive) toward `end` (inclusive), and stops early at the page limits. */
+  readonly logPage: (after: number, end: number, prefixes: readonly string[] | undefined, limit: number) => LogPage
+}
 
-export const createSqliteLogReader = (db: DatabaseSync) => {
-  const head = db.prepare('SELECT max(position) AS head FROM events')
-  const forwards = selectEvents(db, 'stream = ? AND revision >= ?', 'revision')
-  const backwards = selectEvents(db, 'stream = ? AND revision <= ?', 'revision DESC')
-  const last = db.prepare('SELECT max(revision) AS revision FROM events WHERE stream = ?')
-  const one = db.prepare('SELECT 1 FROM events WHERE stream = ? AND id = ?')
-  const log = logStatements(db)
+export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
+  const selectHead = db.prepare('SELECT max(position) AS head FROM events')
+  const selectForward = prepareEventQuery(db, 'stream = ? AND revision >= ?', 'revision')
+  const selectBackward = prepareEventQuery(db, 'stream = ? AND revision <= ?', 'revision DESC')
+  const selectLastRevision = db.prepare('SELECT max(revision) AS revision FROM events WHERE stream = ?')
+  const selectById = db.prepare('SELECT 1 FROM events WHERE stream = ? AND id = ?')
+  const getLogQuery = createLogQueryCache(db)
 
   return {
-    /** Position of the last event; -1 when there is none. */
-    head: (): number => Number(head.get()?.['head'] ?? -1),
-    streamPage: (stream: string, direction: 'forwards' | 'backwards', from: number, limit: number): StreamPage => {
-      const [statement, step] = direction === 'forwards' ? ([forwards, 1] as const) : ([backwards, -1] as const)
-      const first = direction === 'forwards' ? from : undefined
-      return takePage(
-        statement.iterate(stream, from, Math.min(limit, rowsAPage)),
-        ({ revision }, before) => revision === (before ? before.revision + step : (first ?? revision)),
-      )
+    head: () => Number(selectHead.get()?.['head'] ?? -1),
+    streamPage: (stream, direction, from, limit) => {
+      const isForward = direction === 'forwards'
+      const rows = (isForward ? selectForward : selectBackward).iterate(stream, from, Math.min(limit, maxRowsPerPage))
+      return readPage(rows, ({ revision }, previous) => {
+        if (previous) {
+          return revision === previous.revision + (isForward ? 1 : -1)
+        }
+        // A backward read may start beyond the end of the stream.
+        return !isForward || revision === from
+      })
     },
-    /** Of the stream's last event; -1 when there is none. */
-    revisionOf: (stream: string): number => Number(last.get(stream)?.['revision'] ?? -1),
-    holds: (stream: string, id: string): boolean => one.get(stream, id) !== undefined,
-    lastOf: (prefixes: readonly string[]): RecordedEvent | undefined => {
-      const newest = selectEvents(db, anyOf(prefixes.length), 'position DESC')
-      return takePage(newest.iterate(...prefixes, 1), () => true).events[0]
+    revisionOf: (stream) => Number(selectLastRevision.get(stream)?.['revision'] ?? -1),
+    hasEvent: (stream, id) => selectById.get(stream, id) !== undefined,
+    lastEvent: (prefixes) => {
+      const selectNewest = prepareEventQuery(db, buildPrefixCondition(prefixes.length), 'position DESC')
+      return readPage(selectNewest.iterate(...prefixes, 1), () => true).events[0]
     },
-    /** Looks through the log from `after` (exclusive) to `end` (inclusive), or a part of the way. */
-    logPage: (after: number, end: number, prefixes: readonly string[] | undefined, limit: number): LogPage => {
-      const last = Math.min(end, Math.max(after, 0) + positionsAPage)
-      const { events, more } = takePage(
-        log(prefixes?.length).iterate(after, last, ...(prefixes ?? []), Math.min(limit, rowsAPage)),
-        ({ position }, before) => prefixes !== undefined || position === (before?.position ?? BigInt(Math.max(after, 0))) + 1n,
+    logPage: (after, end, prefixes, limit) => {
+      const scanStart = Math.max(after, 0)
+      const scanEnd = Math.min(end, scanStart + maxPositionsPerPage)
+      const rows = getLogQuery(prefixes?.length).iterate(after, scanEnd, ...(prefixes ?? []), Math.min(limit, maxRowsPerPage))
+      // Only an unfiltered read can detect missing positions.
+      const { events, more } = readPage(
+        rows,
+        ({ position }, previous) => prefixes !== undefined || position === (previous?.position ?? BigInt(scanStart)) + 1n,
       )
-      return { events, position: more ? Number(events.at(-1)!.position) : last }
+      return { events, position: more ? Number(events.at(-1)!.position) : scanEnd }
     },
   }
 }
 
-/** `instr` compares characters, not patterns: a prefix may hold any. */
-const anyOf = (prefixes: number): string => Array.from({ length: prefixes }, () => 'instr(stream, ?) = 1').join(' OR ') || 'false'
+/** Uses `instr` instead of `LIKE`, so that a prefix may contain wildcard characters. */
+const buildPrefixCondition = (prefixCount: number): string =>
+  Array.from({ length: prefixCount }, () => 'instr(stream, ?) = 1').join(' OR ') || 'false'
 
-/** Its last parameter is the limit. SQLite would plan the statement anew for each value of a bare `LIMIT ?`. */
-const selectEvents = (db: DatabaseSync, where: string, order: string): StatementSync => {
+/** The query's last parameter is the limit. It is written as `+?`, because SQLite would replan the query for each value of a bare `?`. */
+const prepareEventQuery = (db: DatabaseSync, where: string, order: string): StatementSync => {
   const columns = 'position, stream, revision, id, type, data, metadata, checksum'
   const statement = db.prepare(`SELECT ${columns} FROM events WHERE ${where} ORDER BY ${order} LIMIT +?`)
   statement.setReturnArrays(true)
   return statement
 }
 
-const logStatements = (db: DatabaseSync): ((prefixes: number | undefined) => StatementSync) => {
-  const prepared = new Map<number | undefined, StatementSync>()
-  return (prefixes) => {
-    const known = prepared.get(prefixes)
-    if (known) {
-      return known
+const createLogQueryCache = (db: DatabaseSync): ((prefixCount: number | undefined) => StatementSync) => {
+  const statements = new Map<number | undefined, StatementSync>()
+  return (prefixCount) => {
+    const cached = statements.get(prefixCount)
+    if (cached) {
+      return cached
     }
-    const wanted = prefixes === undefined ? 'true' : anyOf(prefixes)
-    const statement = selectEvents(db, `position > ? AND position <= ? AND (${wanted})`, 'position')
-    prepared.set(prefixes, statement)
+    const streamCondition = prefixCount === undefined ? 'true' : buildPrefixCondition(prefixCount)
+    const statement = prepareEventQuery(db, `position > ? AND position <= ? AND (${streamCondition})`, 'position')
+    statements.set(prefixCount, statement)
     return statement
   }
 }
 
-type Row = readonly [
+type RowTuple = readonly [
   position: number,
   stream: string,
   revision: number,
@@ -97,30 +113,33 @@ type Row = readonly [
   checksum: number,
 ]
 
-/** The file does not hold what was written: no answer is better than a wrong one. */
+/** The file no longer contains what was written. The read fails instead of returning wrong data. */
 export class StoreCorrupted extends StoreUnavailable {}
 
-const takePage = (rows: Iterable<unknown>, follows: (event: RecordedEvent, before: RecordedEvent | undefined) => boolean): StreamPage => {
+const readPage = (
+  rows: Iterable<unknown>,
+  isContiguous: (event: RecordedEvent, previous: RecordedEvent | undefined) => boolean,
+): StreamPage => {
   const events: RecordedEvent[] = []
   let characters = 0
-  for (const [position, stream, revision, id, type, data, metadata, checksum] of rows as Iterable<Row>) {
-    const event = toEvent({ position, stream, revision, id, type, data, metadata }, checksum)
-    if (!follows(event, events.at(-1))) {
+  for (const [position, stream, revision, id, type, data, metadata, checksum] of rows as Iterable<RowTuple>) {
+    const event = parseRow({ position, stream, revision, id, type, data, metadata }, checksum)
+    if (!isContiguous(event, events.at(-1))) {
       throw new StoreCorrupted(`SQLite store: events are missing before position ${event.position}`)
     }
     events.push(event)
     characters += data.length + metadata.length
-    if (characters > charactersAPage) {
+    if (characters > maxCharactersPerPage) {
       return { events, more: true }
     }
   }
-  return { events, more: events.length === rowsAPage }
+  return { events, more: events.length === maxRowsPerPage }
 }
 
-const toEvent = (row: EventRow, checksum: number): RecordedEvent => {
+const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
   const { id, type, stream, revision, position, data, metadata } = row
   if (computeRowChecksum(row) !== checksum) {
-    throw new StoreCorrupted(`SQLite store: the event at position ${position} is not as it was written`)
+    throw new StoreCorrupted(`SQLite store: the event at position ${position} is corrupt`)
   }
   return {
     id,
@@ -133,31 +152,35 @@ const toEvent = (row: EventRow, checksum: number): RecordedEvent => {
   }
 }
 
-/** Every read: not after closing, and with the port's errors. @param reader another one after the file was replaced */
+/**
+ * Wraps a reader so that every read fails once the store is closed, reports corruption, and throws the errors of the `EventStore` port.
+ *
+ * @param getReader returns the current reader, which changes when the file is replaced
+ */
 export const guardLogReader = (
-  reader: () => SqliteLogReader,
+  getReader: () => SqliteLogReader,
   assertOpen: () => void,
-  damaged: (error: StoreCorrupted) => void = () => undefined,
+  onCorruption: (error: StoreCorrupted) => void = () => undefined,
 ): SqliteLogReader => {
   const guard =
     <Args extends readonly unknown[], Result>(read: (reader: SqliteLogReader, ...args: Args) => Result) =>
     (...args: Args): Result => {
       assertOpen()
       try {
-        return read(reader(), ...args)
+        return read(getReader(), ...args)
       } catch (error) {
         if (error instanceof StoreCorrupted) {
-          damaged(error)
+          onCorruption(error)
         }
         throw translateSqliteError(error)
       }
     }
   return {
-    head: guard((log) => log.head()),
-    revisionOf: guard((log, stream: string) => log.revisionOf(stream)),
-    holds: guard((log, stream: string, id: string) => log.holds(stream, id)),
-    lastOf: guard((log, prefixes: readonly string[]) => log.lastOf(prefixes)),
-    streamPage: guard((log, ...page: Parameters<SqliteLogReader['streamPage']>) => log.streamPage(...page)),
-    logPage: guard((log, ...page: Parameters<SqliteLogReader['logPage']>) => log.logPage(...page)),
+    head: guard((reader) => reader.head()),
+    revisionOf: guard((reader, stream: string) => reader.revisionOf(stream)),
+    hasEvent: guard((reader, stream: string, id: string) => reader.hasEvent(stream, id)),
+    lastEvent: guard((reader, prefixes: readonly string[]) => reader.lastEvent(prefixes)),
+    streamPage: guard((reader, ...args: Parameters<SqliteLogReader['streamPage']>) => reader.streamPage(...args)),
+    logPage: guard((reader, ...args: Parameters<SqliteLogReader['logPage']>) => reader.logPage(...args)),
   }
 }

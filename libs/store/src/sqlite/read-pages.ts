@@ -1,44 +1,55 @@
-import { setImmediate as nextRound } from 'node:timers/promises'
-import { followLog, type EventLog, type LogGrowthSignal, type ReadAllOptions, type ReadStreamOptions, type RecordedEvent } from '#store'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import {
+  followLog,
+  type EventLog,
+  type LogBatch,
+  type LogGrowthSignal,
+  type ReadAllOptions,
+  type ReadStreamOptions,
+  type RecordedEvent,
+} from '#store'
 import type { SqliteLogReader } from './read-log.js'
 
 /**
- * What the port lets read, page by page: between two of them the process gets to its other work.
- * @param closing ends whatever follows the log
+ * Implements the read methods of `EventLog`. They read one page at a time and yield to the event loop between pages.
+ *
+ * @param closing ends all followers
  */
 export const createPagedEventLog = (reader: SqliteLogReader, growth: LogGrowthSignal, closing: AbortSignal): Omit<EventLog, 'close'> => ({
   engine: 'sqlite',
   readStream: (stream, options = {}) => readStreamPages(reader, stream, options),
   readAll: (options = {}) => readLogPages(reader, options),
   follow: ({ after, prefixes, signal } = {}) => {
-    const read = (behind: bigint) => {
+    const read = (position: bigint): LogBatch => {
       const end = reader.head()
-      const page =
-        behind < end ? reader.logPage(Number(behind), end, prefixes, Number.MAX_SAFE_INTEGER) : { events: [], position: Number(behind) }
+      if (position >= end) {
+        return { events: [], position, caughtUp: true }
+      }
+      const page = reader.logPage(Number(position), end, prefixes, Number.MAX_SAFE_INTEGER)
       return { events: page.events, position: BigInt(page.position), caughtUp: page.position >= end }
     }
     return followLog({ read, growth, signal: signal ? AbortSignal.any([signal, closing]) : closing }, after)
   },
   wakeFollowers: growth.notify,
   head: async () => BigInt(reader.head()),
-  last: async (prefixes) => reader.lastOf(prefixes),
-  hasEvent: reader.holds,
+  last: async (prefixes) => reader.lastEvent(prefixes),
+  hasEvent: reader.hasEvent,
 })
 
 async function* readStreamPages(reader: SqliteLogReader, stream: string, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
   const { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER } = options
   const step = direction === 'forwards' ? 1 : -1
-  let next = from ?? (step > 0 ? 0 : Number.MAX_SAFE_INTEGER)
-  let left = limit
-  while (left > 0) {
-    const { events, more } = reader.streamPage(stream, direction, next, left)
+  let nextRevision = from ?? (step > 0 ? 0 : Number.MAX_SAFE_INTEGER)
+  let remaining = limit
+  while (remaining > 0) {
+    const { events, more } = reader.streamPage(stream, direction, nextRevision, remaining)
     yield* events
     if (!more) {
       return
     }
-    left -= events.length
-    next = events.at(-1)!.revision + step
-    await nextRound()
+    remaining -= events.length
+    nextRevision = events.at(-1)!.revision + step
+    await yieldToEventLoop()
   }
 }
 
@@ -46,14 +57,14 @@ async function* readLogPages(reader: SqliteLogReader, options: ReadAllOptions): 
   const { after = -1n, prefixes, limit = Number.MAX_SAFE_INTEGER } = options
   const end = reader.head()
   let position = Number(after)
-  let left = limit
-  while (left > 0 && position < end) {
-    const page = reader.logPage(position, end, prefixes, left)
+  let remaining = limit
+  while (remaining > 0 && position < end) {
+    const page = reader.logPage(position, end, prefixes, remaining)
     yield* page.events
-    left -= page.events.length
+    remaining -= page.events.length
     position = page.position
-    if (left > 0 && position < end) {
-      await nextRound()
+    if (remaining > 0 && position < end) {
+      await yieldToEventLoop()
     }
   }
 }

@@ -1,15 +1,15 @@
-/** `PRAGMA application_id`, "RmLd": a database of something else is never mistaken for ours. */
+/** The value of `PRAGMA application_id` ("RmLd" in ASCII). It keeps another application's database from being mistaken for a store. */
 export const sqliteApplicationId = 0x526d4c64
 
 /**
- * Version of the layout below (`PRAGMA user_version`). A file with a higher one comes from a newer release and is refused; one
- * with a lower one is brought up to date (`create-file.ts`). 2: each row carries its checksum.
+ * The version of the schema below, stored as `PRAGMA user_version`. A file with a higher version comes from a newer release and is
+ * rejected. A file with a lower version is upgraded (see `create-file.ts`). Version 1 has no row checksums.
  */
 export const storeFormatVersion = 2
 
 /**
- * One row an event. What an auditor looks for first is pulled out of the JSON as columns that are computed on reading,
- * so that they can never differ from it. Described in `docs/reference/sqlite-file.md`.
+ * The table has one row per event. The timestamps that auditors query most are virtual columns computed from the JSON, so they can never
+ * disagree with it. See `docs/reference/sqlite-file.md`.
  */
 export const eventsTableSql = `
 CREATE TABLE events (
@@ -28,13 +28,13 @@ CREATE TABLE events (
 );
 `
 
-/** From format 1: a column at the same place as in the schema above. */
+/** Upgrades format 1. The new column ends up in the same position as in `eventsTableSql`. */
 export const addChecksumColumnSql = 'ALTER TABLE events ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0'
 
-/** Whether a table's own text, as the file has it, is ours: damage there would change what its columns mean. */
+/** Checks the table definition stored in a file, because corruption there would change the meaning of the columns. */
 export const matchesSchema = (sql: string, format: number): boolean => {
-  const wanted = format === storeFormatVersion ? eventsTableSql : eventsTableSql.replace('checksum    INTEGER NOT NULL DEFAULT 0,', '')
-  return withoutBlanks(`${sql};`) === withoutBlanks(wanted)
+  const expectedSql = format === storeFormatVersion ? eventsTableSql : eventsTableSql.replace('checksum    INTEGER NOT NULL DEFAULT 0,', '')
+  return removeWhitespace(`${sql};`) === removeWhitespace(expectedSql)
 }
 
-const withoutBlanks = (sql: string): string => sql.replace(/\s+/g, '')
+const removeWhitespace = (sql: string): string => sql.replace(/\s+/g, '')

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { setImmediate as nextRound, setTimeout as pause } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
@@ -17,110 +17,147 @@ import { createPagedEventLog } from './read-pages.js'
 import { translateSqliteError } from './errors.js'
 
 export interface SqliteEventStoreOptions {
-  /** Where the file is, or shall be; its directory is made when it is missing. */
+  /** The path of the database file. The file and its directory are created if they do not exist. */
   readonly path: string
-  /** Gets damage that is found while the store is in use. */
+  /** Reports corruption that is found while the store is in use. */
   readonly logger?: Logger | undefined
-  readonly patience?: IntegrityCheckLimits
+  readonly integrityLimits?: IntegrityCheckLimits
 }
 
 /**
- * Opens the embedded store: one SQLite file that this process alone writes.
+ * Opens the embedded event store, which is one SQLite file that only this process writes to.
  *
- * Appends that are asked for in the same round of the event loop share one commit and one fsync. Positions have no
- * holes and grow in the order of commits.
+ * Appends from the same event loop iteration share one commit and one fsync. Positions have no gaps and increase in commit order.
  *
- * First the file is checked for damage: it must hold every acknowledged event as it was written. For files beyond some
- * gigabytes the check goes on after ten seconds while the store is in use; what it finds then ends the store. Each read
- * checks its rows again.
+ * The file is first checked for corruption: it must contain every acknowledged event as it was written. For a file of several gigabytes,
+ * the store opens after ten seconds and the check continues in the background. If the check then finds corruption, all later calls fail.
+ * Each read also verifies the checksums of its rows.
  *
- * @throws StoreFileRefused when the file is not ours, of a newer format, damaged, in use or out of reach; it is left untouched
+ * @throws UnusableStoreFile if the file belongs to another application, has a newer format, or is damaged, in use, or inaccessible. The
+ * file is not modified.
  * @example
  * const store = await openSqliteEventStore('data/room-ledger.db')
  */
 export const openSqliteEventStore = async (options: string | SqliteEventStoreOptions): Promise<EventStore> => {
-  const { path, patience, logger }: SqliteEventStoreOptions = typeof options === 'string' ? { path: options } : options
-  return createSqliteEventStore(await openStoreFile(path, patience), { path, logger })
+  const { path, integrityLimits, logger }: SqliteEventStoreOptions = typeof options === 'string' ? { path: options } : options
+  return createSqliteEventStore(await openStoreFile(path, integrityLimits), { path, logger })
 }
 
-/** Milliseconds for which an append that went well says that the next one will. */
-const provenForMs = 2_000
+/** For this long after a successful append, `assertWritable` skips its test write. */
+const recentWriteMs = 2_000
 
-/** Streams whose last revision is held in memory: about a megabyte. */
-const maxRevisions = 10_000
+/** Limits the cache of stream revisions to about one megabyte. */
+const maxCachedRevisions = 10_000
 
-/** Milliseconds in which new events gather for the other threads, which so write a few large transactions under load and not many small ones. */
-const gatherMs = { first: 20, max: 100 }
+/** Throttles commit notifications to other threads, so that under load they write a few large transactions instead of many small ones. */
+const notificationDelay = { initialMs: 20, maxMs: 100 }
 
-/** Events that one transaction rewrites, and more only where they are of one stream: each waits for the disk, and others for it. */
-const rewrittenAtOnce = 200
-/** Milliseconds until a copy is tried again in the place of the file. */
-const tryAgainMs = 50
+/**
+ * The target size of a rewrite transaction. Each transaction waits for the disk and blocks other work. A stream is never split, so a long
+ * stream makes its transaction larger.
+ */
+const eventsPerRewrite = 200
+
+/** The delay between attempts to replace the file with its compacted copy. */
+const replaceRetryMs = 50
 
 export const createSqliteEventStore = (
   file: StoreFile,
-  { path: named = file.path, logger }: Partial<SqliteEventStoreOptions> = {},
+  { path: configuredPath = file.path, logger }: Partial<SqliteEventStoreOptions> = {},
 ): EventStore => {
-  const { head, path, corruption: flaw, close } = file
+  const { head: headFile, path, corruption, close } = file
   const closing = new AbortController()
   const growth = createLogGrowthSignal()
-  const commits = openCommitChannel(path)
-  const tellOthers = createThrottle(
-    () => closing.signal.aborted || commits.postMessage(null),
-    new Backoff({ initialMs: gatherMs.first, maxMs: gatherMs.max }),
-  )
-  const open = () => ({
-    assertInPlace: createFileIdentityCheck(resolve(named), `${path}-wal`, logger),
+  const commitChannel = openCommitChannel(path)
+  const notifyOtherThreads = createThrottle(() => {
+    if (!closing.signal.aborted) {
+      commitChannel.postMessage(null)
+    }
+  }, new Backoff(notificationDelay))
+  const prepareConnection = () => ({
+    assertSameFile: createFileIdentityCheck(resolve(configuredPath), `${path}-wal`, logger),
     writer: createSqliteLogWriter(file.db),
     reader: createSqliteLogReader(file.db),
   })
-  let opened = open()
+  let connection = prepareConnection()
   const mutex = new KeyedMutex()
-  let writtenAt = -Infinity
+  let lastWriteAt = -Infinity
   let rewriteVersion = 0
-  /** Of the last event of each stream that was asked about. */
-  const revisions = new LRUCache<string, number>({ max: maxRevisions, memoMethod: (stream) => reader.revisionOf(stream) })
-  const group = createGroupCommit((appends) => {
-    opened.assertInPlace()
-    const { results, last } = opened.writer.write(appends)
+  /** Caches the latest revision of each stream that `revisionOf` was called for. */
+  const revisions = new LRUCache<string, number>({ max: maxCachedRevisions, memoMethod: (stream) => reader.revisionOf(stream) })
+
+  const groupCommit = createGroupCommit((appends) => {
+    connection.assertSameFile()
+    const { results, last } = connection.writer.write(appends)
     for (const { stream } of appends) {
       revisions.delete(stream)
     }
     if (last) {
-      head.write(last)
-      writtenAt = performance.now()
+      headFile.write(last)
+      lastWriteAt = performance.now()
     }
     growth.notify()
-    tellOthers()
+    notifyOtherThreads()
     return results
   })
-  let damage: StoreUnavailable | undefined
-  const damaged = (error: StoreUnavailable) => {
-    if (!damage) {
+
+  let corruptionError: StoreUnavailable | undefined
+  const markCorrupted = (error: StoreUnavailable): void => {
+    if (!corruptionError) {
       logger?.error({ file: path }, `${error.message}. See docs/how-to/repair-a-damaged-store.md`)
     }
-    damage = error
+    corruptionError = error
   }
-  commits.addEventListener('message', (event) => {
-    const { data: found } = event as unknown as { readonly data: string | null }
-    if (found !== null) {
-      damaged(new StoreUnavailable(found))
+  commitChannel.addEventListener('message', (event) => {
+    const { data: description } = event as unknown as { readonly data: string | null }
+    if (description !== null) {
+      markCorrupted(new StoreUnavailable(description))
     }
   })
-  flaw.then(
-    (found) =>
-      found !== undefined && !closing.signal.aborted && damaged(new StoreUnavailable(`SQLite store: the file is damaged: ${found}`)),
+  corruption.then(
+    (description) =>
+      description !== undefined &&
+      !closing.signal.aborted &&
+      markCorrupted(new StoreUnavailable(`SQLite store: the file is damaged: ${description}`)),
     (err: unknown) => logger?.error({ file: path, err }, 'Could not check the SQLite store for damage'),
   )
-  const assertOpen = () => {
+
+  const assertOpen = (): void => {
     if (closing.signal.aborted) {
-      throw new StoreUnavailable('SQLite store: it was closed')
+      throw new StoreUnavailable('SQLite store: the store is closed')
     }
-    if (damage) {
-      throw damage
+    if (corruptionError) {
+      throw corruptionError
     }
   }
-  const reader = guardLogReader(() => opened.reader, assertOpen, damaged)
+  const reader = guardLogReader(() => connection.reader, assertOpen, markCorrupted)
+
+  const rewriteBatch = async (events: readonly RecordedEvent[]): Promise<void> => {
+    assertOpen()
+    connection.assertSameFile()
+    try {
+      connection.writer.rewrite(events)
+      revisions.clear()
+      rewriteVersion += 1
+      commitChannel.postMessage(eventsRewrittenMessage)
+    } catch (error) {
+      throw translateSqliteError(error)
+    }
+    await yieldToEventLoop()
+  }
+
+  const replaceFileWhenIdle = async (copyPath: string): Promise<void> => {
+    for (;;) {
+      assertOpen()
+      connection.assertSameFile()
+      if (file.replaceWith(copyPath)) {
+        connection = prepareConnection()
+        commitChannel.postMessage(eventsRewrittenMessage)
+        return
+      }
+      await delay(replaceRetryMs)
+    }
+  }
 
   return {
     ...createPagedEventLog(reader, growth, closing.signal),
@@ -131,38 +168,25 @@ export const createSqliteEventStore = (
     },
     append: async (stream, events, expected) => {
       assertOpen()
-      return group.append(prepareAppend(stream, events, expected))
+      return groupCommit.append(prepareAppend(stream, events, expected))
     },
-    rewrite: (changes) =>
+    rewrite: (replacements) =>
       mutex.runExclusive('rewrite', async () => {
-        const events = changes.map(({ after: now }) => now)
+        const events = replacements.map(({ after }) => after)
         const head = BigInt(reader.head())
         if (events.some(({ position }) => position === head)) {
-          throw new TypeError('the last event of the log cannot be rewritten')
+          throw new TypeError('The last event of the log cannot be rewritten')
         }
-        let some: RecordedEvent[] = []
-        const write = async (): Promise<void> => {
-          assertOpen()
-          opened.assertInPlace()
-          try {
-            opened.writer.rewrite(some)
-            revisions.clear()
-            rewriteVersion += 1
-            commits.postMessage(eventsRewrittenMessage)
-          } catch (error) {
-            throw translateSqliteError(error)
-          }
-          some = []
-          await nextRound()
-        }
-        for (const ofStream of Map.groupBy(events, ({ stream }) => stream).values()) {
-          some = some.concat(ofStream)
-          if (some.length >= rewrittenAtOnce) {
-            await write()
+        let batch: RecordedEvent[] = []
+        for (const streamEvents of Map.groupBy(events, ({ stream }) => stream).values()) {
+          batch = batch.concat(streamEvents)
+          if (batch.length >= eventsPerRewrite) {
+            await rewriteBatch(batch)
+            batch = []
           }
         }
-        if (some.length > 0) {
-          await write()
+        if (batch.length > 0) {
+          await rewriteBatch(batch)
         }
         return true
       }),
@@ -170,33 +194,25 @@ export const createSqliteEventStore = (
     compact: () =>
       mutex.runExclusive('rewrite', async () => {
         assertOpen()
-        const copy = `${path}-new`
+        const copyPath = `${path}-new`
         try {
-          await createCompactedCopy(path, copy, closing.signal)
-          do {
-            assertOpen()
-            opened.assertInPlace()
-            if (file.replaceWith(copy)) {
-              break
-            }
-          } while (await pause(tryAgainMs, true))
-          opened = open()
-          commits.postMessage(eventsRewrittenMessage)
+          await createCompactedCopy(path, copyPath, closing.signal)
+          await replaceFileWhenIdle(copyPath)
         } catch (error) {
           throw translateSqliteError(error)
         } finally {
-          rmSync(copy, { force: true })
+          rmSync(copyPath, { force: true })
         }
       }),
     assertWritable: async () => {
       assertOpen()
-      opened.assertInPlace()
+      connection.assertSameFile()
       await assertDiskHasSpace(path)
-      if (closing.signal.aborted || performance.now() - writtenAt < provenForMs) {
+      if (closing.signal.aborted || performance.now() - lastWriteAt < recentWriteMs) {
         return
       }
       try {
-        opened.writer.tryWrite()
+        connection.writer.tryWrite()
       } catch (error) {
         throw translateSqliteError(error)
       }
@@ -205,11 +221,11 @@ export const createSqliteEventStore = (
       if (closing.signal.aborted) {
         return
       }
-      group.flush()
+      groupCommit.flush()
       closing.abort()
-      commits.close()
-      await close(!damage)
-      // Until the copy that was being made is removed.
+      commitChannel.close()
+      await close(!corruptionError)
+      // Wait until an interrupted compaction has deleted its copy.
       await mutex.runExclusive('rewrite', async () => undefined)
     },
   }

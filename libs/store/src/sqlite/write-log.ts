@@ -10,20 +10,20 @@ import {
 } from '#store'
 import { inTransaction } from '#store/sqlite-file'
 import type { AcknowledgedHead } from './detect-loss.js'
-import { storeFormatVersion } from './schema.js'
-import { computeRowChecksum } from './soundness.js'
 import { translateSqliteError } from './errors.js'
+import { computeRowChecksum } from './integrity.js'
+import { storeFormatVersion } from './schema.js'
 
-/** An append with its JSON made, so that what cannot be written fails before it shares a transaction with others. */
+/** An append that is already validated and serialized, so that a bad event fails before it shares a transaction with other appends. */
 export interface PreparedAppend {
   readonly stream: string
   readonly expected: ExpectedRevision
   readonly rows: readonly { readonly id: string; readonly type: string; readonly data: string; readonly metadata: string }[]
-  /** Of data and metadata. */
+  /** The total length of the serialized data and metadata. */
   readonly characters: number
 }
 
-/** @throws TypeError for what no store could return as it was */
+/** @throws TypeError if the append is invalid. See `assertAppendable`. */
 export const prepareAppend = (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): PreparedAppend => {
   assertAppendable(stream, events, expected)
   let characters = 0
@@ -36,61 +36,62 @@ export const prepareAppend = (stream: string, events: readonly EventToAppend[], 
 }
 
 export interface CommitResult {
-  /** One for each append. */
+  /** One result per append, in the same order. */
   readonly results: readonly AppendResult[]
-  /** The last event, where any was written. */
+  /** The last event that was written, or undefined if no event was. */
   readonly last: AcknowledgedHead | undefined
 }
 
 export interface SqliteLogWriter {
-  /** Checks and writes the appends in one transaction, each with its own outcome. */
+  /** Checks and writes the appends in one transaction. Each append succeeds or conflicts independently. */
   write(appends: readonly PreparedAppend[]): CommitResult
-  /** Puts other events in the place of those at the same positions, in one transaction. */
+  /** Overwrites the events at the same positions, in one transaction. */
   rewrite(events: readonly RecordedEvent[]): void
-  /** Commits a transaction that writes a page and changes nothing. */
+  /** Commits a transaction that writes one page without changing any data. */
   tryWrite(): void
 }
 
 export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
-  const headOf = db.prepare('SELECT revision, position FROM events WHERE stream = ? ORDER BY revision DESC LIMIT 1')
-  const positionOf = db.prepare('SELECT position FROM events WHERE stream = ? AND revision = ?')
-  const revisionOf = db.prepare('SELECT revision FROM events WHERE stream = ? AND id = ?')
-  const lastPosition = db.prepare('SELECT max(position) AS position FROM events')
-  const insert = db.prepare(
+  const selectLastInStream = db.prepare('SELECT revision, position FROM events WHERE stream = ? ORDER BY revision DESC LIMIT 1')
+  const selectPosition = db.prepare('SELECT position FROM events WHERE stream = ? AND revision = ?')
+  const selectRevisionById = db.prepare('SELECT revision FROM events WHERE stream = ? AND id = ?')
+  const selectLastPosition = db.prepare('SELECT max(position) AS position FROM events')
+  const insertEvent = db.prepare(
     'INSERT INTO events (position, stream, revision, id, type, data, metadata, checksum) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
   )
-
-  const replace = db.prepare(
+  const updateEvent = db.prepare(
     'UPDATE events SET stream = ?, id = ?, type = ?, data = ?, metadata = ?, checksum = ? WHERE position = ? AND revision = ?',
   )
 
   const writeAll = (appends: readonly PreparedAppend[]): CommitResult => {
-    let position = Number(lastPosition.get()!['position'])
-    let written: AcknowledgedHead | undefined
-    const write = ({ stream, expected, rows }: PreparedAppend): AppendResult => {
-      const last = headOf.get(stream)
-      const head = Number(last?.['revision'] ?? -1)
-      const known = rows.map(({ id }) => (head < 0 ? undefined : (revisionOf.get(stream, id)?.['revision'] as number | undefined)))
-      const check = checkAppend(expected, head, known)
+    let position = Number(selectLastPosition.get()!['position'])
+    let lastWritten: AcknowledgedHead | undefined
+    const writeAppend = ({ stream, expected, rows }: PreparedAppend): AppendResult => {
+      const lastInStream = selectLastInStream.get(stream)
+      const head = Number(lastInStream?.['revision'] ?? -1)
+      const storedRevisions = rows.map(({ id }) =>
+        head < 0 ? undefined : (selectRevisionById.get(stream, id)?.['revision'] as number | undefined),
+      )
+      const check = checkAppend(expected, head, storedRevisions)
       if (check.kind === 'conflict') {
         return { ok: false, expected, actual: head }
       }
       if (check.kind === 'idempotent') {
-        const position = BigInt(Number(positionOf.get(stream, check.revision)!['position']))
-        return { ok: true, revision: check.revision, position, idempotent: true }
+        const storedPosition = BigInt(Number(selectPosition.get(stream, check.revision)!['position']))
+        return { ok: true, revision: check.revision, position: storedPosition, idempotent: true }
       }
       for (const [index, { id, type, data, metadata }] of rows.entries()) {
         const revision = head + 1 + index
         position += 1
         const checksum = computeRowChecksum({ position, stream, revision, id, type, data, metadata })
-        insert.run(position, stream, revision, id, type, data, metadata, checksum)
-        written = { position, checksum }
+        insertEvent.run(position, stream, revision, id, type, data, metadata, checksum)
+        lastWritten = { position, checksum }
       }
-      const reached = rows.length > 0 ? position : Number(last?.['position'] ?? -1)
-      return { ok: true, revision: head + rows.length, position: BigInt(reached), idempotent: false }
+      const streamEndPosition = rows.length > 0 ? position : Number(lastInStream?.['position'] ?? -1)
+      return { ok: true, revision: head + rows.length, position: BigInt(streamEndPosition), idempotent: false }
     }
-    const results = appends.map(write)
-    return { results, last: written }
+    const results = appends.map(writeAppend)
+    return { results, last: lastWritten }
   }
 
   return {
@@ -98,94 +99,101 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
     rewrite: (events) =>
       inTransaction(db, () => {
         for (const event of events) {
-          const [position, data, metadata] = [Number(event.position), JSON.stringify(event.data), JSON.stringify(event.metadata)]
           const { stream, revision, id, type } = event
+          const position = Number(event.position)
+          const data = JSON.stringify(event.data)
+          const metadata = JSON.stringify(event.metadata)
           const checksum = computeRowChecksum({ position, stream, revision, id, type, data, metadata })
-          replace.run(stream, id, type, data, metadata, checksum, position, revision)
+          updateEvent.run(stream, id, type, data, metadata, checksum, position, revision)
         }
       }),
     tryWrite: () => inTransaction(db, () => db.exec(`PRAGMA user_version = ${storeFormatVersion}`)),
   }
 }
 
-interface Waiting extends Omit<PromiseWithResolvers<AppendResult>, 'promise'> {
+interface QueuedAppend extends Omit<PromiseWithResolvers<AppendResult>, 'promise'> {
   readonly append: PreparedAppend
 }
 
 export interface GroupCommit {
   append(append: PreparedAppend): Promise<AppendResult>
-  /** Commits what waits, now. */
+  /** Commits all queued appends immediately. */
   flush(): void
 }
 
-/** One commit stops the process for about as long as these take to write; what waits beyond comes in the next round of the event loop. */
+/** A commit blocks the event loop, so its size is limited. The rest of the queue is committed in the next iteration. */
 const commitLimit = { events: 500, characters: 4 * 1024 * 1024 }
-/** Limits of the queue for the disk; beyond them an append is refused at once. One alone is always taken. */
+/** An append that would exceed these limits is rejected immediately. An empty queue accepts an append of any size. */
 const queueLimit = { appends: 10_000, characters: 32 * 1024 * 1024 }
 
 /**
- * Writes all appends that were asked for in one round of the event loop in one transaction, with one fsync. Each has its own
- * outcome, and none is answered before the commit is on disk.
+ * Writes all appends from one event loop iteration in one transaction, with one fsync. Each append gets its own result, and none resolves
+ * before the commit is durable.
  *
- * @param write writes them all, or throws and has written nothing
+ * @param write must either write all appends, or throw and write nothing
  */
 export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) => readonly AppendResult[]): GroupCommit => {
-  const queue: Waiting[] = []
-  let characters = 0
+  const queue: QueuedAppend[] = []
+  let queuedCharacters = 0
 
-  const settle = (group: readonly Waiting[]): void => {
+  const commitGroup = (group: readonly QueuedAppend[]): void => {
     try {
-      for (const [index, result] of write(group.map(({ append }) => append)).entries()) {
+      const results = write(group.map(({ append }) => append))
+      for (const [index, result] of results.entries()) {
         group[index]!.resolve(result)
       }
     } catch (error) {
-      const known = translateSqliteError(error)
-      // Trouble with the disk is everyone's. Otherwise one of them is at fault, and the others must not pay for it.
-      if (known instanceof StoreUnavailable || group.length === 1) {
-        for (const { reject } of group) {
-          reject(known)
-        }
-      } else {
-        for (const one of group) {
-          settle([one])
+      const translatedError = translateSqliteError(error)
+      // A disk error affects every append. Any other error comes from one append, so each is retried alone to let the others succeed.
+      const affectsAll = translatedError instanceof StoreUnavailable || group.length === 1
+      for (const queued of group) {
+        if (affectsAll) {
+          queued.reject(translatedError)
+        } else {
+          commitGroup([queued])
         }
       }
     }
   }
 
-  /** As many as one commit takes; the one that exceeds its limits is still among them. */
-  const commitNext = (): void => {
-    const left = characters - commitLimit.characters
+  /** Commits the front of the queue, up to and including the append that exceeds `commitLimit`. */
+  const commitNextGroup = (): void => {
     let count = 0
-    for (let events = 0; count < queue.length && events <= commitLimit.events && characters >= left; count += 1) {
-      events += queue[count]!.append.rows.length
-      characters -= queue[count]!.append.characters
+    let events = 0
+    let characters = 0
+    while (count < queue.length && events <= commitLimit.events && characters <= commitLimit.characters) {
+      const { append } = queue[count]!
+      events += append.rows.length
+      characters += append.characters
+      count += 1
     }
+    queuedCharacters -= characters
     const group = queue.splice(0, count)
     if (queue.length > 0) {
-      setImmediate(commitNext)
+      setImmediate(commitNextGroup)
     }
     if (group.length > 0) {
-      settle(group)
+      commitGroup(group)
     }
   }
 
   return {
     append: (append) => {
-      if (queue.length >= queueLimit.appends || (queue.length > 0 && characters + append.characters > queueLimit.characters)) {
-        return Promise.reject(new StoreUnavailable('SQLite store: more waits to be written than the disk takes'))
+      const exceedsSizeLimit = queue.length > 0 && queuedCharacters + append.characters > queueLimit.characters
+      if (queue.length >= queueLimit.appends || exceedsSizeLimit) {
+        return Promise.reject(new StoreUnavailable('SQLite store: the write queue is full because the disk cannot keep up'))
       }
       const { promise, resolve, reject } = Promise.withResolvers<AppendResult>()
       if (queue.length === 0) {
-        setImmediate(commitNext)
+        setImmediate(commitNextGroup)
       }
-      characters += append.characters
+      queuedCharacters += append.characters
       queue.push({ append, resolve, reject })
       return promise
     },
     flush: () => {
       while (queue.length > 0) {
-        commitNext()
+        commitNextGroup()
       }
     },
   }

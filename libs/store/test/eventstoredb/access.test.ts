@@ -22,26 +22,26 @@ describe('a server with users and TLS', () => {
   afterAll(() => double.close())
   const opened = async (user: string, password: string) => openEsdbEventStore({ connectionString: double.urlAs(user, password) })
 
-  it('given name and password with odd characters, percent-encoded, then the store works', async () => {
+  it('accepts a password with percent-encoded special characters', async () => {
     const store = await opened('service', users.service.password)
     await appendOk(store, 'access-1', [numberedEvent(1)])
     expect(await collect(store.readStream('access-1'))).toHaveLength(1)
     await store.close()
   })
 
-  it('given a user that may not read the whole log, then the store does not open and names the right that is missing', async () => {
+  it('fails to open and names the missing permission if the user may not read $all', async () => {
     await expect(opened('guest', 'guest')).rejects.toThrow(/read \$all/)
   })
 
-  it('given a wrong password, then the store does not open, says so at once and shows no password', async () => {
-    const opening = expectWithin('an answer', opened('service', 'wrong-secret'))
+  it('fails to open with a wrong password, without revealing the password', async () => {
+    const opening = expectWithin('a response', opened('service', 'wrong-secret'))
     const error: unknown = await opening.catch((error: unknown) => error)
     expect(error).toBeInstanceOf(StoreUnavailable)
-    expect(String(error)).toMatch(/access denied. Check user and password/)
+    expect(String(error)).toMatch(/access denied. Check the user and password/)
     expect(String(error)).not.toContain('wrong-secret')
   })
 
-  it('given a stream whose ACL denies the user, then reading and writing it say access denied, and other streams work', async () => {
+  it('denies access to a stream with a restrictive ACL, and allows other streams', async () => {
     const admin = EventStoreDBClient.connectionString(double.urlAs('admin', 'changeit'))
     await admin.appendToStream('closed-1', jsonEvent({ type: 'T', data: {} }), { expectedRevision: ANY })
     await admin.setStreamMetadata('closed-1', { acl: { readRoles: ['$admins'], writeRoles: ['admin'] } })
@@ -53,7 +53,7 @@ describe('a server with users and TLS', () => {
     await store.close()
   })
 
-  it('given projections, then everybody who has logged in manages them, only admins delete them, and strangers see nothing', async () => {
+  it('lets any user manage projections, only admins delete them, and anonymous clients do nothing', async () => {
     const as = (url: string) => EventStoreDBClient.connectionString(url)
     const [user, nobody] = [as(double.urlAs('service', users.service.password)), as(double.url)]
     const typeOf = (call: Promise<unknown>) =>
@@ -69,7 +69,7 @@ describe('a server with users and TLS', () => {
     await Promise.all([user.dispose(), nobody.dispose()])
   })
 
-  it('given the batch path of the bare client, then the denial comes in its answer', async () => {
+  it('reports access-denied for a batch append by the raw client', async () => {
     const client = EventStoreDBClient.connectionString(double.urlAs('service', users.service.password))
     const error: unknown = await client.appendToStream('$system-1', jsonEvent({ type: 'T', data: {} })).catch((error: unknown) => error)
     expect(error instanceof Error && isCommandError(error) && error.type).toBe('access-denied')
@@ -78,7 +78,7 @@ describe('a server with users and TLS', () => {
 })
 
 describe('a server without TLS', () => {
-  it('defect 4: given credentials, then the client leaves them away without a word, and the server sees nobody', async () => {
+  it('denies access because the client silently omits the credentials', async () => {
     const double = await startDouble({ users: { admin: { password: 'changeit', groups: ['$admins'] } } })
     const store = await openEsdbEventStore({ connectionString: double.urlAs('admin', 'wrong') }).catch((error: unknown) => error)
     expect(store).toBeInstanceOf(StoreUnavailable)

@@ -5,16 +5,16 @@ import type { EventStore } from '#store'
 import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
 import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
 
-/** A line to the server that can be cut while answers are on their way. */
-const cuttableLine = async (url: string) => {
+/** Starts a TCP proxy whose connections can be cut while responses are in flight. */
+const startCuttableProxy = async (url: string) => {
   const server = new URL(url.replace(/^esdb:/, 'http:'))
   const target = { port: Number(server.port || 2113), host: server.hostname }
-  const lines = new Set<Socket>()
+  const sockets = new Set<Socket>()
   const relay = createServer((near) => {
     const far = connect(target)
     for (const end of [near, far]) {
-      lines.add(end)
-      end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), lines.delete(end)))
+      sockets.add(end)
+      end.on('error', () => undefined).on('close', () => (near.destroy(), far.destroy(), sockets.delete(end)))
     }
     near.pipe(far).pipe(near)
   })
@@ -24,7 +24,7 @@ const cuttableLine = async (url: string) => {
   return {
     url: server.href.replace(/^http:/, 'esdb:'),
     cut: () => {
-      for (const line of lines) {
+      for (const line of sockets) {
         line.destroy()
       }
     },
@@ -32,18 +32,18 @@ const cuttableLine = async (url: string) => {
   }
 }
 
-/** Each writer has a stream of its own, so that any doubled or lost event shows in its numbers. */
+/** Each writer has its own stream, so a duplicate or lost event shows up in the numbering. */
 const write = async (store: EventStore, stream: string, count: number, expectRevisions: boolean) => {
   for (let n = 0; n < count; n += 1) {
     await appendOk(store, stream, [numberedEvent(n)], expectRevisions ? (n === 0 ? 'noStream' : n - 1) : 'any')
   }
 }
 
-/** What an interrupted line must not do, whatever server is at its other end. */
+/** Defines the tests for dropped connections, which run against every test server. */
 export const describeConnectionDrops = (server: { readonly url: string }): void => {
-  describe('a line that is cut again and again', () => {
-    it('loses and doubles nothing, for writers and followers', async () => {
-      const line = await cuttableLine(server.url)
+  describe('a connection that is dropped repeatedly', () => {
+    it('neither loses nor duplicates events for writers or followers', async () => {
+      const line = await startCuttableProxy(server.url)
       const store = await openEsdbEventStore({ connectionString: line.url })
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]

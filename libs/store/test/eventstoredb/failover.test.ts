@@ -9,8 +9,8 @@ import { createCountingProjection } from './projections/workbench.js'
 
 const { definition } = createCountingProjection()
 
-/** While there is no leader the client settles on a follower, where reads and appends go on: here it begins there. */
-describe('a client that is connected to a follower', () => {
+/** While a cluster has no leader, the client connects to a follower node, which still serves it. These tests start in that state. */
+describe('a client that is connected to a follower node', () => {
   let cluster: Cluster
   let store: EventStore
   let projections: Projections
@@ -26,7 +26,7 @@ describe('a client that is connected to a follower', () => {
   })
   const appendsOpenAt = (index: number): number => cluster.members[index]!.calls.open('batchAppend')
 
-  it('when it appends, then it moves to the leader, and to the next one when that dies', async () => {
+  it('moves to the leader to append, and to the next leader when the first one dies', async () => {
     await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     expect(appendsOpenAt(0)).toBe(1)
     await cluster.stop(0)
@@ -36,7 +36,7 @@ describe('a client that is connected to a follower', () => {
     expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1])
   })
 
-  it('given the leader is cut off from the others, when it appends, then it leaves that one for the next leader', async () => {
+  it('moves to the next leader if the current one is cut off from the cluster', async () => {
     await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     cluster.isolate(0)
     cluster.lead(1)
@@ -44,12 +44,12 @@ describe('a client that is connected to a follower', () => {
     expect(appendsOpenAt(1)).toBe(1)
   })
 
-  it('when it asks about projections, which a follower never answers, then the leader does', async () => {
+  it('sends projection requests to the leader', async () => {
     await expectWithin('the start', projections.start())
     expect(await expectWithin('the status', projections.status())).toMatchObject([{ status: 'Running' }])
   })
 
-  it('given the leader dies, when it asks about projections, then the next leader answers', async () => {
+  it('sends projection requests to the next leader when the first one dies', async () => {
     await projections.start()
     await cluster.stop(0)
     cluster.lead(1)

@@ -10,7 +10,7 @@ import { useEsdbDoubles } from './support.js'
 
 const doubles = useEsdbDoubles()
 
-it('given a log that rests, when the server says that a new subscription has caught up, then that is no news', async () => {
+it("does not treat a subscription's caught-up message as log growth", async () => {
   const double = await doubles.start()
   const client = EventStoreDBClient.connectionString(double.url)
   onTestFinished(() => client.dispose())
@@ -19,10 +19,10 @@ it('given a log that rests, when the server says that a new subscription has cau
   await once(listening, 'data')
   double.dropSubscriptions()
   await once(listening, 'error')
-  expect(messages, 'the confirmation alone').toBe(1)
+  expect(messages, 'only the confirmation').toBe(1)
 })
 
-/** A follower at the end of an empty log, on a server that has not said yet that it listens. */
+/** Starts a follower at the end of an empty log. The fake server has not confirmed the subscription yet. */
 const followLog = async (canWait = false) => {
   const streams: string[] = []
   const closing = new AbortController()
@@ -42,7 +42,7 @@ const followLog = async (canWait = false) => {
   const pauses: number[] = []
   let endPause: (() => void) | undefined
   const pause = (ms: number) => new Promise<void>((resolve) => void (pauses.push(ms), (endPause = resolve)))
-  const { follow, hurry } = createLogFollower(
+  const { follow, wake } = createLogFollower(
     { client: {}, closing: closing.signal } as never,
     reader as never,
     () => listening as never,
@@ -57,22 +57,22 @@ const followLog = async (canWait = false) => {
     pauses,
     add,
     next,
-    hurry,
+    wake,
     confirm: () => listening.write(true),
-    /** The server reports news, and the log is read after each pause from then on. */
+    /** Reports a new event, which makes the follower switch to polling. */
     beginPolling: async () => {
       listening.write(true)
       listening.write(true)
       await vi.waitUntil(() => pauses.length === 1, { timeout: 10_000, interval: 1 })
       add(1)
-      hurry()
+      wake()
       await next()
     },
     endPause: () => endPause!(),
   }
 }
 
-it('given events just before the server listens, one of them in a stream that nobody follows, then followers still reach the end', async () => {
+it('reaches the end of the log if events, including filtered ones, arrive just before the subscription starts', async () => {
   const { streams, confirm, next } = await followLog()
   streams.push('room-1', 'checkpoints')
   confirm()
@@ -86,7 +86,7 @@ it('given events just before the server listens, one of them in a stream that no
 it.each([
   ['can wait', true, [100, 100, 200, 400, 400, 100]],
   ['cannot wait', false, [100, 100, 100, 100, 100, 100]],
-])('given a follower that %s, when many events come and then few, then it pauses so long', async (_, canWait, expected) => {
+])('adapts the poll interval to the load for a follower that %s', async (_, canWait, expected) => {
   const { beginPolling, add, endPause, next, pauses } = await followLog(canWait)
   await beginPolling()
   for (const count of [20, 20, 20, 19, 1]) {
@@ -97,16 +97,16 @@ it.each([
   expect(pauses).toEqual(expected)
 })
 
-it('given a pause that lasts, when the followers are hurried, then they get what has come', async () => {
-  const { beginPolling, add, hurry, next, pauses } = await followLog(true)
+it('delivers new events immediately when followers are woken between polls', async () => {
+  const { beginPolling, add, wake, next, pauses } = await followLog(true)
   await beginPolling()
   add(3)
-  hurry()
+  wake()
   expect((await next()).events).toHaveLength(3)
   expect(pauses).toHaveLength(1)
 })
 
-it('given more events in a pause than a batch holds, when the rest is read, then the follower has caught up with that', async () => {
+it('reports caughtUp after the last batch if one poll finds more events than fit in a batch', async () => {
   const { beginPolling, add, endPause, next } = await followLog(true)
   await beginPolling()
   add(maxEventsPerBatch + 3)

@@ -6,10 +6,10 @@ import { checkDefinition } from '../../../../test/double/projections/engine/chec
 import { openEventStoreDb } from '../../src/eventstoredb/index.js'
 import { createCountingProjection } from './projections/workbench.js'
 
-/** As a projection leaves behind that was rebuilt: nothing but what it emitted, for as many events as the ledger has. */
+/** A projection rebuild leaves a long tail of emitted events, one for each event in the ledger. */
 const tail = 5_000
 
-describe('a log that ends with very many events that are none of a room', () => {
+describe('a log that ends with a long tail of non-room events', () => {
   const counted = createCountingProjection()
   let double: Double
   let opened: Awaited<ReturnType<typeof openEventStoreDb>>
@@ -23,7 +23,7 @@ describe('a log that ends with very many events that are none of a room', () => 
     double = await startDouble()
     opened = await openEventStoreDb({ connectionString: double.url })
     await append(`${counted.tag}-a`, 3)
-    // Links stand among the events, as a server writes them that is not in a hurry.
+    // Wait for the links, so that they are interleaved with the events, as on a server that keeps up.
     for (let count = 100; count <= tail; count += 100) {
       await append('emitted-a', 100)
       while (double.log.stream('$ce-emitted').length < count) {
@@ -36,14 +36,14 @@ describe('a log that ends with very many events that are none of a room', () => 
     await double.close()
   })
 
-  it('given the newest event of rooms, when it is asked for, then it is found without reading the tail', async () => {
+  it('finds the newest room event without scanning the tail', async () => {
     const before = double.looked
     expect(await opened.store.last([`${counted.tag}-`])).toMatchObject({ stream: `${counted.tag}-a`, revision: 2 })
     expect(await opened.store.last(['nothing-'])).toBeUndefined()
     expect(double.looked - before).toBeLessThan(tail / 10)
   })
 
-  it('given projections, when their state is asked for and one is rebuilt, then the tail is not read either', async () => {
+  it('rebuilds a projection and reports its status without scanning the tail', async () => {
     const projections = opened.projections([counted.definition], { check: checkDefinition })
     await projections.start()
     const before = double.looked

@@ -5,24 +5,26 @@ import { useEsdbDoubles } from './support.js'
 
 const { start, store: openStore } = useEsdbDoubles()
 
-describe('a server that is waited for', () => {
-  it('given one that is not up yet, when it comes up, then the store opens, and the wait was reported once', async () => {
+describe('waiting for the server at startup', () => {
+  it('opens the store once the server is up, and reports the wait once', async () => {
     const double = await start()
     double.faults.next({ on: 'read', kind: 'unavailable' }, 5)
-    const said: string[] = []
-    const store = await openStore(double, { patience: 1, waiting: (message) => void said.push(message) }).catch((error: unknown) => error)
+    const messages: string[] = []
+    const store = await openStore(double, { retryForMs: 1, onWaiting: (message) => void messages.push(message) }).catch(
+      (error: unknown) => error,
+    )
     expect(store).toMatchObject({ engine: 'eventstoredb' })
-    expect(said).toHaveLength(1)
+    expect(messages).toHaveLength(1)
   })
 
-  it('given one that denies access, then it is refused: waiting would not help', async () => {
+  it('fails instead of waiting if access is denied', async () => {
     const double = await start()
     double.faults.next({ on: 'read', kind: 'denied' })
-    await expect(openStore(double, { waiting: () => undefined })).rejects.toThrow(StoreUnavailable)
+    await expect(openStore(double, { onWaiting: () => undefined })).rejects.toThrow(StoreUnavailable)
   })
 })
 
-it('given an append under way, when the store is closed, then the append is answered, and later ones are refused', async () => {
+it('completes an append in flight when the store is closed, and rejects later appends', async () => {
   const double = await start()
   const store = await openStore(double)
   double.faults.next({ on: 'append', kind: 'late-answer', ms: 200 })

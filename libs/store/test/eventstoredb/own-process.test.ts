@@ -8,7 +8,7 @@ import { useEsdbDoubles } from './support.js'
 const { store: openStore } = useEsdbDoubles()
 const inTests = (path: string) => fileURLToPath(new URL(`../../../../test/${path}`, import.meta.url))
 
-it('given a double in a process of its own, then two stores share it, and a signal ends it', async () => {
+it('runs the protocol double as a separate process that two stores share and that exits on SIGTERM', async () => {
   const run = ['--conditions=source', '--experimental-transform-types', '--import', inTests('support/run-typescript.mjs')]
   const child = spawn(process.execPath, [...run, inTests('double/main.ts')], { stdio: ['ignore', 'pipe', 'inherit'] })
   onTestFinished(() => void child.kill('SIGKILL'))

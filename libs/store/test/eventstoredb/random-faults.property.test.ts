@@ -8,8 +8,8 @@ import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, exp
 import { useEsdbDoubles } from './support.js'
 
 const { start, store } = useEsdbDoubles()
-/** How long a store is patient is not what is asked here: a busy machine must not use it up. */
-const openStore = (double: Double) => store(double, { patience: 120_000 })
+/** The retry budget is not under test here, so it is large enough that a busy machine cannot exhaust it. */
+const openStore = (double: Double) => store(double, { retryForMs: 120_000 })
 
 const onAppend: Fault[] = [
   { on: 'append', kind: 'drop-before' },
@@ -30,11 +30,16 @@ const onRead: Fault[] = [
   { on: 'subscribe', kind: 'drop-before' },
 ]
 
-/** One writer a stream, who knows what was acknowledged; how it states its expectation makes no difference. */
-const write = async (store: EventStore, stream: string, count: number, how: 'revision' | 'any' | 'exists'): Promise<string[]> => {
+/** Writes one stream with the given kind of expected revision, and returns the acknowledged event IDs. */
+const write = async (
+  store: EventStore,
+  stream: string,
+  count: number,
+  expectationKind: 'revision' | 'any' | 'exists',
+): Promise<string[]> => {
   const acknowledged: string[] = []
   for (let n = 0; n < count; n += 1) {
-    const later: ExpectedRevision = how === 'revision' ? n - 1 : how
+    const later: ExpectedRevision = expectationKind === 'revision' ? n - 1 : expectationKind
     const next = numberedEvent(n)
     const { revision } = await appendOk(store, stream, [next], n === 0 ? 'noStream' : later)
     expect(revision).toBe(n)
@@ -56,14 +61,20 @@ const follow = async (store: EventStore, prefix: string, count: number): Promise
   return seen
 }
 
-const hows = ['revision', 'any', 'exists'] as const
+const expectationKinds = ['revision', 'any', 'exists'] as const
 
-/** Every acknowledged event is there exactly once, in the order of its writer, and followers saw the same. */
-const holds = async (store: EventStore, category: string, streams: number, count: number, meddle: () => Promise<void>): Promise<void> => {
+/** Asserts that every acknowledged event is stored exactly once and in order, and that a follower saw the same events. */
+const expectExactlyOnce = async (
+  store: EventStore,
+  category: string,
+  streams: number,
+  count: number,
+  disrupt: () => Promise<void>,
+): Promise<void> => {
   const names = Array.from({ length: streams }, (_, n) => `${category}-${n}`)
   const following = follow(store, `${category}-`, streams * count)
-  const writing = Promise.all(names.map((name, n) => write(store, name, count, hows[n % hows.length]!)))
-  const [acknowledged] = await Promise.all([expectWithin('all appends', writing, 150_000), meddle()])
+  const writing = Promise.all(names.map((name, n) => write(store, name, count, expectationKinds[n % expectationKinds.length]!)))
+  const [acknowledged] = await Promise.all([expectWithin('all appends', writing, 150_000), disrupt()])
   for (const [n, name] of names.entries()) {
     expect((await collect(store.readStream(name))).map(({ id }) => id)).toEqual(acknowledged[n])
   }
@@ -72,7 +83,7 @@ const holds = async (store: EventStore, category: string, streams: number, count
   expect(await expectWithin('all events at the follower', following)).toEqual(log)
 }
 
-const meddling = fc.record({
+const faultPlans = fc.record({
   seed: fc.integer(),
   share: fc.double({ min: 0.05, max: 0.4, noNaN: true }),
   faults: fc.subarray([...onAppend, ...onRead], { minLength: 1 }),
@@ -93,14 +104,14 @@ const perform = async (double: Double, action: string): Promise<void> => {
   await delay(10)
 }
 
-describe('whatever a server does', () => {
-  it('every acknowledged event is there exactly once, in order', async () => {
+describe('a server with random faults', () => {
+  it('stores every acknowledged event exactly once and in order', async () => {
     const double = await start()
     const store = await openStore(double)
     await fc.assert(
-      fc.asyncProperty(meddling, async ({ actions, ...plan }) => {
+      fc.asyncProperty(faultPlans, async ({ actions, ...plan }) => {
         double.faults.random(plan)
-        await holds(store, createUniqueCategory(), 3, 8, async () => {
+        await expectExactlyOnce(store, createUniqueCategory(), 3, 8, async () => {
           for (const action of actions) {
             await perform(double, action)
           }
@@ -112,11 +123,11 @@ describe('whatever a server does', () => {
     expect(double.faults.met.length).toBeGreaterThan(50)
   })
 
-  it('given 50 faults during 500 appends, then the same holds', async () => {
+  it('loses and duplicates nothing when 500 appends hit 50 faults', async () => {
     const double = await start()
     const store = await openStore(double)
     double.faults.random({ seed: 20_260_326, share: 0.12, faults: onAppend, atMost: 50 })
-    await holds(store, createUniqueCategory(), 20, 25, async () => {
+    await expectExactlyOnce(store, createUniqueCategory(), 20, 25, async () => {
       for (const action of ['drop', 'cut', 'restart', 'drop', 'graceful']) {
         await delay(150)
         await perform(double, action)

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import type { EsdbConnection } from '../../src/eventstoredb/connection.js'
 import { createEsdbReader } from '../../src/eventstoredb/read.js'
 
-it('given a read that breaks after each event, when it lasts longer than the patience, then it goes on as long as events come', async () => {
+it('keeps resuming a read beyond the retry budget as long as it makes progress', async () => {
   const revisions: number[] = []
   let call: Readable
   const readStream = () => {

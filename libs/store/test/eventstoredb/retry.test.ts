@@ -13,10 +13,10 @@ const last = '7d3c3f60-0000-4000-8000-000000000003'
 const nothingCommitted: FaultKind[] = ['drop-before', 'not-leader', 'unavailable', 'cancelled', 'deadline', 'late']
 const committed: FaultKind[] = ['drop-after', 'timeout-after', 'late-answer']
 
-describe('an append that meets trouble', () => {
+describe('an append that fails', () => {
   it.each(
     [...nothingCommitted, ...committed].flatMap((kind) => (['noStream', 'any'] as const).map((expected) => [kind, expected] as const)),
-  )('given %s, twice, and %s expected, then it is there once, as it was acknowledged', async (kind, expected) => {
+  )('stores the events once despite the fault %s (expected revision: %s)', async (kind, expected) => {
     const double = await start()
     const store = await openStore(double)
     double.faults.next({ on: 'append', kind }, 2)
@@ -30,7 +30,7 @@ describe('an append that meets trouble', () => {
   })
 
   it.each<[ExpectedRevision]>([['any'], ['exists'], [0]])(
-    'given a lost answer and %s expected, and a server that comes back without its memory of ids, then the event is there once',
+    'stores the event once if the response is lost and the server restarts (expected revision: %s)',
     async (expected) => {
       const double = await start()
       const store = await openStore(double)
@@ -46,7 +46,7 @@ describe('an append that meets trouble', () => {
     },
   )
 
-  it('given a conflict behind a lost answer, then the conflict is reported, with what is there', async () => {
+  it('reports the actual revision if the retry conflicts', async () => {
     const double = await start()
     const store = await openStore(double)
     await appendOk(store, 'room-1', numberedEvents(3))
@@ -54,9 +54,9 @@ describe('an append that meets trouble', () => {
     expect(await store.append('room-1', [numberedEvent(9)], 1)).toEqual({ ok: false, expected: 1, actual: 2 })
   })
 
-  it('given a server that stays away, then patience ends with StoreUnavailable, and a repetition afterwards writes once', async () => {
+  it('throws StoreUnavailable when the retry budget runs out, and a later retry writes the event once', async () => {
     const double = await start()
-    const store = await openStore(double, { patience: 300 })
+    const store = await openStore(double, { retryForMs: 300 })
     await double.stop()
     const again = numberedEvent(1)
     await expect(expectWithin('an end', store.append('room-1', [again], 'noStream'))).rejects.toThrow(StoreUnavailable)
@@ -65,7 +65,7 @@ describe('an append that meets trouble', () => {
     expect(await collect(store.readStream('room-1'))).toHaveLength(1)
   })
 
-  it.each<FaultKind>(['denied'])('given %s, then it is not tried again', async (kind) => {
+  it.each<FaultKind>(['denied'])('is not retried after the fault %s', async (kind) => {
     const double = await start()
     const store = await openStore(double)
     double.faults.always({ on: 'append', kind })
@@ -73,7 +73,7 @@ describe('an append that meets trouble', () => {
     expect(double.faults.met).toHaveLength(1)
   })
 
-  it('given a repetition whose event was truncated since, then it is reported as written, without another event’s position', async () => {
+  it('acknowledges a repeated append of a truncated event without a position', async () => {
     const double = await start()
     const store = await openStore(double)
     const first = numberedEvent(0)
@@ -87,13 +87,13 @@ describe('an append that meets trouble', () => {
     expect(await store.append('room-1', [first], 'noStream')).toMatchObject({ ok: true, revision: 0, position: -1n })
   })
 
-  it('given more than 1 MiB, then it is refused as too large and not tried again', async () => {
+  it('throws a RangeError for more than 1 MiB of data', async () => {
     const double = await start()
     const store = await openStore(double)
     await expect(store.append('room-1', [numberedEvent(0, { data: { text: 'x'.repeat(1_100_000) } })], 'any')).rejects.toThrow(RangeError)
   })
 
-  it('given a stream that somebody deleted for good, then the error says so', async () => {
+  it('throws StreamDeleted for a permanently deleted stream', async () => {
     const double = await start()
     const store = await openStore(double)
     double.log.tombstone('room-1', 'any')
@@ -104,9 +104,9 @@ describe('an append that meets trouble', () => {
   })
 })
 
-describe('a read that meets trouble', () => {
+describe('a read that fails', () => {
   it.each<FaultKind>(['drop-before', 'not-leader', 'unavailable', 'cancelled', 'deadline', 'break', 'slow'])(
-    'given %s, then nothing is missing and nothing comes twice',
+    'resumes without gaps or duplicates after the fault %s',
     async (kind) => {
       const double = await start()
       const store = await openStore(double)
@@ -122,7 +122,7 @@ describe('a read that meets trouble', () => {
     },
   )
 
-  it('given a server that is silent in the middle, then the read begins again where it stood', async () => {
+  it('is restarted if the server goes silent', async () => {
     const double = await start()
     const store = await openStore(double)
     await appendOk(store, 'room-1', numberedEvents(3))
@@ -130,9 +130,9 @@ describe('a read that meets trouble', () => {
     expect(await expectWithin('the events', collect(store.readStream('room-1')))).toHaveLength(3)
   })
 
-  it('given a server that stays away, then patience ends with StoreUnavailable', async () => {
+  it('throws StoreUnavailable when the retry budget runs out', async () => {
     const double = await start()
-    const store = await openStore(double, { patience: 300 })
+    const store = await openStore(double, { retryForMs: 300 })
     await double.stop()
     await expect(collect(store.readStream('room-1'))).rejects.toThrow(StoreUnavailable)
     await expect(collect(store.readAll())).rejects.toThrow(StoreUnavailable)
@@ -140,10 +140,10 @@ describe('a read that meets trouble', () => {
   })
 })
 
-describe('a follower that meets trouble', () => {
-  it('given a server that is unavailable for longer than the patience of a call, then it goes on where it stood', async () => {
+describe('a follower whose server is unavailable', () => {
+  it('resumes from its position after an outage that outlasts the retry budget', async () => {
     const double = await start()
-    const store = await openStore(double, { patience: 50 })
+    const store = await openStore(double, { retryForMs: 50 })
     await appendOk(store, 'room-1', numberedEvents(3))
     const seen: unknown[] = []
     const caughtUp = Promise.withResolvers<void>()
@@ -175,9 +175,9 @@ describe('a follower that meets trouble', () => {
     expect(seen).toEqual([0, 1, 2, 3])
   })
 
-  it('given a signal that ends it while the server is unavailable, then it ends at once and without an error', async () => {
+  it('ends immediately and without an error when it is aborted', async () => {
     const double = await start()
-    const store = await openStore(double, { patience: 50 })
+    const store = await openStore(double, { retryForMs: 50 })
     const ending = new AbortController()
     const following = collect(flattenBatches(store.follow({ signal: ending.signal })))
     await expect.poll(() => double.calls.open('read')).toBeGreaterThan(0)
@@ -189,7 +189,7 @@ describe('a follower that meets trouble', () => {
 })
 
 describe('a cluster', () => {
-  it('given a leader that dies under load, then another is found and every event is there once, in order', async () => {
+  it('stores every event once and in order when the leader dies under load', async () => {
     const cluster = await startCluster(3)
     const store = await openEsdbEventStore({ connectionString: cluster.url })
     const write = async (stream: string) => {
@@ -209,9 +209,9 @@ describe('a cluster', () => {
     await cluster.close()
   })
 
-  it('given a cluster that could not be discovered for a while, then the same store works once it is back', async () => {
+  it('works again with the same store after discovery has failed for a while', async () => {
     const cluster = await startCluster(2)
-    const store = await openEsdbEventStore({ connectionString: cluster.url, patience: 2_500 })
+    const store = await openEsdbEventStore({ connectionString: cluster.url, retryForMs: 2_500 })
     await Promise.all([cluster.stop(0), cluster.stop(1)])
     await expect(store.append('room-1', [numberedEvent(0)], 'any')).rejects.toThrow(StoreUnavailable)
     await cluster.start(1)

@@ -7,27 +7,27 @@ import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers } fro
 import { createRewritableStore } from '../../src/eventstoredb/rewriting/rewritable-store.js'
 import { useEsdbDoubles } from './support.js'
 
-const without = (before: RecordedEvent, alias = 'nobody'): EventReplacement => ({
+const anonymize = (before: RecordedEvent, alias = 'nobody'): EventReplacement => ({
   before,
   after: { ...before, id: randomUUID(), stream: before.stream.replace('ann', alias), data: { ...before.data, who: alias } },
 })
 
-const forget = async (store: EventStore, stream: string, alias?: string): Promise<readonly RecordedEvent[]> => {
-  const changes = (await collect(store.readStream(stream))).map((before) => without(before, alias))
+const anonymizeStream = async (store: EventStore, stream: string, alias?: string): Promise<readonly RecordedEvent[]> => {
+  const changes = (await collect(store.readStream(stream))).map((before) => anonymize(before, alias))
   expect(await store.rewrite!(changes)).toBe(true)
   return changes.map(({ after: now }) => now)
 }
 
 describe('a store whose events were rewritten', () => {
-  describeEventStoreConformance('with a layer of rewritten events', async () => {
+  describeEventStoreConformance('a store with a rewrite overlay', async () => {
     const { store } = await createRewritableStore(createMemoryStore())
     await appendOk(store, 'room-ann', numberedEvents(3))
-    await forget(store, 'room-ann')
+    await anonymizeStream(store, 'room-ann')
     return { store, close: () => store.close() }
   })
 })
 
-describe('events that are rewritten at EventStoreDB', () => {
+describe('rewriting events on EventStoreDB', () => {
   const double = useEsdbDoubles()
   const start = async () => {
     const server = await double.start()
@@ -37,10 +37,10 @@ describe('events that are rewritten at EventStoreDB', () => {
     return { server, store, other }
   }
 
-  it('given another stream, id and content, then every reader has them at their old places, also after a restart', async () => {
+  it('shows the new stream, ID, and content at the original positions to every reader, also after a restart', async () => {
     const { server, store, other } = await start()
     const before = await collect(store.readAll())
-    const now = await forget(store, 'room-ann')
+    const now = await anonymizeStream(store, 'room-ann')
     const expected = before.map((old) => now.find(({ position }) => position === old.position) ?? old)
 
     expect(await other.syncRewrites!()).toBe(await store.syncRewrites!())
@@ -53,16 +53,16 @@ describe('events that are rewritten at EventStoreDB', () => {
     }
   })
 
-  it('given a process that has not looked for rewritings yet, when it reads the whole log, then their records are not in it', async () => {
+  it('hides the stored replacements from a process that has not synced rewrites yet', async () => {
     const { store, other } = await start()
     const before = await collect(other.readAll())
-    await forget(store, 'room-ann')
+    await anonymizeStream(store, 'room-ann')
     expect(await collect(other.readAll())).toEqual(before)
   })
 
-  it('given a stream with another name, then it goes on under that, and the old one begins anew', async () => {
+  it('continues a moved stream under its new name, and restarts the old name at revision 0', async () => {
     const { store } = await start()
-    await forget(store, 'room-ann')
+    await anonymizeStream(store, 'room-ann')
     expect(await store.append('room-nobody', [numberedEvent(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
     const retried = numberedEvent(4)
     for (const expected of [3, 3, 'exists'] as const) {
@@ -83,21 +83,21 @@ describe('events that are rewritten at EventStoreDB', () => {
       [1, 11],
     ])
 
-    await forget(store, 'room-ann', 'somebody')
+    await anonymizeStream(store, 'room-ann', 'somebody')
     expect(getEventNumbers(await collect(store.readStream('room-somebody')))).toEqual([10, 11])
     expect(getEventNumbers(await collect(store.readStream('room-nobody')))).toEqual([0, 1, 2, 3, 4, 5])
     expect(await store.append('room-ann', [numberedEvent(0)], 'noStream')).toMatchObject({ ok: true, revision: 0 })
   })
 
-  it('given another process has rewritten an event since it was read, then nothing changes', async () => {
+  it('changes nothing if another process has rewritten an event since it was read', async () => {
     const { store, other } = await start()
-    const stale = (await collect(other.readStream('room-shared'))).map((before) => without(before))
-    const now = await forget(store, 'room-shared')
+    const stale = (await collect(other.readStream('room-shared'))).map((before) => anonymize(before))
+    const now = await anonymizeStream(store, 'room-shared')
     expect(await other.rewrite!(stale)).toBe(false)
     expect(await collect(other.readStream('room-shared'))).toEqual(now)
   })
 
-  it('given a follower that has the old events, then it gets what has changed; one that begins has nothing to change', async () => {
+  it('reports a rewrite to a follower that has the old events, but not to one that starts from the beginning', async () => {
     const { store, other } = await start()
     const batches = async (after: bigint, upTo: bigint): Promise<readonly LogBatch[]> => {
       const found: LogBatch[] = []
@@ -112,7 +112,7 @@ describe('events that are rewritten at EventStoreDB', () => {
     const head = await store.head()
     const old = await collect(store.readStream('room-ann'))
     const following = batches(head, head + 1n)
-    const now = await forget(store, 'room-ann')
+    const now = await anonymizeStream(store, 'room-ann')
     const change = { streams: ['room-ann', 'room-nobody'], ids: old.map(({ id }, index) => [id, now[index]!.id]) }
     expect((await following).map(({ events, rewritten }) => [events, rewritten])).toEqual([[[], change]])
     expect((await batches(head, head + 1n)).map(({ rewritten }) => rewritten)).toEqual([change])

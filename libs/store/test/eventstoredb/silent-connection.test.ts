@@ -5,8 +5,8 @@ import { useEsdbDoubles } from './support.js'
 
 const { start, store: openStore } = useEsdbDoubles()
 
-/** A line that can fall silent: connections that it has swallow everything from then on, as a lost route or a proxy does. */
-const lineTo = async (port: number) => {
+/** Starts a TCP proxy that can silently discard all traffic on its open connections, as a lost route or a broken proxy does. */
+const startProxyTo = async (port: number) => {
   const pairs = new Set<readonly [Socket, Socket]>()
   const relay = createServer((near) => {
     const far = connect(port, '127.0.0.1')
@@ -38,10 +38,10 @@ const lineTo = async (port: number) => {
   }
 }
 
-it('defect 7: given a line that falls silent without being cut, then writers and followers go on by a new one, and nothing is lost or doubled', async () => {
+it('reconnects writers and followers without losing or duplicating events when a connection goes silent', async () => {
   const double = await start()
-  const line = await lineTo(double.port)
-  const store = await openStore({ url: `esdb://127.0.0.1:${line.port}?tls=false&keepAliveInterval=1000&keepAliveTimeout=1000` })
+  const proxy = await startProxyTo(double.port)
+  const store = await openStore({ url: `esdb://127.0.0.1:${proxy.port}?tls=false&keepAliveInterval=1000&keepAliveTimeout=1000` })
   const seen: unknown[] = []
   const following = (async () => {
     for await (const item of flattenBatches(store.follow())) {
@@ -54,10 +54,10 @@ it('defect 7: given a line that falls silent without being cut, then writers and
     }
   })()
   await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
-  line.fallSilent()
-  await expectWithin('an append over a new line', appendOk(store, 'room-1', [numberedEvent(1)], 0))
-  line.fallSilent()
-  await expectWithin('an append over a new line', appendOk(store, 'room-1', [numberedEvent(2)], 'any'))
+  proxy.fallSilent()
+  await expectWithin('an append over a new connection', appendOk(store, 'room-1', [numberedEvent(1)], 0))
+  proxy.fallSilent()
+  await expectWithin('an append over a new connection', appendOk(store, 'room-1', [numberedEvent(2)], 'any'))
   await expectWithin('all events at the follower', following)
   expect(seen).toEqual([0, 1, 2])
   expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1, 2])

@@ -3,7 +3,7 @@ import type { EventStore } from '#store'
 import { startDouble, type Double, type DoubleOptions } from '../../../../test/double/index.js'
 import { openEsdbEventStore, type EsdbEventStoreOptions } from '../../src/eventstoredb/index.js'
 
-/** A double of its own for each test, and stores on it; all are closed behind it. */
+/** Starts protocol doubles and opens stores on them. All of them are closed after each test. */
 export const useEsdbDoubles = () => {
   const open: { close(): Promise<void> }[] = []
   afterEach(async () => {

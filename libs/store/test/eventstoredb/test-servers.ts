@@ -1,10 +1,10 @@
 import { afterAll, beforeAll } from 'vitest'
 import { startDouble, type Double } from '../../../../test/double/index.js'
 
-/** A server that tests may run against, known only once the tests run. */
+/** A server to run tests against. Its URL is available only once the tests are running. */
 export interface EsdbTestServer {
   readonly name: string
-  /** Starts what has to be started; call it in the body of a `describe`. */
+  /** Registers the hooks that start and stop the server. Call it inside a `describe` block. */
   use(): { readonly url: string }
 }
 
@@ -24,13 +24,13 @@ const double: EsdbTestServer = {
   },
 }
 
-/** The double always; a real server where `TEST_EVENTSTORE_URL` names one. */
+/** Always includes the protocol double. Includes a real server too if `TEST_EVENTSTORE_URL` is set. */
 export const esdbTestServers: readonly EsdbTestServer[] = [
   double,
   ...(real ? [{ name: 'a real EventStoreDB', use: () => ({ url: real }) }] : []),
 ]
 
-/** Says plainly what the results are worth. */
+/** Prints whether the tests ran against a real EventStoreDB or only against the double. */
 export const logTestedServers = (what: string): void =>
   console.log(
     real

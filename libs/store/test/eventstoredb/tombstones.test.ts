@@ -5,13 +5,13 @@ import { appendOk, collect, numberedEvent, getEventNumbers, createUniqueCategory
 import { esdbTestServers } from './test-servers.js'
 import { useEsdbDoubles } from './support.js'
 
-/** A hard deletion leaves a mark in the log. It is no event, but the server counts it against the limit of a reading. */
-describe.each(esdbTestServers)('streams that were deleted for good on $name', (engine) => {
+/** A hard delete leaves a tombstone in the log. The store hides it, but the server counts it against a read's limit. */
+describe.each(esdbTestServers)('permanently deleted streams on $name', (engine) => {
   const server = engine.use()
   const { store: openStore } = useEsdbDoubles()
 
-  /** Event 0, and after it so many marks. */
-  const givenMarks = async (count: number) => {
+  /** Writes one event, followed by `count` tombstones. */
+  const writeTombstones = async (count: number) => {
     const store = await openStore(server)
     const prefix = `${createUniqueCategory()}-`
     const { position } = await appendOk(store, `${prefix}kept`, [numberedEvent(0)])
@@ -23,24 +23,24 @@ describe.each(esdbTestServers)('streams that were deleted for good on $name', (e
     return { store, prefix, position }
   }
 
-  it.each([1, 2, 60])('given %i marks at the end of the log, then the events before them are its head, and are read', async (count) => {
-    const { store, prefix, position } = await givenMarks(count)
+  it.each([1, 2, 60])('finds and reads the last event when it is followed by %i tombstones', async (count) => {
+    const { store, prefix, position } = await writeTombstones(count)
     expect(await store.head()).toBeGreaterThanOrEqual(position)
     expect(await store.last([prefix])).toMatchObject({ position })
     expect(await store.last([`${prefix}k`])).toMatchObject({ position })
     expect(getEventNumbers(await collect(store.readAll({ prefixes: [prefix] })))).toEqual([0])
   })
 
-  it('given marks between events, when some are asked for, then so many come', async () => {
-    const { store, prefix, position } = await givenMarks(5)
+  it('does not count tombstones against the limit of a read', async () => {
+    const { store, prefix, position } = await writeTombstones(5)
     await appendOk(store, `${prefix}kept`, [numberedEvent(1), numberedEvent(2), numberedEvent(3)])
     expect(getEventNumbers(await collect(store.readAll({ prefixes: [prefix], limit: 3 })))).toEqual([0, 1, 2])
     expect(getEventNumbers(await collect(store.readAll({ after: position, prefixes: [prefix], limit: 1 })))).toEqual([1])
   })
 
-  it('given more marks in a row than one reading takes, then a follower learns of each, and of the events behind them', async () => {
+  it('reports every deletion and the later events to a follower when there are more tombstones than fit in a batch', async () => {
     const count = maxEventsPerBatch + 10
-    const { store, prefix, position } = await givenMarks(count)
+    const { store, prefix, position } = await writeTombstones(count)
     await appendOk(store, `${prefix}kept`, [numberedEvent(1)])
     const numbers: unknown[] = []
     const gone = new Set<string>()

@@ -3,7 +3,7 @@ import type { EventStore, JsonObject } from '#store'
 import { createEmbeddedProjections, type ProjectionDefinition, type Projections, type ReadEmittedOptions } from '#store/projections'
 import { createMemoryStore } from '../memory-store.js'
 
-/** Emits one entry for each event, to a stream of its room. */
+/** Defines a projection that emits one entry per event to a stream for the event's room. */
 const counting = (more = ''): ProjectionDefinition => ({
   name: 'room-count',
   version: 3,
@@ -29,7 +29,7 @@ beforeEach(() => {
   }
 })
 
-const happen = async (count: number, stream = 'room-1', metadata: JsonObject = {}): Promise<void> => {
+const appendEvents = async (count: number, stream = 'room-1', metadata: JsonObject = {}): Promise<void> => {
   for (let n = 0; n < count; n += 1) {
     for (const type of ['Happened', 'Unheard']) {
       await store.append(stream, [{ id: `${stream} ${type} ${crypto.randomUUID()}`, type, data: {}, metadata }], 'any')
@@ -40,20 +40,20 @@ const entries = (projections: Projections, stream = 'roomCount-1', options?: Rea
   Array.fromAsync(projections.readEmitted(stream, options))
 const revisions = async (...args: Parameters<typeof entries>) => (await entries(...args)).map(({ revision }) => revision)
 
-describe('projections that run when they are asked', () => {
-  it('given events that come in between, then each reading has an entry for every one, and handles only the new ones', async () => {
+describe('embedded projections', () => {
+  it('include new events on each read, and process only those', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
-    await happen(2)
+    await appendEvents(2)
     expect((await entries(projections)).map(({ data }) => data)).toEqual([{ revision: 0 }, { revision: 2 }])
     read = 0
-    await happen(1)
+    await appendEvents(1)
     expect(await revisions(projections)).toEqual([0, 1, 2])
     expect(read).toBe(2)
   })
 
-  it('given many entries, then they are read from both ends, from a revision and up to a limit', async () => {
+  it('support reading in both directions, from a revision, and with a limit', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
-    await happen(700)
+    await appendEvents(700)
     expect(await revisions(projections)).toEqual(Array.from({ length: 700 }, (_, index) => index))
     expect(await revisions(projections, 'roomCount-1', { direction: 'backwards', limit: 2 })).toEqual([699, 698])
     expect(await revisions(projections, 'roomCount-1', { from: 5, limit: 2 })).toEqual([5, 6])
@@ -62,8 +62,8 @@ describe('projections that run when they are asked', () => {
     expect(await revisions(projections, 'another-1')).toEqual([])
   })
 
-  it('given an entry, then it names its cause, and has the same id each time', async () => {
-    await happen(1, 'room-1', { $correlationId: 'c-1' })
+  it('give each entry a stable ID and a reference to its source event', async () => {
+    await appendEvents(1, 'room-1', { $correlationId: 'c-1' })
     const [first] = await entries(createEmbeddedProjections(store, [counting()]))
     const [cause] = await Array.fromAsync(store.readStream('room-1'))
     expect(first).toMatchObject({ type: 'Counted', metadata: { $causedBy: cause!.id, $correlationId: 'c-1' } })
@@ -72,19 +72,19 @@ describe('projections that run when they are asked', () => {
     expect(again!.id).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-5/)
   })
 
-  it('given a text that throws, then the reading names the event, and the next one tries again', async () => {
+  it('name the event on which a handler throws, and try again on the next read', async () => {
     const projections = createEmbeddedProjections(store, [counting(`if (e.sequenceNumber === 2) throw new Error('cannot count that');`)])
-    await happen(1)
+    await appendEvents(1)
     expect(await revisions(projections)).toEqual([0])
-    await happen(1)
+    await appendEvents(1)
     for (let tries = 0; tries < 2; tries += 1) {
       await expect(entries(projections)).rejects.toThrow(/cannot count that.*2@room-1/)
     }
   })
 
-  it('given a rebuild or a status, then a name that is not known is refused, and all is as new as the log', async () => {
+  it('rebuild on request, reject unknown names, and always report that they are caught up', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
-    await happen(2)
+    await appendEvents(2)
     await entries(projections)
     await projections.rebuild('room-count')
     expect(await revisions(projections)).toEqual([0, 1])
@@ -97,10 +97,10 @@ describe('projections that run when they are asked', () => {
     ])
   })
 
-  it('given a machine that stands still for longer than a handler may take, then the events are handled again', async () => {
-    // Waits without using the processor.
+  it('retry a run that timed out without using CPU time', async () => {
+    // This blocks the thread without using CPU time.
     const still = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7000)'
-    await happen(1)
+    await appendEvents(1)
     const projections = createEmbeddedProjections(store, [counting(`if (!globalThis.slept) { globalThis.slept = true; ${still} }`)])
     expect(await revisions(projections)).toEqual([0])
   })

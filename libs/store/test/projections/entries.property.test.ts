@@ -18,8 +18,8 @@ const textOf = (name: string): string => projectionDefinitions.find((definition)
 describe.each([
   ['room-history', 'roomHistory', 'RoomHistoryEntry', historyFact],
   ['owner-trail', 'ownerTrail', 'OwnerTrailEntry', toOwnerTrailEntry],
-] as const)('%s: entries', (name, category, type, entryOf) => {
-  it('given any facts, then each has one entry that says what the fact says, in the stream of its room, in their order', () => {
+] as const)('the %s projection', (name, category, type, entryOf) => {
+  it('emits one matching entry per fact, in order, to the stream for the room', () => {
     fc.assert(
       fc.property(arbitraryLedgers, (facts) => {
         const run = createProjectionRunner(textOf(name))
@@ -31,7 +31,7 @@ describe.each([
     )
   })
 
-  it('given requests and outcomes, then they have none', () => {
+  it('emits nothing for requests and their outcomes', () => {
     const run = createProjectionRunner(textOf(name))
     run.feed(
       createHistoryFact(1, 'RoomUpdateRequested'),
@@ -42,7 +42,7 @@ describe.each([
     expect(run.emitted).toEqual([])
   })
 
-  it('given what goes with a fact, then the entry carries it', () => {
+  it('copies the metadata of a fact to its entry', () => {
     const more = { operationId: 'op-1', attribution: 'ambiguous', occurredAfter: 'a', claimedAt: 'b' }
     const run = createProjectionRunner(textOf(name))
     run.feed(createHistoryFact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, more))

@@ -7,7 +7,7 @@ const { source } = projectionDefinitions.find(({ name }) => name === 'room-histo
 
 export const timestampAt = (ms: number): string => new Date(Date.UTC(2026, 2, 26) + ms).toISOString()
 
-/** A fact that happened so many milliseconds after midnight. */
+/** Creates a fact that occurred `ms` milliseconds after midnight. */
 export const createHistoryFact = (ms: number, type: string, data: JsonObject = {}, metadata: JsonObject = {}): ProjectionInputEvent => ({
   type,
   data: { roomId: '1', ...data },
@@ -22,7 +22,7 @@ export const createHistoryFact = (ms: number, type: string, data: JsonObject = {
 })
 export const createdFact = (ms: number, info: JsonObject = {}, owner = 'ann'): ProjectionInputEvent =>
   createHistoryFact(ms, 'RoomCreated', { owner, info })
-/** A create that is only known to the second. */
+/** Creates a `RoomCreated` fact whose time is accurate only to the second. */
 export const createdFactWithCoarseTime = (ms: number, info: JsonObject = {}): ProjectionInputEvent =>
   createHistoryFact(ms, 'RoomCreated', { info }, { timeSource: 'createTime' })
 export const renamedFact = (ms: number, roomName: string): ProjectionInputEvent =>
@@ -33,7 +33,7 @@ export const observedFact = (ms: number, owner: string, info: JsonObject = {}): 
   createHistoryFact(ms, 'RoomObserved', { exists: true, owner, info })
 export const observedMissingFact = (ms: number): ProjectionInputEvent => createHistoryFact(ms, 'RoomObserved', { exists: false })
 
-/** Feeds facts in the order given, and shows what was emitted, and what is read off it. */
+/** Projects the facts in the given order. Returns the emitted entries and the room history that is computed from them. */
 export const projectHistory = (...facts: ProjectionInputEvent[]) => {
   const run = createProjectionRunner(source)
   run.feed(...facts)

@@ -2,14 +2,14 @@ import type { JsonObject } from '#store'
 import { createdFact, destroyedFact, createHistoryFact, createdFactWithCoarseTime, renamedFact, observedFact } from './history.js'
 import type { ProjectionInputEvent } from './projection-runner.js'
 
-/** What a remote user can put into an event, one story of one room each: facts, and the requests before them. */
+/** The facts and requests of one room, with hostile content that a remote user could supply. */
 export interface HostileCase {
   readonly what: string
   readonly events: readonly ProjectionInputEvent[]
 }
 
 const controls = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code)).join('')
-/** As escapes look in JSON, but meant as they stand: backslashes in front of letters. */
+/** Literal backslashes followed by letters, which look like JSON escape sequences but are not. */
 const lookalikes = '\\n \\u000a \\\\u0000 \\\\\\n \\" \\\\" \\u2028 %0A %25 \\'
 const marks = '\uffff \uffffn \uffffu000a \uffffffff \uffffx \ufffe \ufffd'
 export const problematicCharacters: Readonly<Record<string, string>> = {
@@ -17,17 +17,17 @@ export const problematicCharacters: Readonly<Record<string, string>> = {
   'a NUL': '\0',
   'all control characters': `a${controls}b\u007f\u0085`,
   'line and paragraph separators': 'a\u2028b\u2029c',
-  'texts that look like escapes': lookalikes,
-  'escapes next to texts that look like them': `\n\\n\0\\u0000\\\n\\\\\0"\n"\t\\`,
-  'the sign that others are marked with': marks,
-  'all of it at once': `${controls}${lookalikes}\u2028${marks}\n${lookalikes}${marks}\0`,
+  'strings that look like escape sequences': lookalikes,
+  'real escape sequences next to lookalikes': `\n\\n\0\\u0000\\\n\\\\\0"\n"\t\\`,
+  'the internal marker character U+FFFF': marks,
+  'all problematic characters together': `${controls}${lookalikes}\u2028${marks}\n${lookalikes}${marks}\0`,
   'half surrogate pairs': 'a\ud83d b\ude00 \ude00\ud83d',
-  'emoji and signs beyond the BMP': '😀👩‍👩‍👧‍👦𝒳\u{10ffff}\ue000\u202e\u200d\ufeff',
-  'nothing at all': '',
-  'only blanks': ' \u00a0\u3000',
+  'emoji and characters outside the BMP': '😀👩‍👩‍👧‍👦𝒳\u{10ffff}\ue000\u202e\u200d\ufeff',
+  'an empty string': '',
+  'only whitespace': ' \u00a0\u3000',
 }
 
-/** Names that JavaScript, or a text that codes names, might take for its own. */
+/** Names that have a special meaning to JavaScript or to the projections' own encoding of field names. */
 const reserved = [
   '__proto__',
   'constructor',
@@ -52,7 +52,7 @@ const reserved = [
 const object = (pairs: readonly (readonly [string, string])[]): JsonObject => Object.fromEntries(pairs)
 const evidence = (body: string): JsonObject => ({ callback: { command: 'c', body } })
 
-/** A life in which names and values hold a text, everywhere where a remote user's may stand, and come up again later. */
+/** Builds a room's life in which `text` appears repeatedly in every name and value that a remote user controls. */
 const lifeWith = (text: string): ProjectionInputEvent[] => {
   const actor = { actor: { kind: 'account', id: text }, ...evidence(JSON.stringify({ [text]: text }, null, 2)) }
   const asked = { requestedBy: { kind: 'apiKey', id: 'k', onBehalfOf: text }, reason: text }
@@ -94,14 +94,14 @@ export const hostileCases: readonly HostileCase[] = [
     ],
   },
   {
-    what: 'odd numbers',
+    what: 'unusual numbers',
     events: [0, -0, Infinity, 1e308, 5e-324, 1e21, 1e-7, 2 ** 53 + 1, 0.1 + 0.2, -1.5].flatMap((number, i) => [
       createHistoryFact(i * 2, 'RoomUpdated', { info: { maxMemberCount: Number.isFinite(number) ? number : null, category: [number, i] } }),
       createHistoryFact(i * 2 + 1, 'RoomUpdated', { info: { maxMemberCount: 1 } }),
     ]),
   },
   {
-    what: 'deep JSON where nothing is expected',
+    what: 'deeply nested JSON in unknown fields',
     events: [
       createHistoryFact(1, 'RoomCreated', { owner: 'ann', info: {}, unknown: nested(30) }, { unknown: nested(30) }),
       createHistoryFact(2, 'RoomUpdated', { info: { roomName: 'B' } }, evidence(JSON.stringify(nested(1000)))),

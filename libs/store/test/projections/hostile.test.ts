@@ -4,9 +4,9 @@ import { problematicCharacters, hostileCases } from './hostile-events.js'
 import { createdFact, createHistoryFact, projectHistory } from './history.js'
 import { createProjectionRunner } from './projection-runner.js'
 
-describe('what a remote user can put into an event, on the embedded engine', () => {
+describe('hostile event content on the embedded engine', () => {
   it.each(hostileCases.map(({ what, events }) => [what, events] as const))(
-    'given %s, then a run that was begun again before each event emits the same entries',
+    'emits the same entries for %s when the projection is restarted after each event',
     (_, events) => {
       for (const { source } of projectionDefinitions) {
         const [warm, cold] = [createProjectionRunner(source), createProjectionRunner(source)]
@@ -22,7 +22,7 @@ describe('what a remote user can put into an event, on the embedded engine', () 
   )
 
   it.each(Object.entries(problematicCharacters).filter(([what]) => what !== 'half surrogate pairs'))(
-    'given %s as key, value and account, then entries show exactly that',
+    'preserves %s in keys, values, and account names',
     (_, text) => {
       const { entries } = projectHistory(
         createdFact(1, { roomName: text }, text),
@@ -42,12 +42,12 @@ describe('what a remote user can put into an event, on the embedded engine', () 
     },
   )
 
-  it('given half a surrogate pair, then U+FFFD stands for it', () => {
+  it('replaces a lone surrogate with U+FFFD', () => {
     const { last } = projectHistory(createdFact(1), createHistoryFact(2, 'RoomMetadataSet', { entries: { 'a\ud83d': '\ude00😀' } }))
     expect(last.changes).toEqual([{ field: 'metadata.a\ufffd', before: null, after: '\ufffd😀', applied: true }])
   })
 
-  it('given more values than one fact may have, then the first are shown, and how many are left out', () => {
+  it('keeps the first 128 values of a fact, and reports how many were omitted', () => {
     const entries = Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`k${index}`, 'v']))
     const { last } = projectHistory(createdFact(1), createHistoryFact(2, 'RoomMetadataSet', { entries }))
     expect(last.changes).toHaveLength(128)

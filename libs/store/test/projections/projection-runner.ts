@@ -1,7 +1,7 @@
 import type { Json, JsonObject, RecordedEvent } from '#store'
 import { compileProjection } from '../../src/projections/compile.js'
 
-/** An event as a test tells it; what is left out does not matter there. */
+/** A test event. Fields that do not matter to the test can be omitted. */
 export interface ProjectionInputEvent {
   readonly stream?: string
   readonly type?: string
@@ -10,7 +10,7 @@ export interface ProjectionInputEvent {
   readonly id?: string
 }
 
-/** Numbers events as a store does. */
+/** Assigns revisions and positions to events, as a store would. */
 export const createEventNumberer = (): ((event: ProjectionInputEvent) => RecordedEvent) => {
   const revisions = new Map<string, number>()
   let count = 0
@@ -22,7 +22,7 @@ export const createEventNumberer = (): ((event: ProjectionInputEvent) => Recorde
   }
 }
 
-/** Runs a projection's text without a store: events in, emitted events out. */
+/** Runs a projection's source without a store, and collects the events that it emits. */
 export const createProjectionRunner = (source: string, name = 'p') => {
   const compile = () => compileProjection({ name, version: 1, emits: true, source })
   const record = createEventNumberer()

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { createdFact, createHistoryFact, projectHistory } from './history.js'
 
-// What EventStoreDB 22.10 stumbles over: its engine takes U+2028 and U+2029 in a body for the end of a line.
-describe('characters that EventStoreDB stumbles over', () => {
+// The projection engine in EventStoreDB 22.10 treats U+2028 and U+2029 in an event body as line terminators.
+describe('characters that EventStoreDB mishandles', () => {
   const odd = 'a\nb\u0001c%0Ad\u2028e\u2029'
 
-  it('given odd names of keys and accounts, then entries show them as they are', () => {
+  it('are preserved in metadata keys and account names', () => {
     const { last, entries } = projectHistory(
       createdFact(0),
       createHistoryFact(1, 'RoomMetadataSet', { entries: { [odd]: odd } }),
@@ -16,7 +16,7 @@ describe('characters that EventStoreDB stumbles over', () => {
     expect(last.changes).toEqual([{ field: 'admins', before: [], after: [odd], applied: true }])
   })
 
-  it('given a late create that moves the values to another life, then names stay as they are', () => {
+  it('are preserved when a late RoomCreated moves the values to another life', () => {
     const { last } = projectHistory(
       createdFact(0),
       createHistoryFact(50, 'RoomMetadataSet', { entries: { [odd]: 'v' } }),

@@ -2,10 +2,10 @@ import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
 import { validateProjection, projectionDefinitions } from '#store/projections'
 
-const given = (source: string) => () => validateProjection({ name: 'p', version: 1, emits: true, source })
+const validating = (source: string) => () => validateProjection({ name: 'p', version: 1, emits: true, source })
 
-describe('the check before a text is sent', () => {
-  it('given the projections of the ledger, then they pass, and handle facts of rooms', () => {
+describe('validateProjection', () => {
+  it("accepts the ledger's projections, and reports that they handle room facts", () => {
     for (const definition of projectionDefinitions) {
       const { category, types } = validateProjection(definition)
       expect([category, types?.has('RoomDestroyed'), types?.has('RequestAccepted')]).toEqual(['room', true, false])
@@ -13,21 +13,21 @@ describe('the check before a text is sent', () => {
   })
 
   it.each([
-    ['does not compile', "fromCategory('room').when({", /projection p: SyntaxError/],
-    ['calls what is not there', "fromKitchen('room').when({})", /projection p: .*fromKitchen/],
-    ['throws as it defines itself', "throw new Error('no')", /projection p: Error: no/],
-    ['names no source', '(() => {})()', /projection p: .*must call fromCategory/],
-    ['does not end', 'for (;;);', /projection p: .*timed out/],
-    ['reads the whole log', 'fromAll().when({ A: () => {} })', /projection p: .*fromAll is not defined/],
-    ['keeps a state', "fromCategory('a').when({ $init: () => ({}), A: () => {} })", /projection p: .*\$init is not supported/],
-    ['reads two categories', "fromCategory('a', 'b').when({ A: () => {} })", /projection p: .*one category/],
-  ])('given a text that %s, then it is refused by name', (_, source, message) => {
-    expect(given(source)).toThrow(message)
+    ['does not compile', "fromCategory('room').when({", /Projection p: SyntaxError/],
+    ['calls an unknown function', "fromKitchen('room').when({})", /Projection p: .*fromKitchen/],
+    ['throws at the top level', "throw new Error('no')", /Projection p: Error: no/],
+    ['reads no category', '(() => {})()', /Projection p: .*must call fromCategory/],
+    ['never terminates', 'for (;;);', /Projection p: .*timed out/],
+    ['reads the whole log', 'fromAll().when({ A: () => {} })', /Projection p: .*fromAll is not defined/],
+    ['keeps state', "fromCategory('a').when({ $init: () => ({}), A: () => {} })", /Projection p: .*\$init is not supported/],
+    ['reads two categories', "fromCategory('a', 'b').when({ A: () => {} })", /Projection p: .*one category/],
+  ])('rejects a projection that %s, and names it in the error', (_, source, message) => {
+    expect(validating(source)).toThrow(message)
   })
 })
 
-/** What the engine of EventStoreDB 22.10 was seen to lack, and what is too new to rely on there. */
-const beyond = (source: string): string[] => {
+/** Lists the features in `source` that EventStoreDB 22.10 is known to lack, or that are too new to rely on there. */
+const findUnsupportedFeatures = (source: string): string[] => {
   const found: string[] = []
   const missing = new Set([
     'replaceAll',
@@ -72,16 +72,16 @@ const beyond = (source: string): string[] => {
   return found
 }
 
-describe('the JavaScript of EventStoreDB 22.10', () => {
+describe('JavaScript compatibility with EventStoreDB 22.10', () => {
   it.each(projectionDefinitions.map((definition) => [definition.name, definition.source]))(
-    'given %s, then it stays within it',
+    'finds no unsupported features in %s',
     (_, source) => {
-      expect(beyond(source)).toEqual([])
+      expect(findUnsupportedFeatures(source)).toEqual([])
     },
   )
 
-  it('given a text that does not, then it is seen', () => {
-    expect(beyond('class A {}; new A(); a.replaceAll(/(?<n>x)/, b); a ??= new Date(); Math.random()')).toEqual([
+  it('detects unsupported features', () => {
+    expect(findUnsupportedFeatures('class A {}; new A(); a.replaceAll(/(?<n>x)/, b); a ??= new Date(); Math.random()')).toEqual([
       'class',
       'new A',
       'replaceAll',

@@ -1,4 +1,4 @@
-// How many appends a second, beside the floor: the same rows in the same batches on bare node:sqlite.
+// Measures appends per second against a baseline that writes the same rows in the same batches directly with node:sqlite. Usage:
 // node --conditions=source --import ./test/support/run-typescript.mjs libs/store/test/sqlite/append-speed.ts [directory]
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -51,9 +51,9 @@ const bare = async (batch: number): Promise<number> => {
 try {
   for (const callers of [1, 32, 256]) {
     const store = await throughStore(callers)
-    const floor = await bare(callers)
+    const baseline = await bare(callers)
     console.log(
-      `${callers} callers: ${Math.round(store)} appends/s; bare node:sqlite ${Math.round(floor)}; ${((100 * store) / floor).toFixed(0)} %`,
+      `${callers} callers: ${Math.round(store)} appends/s; bare node:sqlite ${Math.round(baseline)}; ${((100 * store) / baseline).toFixed(0)} %`,
     )
   }
 } finally {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 
-// Appends without end, from several writers at once, and prints each id once it is acknowledged. It lives until it is killed.
+// Appends from several concurrent writers until it is killed, and prints each event ID once it is acknowledged.
 const store = await openSqliteEventStore(process.argv[2]!)
 const write = async (writer: number): Promise<never> => {
   for (let revision = -1; ;) {
@@ -13,7 +13,7 @@ const write = async (writer: number): Promise<never> => {
     }))
     const result = await store.append(`crash-${process.pid}-${writer}`, events, revision < 0 ? 'noStream' : revision)
     if (!result.ok) {
-      throw new Error(`writer ${writer} is alone on its stream and met ${result.actual}`)
+      throw new Error(`Writer ${writer} is the only writer of its stream, but got a conflict at revision ${result.actual}`)
     }
     revision = result.revision
     process.stdout.write(events.map(({ id }) => `${id}\n`).join(''))

@@ -9,7 +9,7 @@ import { createDirectoryForTest } from './temporary-directory.js'
 
 const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
 
-/** Starts a process that appends to the file until it is killed. Resolves once it has been promised the first ids. */
+/** Starts a process that appends to the file until it is killed. Resolves once its first appends have been acknowledged. */
 const startAppending = async (path: string) => {
   const child = spawn(process.execPath, [
     '--conditions=source',
@@ -18,24 +18,24 @@ const startAppending = async (path: string) => {
     here('appending-child.ts'),
     path,
   ])
-  let printed = ''
-  let complaints = ''
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text))
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (complaints += text))
+  let stdout = ''
+  let stderr = ''
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text))
   const ended = once(child, 'close')
   await Promise.race([once(child.stdout, 'data'), ended])
   return async (): Promise<readonly string[]> => {
     child.kill('SIGKILL')
     const [, signal] = await ended
     if (signal !== 'SIGKILL') {
-      throw new Error(`the child ended by itself: ${complaints}`)
+      throw new Error(`The child process exited before it was killed: ${stderr}`)
     }
     // The last line may be cut off.
-    return printed.split('\n').slice(0, -1)
+    return stdout.split('\n').slice(0, -1)
   }
 }
 
-it('has every acknowledged event exactly once after its process was killed', async () => {
+it('keeps every acknowledged event exactly once when the process is killed', async () => {
   const path = join(createDirectoryForTest(), 'store.db')
   const acknowledged: string[] = []
   for (let round = 0; round < 5; round += 1) {
@@ -61,10 +61,10 @@ it('has every acknowledged event exactly once after its process was killed', asy
   }
 })
 
-it('can be opened by the next process the moment the one before was killed', async () => {
+it('can be opened immediately after the process that had it open is killed', async () => {
   const path = join(createDirectoryForTest(), 'store.db')
   const kill = await startAppending(path)
-  await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'StoreFileRefused', reason: 'inUse' })
+  await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'UnusableStoreFile', reason: 'inUse' })
   await kill()
   const store = await openSqliteEventStore(path)
   expect(await store.head()).toBeGreaterThan(0n)

@@ -12,50 +12,62 @@ import { collectMessages } from '../../../../test/support/test-logger.js'
 
 const alter = (path: string, sql: string) => {
   using db = new DatabaseSync(path)
-  // What damage does knows no rules.
+  // Real corruption does not respect constraints either.
   db.exec(`PRAGMA ignore_check_constraints = ON; ${sql}`)
 }
 const contents = (path: string) =>
   ['', '-wal', '-head'].map((suffix) => (existsSync(path + suffix) ? readFileSync(path + suffix).toString('base64') : ''))
 
-const wounds: readonly { name: string; hurt: (path: string) => void; says: RegExp }[] = [
+const corruptions: readonly { name: string; corrupt: (path: string) => void; expectedMessage: RegExp }[] = [
   {
     name: 'an altered event',
-    hurt: (path) => alter(path, `UPDATE events SET data = replace(data, '7', '8') WHERE position = 8`),
-    says: /the event at position 8 is not as it was written/,
+    corrupt: (path) => alter(path, `UPDATE events SET data = replace(data, '7', '8') WHERE position = 8`),
+    expectedMessage: /the event at position 8 is corrupt/,
   },
-  { name: 'an event that is gone', hurt: (path) => alter(path, 'DELETE FROM events WHERE position = 8'), says: /position 8 is missing/ },
   {
-    name: 'a missing end',
-    hurt: (path) => alter(path, 'DELETE FROM events WHERE position > 30'),
-    says: /it ends at position 30, but events up to 40 were acknowledged/,
+    name: 'a missing event',
+    corrupt: (path) => alter(path, 'DELETE FROM events WHERE position = 8'),
+    expectedMessage: /position 8 is missing/,
   },
-  { name: 'a file of nothing', hurt: (path) => truncateSync(path), says: /nothing in it, but .*store\.db-head counts 40 events/ },
-  { name: 'a file that is gone', hurt: (path) => rmSync(path), says: /nothing in it, but .*store\.db-head counts 40 events/ },
-  { name: 'a file cut in its middle', hurt: (path) => truncateSync(path, 8192), says: /is damaged/ },
   {
-    name: 'a head that makes no sense',
-    hurt: (path) => writeFileSync(`${path}-head`, '41 7\n'),
-    says: /does not say how far .*store\.db has/,
+    name: 'a file without its last events',
+    corrupt: (path) => alter(path, 'DELETE FROM events WHERE position > 30'),
+    expectedMessage: /it ends at position 30, but events up to 40 were acknowledged/,
+  },
+  {
+    name: 'an empty file',
+    corrupt: (path) => truncateSync(path),
+    expectedMessage: /missing or empty, but .*store\.db-head shows that it had 40 events/,
+  },
+  {
+    name: 'a deleted file',
+    corrupt: (path) => rmSync(path),
+    expectedMessage: /missing or empty, but .*store\.db-head shows that it had 40 events/,
+  },
+  { name: 'a truncated file', corrupt: (path) => truncateSync(path, 8192), expectedMessage: /is damaged/ },
+  {
+    name: 'a corrupt head file',
+    corrupt: (path) => writeFileSync(`${path}-head`, '41 7\n'),
+    expectedMessage: /last event in .*store\.db cannot be read/,
   },
 ]
 
 describe('a damaged file', () => {
-  it.each(wounds)('$name: refused with the remedy, and left as it is', async ({ hurt, says }) => {
+  it.each(corruptions)('rejects $name, explains how to recover, and modifies nothing', async ({ corrupt, expectedMessage }) => {
     const path = await createFilledStore()
-    hurt(path)
+    corrupt(path)
     const before = contents(path)
     for (const _ of [1, 2]) {
       await expect(openSqliteEventStore(path)).rejects.toMatchObject({
-        name: 'StoreFileRefused',
+        name: 'UnusableStoreFile',
         reason: 'damaged',
-        message: expect.stringMatching(new RegExp(`${path}.*${says.source}.*backup`)),
+        message: expect.stringMatching(new RegExp(`${path}.*${expectedMessage.source}.*backup`)),
       })
     }
     expect(contents(path)).toEqual(before)
   })
 
-  it('an end that only the write-ahead log had, and has no more: refused, and the log is left as it is', async () => {
+  it('rejects a file whose last events were in a corrupt write-ahead log, and leaves that log unchanged', async () => {
     const path = join(createDirectoryForTest(), 'store.db')
     const store = await openSqliteEventStore(path)
     onTestFinished(() => store.close())
@@ -74,7 +86,7 @@ describe('a damaged file', () => {
     expect(readFileSync(`${copy}-wal`).equals(log)).toBe(true)
   })
 
-  it('the head of another ledger beside it: refused', async () => {
+  it('rejects a file whose head file belongs to another ledger', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     copyFileSync(`${other}-head`, `${path}-head`)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({
@@ -82,7 +94,7 @@ describe('a damaged file', () => {
     })
   })
 
-  it('a copy without its head is opened, and gets one', async () => {
+  it('opens a copy that has no head file, and creates one', async () => {
     const path = await createFilledStore()
     rmSync(`${path}-head`)
     await (await openSqliteEventStore(path)).close()
@@ -91,26 +103,26 @@ describe('a damaged file', () => {
   })
 })
 
-describe('a file that was closed in good order', () => {
-  const loseABit = (path: string) => {
+describe('a file that was closed cleanly', () => {
+  const corruptSilently = (path: string) => {
     const { mtime } = statSync(path)
     alter(path, `UPDATE events SET type = 'Other' WHERE position = 8`)
-    // A disk that loses something does not say when.
+    // Disk corruption does not change the modification time.
     utimesSync(path, mtime, mtime)
   }
 
-  it('is opened without looking through it; what its disk has lost is found later, ends the store, and is refused from then on', async () => {
+  it('opens without a full check, and is rejected once the delayed check has found corruption', async () => {
     const path = await createFilledStore()
-    loseABit(path)
+    corruptSilently(path)
     const logged: string[] = []
-    const patience = { maxInlineBytes: Infinity, waitMs: 0 }
-    const store = await openSqliteEventStore({ path, patience, logger: collectMessages(logged) })
-    await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is not as it was written/)])
+    const integrityLimits = { maxInlineBytes: Infinity, waitMs: 0 }
+    const store = await openSqliteEventStore({ path, integrityLimits, logger: collectMessages(logged) })
+    await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is corrupt/)])
     await store.close()
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason: 'damaged' })
   })
 
-  it('is looked through at once when another file has taken its place', async () => {
+  it('is checked immediately if it was replaced by another file', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     alter(other, `UPDATE events SET type = 'Other' WHERE position = 8`)
     for (const suffix of ['', '-head']) {
@@ -121,42 +133,42 @@ describe('a file that was closed in good order', () => {
 })
 
 describe('a large file', () => {
-  it('is looked through in a thread, and refused as a small one', async () => {
-    const patience = { maxInlineBytes: 0, waitMs: 30_000 }
-    const path = await createFilledStore({ patience })
-    await (await openSqliteEventStore({ path, patience })).close()
+  it('is checked in a worker thread, and rejected if it is corrupt', async () => {
+    const integrityLimits = { maxInlineBytes: 0, waitMs: 30_000 }
+    const path = await createFilledStore({ integrityLimits })
+    await (await openSqliteEventStore({ path, integrityLimits })).close()
     alter(path, 'UPDATE events SET metadata = data WHERE position = 8')
-    await expect(openSqliteEventStore({ path, patience })).rejects.toMatchObject({
+    await expect(openSqliteEventStore({ path, integrityLimits })).rejects.toMatchObject({
       reason: 'damaged',
-      message: expect.stringMatching(/position 8 is not as/),
+      message: expect.stringMatching(/position 8 is corrupt/),
     })
   })
 
-  it('whose search takes long is opened meanwhile; what is found ends the store and is logged', async () => {
+  it('opens while a slow check is running, then logs the corruption and rejects all calls', async () => {
     const path = await createFilledStore()
     alter(path, `UPDATE events SET type = 'Other' WHERE position = 8`)
     const logged: string[] = []
-    const store = await openSqliteEventStore({ path, patience: { maxInlineBytes: 0, waitMs: 0 }, logger: collectMessages(logged) })
+    const store = await openSqliteEventStore({ path, integrityLimits: { maxInlineBytes: 0, waitMs: 0 }, logger: collectMessages(logged) })
     onTestFinished(() => store.close())
-    await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is not as it was written.*docs\/how-to/)])
-    const away = { name: 'StoreUnavailable', message: expect.stringMatching(/damaged/) }
-    await expect(store.head()).rejects.toMatchObject(away)
-    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toMatchObject(away)
+    await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is corrupt.*docs\/how-to/)])
+    const unavailable = { name: 'StoreUnavailable', message: expect.stringMatching(/damaged/) }
+    await expect(store.head()).rejects.toMatchObject(unavailable)
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toMatchObject(unavailable)
   })
 })
 
-describe('damage that comes while the store is at work', () => {
+describe('corruption while the store is open', () => {
   it.each([
-    ['an event read in its stream', (path: string) => alter(path, `UPDATE events SET id = 'x' WHERE position = 8`), 'stream'],
-    ['an event read in the log', (path: string) => alter(path, `UPDATE events SET stream = 'room-9' WHERE position = 8`), 'log'],
-    ['an event that is gone', (path: string) => alter(path, 'DELETE FROM events WHERE position = 8'), 'stream'],
-    ['an event that is gone from the log', (path: string) => alter(path, 'DELETE FROM events WHERE position = 8'), 'log'],
-  ])('%s: no answer rather than a wrong one', async (_, hurt, where) => {
+    ['an altered event in a stream', (path: string) => alter(path, `UPDATE events SET id = 'x' WHERE position = 8`), 'stream'],
+    ['an altered event in the log', (path: string) => alter(path, `UPDATE events SET stream = 'room-9' WHERE position = 8`), 'log'],
+    ['a missing event in a stream', (path: string) => alter(path, 'DELETE FROM events WHERE position = 8'), 'stream'],
+    ['a missing event in the log', (path: string) => alter(path, 'DELETE FROM events WHERE position = 8'), 'log'],
+  ])('fails the read and logs an error when it finds %s', async (_, corrupt, where) => {
     const path = await createFilledStore()
     const logged: string[] = []
     const store = createSqliteEventStore(await openStoreFile(path), { logger: collectMessages(logged) })
     onTestFinished(() => store.close())
-    hurt(path)
+    corrupt(path)
     const reading = collect(where === 'log' ? store.readAll() : store.readStream('room-1'))
     await expect(reading).rejects.toMatchObject({ message: expect.stringMatching(/position (8|9)/) })
     await expect(reading).rejects.toHaveProperty('name', 'StoreUnavailable')
@@ -164,8 +176,8 @@ describe('damage that comes while the store is at work', () => {
   })
 })
 
-describe('damage that another thread finds', () => {
-  it('given a log that is read beside the store, when the damage shows there, then the store answers no more either', async () => {
+describe('corruption that another thread finds', () => {
+  it('makes the writer reject appends too', async () => {
     const path = await createFilledStore()
     const logged: string[] = []
     const store = createSqliteEventStore(await openStoreFile(path), { logger: collectMessages(logged) })
@@ -179,13 +191,13 @@ describe('damage that another thread finds', () => {
   })
 })
 
-describe('a file of format 1', () => {
+describe('a format 1 file', () => {
   const asFormat1 = (path: string) => {
     alter(path, 'ALTER TABLE events DROP COLUMN checksum; PRAGMA user_version = 1')
     rmSync(`${path}-head`)
   }
 
-  it('is brought up to date, with every event as it was, and protected from then on', async () => {
+  it('is upgraded with all events unchanged, and is then protected by checksums', async () => {
     const path = await createFilledStore()
     const before = await openSqliteEventStore(path)
     const events = await collect(before.readAll())
@@ -198,14 +210,14 @@ describe('a file of format 1', () => {
     alter(path, `UPDATE events SET type = 'Other' WHERE position = 8`)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({
       reason: 'damaged',
-      message: expect.stringMatching(/position 8 is not as it was written/),
+      message: expect.stringMatching(/position 8 is corrupt/),
     })
   })
 
   it.each([
-    ['a hole', 'DELETE FROM events WHERE position = 8'],
-    ['JSON that is none', `UPDATE events SET data = '{' WHERE position = 8`],
-  ])('with %s is refused, not blessed', async (_, sql) => {
+    ['a missing position', 'DELETE FROM events WHERE position = 8'],
+    ['invalid JSON', `UPDATE events SET data = '{' WHERE position = 8`],
+  ])('is rejected instead of upgraded if it has %s', async (_, sql) => {
     const path = await createFilledStore()
     asFormat1(path)
     alter(path, sql)

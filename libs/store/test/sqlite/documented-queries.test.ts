@@ -47,12 +47,12 @@ const openWith = async (events: readonly EventToAppend[]) => {
   return (query: string | undefined) => tool.prepare(query!).all()
 }
 
-describe('the queries of docs/reference/sqlite-file.md', () => {
-  it('are three', () => expect(queries).toHaveLength(3))
+describe('the queries in docs/reference/sqlite-file.md', () => {
+  it('are all covered by these tests', () => expect(queries).toHaveLength(3))
 
-  it('say who owned a room, and until when', async () => {
-    const ask = await openWith(story)
-    expect(ask(owners)).toEqual([
+  it('list the owners of a room with their start and end times', async () => {
+    const runQuery = await openWith(story)
+    expect(runQuery(owners)).toEqual([
       { since: at(0), until: at(2), owner: 'alice', type: 'RoomCreated' },
       { since: at(2), until: at(3), owner: 'bob', type: 'OwnerChanged' },
       { since: at(3), until: at(5), owner: 'carol', type: 'RoomObserved' },
@@ -60,17 +60,17 @@ describe('the queries of docs/reference/sqlite-file.md', () => {
     ])
   })
 
-  it('say what happened, and who had asked for it and why', async () => {
-    const ask = await openWith(story)
-    const rows = ask(history)
+  it('list the events of a room with the requester and the reason', async () => {
+    const runQuery = await openWith(story)
+    const rows = runQuery(history)
     expect(rows.map(({ type }) => type)).toEqual(story.map(({ type }) => type))
     expect(rows[0]).toMatchObject({ revision: 0, occurred_at: at(0), source: 'callback', actor: 'alice', requested_by: null, reason: null })
     expect(rows[2]).toMatchObject({ revision: 2, requested_by: 'dashboard', reason: 'shift change' })
   })
 
-  it('show what the vendor sent, byte for byte', async () => {
-    const ask = await openWith(story)
-    const sent = ask(bodies).find(({ command }) => command === 'Live.CallbackAfterChangeOwner')
+  it("return the vendor's callback body byte for byte", async () => {
+    const runQuery = await openWith(story)
+    const sent = runQuery(bodies).find(({ command }) => command === 'Live.CallbackAfterChangeOwner')
     expect(sent).toEqual({ recorded_at: at(2), command: callback.command, received_from: '203.0.113.7', body_sha256: bodySha256, body })
   })
 })

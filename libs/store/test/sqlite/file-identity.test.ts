@@ -9,8 +9,8 @@ import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
 
-/** A file that is lost is noticed after 200 ms at the latest. */
-const aMoment = 250
+/** The store notices a lost file within 200 ms. */
+const detectionDelayMs = 250
 
 const openForTest = async (makeLink = false) => {
   const directory = createDirectoryForTest()
@@ -27,23 +27,28 @@ const openForTest = async (makeLink = false) => {
 }
 
 describe('a file that is lost while it is open', () => {
-  it.each<{ name: string; lose: (path: string, link: string) => void; says: RegExp; linked?: boolean }>([
-    { name: 'deleted', lose: (path) => rmSync(path), says: /store\.db was deleted, .*see docs\/how-to/ },
-    { name: 'moved', lose: (path) => renameSync(path, `${path}.old`), says: /store\.db was deleted, moved/ },
+  it.each<{ name: string; lose: (path: string, link: string) => void; expectedMessage: RegExp; linked?: boolean }>([
+    { name: 'deleted', lose: (path) => rmSync(path), expectedMessage: /store\.db was deleted, .*See docs\/how-to/ },
+    { name: 'moved', lose: (path) => renameSync(path, `${path}.old`), expectedMessage: /store\.db was deleted, moved/ },
     {
       name: 'replaced by a copy',
       lose: (path) => {
         copyFileSync(path, `${path}.copy`)
         renameSync(`${path}.copy`, path)
       },
-      says: /store\.db was deleted, moved or replaced/,
+      expectedMessage: /store\.db was deleted, moved or replaced/,
     },
-    { name: 'without its write-ahead log', lose: (path) => rmSync(`${path}-wal`), says: /-wal was deleted, .*Stop the service/ },
-    { name: 'behind a link that leads elsewhere', lose: (_, link) => rmSync(link), says: /link\.db was deleted/, linked: true },
-  ])('given one that is $name, then nothing is promised any more, reads go on, and it is reported once', async ({ lose, says, linked }) => {
+    { name: 'missing its write-ahead log', lose: (path) => rmSync(`${path}-wal`), expectedMessage: /-wal was deleted, .*Stop the service/ },
+    {
+      name: 'no longer reachable through its symbolic link',
+      lose: (_, link) => rmSync(link),
+      expectedMessage: /link\.db was deleted/,
+      linked: true,
+    },
+  ])('rejects writes, allows reads, and logs one error when the file is $name', async ({ lose, expectedMessage, linked }) => {
     const { path, link, store, logged } = await openForTest(linked)
     lose(path, link)
-    await sleep(aMoment)
+    await sleep(detectionDelayMs)
     const attempts = [
       store.append('room-1', [numberedEvent(2)], 'any'),
       store.append('room-1', [numberedEvent(3)], 0),
@@ -53,13 +58,13 @@ describe('a file that is lost while it is open', () => {
       expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
     }
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual([1])
-    expect(logged).toEqual([expect.stringMatching(says)])
+    expect(logged).toEqual([expect.stringMatching(expectedMessage)])
   })
 
-  it('given one that is put back, then it goes on with what it had', async () => {
+  it('accepts writes again when the file is moved back', async () => {
     const { path, store } = await openForTest()
     renameSync(path, `${path}.away`)
-    await sleep(aMoment)
+    await sleep(detectionDelayMs)
     await expect(store.append('room-1', [numberedEvent(2)], 'any')).rejects.toThrow(StoreUnavailable)
     renameSync(`${path}.away`, path)
     await appendOk(store, 'room-1', [numberedEvent(3)], 0)
@@ -67,7 +72,7 @@ describe('a file that is lost while it is open', () => {
   })
 
   it.runIf(process.platform === 'linux')(
-    'given one that is deleted with all beside it, when it is copied out of the process as documented, then nothing is missing',
+    'can be rescued from the running process with the documented commands after all its files were deleted',
     async () => {
       const { directory, path, store } = await openForTest()
       for (const end of ['', '-wal', '-shm', '-head', '-lock']) {
@@ -83,7 +88,7 @@ describe('a file that is lost while it is open', () => {
     },
   )
 
-  it('given a write-ahead log that is deleted, when the store is closed and opened again, then nothing is missing', async () => {
+  it('loses no events if the write-ahead log is deleted and the store is then closed and reopened', async () => {
     const { path, store } = await openForTest()
     rmSync(`${path}-wal`)
     await store.close()
@@ -93,8 +98,8 @@ describe('a file that is lost while it is open', () => {
   })
 })
 
-describe('a write that is tried', () => {
-  it('given a store that nothing was written to of late, then it leaves the log and the folder as they were', async () => {
+describe('assertWritable', () => {
+  it('leaves no event or file behind when it makes a test write', async () => {
     const { directory, store } = await openForTest()
     const before = readdirSync(directory)
     await sleep(2_100)

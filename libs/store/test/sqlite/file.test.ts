@@ -14,8 +14,8 @@ const openForTest = async () => {
   return { directory, path, store }
 }
 
-describe('the file', () => {
-  it('shows a plain SQLite tool one readable row an event, while the store is at work', async () => {
+describe('the SQLite store file', () => {
+  it('shows one readable row per event to an ordinary SQLite client while the store is open', async () => {
     const { path, store } = await openForTest()
     const metadata = { occurredAt: '2026-03-26T17:29:16.000Z', recordedAt: '2026-03-26T17:29:17.123Z', source: 'callback' }
     const moved = numberedEvent(0, { type: 'OwnerChanged', data: { roomId: 'räume/1', to: 'bob' }, metadata })
@@ -37,14 +37,14 @@ describe('the file', () => {
     expect(tool.prepare('SELECT count(*) AS n FROM events').get()).toEqual({ n: 3 })
   })
 
-  it('is one file, its lock, what it reaches to and its seal once the store is closed', async () => {
+  it('leaves only the database, head file, lock file, and shutdown marker after closing', async () => {
     const { directory, store } = await openForTest()
     await appendOk(store, 'room-1', numberedEvents(10))
     await store.close()
     expect(readdirSync(directory).toSorted()).toEqual(['store.db', 'store.db-head', 'store.db-lock', 'store.db-seal'])
   })
 
-  it('numbers positions without a hole, also over appends that failed and over a restart', async () => {
+  it('numbers positions without gaps, even across failed appends and a restart', async () => {
     const { path, store } = await openForTest()
     const unwritable = numberedEvent(0, { data: { n: 1n } as never })
     await Promise.allSettled([
@@ -64,11 +64,11 @@ describe('the file', () => {
     expect(positions).toEqual([1n, 2n, 3n, 4n, 5n, 6n])
   })
 
-  it('writes what was asked for before it closes', async () => {
+  it('writes pending appends before it closes', async () => {
     const { path, store } = await openForTest()
-    const asked = Promise.all([1, 2, 3].map((n) => store.append(`room-${n}`, [numberedEvent(n)], 'noStream')))
+    const appends = Promise.all([1, 2, 3].map((n) => store.append(`room-${n}`, [numberedEvent(n)], 'noStream')))
     await store.close()
-    expect((await asked).every(({ ok }) => ok)).toBe(true)
+    expect((await appends).every(({ ok }) => ok)).toBe(true)
     const again = await openSqliteEventStore(path)
     onTestFinished(() => again.close())
     expect(await again.head()).toBe(3n)

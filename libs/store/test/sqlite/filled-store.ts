@@ -5,7 +5,7 @@ import { createDirectoryForTest } from './temporary-directory.js'
 
 const streams = ['room-1', 'room-2'] as const
 
-/** A closed store with 20 events in each of two streams. @returns its path */
+/** Creates a closed store with two streams of 20 events each, and returns its path. */
 export const createFilledStore = async (options: Partial<SqliteEventStoreOptions> = {}) => {
   const path = join(createDirectoryForTest(), 'store.db')
   const store = await openSqliteEventStore({ path, ...options })

@@ -16,8 +16,8 @@ const openForTest = async () => {
 }
 const large = (n: number) => numberedEvent(n, { data: { n, filling: 'x'.repeat(100_000) } })
 
-describe('appends of one round of the event loop', () => {
-  it('each have their own outcome', async () => {
+describe('appends in the same event loop iteration', () => {
+  it('succeed or fail independently', async () => {
     const { store, db } = await openForTest()
     db.exec(`CREATE TRIGGER poison BEFORE INSERT ON events WHEN new.type = 'Poison' BEGIN SELECT raise(ABORT, 'poisoned'); END`)
     const same = numberedEvent(1)
@@ -42,14 +42,14 @@ describe('appends of one round of the event loop', () => {
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual([1, 3, 6])
   })
 
-  it('are all written, however many they are, in the order they were asked for', async () => {
+  it('are all written in call order, even if they need several commits', async () => {
     const { store } = await openForTest()
     const results = await Promise.all(Array.from({ length: 7_000 }, (_, n) => store.append(`room-${n % 7}`, [numberedEvent(n)], 'any')))
     expect(results.every(({ ok }) => ok)).toBe(true)
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual(Array.from({ length: 7_000 }, (_, n) => n))
   })
 
-  it('write no id into a stream twice, whatever is expected', async () => {
+  it('never write the same ID to a stream twice, whatever the expected revision', async () => {
     const { store } = await openForTest()
     const events = numberedEvents(2)
     await appendOk(store, 'room-1', events, 'noStream')
@@ -60,18 +60,18 @@ describe('appends of one round of the event loop', () => {
   })
 })
 
-describe('what waits for the disk', () => {
-  it('is bounded: one more is refused at once, what was taken is written, and then there is room again', async () => {
+describe('the write queue', () => {
+  it('rejects an append when it is full, writes the queued appends, and then accepts new ones', async () => {
     const { store } = await openForTest()
-    const asked = Array.from({ length: 10_000 }, (_, n) => store.append(`room-${n % 7}`, [numberedEvent(n)], 'any'))
+    const appends = Array.from({ length: 10_000 }, (_, n) => store.append(`room-${n % 7}`, [numberedEvent(n)], 'any'))
     await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(
-      new StoreUnavailable('SQLite store: more waits to be written than the disk takes'),
+      new StoreUnavailable('SQLite store: the write queue is full because the disk cannot keep up'),
     )
-    expect((await Promise.all(asked)).every(({ ok }) => ok)).toBe(true)
+    expect((await Promise.all(appends)).every(({ ok }) => ok)).toBe(true)
     expect(await store.append('room-8', [numberedEvent()], 'any')).toMatchObject({ ok: true, position: 10_001n })
   })
 
-  it('is bounded in bytes too, but for one that is alone', async () => {
+  it('limits the queued size, but accepts an append of any size when it is empty', async () => {
     const { store } = await openForTest()
     const huge = () => numberedEvent(0, { data: { filling: 'x'.repeat(20_000_000) } })
     const [first, second] = await Promise.allSettled([store.append('room-1', [huge()], 'any'), store.append('room-2', [huge()], 'any')])
@@ -82,18 +82,18 @@ describe('what waits for the disk', () => {
 })
 
 describe('when the disk is full', () => {
-  it('refuses that commit as a whole, keeps reading, and goes on once there is space', async () => {
+  it('rejects the whole commit, keeps serving reads, and recovers once there is space', async () => {
     const { store, db } = await openForTest()
     await appendOk(store, 'room-1', [large(0)], 'noStream')
     const pages = Number(db.prepare('PRAGMA page_count').get()?.['page_count'])
     db.exec(`PRAGMA max_page_count = ${pages + 5}`)
 
-    const asked = [
+    const appends = [
       store.append('room-1', [numberedEvent(1)], 0),
       store.append('room-2', [large(1)], 'noStream'),
       store.append('room-3', [numberedEvent(2)], 'any'),
     ]
-    for (const outcome of await Promise.allSettled(asked)) {
+    for (const outcome of await Promise.allSettled(appends)) {
       expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
       expect(outcome).toMatchObject({ reason: { message: 'SQLite store: the disk is full' } })
     }
@@ -104,7 +104,7 @@ describe('when the disk is full', () => {
     expect(await store.append('room-2', [large(1)], 'noStream')).toMatchObject({ ok: true, position: 3n })
   })
 
-  it('does not wake subscribers for what was not written', async () => {
+  it('does not deliver rejected events to followers', async () => {
     const { store, db } = await openForTest()
     await appendOk(store, 'room-1', [large(0)])
     db.exec(`PRAGMA max_page_count = ${Number(db.prepare('PRAGMA page_count').get()?.['page_count'])}`)
@@ -128,8 +128,8 @@ describe('when the disk is full', () => {
   })
 })
 
-describe('when another program holds the file for writing', () => {
-  it('says that the store is away, and goes on afterwards', async () => {
+describe('when another program holds the write lock', () => {
+  it('throws StoreUnavailable, and recovers once the lock is released', async () => {
     const { path, store } = await openForTest()
     using other = new DatabaseSync(path)
     other.exec('BEGIN IMMEDIATE')

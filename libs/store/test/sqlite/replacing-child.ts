@@ -5,7 +5,7 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import { openSqliteEventLog } from '../../src/sqlite/index.js'
 import { openStoreFile } from '../../src/sqlite/open-file.js'
 
-// Replaces the file of a store again and again, while another thread opens and reads it. Any error ends the process.
+// Replaces the store file repeatedly while another thread opens and reads it. Any error crashes the process.
 if (isMainThread) {
   const path = process.argv[2]!
   const copy = `${path}-new`

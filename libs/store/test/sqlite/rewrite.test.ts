@@ -13,12 +13,12 @@ const openForTest = async () => {
   return { path, store }
 }
 
-/** Every file beside the store that holds a text. */
+/** Lists the files in the store's directory that contain a string. */
 const filesWith = (path: string, text: string): readonly string[] =>
   readdirSync(dirname(path)).filter((name) => readFileSync(join(dirname(path), name)).includes(text))
 
 const name = 'xyzzy'
-const without = (before: RecordedEvent): EventReplacement => ({
+const anonymize = (before: RecordedEvent): EventReplacement => ({
   before,
   after: { ...before, id: crypto.randomUUID(), stream: before.stream.replace(name, 'nobody'), data: { who: 'nobody' } },
 })
@@ -39,26 +39,26 @@ const fill = async (store: EventStore, rooms: number, each: number): Promise<rea
   return (await collect(store.readAll())).filter(({ stream }) => stream.includes(name))
 }
 
-describe('events that are rewritten', () => {
-  it('given another stream, id and content, then every reader has them at their old places, and a restart finds the file sound', async () => {
+describe('rewriting events', () => {
+  it('shows the new stream, ID, and content at the original positions to every reader, also after a restart', async () => {
     const { path, store } = await openForTest()
     const named = await fill(store, 6, 20)
-    const beside = openSqliteEventLog(path)
-    onTestFinished(() => beside.close())
+    const reader = openSqliteEventLog(path)
+    onTestFinished(() => reader.close())
     const before = await collect(store.readAll())
-    expect(await collect(beside.readAll())).toEqual(before)
+    expect(await collect(reader.readAll())).toEqual(before)
 
     const revisions = () => [`room-${name}0`, 'room-nobody0'].map(store.revisionOf!)
     expect(revisions()).toEqual([19, -1])
 
-    const changed = named.map(without)
+    const changed = named.map(anonymize)
     await store.rewrite!(changed)
     expect(revisions()).toEqual([-1, 19])
     const expected = before.map((old) => changed.find(({ before }) => before.position === old.position)?.after ?? old)
     expect(await collect(store.readAll())).toEqual(expected)
     expect(await collect(store.readStream(`room-${name}0`))).toEqual([])
     expect(await collect(store.readStream('room-nobody0'))).toHaveLength(20)
-    await expect.poll(() => collect(beside.readAll())).toEqual(expected)
+    await expect.poll(() => collect(reader.readAll())).toEqual(expected)
 
     await store.close()
     const again = await openSqliteEventStore(path)
@@ -66,30 +66,30 @@ describe('events that are rewritten', () => {
     expect(await collect(again.readAll())).toEqual(expected)
   })
 
-  it('given the last event of the log, then it is refused, and nothing has changed', async () => {
+  it('rejects a rewrite that includes the last event of the log, and changes nothing', async () => {
     const { store } = await openForTest()
     await fill(store, 1, 3)
     const before = await collect(store.readAll())
-    await expect(store.rewrite!(before.map(without))).rejects.toThrow('the last event')
+    await expect(store.rewrite!(before.map(anonymize))).rejects.toThrow('The last event')
     expect(await collect(store.readAll())).toEqual(before)
   })
 })
 
-describe('a store that is compacted', () => {
-  it('given rewritten events, while others append, read and follow, then no file holds the old ones, and nothing is missing', async () => {
+describe('compacting the store', () => {
+  it('removes the old content from every file, and loses no events while others append and follow', async () => {
     const { path, store } = await openForTest()
     const named = await fill(store, 60, 60)
-    const beside = openSqliteEventLog(path)
-    onTestFinished(() => beside.close())
+    const reader = openSqliteEventLog(path)
+    onTestFinished(() => reader.close())
     const ending = new AbortController()
     const followed: bigint[] = []
     const following = (async () => {
-      for await (const { events } of beside.follow({ signal: ending.signal })) {
+      for await (const { events } of reader.follow({ signal: ending.signal })) {
         followed.push(...events.map(({ position }) => position))
       }
     })()
-    await store.rewrite!(named.map(without))
-    await store.rewrite!((await collect(store.readAll())).filter(({ data }) => data['who'] === name).map(without))
+    await store.rewrite!(named.map(anonymize))
+    await store.rewrite!((await collect(store.readAll())).filter(({ data }) => data['who'] === name).map(anonymize))
     const before = await collect(store.readAll())
     const size = statSync(path).size + statSync(`${path}-wal`).size
 
@@ -122,13 +122,13 @@ describe('a store that is compacted', () => {
     expect(await collect(again.readAll())).toEqual(all)
   })
 
-  it('given it is closed meanwhile, then nothing is written in its folder any more', async () => {
+  it('is aborted and deletes its copy when the store is closed', async () => {
     const { path, store } = await openForTest()
     await fill(store, 60, 60)
-    const refused = vi.fn<() => void>()
-    void store.compact!().catch(refused)
+    const onRejected = vi.fn<() => void>()
+    void store.compact!().catch(onRejected)
     await store.close()
-    expect(refused).toHaveBeenCalledOnce()
+    expect(onRejected).toHaveBeenCalledOnce()
     expect(existsSync(`${path}-new`)).toBe(false)
   })
 })

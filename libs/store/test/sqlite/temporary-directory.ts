@@ -7,7 +7,7 @@ export const createTemporaryDirectory = (): string => mkdtempSync(join(tmpdir(),
 
 export const removeDirectory = (path: string): void => rmSync(path, { recursive: true, force: true })
 
-/** A directory that goes when the test is over. */
+/** Creates a directory that is deleted when the test finishes. */
 export const createDirectoryForTest = (): string => {
   const path = createTemporaryDirectory()
   onTestFinished(() => removeDirectory(path))

@@ -12,7 +12,7 @@ const makeDatabase = (path: string, sql: string) => {
   db.exec(sql)
 }
 
-/** Leaves a file as a crash would: its last changes only in the write-ahead log. */
+/** Creates a file as a crash would leave it, with its last changes only in the write-ahead log. */
 const crashWith = (path: string, sql: string) => {
   using db = new DatabaseSync(`${path}.live`)
   db.exec(`PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0; CREATE TABLE t (n); ${sql}`)
@@ -20,26 +20,31 @@ const crashWith = (path: string, sql: string) => {
   copyFileSync(`${path}.live-wal`, `${path}-wal`)
 }
 
-describe('a file that cannot be the store', () => {
-  it.each<{ name: string; make: (path: string) => void; reason: string; says: RegExp }>([
-    { name: 'text', make: (path) => writeFileSync(path, 'dear diary'), reason: 'notADatabase', says: /not a SQLite database/ },
+describe('opening a file that cannot be a store', () => {
+  it.each<{ name: string; make: (path: string) => void; reason: string; expectedMessage: RegExp }>([
     {
-      name: 'noise of many pages',
+      name: 'a text file',
+      make: (path) => writeFileSync(path, 'dear diary'),
+      reason: 'notADatabase',
+      expectedMessage: /not a SQLite database/,
+    },
+    {
+      name: 'a large binary file',
       make: (path) => writeFileSync(path, Buffer.alloc(50_000, 0xa5)),
       reason: 'notADatabase',
-      says: /not a SQLite/,
+      expectedMessage: /not a SQLite/,
     },
     {
-      name: 'the database of something else',
+      name: 'a database of another application',
       make: (path) => makeDatabase(path, 'CREATE TABLE t (n)'),
       reason: 'notOurs',
-      says: /not one of Room Ledger/,
+      expectedMessage: /not a Room Ledger store/,
     },
     {
-      name: 'the database of something else that crashed',
+      name: 'a database of another application that crashed',
       make: (path) => crashWith(path, 'PRAGMA application_id = 7'),
       reason: 'notOurs',
-      says: /not one of Room Ledger/,
+      expectedMessage: /not a Room Ledger store/,
     },
     {
       name: 'a newer format',
@@ -49,53 +54,53 @@ describe('a file that cannot be the store', () => {
           `CREATE TABLE t (n); PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion + 1}`,
         ),
       reason: 'newerFormat',
-      says: /newer release \(format 3; this one reads up to 2\)/,
+      expectedMessage: /newer release \(format 3; this release supports up to 2\)/,
     },
     {
-      name: 'a newer format that only its write-ahead log tells of',
+      name: 'a newer format that is recorded only in the write-ahead log',
       make: (path) => crashWith(path, `PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${storeFormatVersion + 1}`),
       reason: 'newerFormat',
-      says: /newer release/,
+      expectedMessage: /newer release/,
     },
     {
-      name: 'our mark without our table',
+      name: 'a store without an events table',
       make: (path) =>
         makeDatabase(
           path,
           `CREATE TABLE t (n); PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = 1; PRAGMA journal_mode = WAL`,
         ),
       reason: 'damaged',
-      says: /its table of events is missing/,
+      expectedMessage: /the events table is missing/,
     },
-  ])('$name: refused, and left byte for byte as it was', async ({ make, reason, says }) => {
+  ])('rejects $name and leaves it unchanged', async ({ make, reason, expectedMessage }) => {
     const path = join(createDirectoryForTest(), 'store.db')
     make(path)
     const contents = () => [path, `${path}-wal`].map((file) => (existsSync(file) ? readFileSync(file).toString('base64') : ''))
     const before = contents()
     await expect(openSqliteEventStore(path)).rejects.toThrow(
-      expect.objectContaining({ name: 'StoreFileRefused', reason, message: expect.stringMatching(says) }),
+      expect.objectContaining({ name: 'UnusableStoreFile', reason, message: expect.stringMatching(expectedMessage) }),
     )
     expect(contents()).toEqual(before)
-    // And it does not stay locked.
+    // The second attempt fails for the same reason, which shows that the lock was released.
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason })
   })
 
-  it('a directory', async () => {
+  it('rejects a directory', async () => {
     const path = join(createDirectoryForTest(), 'store.db')
     mkdirSync(path)
-    await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'StoreFileRefused', reason: 'notADatabase' })
+    await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'UnusableStoreFile', reason: 'notADatabase' })
   })
 
-  it('a path through a file', async () => {
+  it('rejects a path whose parent is a file', async () => {
     const directory = createDirectoryForTest()
     writeFileSync(join(directory, 'file'), '')
     await expect(openSqliteEventStore(join(directory, 'file', 'store.db'))).rejects.toMatchObject({
-      name: 'StoreFileRefused',
+      name: 'UnusableStoreFile',
       reason: 'inaccessible',
     })
   })
 
-  it('leaves nothing beside a file that it refuses', async () => {
+  it('creates no other files next to a rejected file', async () => {
     const directory = createDirectoryForTest()
     makeDatabase(join(directory, 'store.db'), 'CREATE TABLE t (n)')
     await expect(openSqliteEventStore(join(directory, 'store.db'))).rejects.toMatchObject({ reason: 'notOurs' })
@@ -103,8 +108,8 @@ describe('a file that cannot be the store', () => {
   })
 })
 
-describe('a file that can', () => {
-  it('may be empty, or half made by a process that died over it', async () => {
+describe('opening a usable file', () => {
+  it('accepts an empty file and ignores the leftovers of an interrupted creation', async () => {
     const path = join(createDirectoryForTest(), 'store.db')
     writeFileSync(path, '')
     writeFileSync(`${path}-new`, 'half made')
@@ -113,12 +118,12 @@ describe('a file that can', () => {
     await store.close()
   })
 
-  it('is kept by one at a time, under whatever name', async () => {
+  it('allows only one open store per file, even through a symbolic link', async () => {
     const directory = createDirectoryForTest()
     const path = join(directory, 'store.db')
     const store = await openSqliteEventStore(path)
     symlinkSync(path, join(directory, 'other-name.db'))
-    const inUse = { name: 'StoreFileRefused', reason: 'inUse', message: expect.stringContaining('in use by another process') }
+    const inUse = { name: 'UnusableStoreFile', reason: 'inUse', message: expect.stringContaining('in use by another process') }
     await expect(openSqliteEventStore(path)).rejects.toMatchObject(inUse)
     await expect(openSqliteEventStore(join(directory, 'other-name.db'))).rejects.toMatchObject(inUse)
     expect(await store.append('room-1', [numberedEvent()], 'noStream')).toMatchObject({ ok: true })

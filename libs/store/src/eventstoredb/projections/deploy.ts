@@ -9,105 +9,112 @@ import { planDeploymentStep, type DeploymentStep, type DeploymentTarget } from '
 import { isProjectionRejection, ProjectionRequestRejected, type ProjectionErrorReason } from './errors.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
-/** Milliseconds for one projection to be as it is wanted. */
-const maxMs = 10_000
+/** How long the deployment of one projection is retried. */
+const retryForMs = 10_000
 
-/** Answers that only say that another instance was faster, or that the server is still at it. */
-const passing: readonly ProjectionErrorReason[] = ['Conflict', 'NotFound', 'OperationFailed']
+/** These rejections mean only that another instance was faster, or that the server is still applying a change. */
+const retryableReasons: readonly ProjectionErrorReason[] = ['Conflict', 'NotFound', 'OperationFailed']
 
-/** The next step. The server's status overrides its records, which a deletion may not have reached. */
+/**
+ * Determines the next deployment step. The server's live status overrides its stored records, which may not reflect a deletion yet.
+ *
+ * @param lastRejection why the server rejected the previous step, if it did
+ */
 export const findNextDeploymentStep = async (
-  server: ProjectionAdminClient,
+  admin: ProjectionAdminClient,
   name: string,
-  wanted: DeploymentTarget,
-  refused?: ProjectionErrorReason,
+  target: DeploymentTarget,
+  lastRejection?: ProjectionErrorReason,
 ): Promise<DeploymentStep> => {
-  if (refused === 'NotFound') {
+  if (lastRejection === 'NotFound') {
     return 'create'
   }
-  const step = planDeploymentStep(await server.records(name), wanted)
-  // The server died between taking the name and writing down the text.
-  if (step === 'create' && refused === 'Conflict') {
+  const step = planDeploymentStep(await admin.records(name), target)
+  // The server crashed after it reserved the name, but before it stored the source.
+  if (step === 'create' && lastRejection === 'Conflict') {
     return 'update'
   }
   if (step !== 'leave') {
     return step
   }
-  const gone = await server.status(name).then(
+  const isDeleted = await admin.status(name).then(
     () => false,
     (error: unknown) => isProjectionRejection(error, 'NotFound'),
   )
-  return gone ? 'create' : 'leave'
+  return isDeleted ? 'create' : 'leave'
 }
 
 /**
- * Goes one step after another, and looks again before each. So several instances may deploy at once, and it does not
- * matter at which step one of them dies. An answer that does not come is looked for in what the server has written down:
- * it answers only the last one of those who change the same projection at the same time.
+ * Deploys a projection step by step, and reads the server's state again before each step. Several instances can therefore deploy at the
+ * same time, and any of them can crash at any step. If a response never arrives, the server's records show whether the step succeeded.
+ * This is needed because the server responds only to the last of several concurrent changes to a projection.
  *
- * @throws ProjectionsRefused
+ * @throws ProjectionRequestRejected
  * @throws StoreUnavailable
  */
 export const deployProjection = async (
-  server: ProjectionAdminClient,
+  admin: ProjectionAdminClient,
   connection: EsdbConnection,
   name: string,
-  wanted: DeploymentTarget,
+  target: DeploymentTarget,
   logger: Logger | undefined,
 ): Promise<void> => {
-  let refused: ProjectionErrorReason | undefined
-  const passes = (error: unknown): boolean => {
-    refused = error instanceof ProjectionRequestRejected ? error.reason : undefined
-    return refused ? passing.includes(refused) : isTransient(error)
+  let lastRejection: ProjectionErrorReason | undefined
+  const isRetryable = (error: unknown): boolean => {
+    lastRejection = error instanceof ProjectionRequestRejected ? error.reason : undefined
+    return lastRejection ? retryableReasons.includes(lastRejection) : isTransient(error)
   }
-  const go = async (): Promise<void> => {
+  const runSteps = async (): Promise<void> => {
     for (;;) {
-      const step = await findNextDeploymentStep(server, name, wanted, refused)
+      const step = await findNextDeploymentStep(admin, name, target, lastRejection)
       if (step === 'leave') {
         return
       }
-      await server[step](name, wanted.query, wanted.emits)
+      await admin[step](name, target.query, target.emits)
       logger?.info({ projection: name, step }, `Deploying projection ${name}: completed the ${step} step`)
-      refused = undefined
+      lastRejection = undefined
     }
   }
-  await withRetry(connection, maxMs, go, passes)
+  await withRetry(connection, retryForMs, runSteps, isRetryable)
 }
 
-const turnsStream = 'projectionDeployments'
-/** Milliseconds after which a turn is over, also when its holder died. */
-const maxTurn = 5_000
-const pollEvery = 50
+const leaseStream = 'projectionDeployments'
+/** A lease expires after this time, even if its holder has crashed. */
+const leaseDurationMs = 5_000
+const leasePollIntervalMs = 50
 
 /**
- * Waits for its turn among all instances on one store, works, and hands the turn on. A turn is taken by an append at the
- * revision that was read. Since it ends by the clock, the work must stand another instance that does the same.
+ * Runs `work` under a lease that all instances on the same store compete for. The lease is acquired by an append at the revision that was
+ * just read. A lease can expire, and waiting for it can time out, so `work` must tolerate another instance that does the same work.
  */
 export const withDeploymentLease = async (store: EventStore, work: () => Promise<void>): Promise<void> => {
   const holder = randomUUID()
-  /** @param ends Unix milliseconds @returns the revision of what was written; undefined where another was faster */
-  const write = async (type: string, ends: number, after: number | undefined): Promise<number | undefined> => {
+  /**
+   * @param ends when the lease expires, in Unix milliseconds
+   * @returns the revision of the new event, or undefined if another instance appended first
+   */
+  const appendLeaseEvent = async (type: string, ends: number, lastRevision: number | undefined): Promise<number | undefined> => {
     const event = { id: randomUUID(), type, data: { holder, ends }, metadata: {} }
-    const result = await store.append(turnsStream, [event], after ?? 'noStream')
+    const result = await store.append(leaseStream, [event], lastRevision ?? 'noStream')
     return result.ok ? result.revision : undefined
   }
 
-  const until = performance.now() + 2 * maxTurn
-  let taken: number | undefined
-  while (taken === undefined && performance.now() < until) {
-    const [last] = await Array.fromAsync(store.readStream(turnsStream, { direction: 'backwards', limit: 1 }))
+  const deadline = performance.now() + 2 * leaseDurationMs
+  let leaseRevision: number | undefined
+  while (leaseRevision === undefined && performance.now() < deadline) {
+    const [last] = await Array.fromAsync(store.readStream(leaseStream, { direction: 'backwards', limit: 1 }))
     if (last && Number(last.data['ends']) > Date.now()) {
-      await delay(pollEvery)
+      await delay(leasePollIntervalMs)
     } else {
-      taken = await write('TurnTaken', Date.now() + maxTurn, last?.revision)
+      leaseRevision = await appendLeaseEvent('TurnTaken', Date.now() + leaseDurationMs, last?.revision)
     }
   }
   try {
     await work()
   } finally {
-    // If this fails, others find the turn over by the clock.
-    if (taken !== undefined) {
-      await write('TurnEnded', 0, taken).catch(() => undefined)
+    if (leaseRevision !== undefined) {
+      // If the release fails, the lease simply expires.
+      await appendLeaseEvent('TurnEnded', 0, leaseRevision).catch(() => undefined)
     }
   }
 }

@@ -1,38 +1,48 @@
 import { countEpochs, getRecordsSinceCreation, parseProjectionVersion } from './plan.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
-/** Milliseconds after which another instance may have begun a new epoch. */
-const trustedFor = 200
+/** Entries expire quickly, because another instance may start a new epoch at any time. */
+const cacheTtlMs = 200
 
-/** The server's records of our projections, read again only now and then. */
-export const createDeploymentCache = (server: ProjectionAdminClient, names: readonly string[]) => {
-  const load = async (name: string) => {
-    const [records, id] = await Promise.all([server.records(name), server.idOf(name)])
-    const last = getRecordsSinceCreation(records).at(-1)
-    return last && { id, epoch: last.epoch, epochs: countEpochs(records), version: parseProjectionVersion(last.query) }
+interface DeployedProjection {
+  /** The server's numeric ID of the projection. */
+  readonly id: number | undefined
+  /** The server's identifier of the current epoch. */
+  readonly epoch: number
+  /** The number of epochs so far, including the current one. */
+  readonly epochCount: number
+  readonly version: number
+}
+
+/** Caches what the server has recorded about the ledger's projections. */
+export const createDeploymentCache = (admin: ProjectionAdminClient, names: readonly string[]) => {
+  const load = async (name: string): Promise<DeployedProjection | undefined> => {
+    const [records, id] = await Promise.all([admin.records(name), admin.findId(name)])
+    const latest = getRecordsSinceCreation(records).at(-1)
+    return latest && { id, epoch: latest.epoch, epochCount: countEpochs(records), version: parseProjectionVersion(latest.query) }
   }
-  const known = new Map<string, { readonly at: number; readonly deployed: ReturnType<typeof load> }>()
+  const cache = new Map<string, { readonly loadedAt: number; readonly deployment: Promise<DeployedProjection | undefined> }>()
 
-  /** @returns undefined for one that is not deployed; `epochs` counts them, this one included */
-  const find = (name: string): ReturnType<typeof load> => {
-    const found = known.get(name)
-    if (found && performance.now() - found.at < trustedFor) {
-      return found.deployed
+  /** Returns undefined if the projection is not deployed. */
+  const find = (name: string): Promise<DeployedProjection | undefined> => {
+    const cached = cache.get(name)
+    if (cached && performance.now() - cached.loadedAt < cacheTtlMs) {
+      return cached.deployment
     }
-    const deployed = load(name)
-    known.set(name, { at: performance.now(), deployed })
-    deployed.catch(() => known.delete(name))
-    return deployed
+    const deployment = load(name)
+    cache.set(name, { loadedAt: performance.now(), deployment })
+    deployment.catch(() => cache.delete(name))
+    return deployment
   }
 
   return {
     find,
-    /** Something was changed just now. */
-    forget: (): void => known.clear(),
-    /** Epoch of the projection with that number; undefined where it is not one of ours. */
-    epochOf: async (projectionId: number): Promise<number | undefined> => {
-      const all = await Promise.all(names.map(find))
-      return all.find((deployed) => deployed?.id === projectionId)?.epoch
+    /** Call this after changing a projection. */
+    clear: (): void => cache.clear(),
+    /** Returns the current epoch of a projection, or undefined if the ID does not belong to one of the ledger's projections. */
+    getEpoch: async (projectionId: number): Promise<number | undefined> => {
+      const deployments = await Promise.all(names.map(find))
+      return deployments.find((deployment) => deployment?.id === projectionId)?.epoch
     },
   }
 }

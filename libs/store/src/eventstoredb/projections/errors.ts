@@ -1,69 +1,73 @@
 import { NotLeaderError } from '@eventstore/db-client'
 import { classifyClientError } from '../client-errors.js'
 
-/** The server's reason for not carrying out a request. `Broken`: it holds a text that it cannot even describe. */
+/**
+ * Why the server rejected a projection request. `Broken` means that the server cannot even report on the deployed source, and `Off` means
+ * that projections are disabled on the server.
+ */
 export type ProjectionErrorReason = 'NotFound' | 'Conflict' | 'OperationFailed' | 'NotAuthorized' | 'Broken' | 'Off'
 
-/** The ledger starts those of the server's own that it needs. */
-const start = 'EVENTSTORE_RUN_PROJECTIONS=All'
-const remedies: Partial<Record<ProjectionErrorReason, string>> = {
-  Off: `it runs no projections. Start it with ${start}`,
-  NotAuthorized: 'the user may not manage projections. Name one of the group $admins or $ops',
-  NotFound: 'the projection is not there. Start the service again: it deploys what is missing',
+/** This is the only server setting needed, because the service itself enables the system projection that it depends on. */
+const runProjectionsSetting = 'EVENTSTORE_RUN_PROJECTIONS=All'
+const explanations: Partial<Record<ProjectionErrorReason, string>> = {
+  Off: `projections are disabled. Start the server with ${runProjectionsSetting}`,
+  NotAuthorized: 'the user may not manage projections. Connect as a member of the group $admins or $ops',
+  NotFound: 'the projection does not exist. Restart the service to deploy it',
 }
 
-/** The server named by `EVENT_STORE_URL` answers, and refuses; the message says what to change. */
+const explainRejection = (reason: ProjectionErrorReason): string =>
+  `the server rejected the request: ${explanations[reason] ?? `${reason}. See the server's log`}`
+
+/** The server at `EVENT_STORE_URL` is reachable but rejected a projection request. The message says what to change. */
 export class ProjectionRequestRejected extends Error {
-  override readonly name = 'ProjectionsRefused'
-  /** gRPC: failed precondition. To ask again gives the same answer. */
+  override readonly name = 'ProjectionRequestRejected'
+  /** The gRPC status code FAILED_PRECONDITION, which keeps the error from being classified as transient. */
   readonly code = 9
   constructor(
     readonly reason: ProjectionErrorReason,
     options?: ErrorOptions,
-    why = `the server refuses: ${remedies[reason] ?? `it answers ${reason}. See the server's log`}`,
+    explanation = explainRejection(reason),
   ) {
-    super(`EVENT_STORE_URL: ${why}`, options)
+    super(`EVENT_STORE_URL: ${explanation}`, options)
   }
 }
 
-export const isProjectionRejection = (error: unknown, answer: ProjectionErrorReason): boolean =>
-  error instanceof ProjectionRequestRejected && error.reason === answer
+export const isProjectionRejection = (error: unknown, reason: ProjectionErrorReason): boolean =>
+  error instanceof ProjectionRequestRejected && error.reason === reason
 
-/** Our projections would silently stand still on such a server. */
-export const createProjectionsDisabledError = (why: string): ProjectionRequestRejected =>
-  new ProjectionRequestRejected('Off', {}, `${why}. Start the server with ${start}`)
+/** Creates the error for a server on which the ledger's projections would silently never advance. */
+export const createProjectionsDisabledError = (problem: string): ProjectionRequestRejected =>
+  new ProjectionRequestRejected('Off', {}, `${problem}. Start the server with ${runProjectionsSetting}`)
 
-/** @throws ProjectionsRefused where the server answered, else the error as it is */
+/** Throws `ProjectionRequestRejected` if the error is a rejection by the server. Otherwise, rethrows the error unchanged. */
 export const rethrowProjectionError = (error: unknown): never => {
-  const answer = getProjectionErrorReason(error)
-  throw answer ? new ProjectionRequestRejected(answer, { cause: error }) : error
+  const reason = getProjectionErrorReason(error)
+  throw reason ? new ProjectionRequestRejected(reason, { cause: error }) : error
 }
 
+/** The gRPC status codes NOT_FOUND, ALREADY_EXISTS, and UNIMPLEMENTED. */
+const reasonsByGrpcCode = new Map<unknown, ProjectionErrorReason>([
+  [5, 'NotFound'],
+  [6, 'Conflict'],
+  [12, 'Off'],
+])
+
 /**
- * Up to 24.2 the answer stands only in the text of an error of code 2 (unknown): "Envelope callback expected Updated,
- * received Conflict instead". Later lines have codes of their own for some: 5 (not found), 6 (exists already).
+ * Servers up to 24.2 give the reason only in the message of an error with code 2 (UNKNOWN), such as "Envelope callback expected Updated,
+ * received Conflict instead". Later versions use codes 5 and 6 for some reasons.
  */
 export const getProjectionErrorReason = (error: unknown): ProjectionErrorReason | undefined => {
-  // It has the code of "not found", and is about the server instead of a projection.
+  // NotLeaderError also has the code NOT_FOUND, but it concerns the node and not a projection.
   if (!(error instanceof Error) || error instanceof NotLeaderError) {
     return undefined
   }
   const code: unknown = 'code' in error ? error.code : undefined
-  const [, received] = /received (NotFound|Conflict|OperationFailed|NotAuthorized) instead/.exec(error.message) ?? []
-  if (received) {
-    return received as ProjectionErrorReason
+  const [, reasonInMessage] = /received (NotFound|Conflict|OperationFailed|NotAuthorized) instead/.exec(error.message) ?? []
+  if (reasonInMessage) {
+    return reasonInMessage as ProjectionErrorReason
   }
   if (code === 2 && error.message.includes('Exception was thrown by handler')) {
     return 'Broken'
   }
-  if (code === 5) {
-    return 'NotFound'
-  }
-  if (code === 6) {
-    return 'Conflict'
-  }
-  if (code === 12) {
-    return 'Off'
-  }
-  return classifyClientError(error) === 'denied' ? 'NotAuthorized' : undefined
+  return reasonsByGrpcCode.get(code) ?? (classifyClientError(error) === 'denied' ? 'NotAuthorized' : undefined)
 }

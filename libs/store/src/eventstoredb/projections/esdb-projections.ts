@@ -18,8 +18,8 @@ import { ensureCategoryProjectionRuns, diagnoseCategoryProjection } from './syst
 
 export interface EsdbProjectionsOptions {
   /**
-   * Looks at a text before it is sent: a broken one blinds the server's list of projections. `checkDefinition` of
-   * `#store/projections`, which also says what the text handles: the one category that it reads, and types of events.
+   * Validates a projection before it is sent, because broken source code stops the server from listing any projections. Returns the
+   * category and the event types that the projection handles. Pass `validateProjection` from `#store/projections`.
    */
   readonly check: (definition: ProjectionDefinition) => {
     readonly category: string
@@ -28,13 +28,12 @@ export interface EsdbProjectionsOptions {
   readonly logger?: Logger | undefined
 }
 
-/** Milliseconds: a status that comes late is of no use to anybody. */
-const statusPatience = 1_500
-const deployPatience = 8_000
-/** Between two polls of a rebuild. */
-const pollEvery = 100
+/** Status requests give up sooner than deployments, because a late status is useless. */
+const retryStatusForMs = 1_500
+const retryDeploymentForMs = 8_000
+const rebuildPollIntervalMs = 100
 
-/** Projections that the server runs. `start` deploys them; `stop` leaves them running for other instances. */
+/** Manages projections that run on the server. `start` deploys them, and `stop` leaves them running for other instances. */
 export const createEsdbProjections = (
   connection: EsdbConnection,
   reader: EsdbReader,
@@ -42,113 +41,120 @@ export const createEsdbProjections = (
   definitions: readonly ProjectionDefinition[],
   { check, logger }: EsdbProjectionsOptions,
 ): Projections => {
-  const checked = new Map(definitions.map((one) => [one.name, { wanted: { ...one, query: toDeployedSource(one) }, ...check(one) }]))
-  if (checked.size !== definitions.length) {
-    throw new Error('two projections of the same name')
+  const projections = new Map(
+    definitions.map((definition) => [
+      definition.name,
+      { target: { ...definition, query: toDeployedSource(definition) }, ...check(definition) },
+    ]),
+  )
+  if (projections.size !== definitions.length) {
+    throw new Error('Two projections have the same name')
   }
-  const server = createProjectionAdminClient(connection, deployPatience)
-  const quick = createProjectionAdminClient(connection, statusPatience)
-  const categories = createCategoryReader(connection, statusPatience)
-  const deployments = createDeploymentCache(quick, [...checked.keys()])
+  const names = [...projections.keys()]
+  const admin = createProjectionAdminClient(connection, retryDeploymentForMs)
+  const statusAdmin = createProjectionAdminClient(connection, retryStatusForMs)
+  const categoryReader = createCategoryReader(connection, retryStatusForMs)
+  const deployments = createDeploymentCache(statusAdmin, names)
 
-  const named = (name: string) => {
-    const found = checked.get(name)
-    if (!found) {
-      throw new Error(`no projection is called ${name}`)
+  const requireProjection = (name: string) => {
+    const projection = projections.get(name)
+    if (!projection) {
+      throw new Error(`Unknown projection: ${name}`)
     }
-    return found
+    return projection
   }
 
-  const status = async (name: string): Promise<ProjectionStatus> => {
-    const { category, types, wanted } = named(name)
-    // In this order, so that events which are linked and handled meanwhile count.
-    const unlinked = await categories.countUnlinked(category)
-    const last = await categories.lastEntry(category, types)
-    const [{ handled, ...shown }, deployed, unfed] = await Promise.all([
-      fetchProjectionState(quick, name),
+  const getStatus = async (name: string): Promise<ProjectionStatus> => {
+    const { category, types, target } = requireProjection(name)
+    // Query the stages in the order in which events pass through them, so that an event that advances in the meantime is not missed.
+    const unlinkedCount = await categoryReader.countUnlinked(category)
+    const lastEntry = await categoryReader.lastEntry(category, types)
+    const [{ lastHandledEntry, ...state }, deployment, inputProblem] = await Promise.all([
+      fetchProjectionState(statusAdmin, name),
       deployments.find(name),
-      diagnoseCategoryProjection(quick),
+      diagnoseCategoryProjection(statusAdmin),
     ])
+    const isBlocked = state.status === 'Running' && inputProblem !== undefined
     return {
       name,
-      ...shown,
-      ...(shown.status === 'Running' && unfed !== undefined && { status: 'Stopped', stateReason: unfed }),
-      position: BigInt(handled),
-      head: BigInt(Math.max(handled, last) + unlinked),
-      caughtUp: handled >= last && unlinked === 0,
-      epoch: deployed?.epochs ?? 0,
-      version: deployed?.version ?? wanted.version,
+      ...state,
+      ...(isBlocked && { status: 'Stopped', stateReason: inputProblem }),
+      position: BigInt(lastHandledEntry),
+      head: BigInt(Math.max(lastHandledEntry, lastEntry) + unlinkedCount),
+      caughtUp: lastHandledEntry >= lastEntry && unlinkedCount === 0,
+      epoch: deployment?.epochCount ?? 0,
+      version: deployment?.version ?? target.version,
     }
   }
 
-  const change = async (how: 'enable' | 'disable' | 'reset', name: string): Promise<void> => {
-    named(name)
-    const passes = (error: unknown) => isTransient(error) || isProjectionRejection(error, 'OperationFailed')
-    await withRetry(connection, deployPatience, () => server[how](name), passes)
+  const sendCommand = async (command: 'enable' | 'disable' | 'reset', name: string): Promise<void> => {
+    requireProjection(name)
+    const isRetryable = (error: unknown): boolean => isTransient(error) || isProjectionRejection(error, 'OperationFailed')
+    await withRetry(connection, retryDeploymentForMs, () => admin[command](name), isRetryable)
   }
 
   const deployAll = async (): Promise<void> => {
-    for (const [name, { wanted }] of checked) {
-      await deployProjection(server, connection, name, wanted, logger)
+    for (const [name, { target }] of projections) {
+      await deployProjection(admin, connection, name, target, logger)
     }
   }
 
-  /** The cause of the fault may be over. */
-  const reviveFaulted = async (name: string): Promise<void> => {
-    const { status, stateReason } = await fetchProjectionState(quick, name)
+  /** A faulted projection gets another try at startup, because the cause of the fault may have been fixed. */
+  const enableIfFaulted = async (name: string): Promise<void> => {
+    const { status, stateReason } = await fetchProjectionState(statusAdmin, name)
     if (status !== 'Faulted') {
       return
     }
     logger?.warn({ projection: name }, `Restarting the faulted projection ${name}: ${stateReason}`)
-    await change('enable', name)
+    await sendCommand('enable', name)
   }
 
-  const read: Projections['readEmitted'] = (stream, options) => readEmitted(reader, deployments.epochOf, stream, options)
+  const readCurrentEpoch: Projections['readEmitted'] = (stream, options) => readEmitted(reader, deployments.getEpoch, stream, options)
   return {
     start: async () => {
       try {
-        await ensureCategoryProjectionRuns(server, connection)
-        const steps = await Promise.all([...checked].map(([name, { wanted }]) => findNextDeploymentStep(server, name, wanted)))
+        await ensureCategoryProjectionRuns(admin, connection)
+        const steps = await Promise.all([...projections].map(([name, { target }]) => findNextDeploymentStep(admin, name, target)))
         if (steps.some((step) => step !== 'leave')) {
           await withDeploymentLease(store, deployAll)
         }
-        for (const name of checked.keys()) {
-          await reviveFaulted(name)
+        for (const name of names) {
+          await enableIfFaulted(name)
         }
       } finally {
-        deployments.forget()
+        deployments.clear()
       }
     },
     stop: async () => undefined,
-    readEmitted: read,
-    readEmittedFor: (stream, events) => readEmittedFor(read, stream, events),
-    status: () => Promise.all([...checked.keys()].map(status)),
+    readEmitted: readCurrentEpoch,
+    readEmittedFor: (stream, events) => readEmittedFor(readCurrentEpoch, stream, events),
+    status: () => Promise.all(names.map(getStatus)),
     areRunning: async () => {
-      const [unfed, ...states] = await Promise.all([
-        diagnoseCategoryProjection(quick),
-        ...[...checked.keys()].map((name) => fetchProjectionState(quick, name)),
+      const [inputProblem, ...states] = await Promise.all([
+        diagnoseCategoryProjection(statusAdmin),
+        ...names.map((name) => fetchProjectionState(statusAdmin, name)),
       ])
-      return unfed === undefined && states.every(({ status }) => status === 'Running')
+      return inputProblem === undefined && states.every(({ status }) => status === 'Running')
     },
     enable: async (name) => {
-      named(name)
-      await ensureCategoryProjectionRuns(server, connection)
-      await change('enable', name)
+      requireProjection(name)
+      await ensureCategoryProjectionRuns(admin, connection)
+      await sendCommand('enable', name)
     },
     rebuild: async (name) => {
-      await change('disable', name)
-      await change('reset', name)
-      deployments.forget()
-      await change('enable', name)
+      await sendCommand('disable', name)
+      await sendCommand('reset', name)
+      deployments.clear()
+      await sendCommand('enable', name)
       for (;;) {
-        const now = await status(name)
-        if (now.status !== 'Running') {
-          throw new Error(`projection ${name} was not rebuilt: ${now.stateReason}`)
+        const { status, stateReason, caughtUp } = await getStatus(name)
+        if (status !== 'Running') {
+          throw new Error(`Projection ${name} was not rebuilt: ${stateReason}`)
         }
-        if (now.caughtUp) {
+        if (caughtUp) {
           return
         }
-        await delay(pollEvery, undefined, { signal: connection.closing })
+        await delay(rebuildPollIntervalMs, undefined, { signal: connection.closing })
       }
     },
   }

@@ -1,70 +1,69 @@
 import type { ProjectionDefinition } from '#store/projections'
 
 /**
- * The text as it is sent: a first line says whose it is and which version. So the server itself remembers what is
- * deployed, in one piece with the text, and instances of several releases agree without a word to each other.
+ * Prepends a header with the projection's name and version to its source. The server thus stores the version together with the source,
+ * and instances of different releases can agree on what is deployed without talking to each other.
  */
 export const toDeployedSource = ({ name, version, source }: ProjectionDefinition): string =>
   `// room-ledger projection ${name}, version ${version}\n${source}`
 
-/** The version that a text at the server declares; 0 for one that declares none, as one written by hand. */
-export const parseProjectionVersion = (text: string): number =>
-  Number(/^\/\/ room-ledger projection \S+, version (\d+)\n/.exec(text)?.[1] ?? 0)
+/** Reads the version from the header of a deployed source. Returns 0 if there is no header, as in a projection written by hand. */
+export const parseProjectionVersion = (query: string): number =>
+  Number(/^\/\/ room-ledger projection \S+, version (\d+)\n/.exec(query)?.[1] ?? 0)
 
-/** One state of a projection as the server wrote it down (`$ProjectionUpdated` in `$projections-{name}`). */
+/** One recorded state of a projection: a `$ProjectionUpdated` event in the server's `$projections-{name}` stream. */
 export interface ProjectionRecord {
   readonly query: string
-  /** Changes with each reset. -1 before the first one. */
+  /** Changes with each reset. It is -1 before the first reset. */
   readonly epoch: number
   readonly enabled: boolean
   readonly emitEnabled: boolean
   readonly deleted: boolean
 }
 
-/** The next step towards the wanted projection. */
+/** The next action needed to reach a `DeploymentTarget`. `leave` means that there is nothing to do. */
 export type DeploymentStep = 'create' | 'disable' | 'update' | 'reset' | 'enable' | 'leave'
 
 export interface DeploymentTarget {
+  /** The source with its version header. See `toDeployedSource`. */
   readonly query: string
   readonly version: number
   readonly emits: boolean
 }
 
 /**
- * Decides by what the server itself wrote down, and by nothing that an instance remembers: one that dies between two steps
- * leaves behind what says where the next one goes on. A version counts as rebuilt once an epoch began with its text; a
- * newer version than ours is left alone, so an old release beside a new one does no harm.
+ * Plans the next step from the server's records alone, so that if one instance crashes between two steps, another can continue.
  *
- * @param records oldest first
+ * A version counts as rebuilt once an epoch has started with its source. A deployed version that is newer than the target is never
+ * overwritten, so an old release can safely run next to a new one.
+ *
+ * @param records the projection's records, oldest first
  */
-export const planDeploymentStep = (
-  records: readonly ProjectionRecord[],
-  { query: text, version, emits }: DeploymentTarget,
-): DeploymentStep => {
-  const current = getRecordsSinceCreation(records)
-  const last = current.at(-1)
-  if (!last) {
+export const planDeploymentStep = (records: readonly ProjectionRecord[], { query, version, emits }: DeploymentTarget): DeploymentStep => {
+  const currentRecords = getRecordsSinceCreation(records)
+  const latest = currentRecords.at(-1)
+  if (!latest) {
     return 'create'
   }
-  const deployed = parseProjectionVersion(last.query)
-  // The new text never runs on the state of the old one.
-  if (deployed < version && last.enabled) {
+  const deployedVersion = parseProjectionVersion(latest.query)
+  // Disable the projection first, so that the new source never runs on the old version's state.
+  if (deployedVersion < version && latest.enabled) {
     return 'disable'
   }
-  if (deployed <= version && (last.query !== text || last.emitEnabled !== emits)) {
+  if (deployedVersion <= version && (latest.query !== query || latest.emitEnabled !== emits)) {
     return 'update'
   }
-  const firstOfEpoch = current.find(({ epoch }) => epoch === last.epoch)!
-  if (parseProjectionVersion(firstOfEpoch.query) !== deployed) {
+  const firstInEpoch = currentRecords.find(({ epoch }) => epoch === latest.epoch)!
+  if (parseProjectionVersion(firstInEpoch.query) !== deployedVersion) {
     return 'reset'
   }
-  return last.enabled ? 'leave' : 'enable'
+  return latest.enabled ? 'leave' : 'enable'
 }
 
-/** The records since it was last created. */
+/** Drops the records of earlier projections with the same name that were deleted. */
 export const getRecordsSinceCreation = (records: readonly ProjectionRecord[]): readonly ProjectionRecord[] =>
   records.slice(records.findLastIndex(({ deleted }) => deleted) + 1)
 
-/** How often it began from the beginning since it was created. */
+/** Counts how many times the projection has started from the beginning of the log since it was created. */
 export const countEpochs = (records: readonly ProjectionRecord[]): number =>
   new Set(getRecordsSinceCreation(records).map(({ epoch }) => epoch)).size

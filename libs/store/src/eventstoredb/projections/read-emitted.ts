@@ -3,75 +3,80 @@ import type { Json, RecordedEvent } from '#store'
 import type { EsdbReader } from '../read.js'
 
 /**
- * The server hides what an earlier epoch emitted only when it writes to that stream again, and in a stream that the new
- * epoch leaves out, never. So it is hidden here, by the mark that the server puts on each entry.
- * A reading that meets a rebuild ends there: it never shows entries of two epochs.
- * @param epochOf the epoch that a projection is in, by its number; undefined where it is not one of ours
+ * Reads an emitted stream and skips the entries of earlier epochs, using the marker that the server adds to each entry. The server hides
+ * old entries only when the new epoch writes to the same stream, which may never happen.
+ *
+ * If a rebuild starts during the read, the read ends there, so that it never mixes entries from two epochs.
+ *
+ * @param getEpoch returns a projection's current epoch, or undefined if the ID does not belong to one of the ledger's projections
  */
 export async function* readEmitted(
   reader: EsdbReader,
-  epochOf: (projectionId: number) => Promise<number | undefined>,
+  getEpoch: (projectionId: number) => Promise<number | undefined>,
   stream: string,
   { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER }: ReadEmittedOptions = {},
 ): AsyncGenerator<EmittedEvent> {
-  let shown: number | undefined
-  let next = from
-  for (let left = limit; left > 0;) {
-    let seen = 0
-    const asked = left
-    for await (const event of reader.stream(stream, { direction, from: next, limit: asked })) {
-      seen += 1
-      next = event.revision + (direction === 'forwards' ? 1 : -1)
-      const mark = parseEpochMarker(event.metadata['$v'])
-      const epoch = mark && (shown ?? (await epochOf(mark.projectionId)))
-      if (!mark || epoch === undefined) {
+  let yieldedEpoch: number | undefined
+  let nextRevision = from
+  let remaining = limit
+  while (remaining > 0) {
+    const requestedCount = remaining
+    let receivedCount = 0
+    for await (const event of reader.stream(stream, { direction, from: nextRevision, limit: requestedCount })) {
+      receivedCount += 1
+      nextRevision = event.revision + (direction === 'forwards' ? 1 : -1)
+      const marker = parseEpochMarker(event.metadata['$v'])
+      const currentEpoch = marker && (yieldedEpoch ?? (await getEpoch(marker.projectionId)))
+      if (!marker || currentEpoch === undefined) {
         continue
       }
-      if (mark.epoch < epoch) {
+      if (marker.epoch < currentEpoch) {
         if (direction === 'backwards') {
           return
         }
         continue
       }
-      if (shown !== undefined && mark.epoch > shown) {
+      if (yieldedEpoch !== undefined && marker.epoch > yieldedEpoch) {
         return
       }
-      shown = mark.epoch
-      left -= 1
-      yield toEmitted(event)
+      yieldedEpoch = marker.epoch
+      remaining -= 1
+      yield toEmittedEvent(event)
     }
-    if (seen < asked || next! < 0) {
+    if (receivedCount < requestedCount || nextRevision! < 0) {
       return
     }
   }
 }
 
-/** Finds the place of the first entry by halves: an entry says of which event of the source it is, and they stand in its order. */
+/** Finds the first entry by binary search. Each entry contains the revision of its source event, and entries are in that order. */
 export const readEmittedFor = async (
   read: Projections['readEmitted'],
   stream: string,
   events: readonly RecordedEvent[],
 ): Promise<readonly Json[]> => {
-  const [from, to] = [events[0]?.revision ?? 0, events.at(-1)?.revision ?? -1]
-  const sourceOf = ({ data }: EmittedEvent): number => (data as { readonly revision: number }).revision
-  const [last] = await Array.fromAsync(read(stream, { direction: 'backwards', limit: 1 }))
-  let [low, high] = [0, last && sourceOf(last) >= from ? last.revision : -1]
+  const firstSourceRevision = events[0]?.revision ?? 0
+  const lastSourceRevision = events.at(-1)?.revision ?? -1
+  const [lastEntry] = await Array.fromAsync(read(stream, { direction: 'backwards', limit: 1 }))
+  const hasEntries = lastEntry !== undefined && getSourceRevision(lastEntry) >= firstSourceRevision
+  if (!hasEntries) {
+    return []
+  }
+  let low = 0
+  let high = lastEntry.revision
   while (low < high) {
     const middle = (low + high) >> 1
-    // Entries of an earlier epoch are skipped.
+    // The entry may come after `middle`, because entries from earlier epochs are skipped.
     const [entry] = await Array.fromAsync(read(stream, { from: middle, limit: 1 }))
-    if (entry && sourceOf(entry) < from) {
+    if (entry && getSourceRevision(entry) < firstSourceRevision) {
       low = entry.revision + 1
     } else {
       high = middle
     }
   }
   const entries: Json[] = []
-  if (high < 0) {
-    return entries
-  }
   for await (const entry of read(stream, { from: low, limit: events.length })) {
-    if (sourceOf(entry) > to) {
+    if (getSourceRevision(entry) > lastSourceRevision) {
       break
     }
     entries.push(entry.data)
@@ -79,14 +84,16 @@ export const readEmittedFor = async (
   return entries
 }
 
-/** Without the position, and without the marks that only the server needs. */
-const toEmitted = ({ stream, revision, id, type, data, metadata }: RecordedEvent): EmittedEvent => {
-  const { $v: _mark, $s: _sources, ...rest } = metadata
-  return { stream, revision, id, type, data, metadata: rest }
+const getSourceRevision = ({ data }: EmittedEvent): number => (data as { readonly revision: number }).revision
+
+/** Drops the log position and the metadata that only the server needs. */
+const toEmittedEvent = ({ stream, revision, id, type, data, metadata }: RecordedEvent): EmittedEvent => {
+  const { $v: _epochMarker, $s: _sources, ...publicMetadata } = metadata
+  return { stream, revision, id, type, data, metadata: publicMetadata }
 }
 
-/** `projection:epoch:version:…`, as the server marks what a projection emits. */
-export const parseEpochMarker = (text: unknown): { readonly projectionId: number; readonly epoch: number } | undefined => {
-  const [, projectionId, epoch] = /^(\d+):(-?\d+):/.exec(typeof text === 'string' ? text : '') ?? []
+/** Parses the `$v` metadata field that the server adds to each emitted event. Its format is `projection:epoch:version:…`. */
+export const parseEpochMarker = (marker: unknown): { readonly projectionId: number; readonly epoch: number } | undefined => {
+  const [, projectionId, epoch] = /^(\d+):(-?\d+):/.exec(typeof marker === 'string' ? marker : '') ?? []
   return projectionId === undefined ? undefined : { projectionId: Number(projectionId), epoch: Number(epoch) }
 }

@@ -4,65 +4,70 @@ import type { ProjectionStatus } from '#store/projections'
 import { isProjectionRejection, ProjectionRequestRejected, type ProjectionErrorReason } from './errors.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
-/** On its way to running: it was not stopped, and will be there in a moment. */
-const starting = new Set(['Running', 'Creating', 'Loading', 'Loaded', 'Preparing', 'Prepared', 'Starting'])
+/** The startup states count as running, because the projection was not stopped and will be running in a moment. */
+const runningStates = new Set(['Running', 'Creating', 'Loading', 'Loaded', 'Preparing', 'Prepared', 'Starting'])
 
-/**
- * The server gives two states in one text, such as `Faulted (Enabled)` or `Aborted/Stopped`: the projection's, and that of
- * its processing.
- */
-export const parseProjectionStatus = (text: string): ProjectionStatus['status'] => {
-  if (text.includes('Faulted')) {
+/** The server combines the projection's state and its processing state in one string, such as `Faulted (Enabled)` or `Aborted/Stopped`. */
+export const parseProjectionStatus = (serverStatus: string): ProjectionStatus['status'] => {
+  if (serverStatus.includes('Faulted')) {
     return 'Faulted'
   }
-  return starting.has(/^\w*/.exec(text)![0]) ? 'Running' : 'Stopped'
+  return runningStates.has(/^\w*/.exec(serverStatus)![0]) ? 'Running' : 'Stopped'
 }
 
-/** Number of the last entry of a category's stream that was handled, out of `$ce-room: 19`; -1 before the first one. */
+/** Extracts the revision of the last handled link from a position such as `$ce-room: 19`. Returns -1 if no link was handled yet. */
 export const parseLastHandledEntry = ({ position }: Pick<ProjectionDetails, 'position'>): number =>
   Number(/^\$ce-.*: (-?\d+)$/.exec(position)?.[1] ?? -1)
 
-/** One line out of the server's report of a fault, which spreads over several and begins with the projection's name. */
+/** Joins the server's multi-line fault report, which starts with the projection's name, into one line. */
 export const formatStateReason = ({ status, stateReason }: Pick<ProjectionDetails, 'status' | 'stateReason'>): string | null => {
   const lines = stateReason.split(/\s*\n\s*/).filter(Boolean)
-  return lines.join(' ') || (status === 'Running' ? null : `the server says: ${status}`)
+  if (lines.length > 0) {
+    return lines.join(' ')
+  }
+  return status === 'Running' ? null : `the server reports the status ${status}`
 }
 
-/** Milliseconds between two polls of a projection that the server cannot describe yet. */
-const pollEvery = 50
+const pollIntervalMs = 50
 const maxPolls = 20
 
+interface ProjectionState extends Pick<ProjectionStatus, 'status' | 'stateReason' | 'eventsProcessed'> {
+  /** The revision of the last handled link in the category stream, or -1 if there is none. */
+  readonly lastHandledEntry: number
+}
+
 /**
- * The state of one projection, asked for by its name: one broken text is enough for the server to fail at listing all of them.
+ * Fetches one projection's state by name. Listing all projections is not an option, because one broken projection makes that request fail.
  *
- * @returns also `handled`, the number of the last entry of its category that was handled; -1 before the first one
  * @throws StoreUnavailable
- * @throws ProjectionsRefused
+ * @throws ProjectionRequestRejected
  */
-export const fetchProjectionState = async (server: ProjectionAdminClient, name: string) => {
+export const fetchProjectionState = async (admin: ProjectionAdminClient, name: string): Promise<ProjectionState> => {
   try {
-    const details = await pollDetails(server, name)
+    const details = await pollDetails(admin, name)
     return {
       status: parseProjectionStatus(details.status),
       stateReason: formatStateReason(details),
-      handled: parseLastHandledEntry(details),
+      lastHandledEntry: parseLastHandledEntry(details),
       eventsProcessed: Number(details.eventsProcessedAfterRestart),
     }
   } catch (error) {
-    const answer = error instanceof ProjectionRequestRejected ? error.reason : undefined
-    const known = answer && withoutDetails[answer]
-    if (!known) {
+    const state = error instanceof ProjectionRequestRejected ? statesByRejection[error.reason] : undefined
+    if (!state) {
       throw error
     }
-    return { ...known, handled: -1, eventsProcessed: 0 }
+    return { ...state, lastHandledEntry: -1, eventsProcessed: 0 }
   }
 }
 
-/** Polls: a projection reports its fault a moment after it stops, and nothing at first after a start, as by a new leader. */
-const pollDetails = async (server: ProjectionAdminClient, name: string): Promise<ProjectionDetails> => {
+/**
+ * Polls until the details are available. A projection reports the cause of a fault only shortly after it stops. It also reports nothing
+ * right after it starts, for example on a new leader.
+ */
+const pollDetails = async (admin: ProjectionAdminClient, name: string): Promise<ProjectionDetails> => {
   for (let poll = 0; ; poll += 1) {
     try {
-      const details = await server.status(name)
+      const details = await admin.status(name)
       if (!details.status.includes('FaultedStopping') || poll === maxPolls) {
         return details
       }
@@ -71,14 +76,14 @@ const pollDetails = async (server: ProjectionAdminClient, name: string): Promise
         throw error
       }
     }
-    await delay(pollEvery)
+    await delay(pollIntervalMs)
   }
 }
 
-const withoutDetails: Partial<Record<ProjectionErrorReason, Pick<ProjectionStatus, 'status' | 'stateReason'>>> = {
-  NotFound: { status: 'Stopped', stateReason: 'it is not deployed' },
+const statesByRejection: Partial<Record<ProjectionErrorReason, Pick<ProjectionStatus, 'status' | 'stateReason'>>> = {
+  NotFound: { status: 'Stopped', stateReason: 'the projection is not deployed' },
   Broken: {
     status: 'Faulted',
-    stateReason: 'the server cannot describe it: the text that it holds does not compile. Start the service again, it deploys its own',
+    stateReason: 'the source code on the server does not compile. Restart the service to redeploy the projection',
   },
 }

@@ -1,48 +1,52 @@
+import type { ProjectionStatus } from '#store/projections'
 import type { EsdbConnection } from '../connection.js'
 import { createJitteredBackoff, withRetry } from '../retry.js'
 import { isProjectionRejection, createProjectionsDisabledError } from './errors.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 import { parseProjectionStatus } from './status.js'
 
-const byCategory = '$by_category'
-/** Milliseconds. A server that was just started makes its own projections first. */
-const maxMs = 8_000
+const categoryProjection = '$by_category'
+/** A server that has just started needs some time to create its system projections. */
+const startupTimeoutMs = 8_000
 
 /**
- * Makes sure that the server sorts events by category: our projections read nothing else, and would silently stand still.
+ * Enables the `$by_category` system projection if needed, and waits until it is running. The ledger's projections read only its output, so
+ * without it they would silently never advance.
  *
- * @throws ProjectionsRefused with the remedy
+ * @throws ProjectionRequestRejected with a message that says how to fix the server
  */
-export const ensureCategoryProjectionRuns = async (server: ProjectionAdminClient, connection: EsdbConnection): Promise<void> => {
-  const since = performance.now()
-  const pauses = createJitteredBackoff(connection.closing)
-  for (let enabled = false; ; await pauses.next()) {
-    const status = await statusOfSystem(server)
+export const ensureCategoryProjectionRuns = async (admin: ProjectionAdminClient, connection: EsdbConnection): Promise<void> => {
+  const startedAt = performance.now()
+  const backoff = createJitteredBackoff(connection.closing)
+  let hasSentEnable = false
+  for (;;) {
+    const status = await getCategoryProjectionStatus(admin)
     if (status === 'Running') {
       return
     }
-    if (performance.now() - since > maxMs) {
+    if (performance.now() - startedAt > startupTimeoutMs) {
       throw createProjectionsDisabledError(
-        status ? `the projection ${byCategory} is ${status}` : `the server has no projection ${byCategory}`,
+        status ? `the projection ${categoryProjection} is ${status}` : `the server has no projection ${categoryProjection}`,
       )
     }
-    if (status && !enabled) {
-      await withRetry(connection, maxMs, () => server.enable(byCategory))
+    if (status && !hasSentEnable) {
+      await withRetry(connection, startupTimeoutMs, () => admin.enable(categoryProjection))
+      hasSentEnable = true
     }
-    enabled ||= status !== undefined
+    await backoff.wait()
   }
 }
 
-/** The reason why our projections get no events at the moment; undefined if they do. */
-export const diagnoseCategoryProjection = async (server: ProjectionAdminClient): Promise<string | undefined> => {
-  const status = await statusOfSystem(server)
-  return status === 'Running' ? undefined : `the server's projection ${byCategory}, which it reads, is ${status ?? 'not there'}`
+/** Explains why the ledger's projections are receiving no events, or returns undefined if `$by_category` is running. */
+export const diagnoseCategoryProjection = async (admin: ProjectionAdminClient): Promise<string | undefined> => {
+  const status = await getCategoryProjectionStatus(admin)
+  return status === 'Running' ? undefined : `it depends on the system projection ${categoryProjection}, which is ${status ?? 'missing'}`
 }
 
-/** @returns undefined where the server has none */
-const statusOfSystem = async (server: ProjectionAdminClient) => {
+/** Returns undefined if the server does not have the projection. */
+const getCategoryProjectionStatus = async (admin: ProjectionAdminClient): Promise<ProjectionStatus['status'] | undefined> => {
   try {
-    return parseProjectionStatus((await server.status(byCategory)).status)
+    return parseProjectionStatus((await admin.status(categoryProjection)).status)
   } catch (error) {
     if (isProjectionRejection(error, 'NotFound')) {
       return undefined

@@ -1,18 +1,25 @@
 import { chunkForAppend, type EventToAppend, type JsonObject, type RecordedEvent, type RewriteSummary, type EventReplacement } from '#store'
 
-/** A stretch of a stream at the server. */
+/**
+ * A range of revisions in a server stream. A rewrite can move events to another stream, so the stream that readers see (the logical
+ * stream) may consist of segments of several server streams.
+ */
 export interface StreamSegment {
-  /** Its name at the server. */
+  /** The name of the stream on the server. */
   readonly stream: string
+  /** The first server revision in the segment (inclusive). */
   readonly first: number
-  /** Behind its last revision; Infinity: it still grows. */
+  /** The end of the segment (exclusive), or Infinity for the segment that receives new events. */
   readonly end: number
-  /** Added to a revision at the server, it gives the one that is shown. */
+  /** Add this to a server revision to get the revision in the logical stream. */
   readonly shift: number
 }
 
-/** Part of a rewriting, as it is stored. */
-type RewritingPart = {
+/** All events of `from` before revision `end` now appear in `to`. */
+type StreamMove = { readonly from: string; readonly to: string; readonly end: number }
+
+/** The stored form of one chunk of a rewrite. */
+type RewriteChunk = {
   readonly rewritingId: string
   readonly events: readonly {
     readonly position: string
@@ -22,15 +29,14 @@ type RewritingPart = {
     readonly data: JsonObject
     readonly metadata: JsonObject
   }[]
-  /** With the last part, the whole counts. */
+  /** Only the last chunk lists the affected streams. The rewrite takes effect when that chunk is stored. */
   readonly streams?: readonly string[]
-  /** Streams whose events up to there are shown in another one. */
-  readonly moved?: readonly { readonly from: string; readonly to: string; readonly end: number }[]
+  readonly moved?: readonly StreamMove[]
 }
 
-/** Cuts a rewriting into parts that one append can hold. */
-export const chunkRewrite = (rewritingId: string, changes: readonly EventReplacement[]): readonly RewritingPart[] => {
-  const events = changes.map(({ before, after: { id, type, data, metadata, position } }) => ({
+/** Splits a rewrite into chunks that each fit in one append. */
+export const chunkRewrite = (rewritingId: string, replacements: readonly EventReplacement[]): readonly RewriteChunk[] => {
+  const events = replacements.map(({ before, after: { id, type, data, metadata, position } }) => ({
     position: String(position),
     idBefore: before.id,
     id,
@@ -38,87 +44,105 @@ export const chunkRewrite = (rewritingId: string, changes: readonly EventReplace
     data,
     metadata,
   }))
-  const ends = new Map<string, { from: string; to: string; end: number }>()
-  for (const { before, after: now } of changes) {
-    if (before.stream !== now.stream) {
-      ends.set(before.stream, { from: before.stream, to: now.stream, end: before.revision + 1 })
+  const movesBySource = new Map<string, StreamMove>()
+  for (const { before, after } of replacements) {
+    if (before.stream !== after.stream) {
+      movesBySource.set(before.stream, { from: before.stream, to: after.stream, end: before.revision + 1 })
     }
   }
-  const streams = [...new Set(changes.flatMap(({ before, after: now }) => [before.stream, now.stream]))]
-  const parts = chunkForAppend(events, (event) => JSON.stringify(event).length)
-  return parts.map((some, index) => ({
+  const streams = [...new Set(replacements.flatMap(({ before, after }) => [before.stream, after.stream]))]
+  const chunks = chunkForAppend(events, (event) => JSON.stringify(event).length)
+  return chunks.map((chunk, index) => ({
     rewritingId,
-    events: some,
-    ...(index === parts.length - 1 && { streams, moved: [...ends.values()] }),
+    events: chunk,
+    ...(index === chunks.length - 1 && { streams, moved: [...movesBySource.values()] }),
   }))
 }
 
-/** Shows other events in the place of those that the server has. */
+const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
+
+/** Keeps all rewrites in memory, and applies them to the events that are read from the server. */
 export const createRewriteOverlay = () => {
-  const unfinished = new Map<string, RewritingPart['events']>()
-  const contents = new Map<bigint, EventToAppend>()
-  /** Of streams whose events stand, or stood, under another name. */
-  const stretches = new Map<string, readonly StreamSegment[]>()
-  /** The same by the name at the server. */
-  let shownIn = new Map<string, readonly (StreamSegment & { readonly shown: string })[]>()
-  const touched = new Set<string>()
-  const rewritings: (RewriteSummary & { readonly position: bigint })[] = []
+  /** The events of rewrites whose last chunk has not been read yet, by rewrite ID. */
+  const incompleteRewrites = new Map<string, RewriteChunk['events']>()
+  const replacementsByPosition = new Map<bigint, EventToAppend>()
+  /** Contains only the logical streams that events were moved into or out of. */
+  const segmentsByLogicalStream = new Map<string, readonly StreamSegment[]>()
+  /** The same segments, indexed by the name of the server stream. */
+  let segmentsByServerStream = new Map<string, readonly (StreamSegment & { readonly logicalStream: string })[]>()
+  const rewrittenStreams = new Set<string>()
+  const rewrites: (RewriteSummary & { readonly position: bigint })[] = []
 
-  const stretchesOf = (stream: string): readonly StreamSegment[] => stretches.get(stream) ?? [{ stream, first: 0, end: Infinity, shift: 0 }]
+  const getSegments = (stream: string): readonly StreamSegment[] =>
+    segmentsByLogicalStream.get(stream) ?? [{ stream, first: 0, end: Infinity, shift: 0 }]
 
-  const move = (from: string, to: string, end: number): void => {
-    const old = stretchesOf(from)
-    const isLeft = ({ first, end }: StreamSegment): boolean => first < end
-    const moved = old.map((one) => ({ ...one, end: Math.min(one.end, end - one.shift) })).filter(isLeft)
-    const later = old.map((one) => ({ ...one, first: Math.max(one.first, end - one.shift), shift: one.shift - end })).filter(isLeft)
-    stretches.set(to, [...moved, ...stretchesOf(to).map((one) => ({ ...one, shift: one.shift + end }))])
-    stretches.set(from, later)
-    const all = [...stretches].flatMap(([shown, some]) => some.map((one) => ({ ...one, shown })))
-    shownIn = Map.groupBy(all, ({ stream }) => stream)
+  const applyMove = ({ from, to, end }: StreamMove): void => {
+    const sourceSegments = getSegments(from)
+    const moved = sourceSegments.map((segment) => ({ ...segment, end: Math.min(segment.end, end - segment.shift) })).filter(isNonEmpty)
+    const remaining = sourceSegments
+      .map((segment) => ({ ...segment, first: Math.max(segment.first, end - segment.shift), shift: segment.shift - end }))
+      .filter(isNonEmpty)
+    segmentsByLogicalStream.set(to, [...moved, ...getSegments(to).map((segment) => ({ ...segment, shift: segment.shift + end }))])
+    segmentsByLogicalStream.set(from, remaining)
+    const allSegments = [...segmentsByLogicalStream].flatMap(([logicalStream, segments]) =>
+      segments.map((segment) => ({ ...segment, logicalStream })),
+    )
+    segmentsByServerStream = Map.groupBy(allSegments, ({ stream }) => stream)
   }
 
   return {
-    stretchesOf,
-    /** Streams at the server that hold events of those that are shown. */
-    serverStreamsOf: (isWanted: (shown: string) => boolean): readonly string[] =>
-      [...stretches].flatMap(([shown, some]) => (isWanted(shown) ? some.map(({ stream }) => stream) : [])),
-    /** True if the stream has, or had, rewritten events. */
-    isTouched: (stream: string): boolean => touched.has(stream),
-    /** True if nothing has taken the place of the event since it was read through `show`. */
-    isCurrent: ({ position, metadata }: RecordedEvent): boolean => (contents.get(position)?.metadata ?? metadata) === metadata,
-    /** An event of the server, as it is now. */
-    show: (event: RecordedEvent): RecordedEvent => {
+    getSegments,
+
+    /** Lists the server streams behind the matching logical streams. Covers only streams that a move has affected. */
+    getServerStreams: (isMatch: (logicalStream: string) => boolean): readonly string[] =>
+      [...segmentsByLogicalStream].flatMap(([logicalStream, segments]) =>
+        isMatch(logicalStream) ? segments.map(({ stream }) => stream) : [],
+      ),
+
+    /** Returns true if the stream contains rewritten events, or did before they were moved. */
+    isRewritten: (stream: string): boolean => rewrittenStreams.has(stream),
+
+    /** Returns true if the event has not been replaced since `apply` returned it. */
+    isCurrent: ({ position, metadata }: RecordedEvent): boolean =>
+      (replacementsByPosition.get(position)?.metadata ?? metadata) === metadata,
+
+    /** Returns a server event with all rewrites applied. */
+    apply: (event: RecordedEvent): RecordedEvent => {
       const { stream, revision, position } = event
-      const place = shownIn.get(stream)?.find(({ first, end }) => revision >= first && revision < end)
-      return { ...event, ...(place && { stream: place.shown, revision: revision + place.shift }), ...contents.get(position) }
+      const segment = segmentsByServerStream.get(stream)?.find(({ first, end }) => revision >= first && revision < end)
+      const location = segment && { stream: segment.logicalStream, revision: revision + segment.shift }
+      return { ...event, ...location, ...replacementsByPosition.get(position) }
     },
-    /** Changes between two positions of the log, in any of the wanted streams. */
-    changesIn: (after: bigint, upTo: bigint, isWanted: (stream: string) => boolean): RewriteSummary | undefined => {
-      const some = rewritings.filter(({ position, streams }) => position > after && position <= upTo && streams.some(isWanted))
-      if (some.length === 0) {
+
+    /** Summarizes the rewrites after one log position and up to another that affected any matching stream. */
+    summarize: (after: bigint, upTo: bigint, isMatch: (stream: string) => boolean): RewriteSummary | undefined => {
+      const relevant = rewrites.filter(({ position, streams }) => position > after && position <= upTo && streams.some(isMatch))
+      if (relevant.length === 0) {
         return undefined
       }
-      return { streams: [...new Set(some.flatMap(({ streams }) => streams))], ids: some.flatMap(({ ids }) => ids) }
+      return { streams: [...new Set(relevant.flatMap(({ streams }) => streams))], ids: relevant.flatMap(({ ids }) => ids) }
     },
-    take: ({ data, position }: RecordedEvent): void => {
-      const { rewritingId, events, streams, moved = [] } = data as unknown as RewritingPart
-      const all = [...(unfinished.get(rewritingId) ?? []), ...events]
-      unfinished.set(rewritingId, all)
+
+    /** Adds a stored chunk to the overlay. A rewrite takes effect with its last chunk. */
+    addChunk: ({ data, position }: RecordedEvent): void => {
+      const { rewritingId, events, streams, moved = [] } = data as unknown as RewriteChunk
+      const allEvents = [...(incompleteRewrites.get(rewritingId) ?? []), ...events]
+      incompleteRewrites.set(rewritingId, allEvents)
       if (!streams) {
         return
       }
-      unfinished.delete(rewritingId)
-      for (const { position: at, id, type, data, metadata } of all) {
-        contents.set(BigInt(at), { id, type, data, metadata })
+      incompleteRewrites.delete(rewritingId)
+      for (const { position: eventPosition, id, type, data, metadata } of allEvents) {
+        replacementsByPosition.set(BigInt(eventPosition), { id, type, data, metadata })
       }
-      for (const { from, to, end } of moved) {
-        move(from, to, end)
+      for (const move of moved) {
+        applyMove(move)
       }
       for (const stream of streams) {
-        touched.add(stream)
+        rewrittenStreams.add(stream)
       }
-      const ids = all.filter(({ idBefore, id }) => idBefore !== id).map(({ idBefore, id }) => [idBefore, id] as const)
-      rewritings.push({ position, streams, ids })
+      const ids = allEvents.filter(({ idBefore, id }) => idBefore !== id).map(({ idBefore, id }) => [idBefore, id] as const)
+      rewrites.push({ position, streams, ids })
     },
   }
 }

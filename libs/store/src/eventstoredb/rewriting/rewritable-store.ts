@@ -4,180 +4,192 @@ import {
   createNonRoomEvent,
   type EventStore,
   type ExpectedRevision,
+  type FollowOptions,
+  type LogBatch,
   type ReadAllOptions,
   type ReadStreamOptions,
   type RecordedEvent,
 } from '#store'
 import { createRewriteOverlay, chunkRewrite, type StreamSegment } from './overlay.js'
 
-/** The server's stream of replacements for events. No reader sees it. */
+/** The server stream that stores the replacement events. It is hidden from readers of the log. */
 const overlayStream = 'rewrittenEvents'
 
-const matches = (stream: string, prefixes: readonly string[] | undefined): boolean =>
+const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
 
-/** `room-` of `room-demo`. */
-const kindOf = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
+/** For example, returns `room-` for `room-demo`. */
+const getCategoryPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
+
+/** Translates an expected revision for the server stream. Returns undefined if the stream is already known not to match. */
+const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRevision): ExpectedRevision | undefined => {
+  if (expected === 'any' || expected === 'exists') {
+    return expected
+  }
+  const serverRevision = (expected === 'noStream' ? -1 : expected) - shift
+  if (serverRevision < first - 1) {
+    return undefined
+  }
+  return serverRevision < 0 ? 'noStream' : serverRevision
+}
 
 /**
- * Rewrites events on a store that cannot change any: the new ones are stored beside them, and laid over all that is read.
- * Rewritings of other processes are shown from the next `findRewritten` on, or from when a follower meets them.
+ * Adds `rewrite` to a store whose events are immutable. Replacements are stored in a separate stream and overlaid on every read. Rewrites
+ * by other processes become visible after the next `syncRewrites`, or when a follower reaches them in the log.
  */
 export const createRewritableStore = async (store: EventStore) => {
   const overlay = createRewriteOverlay()
   const mutex = new KeyedMutex()
-  let revision = -1
-  let position = -1n
-  const isAny = (): boolean => revision >= 0
+  let overlayRevision = -1
+  let overlayPosition = -1n
+  const hasRewrites = (): boolean => overlayRevision >= 0
 
-  const findRewritten = (): Promise<bigint> =>
-    mutex.runExclusive('find', async () => {
-      for await (const event of store.readStream(overlayStream, { from: revision + 1 })) {
-        overlay.take(event)
-        ;({ revision, position } = event)
+  const syncRewrites = (): Promise<bigint> =>
+    mutex.runExclusive('sync', async () => {
+      for await (const event of store.readStream(overlayStream, { from: overlayRevision + 1 })) {
+        overlay.addChunk(event)
+        overlayRevision = event.revision
+        overlayPosition = event.position
       }
-      return position
+      return overlayPosition
     })
 
   async function* readStream(
     stream: string,
     { direction = 'forwards', from, limit = Infinity }: ReadStreamOptions,
   ): AsyncGenerator<RecordedEvent> {
-    const isForwards = direction === 'forwards'
-    const stretches = overlay.stretchesOf(stream)
-    let left = limit
-    for (const stretch of isForwards ? stretches : stretches.toReversed()) {
-      const start = isForwards
-        ? Math.max(stretch.first, (from ?? 0) - stretch.shift)
-        : Math.min(stretch.end - 1, (from ?? Infinity) - stretch.shift)
-      if (left <= 0 || start < stretch.first || (start >= stretch.end && start < Infinity)) {
+    const isForward = direction === 'forwards'
+    const segments = overlay.getSegments(stream)
+    let remaining = limit
+    for (const segment of isForward ? segments : segments.toReversed()) {
+      // Infinity means the end of the server stream.
+      const start = isForward
+        ? Math.max(segment.first, (from ?? 0) - segment.shift)
+        : Math.min(segment.end - 1, (from ?? Infinity) - segment.shift)
+      const isOutsideSegment = start < segment.first || (start >= segment.end && start < Infinity)
+      if (remaining <= 0 || isOutsideSegment) {
         continue
       }
-      const options = { direction, ...(start < Infinity && { from: start }), ...(left < Infinity && { limit: left }) }
-      for await (const event of store.readStream(stretch.stream, options)) {
-        if (event.revision < stretch.first || event.revision >= stretch.end) {
+      const options = { direction, from: finiteOrUndefined(start), limit: finiteOrUndefined(remaining) }
+      for await (const event of store.readStream(segment.stream, options)) {
+        if (event.revision < segment.first || event.revision >= segment.end) {
           break
         }
-        left -= 1
-        yield overlay.show(event)
+        remaining -= 1
+        yield overlay.apply(event)
       }
     }
   }
 
-  /** The server's names of those streams: some events may stand under a name of another kind. */
-  const atServer = (prefixes: readonly string[]): readonly string[] => {
-    const isWanted = (stream: string): boolean => matches(stream, prefixes)
-    const others = overlay.serverStreamsOf(isWanted).filter((stream) => !isWanted(stream))
-    return [...prefixes, ...new Set(others.map(kindOf))]
+  /** Adds the prefixes that the server needs, because a moved event may be stored in a stream of a different category. */
+  const toServerPrefixes = (prefixes: readonly string[]): readonly string[] => {
+    const isMatch = (stream: string): boolean => matchesPrefixes(stream, prefixes)
+    const otherStreams = overlay.getServerStreams(isMatch).filter((stream) => !isMatch(stream))
+    return [...prefixes, ...new Set(otherStreams.map(getCategoryPrefix))]
   }
 
   async function* readAll({ after, prefixes, limit = Infinity }: ReadAllOptions): AsyncGenerator<RecordedEvent> {
-    let [left, reached] = [limit, after]
-    for (let isMore = true; isMore && left > 0;) {
-      const asked = left
-      let seen = 0
-      const options = { ...(reached !== undefined && { after: reached }), ...(prefixes && { prefixes: atServer(prefixes) }) }
-      for await (const event of store.readAll({ ...options, ...(asked < Infinity && { limit: asked }) })) {
-        seen += 1
-        reached = event.position
-        const shown = overlay.show(event)
-        if (!matches(shown.stream, prefixes)) {
-          continue
+    let remaining = limit
+    let position = after
+    let mayHaveMore = true
+    while (mayHaveMore && remaining > 0) {
+      const requestedCount = remaining
+      let receivedCount = 0
+      const options = { after: position, prefixes: prefixes && toServerPrefixes(prefixes), limit: finiteOrUndefined(requestedCount) }
+      for await (const serverEvent of store.readAll(options)) {
+        receivedCount += 1
+        position = serverEvent.position
+        const event = overlay.apply(serverEvent)
+        if (matchesPrefixes(event.stream, prefixes)) {
+          remaining -= 1
+          yield event
         }
-        left -= 1
-        yield shown
       }
-      // Some of them were not to be shown.
-      isMore = seen === asked
+      // If the server's page was full and some events were filtered out here, read more to reach the limit.
+      mayHaveMore = receivedCount === requestedCount
     }
   }
 
-  /** @returns undefined where the stream is known to be another one than expected */
-  const expectedAtServer = ({ first, shift }: StreamSegment, expected: ExpectedRevision): ExpectedRevision | undefined => {
-    if (expected === 'any' || expected === 'exists') {
-      return expected
+  const readLastRevision = async (stream: string): Promise<number> => {
+    for await (const last of readStream(stream, { direction: 'backwards', limit: 1 })) {
+      return last.revision
     }
-    const last = (expected === 'noStream' ? -1 : expected) - shift
-    if (last < first - 1) {
-      return undefined
-    }
-    return last < 0 ? 'noStream' : last
+    return -1
   }
 
   const append: EventStore['append'] = async (stream, events, expected) => {
-    const grows = overlay.stretchesOf(stream).at(-1)!
-    const { first, shift } = grows
+    const lastSegment = overlay.getSegments(stream).at(-1)!
+    const { first, shift } = lastSegment
     if (first === 0 && shift === 0) {
       return store.append(stream, events, expected)
     }
-    const head = async (): Promise<number> => {
-      for await (const last of readStream(stream, { direction: 'backwards', limit: 1 })) {
-        return last.revision
-      }
-      return -1
+    // The server cannot check `exists`, because the logical stream may be empty while the server stream is not, or the reverse.
+    const existsAsExpected = expected === 'exists' && (await readLastRevision(stream)) >= 0
+    const serverRevision = existsAsExpected ? 'any' : toServerRevision(lastSegment, expected)
+    if (serverRevision === undefined || serverRevision === 'exists') {
+      return { ok: false, expected, actual: await readLastRevision(stream) }
     }
-    const atServer = expected === 'exists' && (await head()) >= 0 ? 'any' : expectedAtServer(grows, expected)
-    if (atServer === undefined || atServer === 'exists') {
-      return { ok: false, expected, actual: await head() }
-    }
-    const result = await store.append(stream, events, atServer)
+    const result = await store.append(stream, events, serverRevision)
     return result.ok ? { ...result, revision: result.revision + shift } : { ok: false, expected, actual: result.actual + shift }
   }
 
-  const rewrite: EventStore['rewrite'] = (changes) =>
+  const rewrite: EventStore['rewrite'] = (replacements) =>
     mutex.runExclusive('rewrite', async () => {
-      if (changes.length === 0) {
+      if (replacements.length === 0) {
         return true
       }
-      for (const part of chunkRewrite(randomUUID(), changes)) {
-        const event = createNonRoomEvent('EventsRewritten', part, new Date().toISOString())
-        for (let isWritten = false; !isWritten;) {
-          if (!changes.every(({ before }) => overlay.isCurrent(before))) {
+      for (const chunk of chunkRewrite(randomUUID(), replacements)) {
+        const event = createNonRoomEvent('EventsRewritten', chunk, new Date().toISOString())
+        let isWritten = false
+        while (!isWritten) {
+          if (!replacements.every(({ before }) => overlay.isCurrent(before))) {
             return false
           }
-          isWritten = (await store.append(overlayStream, [event], revision < 0 ? 'noStream' : revision)).ok
-          await findRewritten()
+          isWritten = (await store.append(overlayStream, [event], overlayRevision < 0 ? 'noStream' : overlayRevision)).ok
+          await syncRewrites()
         }
       }
       return true
     })
 
-  async function* follow(options: Parameters<EventStore['follow']>[0] = {}) {
+  async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {
     const { after = -1n, prefixes } = options
-    // A follower at the beginning has nothing yet that could have been rewritten.
-    let reached = after < 0n ? position : after
-    const wanted = prefixes && { prefixes: [...atServer(prefixes), overlayStream] }
-    for await (const batch of store.follow({ ...options, ...wanted })) {
+    // A follower at the start of the log has received no events, so it does not need to hear about earlier rewrites.
+    let reportedUpTo = after < 0n ? overlayPosition : after
+    const serverFilter = prefixes && { prefixes: [...toServerPrefixes(prefixes), overlayStream] }
+    for await (const batch of store.follow({ ...options, ...serverFilter })) {
       if (batch.events.some(({ stream }) => stream === overlayStream)) {
-        await findRewritten()
+        await syncRewrites()
       }
-      if (!isAny()) {
+      if (!hasRewrites()) {
         yield batch
         continue
       }
-      const rewritten = overlay.changesIn(reached, batch.position, (stream) => matches(stream, prefixes))
-      if (batch.position > reached) {
-        reached = batch.position
+      const rewritten = overlay.summarize(reportedUpTo, batch.position, (stream) => matchesPrefixes(stream, prefixes))
+      if (batch.position > reportedUpTo) {
+        reportedUpTo = batch.position
       }
-      const events = batch.events.map(overlay.show).filter(({ stream }) => matches(stream, prefixes))
+      const events = batch.events.map(overlay.apply).filter(({ stream }) => matchesPrefixes(stream, prefixes))
       yield { ...batch, events, ...(rewritten && { rewritten }) }
     }
   }
 
-  await findRewritten()
-  const rewritable: EventStore = {
+  await syncRewrites()
+  const rewritableStore: EventStore = {
     ...store,
     append,
-    readStream: (stream, options = {}) => (isAny() ? readStream(stream, options) : store.readStream(stream, options)),
-    readAll: (options = {}) => (isAny() || !options.prefixes ? readAll(options) : store.readAll(options)),
+    readStream: (stream, options = {}) => (hasRewrites() ? readStream(stream, options) : store.readStream(stream, options)),
+    readAll: (options = {}) => (hasRewrites() || !options.prefixes ? readAll(options) : store.readAll(options)),
     follow,
     last: async (prefixes) => {
       const last = await store.last(prefixes)
-      return last && overlay.show(last)
+      return last && overlay.apply(last)
     },
     rewrite,
-    rewriteVersion: () => revision,
-    syncRewrites: findRewritten,
+    rewriteVersion: () => overlayRevision,
+    syncRewrites,
   }
-  return { store: rewritable, rewritten: { upTo: () => position, isIn: overlay.isTouched } }
+  return { store: rewritableStore, rewritten: { upTo: () => overlayPosition, isIn: overlay.isRewritten } }
 }
+
+const finiteOrUndefined = (value: number): number | undefined => (value < Infinity ? value : undefined)

@@ -37,14 +37,14 @@ const run = (...args: string[]) => {
   return { shown, ended }
 }
 
-const bareClient = (url: string) => {
+const openRawClient = (url: string) => {
   const client = EventStoreDBClient.connectionString(url)
   onTestFinished(() => client.dispose())
   return client
 }
 
-describe('defect 1: pending batch appends of all clients in a process are kept in one map', () => {
-  it('given two bare clients, when one loses its server, then the other’s answer ends the process (why the store has calls of its own)', async () => {
+describe('client defect: all clients in a process share one map of pending batch appends', () => {
+  it('crashes the process when one of two raw clients loses its server', async () => {
     const [healthy, dying] = [await start(), await start()]
     for (const { faults } of [healthy, dying]) {
       faults.next({ on: 'append', kind: 'late', ms: 1 })
@@ -59,29 +59,29 @@ describe('defect 1: pending batch appends of all clients in a process are kept i
 
   it.each([
     ['without TLS', {}],
-    ['with TLS and nobody’s name', { tls: true }],
+    ['with TLS and no user', { tls: true }],
     ['with TLS and a user', { tls: true, users: { me: { password: 'mine', groups: ['$admins'] } } }],
-  ])('given two stores %s, when one loses its server, then the other’s appends end well, all down one call', async (_, options) => {
+  ])('does not affect one store when another store loses its server (%s)', async (_, options) => {
     const [healthy, dying] = [await start(options), await start(options)]
     const url = (double: typeof healthy) => ('users' in options ? double.urlAs('me', 'mine') : double.url)
-    const [well, ill] = [await openStore({ url: url(healthy) }), await openStore({ url: url(dying) }, { patience: 100 })]
+    const [healthyStore, dyingStore] = [await openStore({ url: url(healthy) }), await openStore({ url: url(dying) }, { retryForMs: 100 })]
     healthy.faults.always({ on: 'append', kind: 'late-answer', ms: 100 })
     dying.faults.always({ on: 'append', kind: 'late', ms: 5_000 })
-    const good = Promise.all(numberedEvents(20).map((event) => appendOk(well, 'room-1', [event])))
-    const bad = Promise.allSettled(numberedEvents(20).map((event) => appendOk(ill, 'room-1', [event])))
+    const good = Promise.all(numberedEvents(20).map((event) => appendOk(healthyStore, 'room-1', [event])))
+    const bad = Promise.allSettled(numberedEvents(20).map((event) => appendOk(dyingStore, 'room-1', [event])))
     await expect.poll(() => dying.faults.met.length).toBe(20)
     await dying.stop()
     expect((await good).map(({ ok }) => ok)).toEqual(Array.from({ length: 20 }, () => true))
     expect((await bad).every(({ status }) => status === 'rejected')).toBe(true)
-    expect(await collect(well.readStream('room-1'))).toHaveLength(20)
+    expect(await collect(healthyStore.readStream('room-1'))).toHaveLength(20)
     expect([healthy.calls.made('batchAppend'), healthy.calls.made('append')]).toEqual([1, 0])
   })
 })
 
-describe('defect 2: throwOnAppendFailure=false reports a wrong revision, and is ignored where it is given with a call', () => {
-  it('given it in the connection string of the bare client, then the conflict names revision 1 whatever the server said', async () => {
+describe('client defect: throwOnAppendFailure=false reports the wrong revision', () => {
+  it('makes the raw client report revision 1 for a conflict, whatever the actual revision', async () => {
     const double = await start()
-    const client = bareClient(`${double.url}&throwOnAppendFailure=false`)
+    const client = openRawClient(`${double.url}&throwOnAppendFailure=false`)
     await client.appendToStream(
       'room-1',
       [0, 1, 2, 3].map((n) => jsonEvent({ type: 'T', data: { n } })),
@@ -90,7 +90,7 @@ describe('defect 2: throwOnAppendFailure=false reports a wrong revision, and is 
     expect(result).toMatchObject({ success: false, nextExpectedRevision: 1n })
   })
 
-  it('given a store, then it refuses that setting, and a conflict names what is there', async () => {
+  it('does not affect the store, which rejects that option and reports the actual revision', async () => {
     const double = await start()
     await expect(openEsdbEventStore({ connectionString: `${double.url}&throwOnAppendFailure=false` })).rejects.toThrow(
       /throwOnAppendFailure/,
@@ -101,28 +101,28 @@ describe('defect 2: throwOnAppendFailure=false reports a wrong revision, and is 
   })
 })
 
-describe('defect 4: without TLS the client leaves credentials away', () => {
-  it('given a user in the connection string and tls=false, then the log says that they are not sent, without the password', async () => {
+describe('client defect: credentials are silently omitted without TLS', () => {
+  it('makes the store log a warning that omits the password', async () => {
     const double = await start()
-    const said: string[] = []
-    await openStore({ url: double.urlAs('me', 'my-secret') }, { logger: collectMessages(said) })
-    expect(said.join()).toMatch(/tls=false.*user and password are not sent/)
-    expect(said.join()).not.toContain('my-secret')
+    const warnings: string[] = []
+    await openStore({ url: double.urlAs('me', 'my-secret') }, { logger: collectMessages(warnings) })
+    expect(warnings.join()).toMatch(/tls=false.*user and password are not sent/)
+    expect(warnings.join()).not.toContain('my-secret')
   })
 })
 
-describe('defect 5: a checkpointReached that throws stalls its subscription', () => {
-  it('so none is given anywhere in this library: positions are known by what was delivered', async () => {
-    const folder = here('../../../src/eventstoredb')
-    const files = (await readdir(folder, { recursive: true })).filter((name) => name.endsWith('.ts'))
-    const texts = await Promise.all(files.map((name) => readFile(join(folder, name), 'utf8')))
+describe('client defect: a checkpointReached callback that throws stalls its subscription', () => {
+  it('does not affect the adapter, which never uses checkpointReached', async () => {
+    const directory = here('../../../src/eventstoredb')
+    const files = (await readdir(directory, { recursive: true })).filter((name) => name.endsWith('.ts'))
+    const texts = await Promise.all(files.map((name) => readFile(join(directory, name), 'utf8')))
     expect(texts.join('\n')).not.toContain('checkpointReached')
     expect(texts.length).toBeGreaterThan(5)
   })
 })
 
-describe('defect 6: an open client keeps the process alive', () => {
-  it('given a store that was closed, even with a subscription that still waits, then its process ends by itself', async () => {
+describe('client defect: an open client keeps the process alive', () => {
+  it('lets the process exit once the store is closed, even with a waiting subscription', async () => {
     const double = await start()
     const child = run(
       '--conditions=source',
@@ -137,8 +137,8 @@ describe('defect 6: an open client keeps the process alive', () => {
   })
 })
 
-describe('defect 7: older reports of leaks, bursts, restarts and silent lines', () => {
-  it('given readers that break off, then no call stays open behind them', async () => {
+describe('client defects reported in older versions: leaks, bursts, and restarts', () => {
+  it('leaves no calls open when reads are abandoned', async () => {
     const double = await start()
     const store = await openStore(double)
     await appendOk(store, 'room-1', numberedEvents(500))
@@ -154,18 +154,18 @@ describe('defect 7: older reports of leaks, bursts, restarts and silent lines', 
       }
     }
     expect(double.calls.made('read')).toBeGreaterThan(150)
-    // The one that stays is the bell of the store itself.
+    // The remaining call is the store's own subscription to log growth.
     await expect.poll(() => double.calls.open('read')).toBeLessThanOrEqual(1)
   })
 
-  it('given a burst of 1,000 appends on a fresh connection, then each is written once', async () => {
+  it('writes each of 1,000 concurrent appends once on a new connection', async () => {
     const double = await start()
     const store = await openStore(double)
     await Promise.all(numberedEvents(1_000).map((event) => appendOk(store, `room-${event.data['n']}`, [event], 'noStream')))
     expect(await collect(store.readAll())).toHaveLength(1_000)
   })
 
-  it('given a server that restarts again and again under load, then no error escapes, and every event is there once', async () => {
+  it('stores every event once, without errors, when the server restarts repeatedly under load', async () => {
     const double = await start()
     const store = await openStore(double)
     const restarting = { over: false }
@@ -194,8 +194,8 @@ describe('defect 7: older reports of leaks, bursts, restarts and silent lines', 
   })
 })
 
-describe('defect 8: events do not wait for a handler', () => {
-  it('given a consumer that takes its time, then it gets every event in order while writers write on', async () => {
+describe('client defect: events are delivered without waiting for the handler', () => {
+  it('does not affect a slow follower, which gets every event in order while writes continue', async () => {
     const double = await start({ liveBuffer: 8 })
     const store = await openStore(double)
     const seen: unknown[] = []
@@ -223,10 +223,10 @@ describe('defect 8: events do not wait for a handler', () => {
   })
 })
 
-describe('what was observed of the bare client beside a server that is unavailable', () => {
-  it('given a server that is gone, then appends fail with a plain error of code 14, and the same client works once it is back', async () => {
+describe('the raw client when its server is unavailable', () => {
+  it('fails appends with a plain error with code 14, and recovers when the server is back', async () => {
     const double = await start()
-    const client = bareClient(double.url)
+    const client = openRawClient(double.url)
     const append = () => client.appendToStream('room-1', jsonEvent({ type: 'T', data: {} }))
     await append()
     await double.stop()
@@ -247,10 +247,10 @@ describe('what was observed of the bare client beside a server that is unavailab
       .toBe(true)
   })
 
-  it('given a graceful stop, then a subscription ends with an unknown error of code 13, and does not come back by itself', async () => {
+  it('ends a subscription with code 13 on a graceful shutdown, and does not resubscribe', async () => {
     const double = await start()
     const errors: unknown[] = []
-    const subscription = bareClient(double.url).subscribeToAll()
+    const subscription = openRawClient(double.url).subscribeToAll()
     const heard = new Promise((resolve) => subscription.on('error', (error) => resolve(errors.push(error))))
     await new Promise((resolve) => subscription.once('confirmation', resolve))
     await double.stop({ graceful: true, heard })
@@ -260,9 +260,9 @@ describe('what was observed of the bare client beside a server that is unavailab
     expect(double.calls.open('read')).toBe(0)
   })
 
-  it('given a live subscriber that falls behind, then it is dropped as too slow', async () => {
+  it('reports a timeout when the server drops a slow live subscriber', async () => {
     const double = await start()
-    const subscription = bareClient(double.url).subscribeToAll()
+    const subscription = openRawClient(double.url).subscribeToAll()
     const dropped = once(subscription, 'error')
     await new Promise((resolve) => subscription.once('confirmation', resolve))
     double.dropSubscriptions()

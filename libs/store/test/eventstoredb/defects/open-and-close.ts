@@ -1,4 +1,4 @@
-// Run by defects.slow.test.ts in a process of its own: it must end by itself once the store is closed.
+// defects.slow.test.ts runs this script as a child process, which must exit by itself once the store is closed.
 import { openEsdbEventStore } from '../../../src/eventstoredb/index.js'
 import { flattenBatches } from '../../store-fixture.js'
 

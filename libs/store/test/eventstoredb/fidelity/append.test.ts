@@ -17,8 +17,8 @@ const wrong = (streamName: string, expectedVersion: AppendExpectedRevision, actu
 describe.each(esdbTestServers)('appending on $name', (engine) => {
   const { append, numbers, client } = ((bare) => ({ ...bare, client: () => bare.client }))(useRawClient(engine))
 
-  describe.each(['batch', 'classic'] as const)('by the %s path', (path) => {
-    it('given a stream of three, then each expectation is met or names what is there', async () => {
+  describe.each(['batch', 'classic'] as const)('with the %s protocol', (path) => {
+    it('enforces each kind of expected revision, and reports the actual revision on a conflict', async () => {
       const stream = createUniqueStreamName()
       expect(await append(stream, [createClientEvent()], STREAM_EXISTS, path)).toEqual(wrong(stream, STREAM_EXISTS, 'no_stream'))
       expect(await append(stream, [createClientEvent()], 0n, path)).toEqual(wrong(stream, 0n, 'no_stream'))
@@ -32,7 +32,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await numbers(stream)).toEqual([0, 1, 2, 3, 4])
     })
 
-    it('given the same ids again with the expectation of the first time, then the first answer comes again and nothing is written', async () => {
+    it('acknowledges a retry with the original result, and writes nothing', async () => {
       const stream = createUniqueStreamName()
       const events = [createClientEvent(0), createClientEvent(1)]
       await append(stream, events, NO_STREAM, path)
@@ -45,7 +45,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await numbers(stream)).toEqual([0, 1, 2])
     })
 
-    it('given a known id with the head itself expected, then it is written a second time', async () => {
+    it('writes a known ID again if the current revision is expected', async () => {
       const stream = createUniqueStreamName()
       const known = createClientEvent(7)
       await append(stream, [known], NO_STREAM, path)
@@ -53,7 +53,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await numbers(stream)).toEqual([7, 7])
     })
 
-    it('given a known id with other data and the old expectation, then it counts as written and the new data is lost', async () => {
+    it('acknowledges a retry with different data, and keeps the original data', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(1, id)], NO_STREAM, path)
@@ -62,17 +62,17 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     })
 
     it.each([
-      ['a known id, then a new one', NO_STREAM, (a: string) => [createClientEvent(0, a), createClientEvent(1)]],
-      ['a new id, then a known one', NO_STREAM, (a: string) => [createClientEvent(1), createClientEvent(0, a)]],
-      ['a known id, then a new one', ANY, (a: string) => [createClientEvent(0, a), createClientEvent(1)]],
-    ] as const)('given %s with %s expected, then it is a conflict', async (_, expected, make) => {
+      ['a known ID followed by a new one', NO_STREAM, (a: string) => [createClientEvent(0, a), createClientEvent(1)]],
+      ['a new ID followed by a known one', NO_STREAM, (a: string) => [createClientEvent(1), createClientEvent(0, a)]],
+      ['a known ID followed by a new one', ANY, (a: string) => [createClientEvent(0, a), createClientEvent(1)]],
+    ] as const)('reports a conflict for %s (expected revision: %s)', async (_, expected, make) => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(0, id)], NO_STREAM, path)
       expect(await append(stream, make(id), expected, path)).toEqual(wrong(stream, expected, 0n))
     })
 
-    it('given a new id before a known one and anything expected, then both are written', async () => {
+    it('writes both events if a new ID precedes a known one and any revision is expected', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(0, id)], NO_STREAM, path)
@@ -80,20 +80,20 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await numbers(stream)).toEqual([0, 1, 0])
     })
 
-    it('given an id that stands in another stream, then it is new to this one', async () => {
+    it('accepts an ID that exists in another stream', async () => {
       const [one, other] = [createUniqueStreamName(), createUniqueStreamName()]
       const id = randomUUID()
       await append(one, [createClientEvent(0, id)], ANY, path)
       expect(await append(other, [createClientEvent(0, id)], ANY, path)).toEqual(ok(0n))
     })
 
-    it('given one id twice in an append, then both are written', async () => {
+    it('writes both events if one append contains the same ID twice', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       expect(await append(stream, [createClientEvent(0, id), createClientEvent(1, id)], NO_STREAM, path)).toEqual(ok(1n))
     })
 
-    it('given more than 1 MiB of data, then nothing is written and the error names the limit', async () => {
+    it('rejects more than 1 MiB of data with an error that names the limit', async () => {
       const stream = createUniqueStreamName()
       const large = (bytes: number) => ({ ...createClientEvent(), data: { text: 'x'.repeat(bytes - '{"text":""}'.length) } }) as EventData
       expect(await append(stream, [large(1_048_577)], ANY, path)).toEqual({
@@ -104,19 +104,19 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await append(stream, [large(1_048_576)], NO_STREAM, path)).toEqual(ok(0n))
     })
 
-    it('given large metadata, then it does not count towards the limit', async () => {
+    it('does not count metadata toward the size limit', async () => {
       const stream = createUniqueStreamName()
       const withMetadata = { ...createClientEvent(), metadata: { text: 'x'.repeat(1_100_000) } }
       expect(await append(stream, [withMetadata], NO_STREAM, path)).toEqual(ok(0n))
     })
 
-    it('given 5,000 small events, then one append takes them', async () => {
+    it('accepts 5,000 small events in one append', async () => {
       const stream = createUniqueStreamName()
       const many = Array.from({ length: 5_000 }, (_, n) => createClientEvent(n))
       expect(await append(stream, many, NO_STREAM, path)).toEqual(ok(4_999n))
     })
 
-    it('given no event at all, then only the expectation is looked at', async () => {
+    it('only checks the expected revision if there are no events', async () => {
       const stream = createUniqueStreamName()
       await append(stream, [createClientEvent()], NO_STREAM, path)
       expect(await append(stream, [], 0n, path)).toMatchObject(ok(0n))
@@ -124,7 +124,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     })
   })
 
-  it('given an append of three, then its position is that of the last event, both halves alike, and so it is when it is repeated', async () => {
+  it("returns the last event's position, with equal commit and prepare parts, for an append and its retry", async () => {
     const stream = createUniqueStreamName()
     const events = [createClientEvent(0), createClientEvent(1), createClientEvent(2)]
     const first = await client().appendToStream(stream, events, { expectedRevision: NO_STREAM })
@@ -139,7 +139,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     expect(new Set(positions.map((position) => (position as { commit: bigint }).commit)).size).toBe(3)
   })
 
-  it('given a repeated append whose event was truncated since, then it succeeds without a position', async () => {
+  it('acknowledges a repeated append of a truncated event without a position', async () => {
     const stream = createUniqueStreamName()
     const first = createClientEvent(0)
     await append(stream, [first], NO_STREAM)
@@ -149,7 +149,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     expect(again).toEqual({ success: true, nextExpectedRevision: 0n, position: undefined })
   })
 
-  it('given a stream without a name, then it is refused', async () => {
+  it('rejects an empty stream name', async () => {
     expect(await append('', [createClientEvent()], ANY, 'batch')).toEqual({ error: 'unknown' })
     expect(await append('', [createClientEvent()], ANY, 'classic')).toEqual({ error: 'unknown' })
   })

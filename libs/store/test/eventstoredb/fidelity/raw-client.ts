@@ -12,7 +12,7 @@ import {
 import { afterAll, beforeAll } from 'vitest'
 import type { EsdbTestServer } from '../test-servers.js'
 
-/** Sends an append down the classic path, where the client otherwise takes the batch path. Means nothing without TLS. */
+/** Passing credentials makes the client use the classic append protocol instead of the batch protocol. Without TLS, they are not sent. */
 const classic = { credentials: { username: 'nobody', password: 'nothing' } }
 
 export type AppendProtocol = 'batch' | 'classic'
@@ -20,7 +20,7 @@ export type AppendProtocol = 'batch' | 'classic'
 export const createClientEvent = (n = 0, id: string = randomUUID()): EventData =>
   jsonEvent<JSONEventType<string, { n: number }>>({ id, type: 'Counted', data: { n } })
 
-/** What a call comes to, in plain values that can be compared. */
+/** Returns a call's result or error as a plain value that can be compared. */
 export const captureOutcome = async (call: Promise<unknown>): Promise<unknown> => {
   try {
     return await call
@@ -38,7 +38,7 @@ export const describeError = (error: unknown): unknown => {
   return { error: error.type, ...Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) }
 }
 
-/** The vendor's client, without the adapter. */
+/** Provides the official EventStoreDB client, without the adapter. */
 export const useRawClient = (engine: EsdbTestServer) => {
   const server = engine.use()
   let client: EventStoreDBClient | undefined
@@ -63,7 +63,7 @@ export const useRawClient = (engine: EsdbTestServer) => {
       }
       return events
     },
-    /** `n` of every event in the stream. */
+    /** Returns the `n` field of every event in the stream. */
     numbers: async (stream: string, options?: ReadStreamOptions): Promise<unknown> => {
       const numbers: unknown[] = []
       try {

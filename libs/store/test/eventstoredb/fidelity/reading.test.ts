@@ -6,7 +6,7 @@ import { useRawClient, createClientEvent, createUniqueStreamName } from './raw-c
 const events = (count: number) => Array.from({ length: count }, (_, n) => createClientEvent(n))
 
 describe.each(esdbTestServers)('reading on $name', (engine) => {
-  const bare = useRawClient(engine)
+  const raw = useRawClient(engine)
 
   it.each<[ReadStreamOptions, unknown]>([
     [{}, [0, 1, 2, 3, 4]],
@@ -20,30 +20,30 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     [{ direction: BACKWARDS, fromRevision: START }, [0]],
     [{ fromRevision: END }, { error: 'unknown' }],
     [{ maxCount: 0 }, { error: 'unknown' }],
-  ])('given five events and %o, then it gives %o', async (options, expected) => {
+  ])('reads a stream of five events with %o as %o', async (options, expected) => {
     const stream = createUniqueStreamName()
-    await bare.append(stream, events(5), NO_STREAM)
-    expect(await bare.numbers(stream, options)).toEqual(expected)
+    await raw.append(stream, events(5), NO_STREAM)
+    expect(await raw.numbers(stream, options)).toEqual(expected)
   })
 
-  it('given 100 events, more than the server reads in one go, then all come, either way', async () => {
+  it("reads across the server's page size in both directions", async () => {
     const stream = createUniqueStreamName()
     const numbers = Array.from({ length: 100 }, (_, n) => n)
-    await bare.append(stream, events(100), NO_STREAM)
-    expect(await bare.numbers(stream)).toEqual(numbers)
-    expect(await bare.numbers(stream, { direction: BACKWARDS, fromRevision: END })).toEqual(numbers.toReversed())
-    expect(await bare.numbers(stream, { fromRevision: 31n, maxCount: 33 })).toEqual(numbers.slice(31, 64))
+    await raw.append(stream, events(100), NO_STREAM)
+    expect(await raw.numbers(stream)).toEqual(numbers)
+    expect(await raw.numbers(stream, { direction: BACKWARDS, fromRevision: END })).toEqual(numbers.toReversed())
+    expect(await raw.numbers(stream, { fromRevision: 31n, maxCount: 33 })).toEqual(numbers.slice(31, 64))
   })
 
-  it('given JSON, other bytes, metadata and none, then all come back as they were, with time and both halves of the position', async () => {
+  it('returns JSON data, binary data, and metadata unchanged, with the creation time and position', async () => {
     const stream = createUniqueStreamName()
     const bytes = Uint8Array.from([0, 255, 13])
-    await bare.append(
+    await raw.append(
       stream,
       [jsonEvent({ type: 'A', data: { t: 'ä🙂' }, metadata: { m: [1] } }), binaryEvent({ type: 'B', data: bytes }), createClientEvent(3)],
       ANY,
     )
-    const read = await bare.read(stream)
+    const read = await raw.read(stream)
     expect(
       read.map(({ event, link, commitPosition }) => [
         event?.type,
@@ -65,14 +65,14 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     }
   })
 
-  it('given a position, then the log is read from there: forwards with the event that stands there, backwards without it', async () => {
+  it('includes the start position when reading the log forward, and excludes it when reading backward', async () => {
     const stream = createUniqueStreamName()
-    await bare.append(stream, events(3), NO_STREAM)
-    const [, second] = await bare.read(stream)
+    await raw.append(stream, events(3), NO_STREAM)
+    const [, second] = await raw.read(stream)
     const { position } = second!.event!
     const take = async (direction: typeof FORWARDS | typeof BACKWARDS) => {
       const numbers: unknown[] = []
-      for await (const { event } of bare.client.readAll({ direction, fromPosition: position!, maxCount: 50 })) {
+      for await (const { event } of raw.client.readAll({ direction, fromPosition: position!, maxCount: 50 })) {
         if (event?.streamId === stream) {
           numbers.push((event.data as { n: number }).n)
         }
@@ -83,13 +83,13 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     expect(await take(BACKWARDS)).toEqual([0])
   })
 
-  it('given a filter, then readAll of this client ignores it without a word', async () => {
+  it("silently ignores a filter passed to the client's readAll", async () => {
     const stream = createUniqueStreamName()
-    await bare.append(stream, events(3), NO_STREAM)
+    await raw.append(stream, events(3), NO_STREAM)
     const filter = { filterOn: 'streamName', prefixes: ['nobody has this name'] }
     const read: unknown[] = []
     const options = { direction: BACKWARDS, fromPosition: END, maxCount: 3, filter } as { direction: typeof BACKWARDS }
-    for await (const { event } of bare.client.readAll(options)) {
+    for await (const { event } of raw.client.readAll(options)) {
       read.push(event)
     }
     expect(read).toHaveLength(3)
@@ -98,16 +98,16 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
   describe('the category stream', () => {
     const linked = async (stream: string, count: number) =>
       vi.waitFor(async () => {
-        const read = await bare.read(`$ce-${stream.split('-')[0]}`, { resolveLinkTos: true })
+        const read = await raw.read(`$ce-${stream.split('-')[0]}`, { resolveLinkTos: true })
         expect(read).toHaveLength(count)
         return read
       }, 60_000)
 
-    it('given events of a category, then it links them in their order, and resolves to them', async () => {
+    it("links the category's events in order, and resolves the links", async () => {
       const stream = createUniqueStreamName()
       const other = stream.replace(/1$/, 'two-2')
-      await bare.append(stream, events(2), NO_STREAM)
-      await bare.append(other, [createClientEvent(9)], NO_STREAM)
+      await raw.append(stream, events(2), NO_STREAM)
+      await raw.append(other, [createClientEvent(9)], NO_STREAM)
       const read = await linked(stream, 3)
       expect(read.map(({ event }) => [event?.streamId, event?.data])).toEqual([
         [stream, { n: 0 }],
@@ -121,11 +121,11 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
       expect(commitPosition).toBe(link!.position!.commit)
     })
 
-    it('given a link whose target is gone, then it comes without an event', async () => {
+    it('returns a link without an event if its target was truncated', async () => {
       const stream = createUniqueStreamName()
-      await bare.append(stream, events(3), NO_STREAM)
+      await raw.append(stream, events(3), NO_STREAM)
       await linked(stream, 3)
-      await bare.client.setStreamMetadata(stream, { truncateBefore: 2 })
+      await raw.client.setStreamMetadata(stream, { truncateBefore: 2 })
       const read = await linked(stream, 3)
       expect(read.map(({ event, link }) => [event?.revision, link?.revision])).toEqual([
         [undefined, 0n],
@@ -134,11 +134,11 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
       ])
     })
 
-    it.each(['deleteStream', 'tombstoneStream'] as const)('given %s, then a last link says that the stream is gone', async (how) => {
+    it.each(['deleteStream', 'tombstoneStream'] as const)('gets a final link that marks the deletion after %s', async (how) => {
       const stream = createUniqueStreamName()
-      await bare.append(stream, events(1), NO_STREAM)
+      await raw.append(stream, events(1), NO_STREAM)
       await linked(stream, 1)
-      await bare.client[how](stream)
+      await raw.client[how](stream)
       const [, last] = await linked(stream, 2)
       expect(last!.event?.type).toBe(how === 'deleteStream' ? '$metadata' : undefined)
       expect(last!.link!.metadata).toMatchObject({ $deleted: -1, $o: stream })

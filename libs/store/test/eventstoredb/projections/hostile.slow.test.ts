@@ -8,7 +8,7 @@ import { esdbTestServers, logTestedServers } from '../test-servers.js'
 import { isolateProjection } from './isolate-projection.js'
 import { readEmittedEntries, useProjectionWorkbench } from './workbench.js'
 
-const soon = { timeout: 60_000, interval: 50 }
+const pollOptions = { timeout: 60_000, interval: 50 }
 
 interface Room {
   readonly id: string
@@ -28,7 +28,7 @@ const rooms = (): Room[] =>
     })),
   }))
 
-/** What the embedded engine makes of a room, with its state written down and read back before each event. */
+/** Returns the embedded engine's entries for a room. The projection is restarted after each event. */
 const embeddedEntries = ({ name, source }: ProjectionDefinition, { id, events }: Room): unknown[] => {
   const run = createProjectionRunner(source, name)
   for (const event of events) {
@@ -38,25 +38,25 @@ const embeddedEntries = ({ name, source }: ProjectionDefinition, { id, events }:
   return run.emitted.map(({ type, data }) => ({ type, data }))
 }
 
-describe.each(esdbTestServers)('what a remote user can put into an event, on $name', (engine) => {
+describe.each(esdbTestServers)('hostile event content on $name', (engine) => {
   const bench = useProjectionWorkbench(engine.use())
   afterAll(() => logTestedServers('hostile events'))
 
   it.each(projectionDefinitions.map((definition) => [definition.name, definition] as const))(
-    'given all of it, then %s shows what the embedded engine shows, also with a state that was read back, and runs on',
+    'keeps %s running, with the same output as the embedded engine, even across a restart',
     async (_, definition) => {
-      const { definition: own, streamOf, outputOf } = isolateProjection(definition)
-      const instance = await bench.startInstance(own)
-      /** The server counts 250 ms an event on the clock, so a busy machine may fault what is sound: that is tried again, as the service does. */
+      const { definition: isolated, streamOf, outputOf } = isolateProjection(definition)
+      const instance = await bench.startInstance(isolated)
+      /** The server allows 250 ms of wall-clock time per event, so a busy machine can cause a fault. Retry then, as the service does. */
       const status = async () => {
         const [found] = await instance.projections.status()
         if (/took too long/.test(found?.stateReason ?? '')) {
-          await instance.projections.enable(own.name)
+          await instance.projections.enable(isolated.name)
         }
         return found
       }
       const running = async (): Promise<void> => {
-        await expect.poll(status, soon).toMatchObject({ status: 'Running', stateReason: null, caughtUp: true })
+        await expect.poll(status, pollOptions).toMatchObject({ status: 'Running', stateReason: null, caughtUp: true })
       }
       const hostile = rooms()
       const half = ({ events }: Room): number => Math.ceil(events.length / 2)
@@ -70,9 +70,9 @@ describe.each(esdbTestServers)('what a remote user can put into an event, on $na
         await append(room, room.events.slice(0, half(room)))
       }
       await running()
-      const hand = bench.openRawClient()
-      await hand.disableProjection(own.name)
-      await hand.enableProjection(own.name)
+      const rawClient = bench.openRawClient()
+      await rawClient.disableProjection(isolated.name)
+      await rawClient.enableProjection(isolated.name)
       for (const room of hostile) {
         await append(room, room.events.slice(half(room)))
       }
@@ -82,7 +82,7 @@ describe.each(esdbTestServers)('what a remote user can put into an event, on $na
         const expected = embeddedEntries(definition, room)
         const stream = outputOf(room.id)
         await expect
-          .poll(async () => (await readEmittedEntries(instance, stream)).length, { ...soon, message: room.what })
+          .poll(async () => (await readEmittedEntries(instance, stream)).length, { ...pollOptions, message: room.what })
           .toBe(expected.length)
         const shown = (await readEmittedEntries(instance, stream)).map(({ type, data }) => ({ type, data }))
         expect({ what: room.what, shown }).toEqual({ what: room.what, shown: expected })

@@ -1,15 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import type { ProjectionDefinition } from '#store/projections'
 
-/**
- * One of the ledger's projections, over a category of its own and with output streams of its own: others use the same
- * server.
- */
+/** Gives one of the ledger's projections its own input category and output streams, because other tests share the server. */
 export const isolateProjection = ({ name, source, version, emits }: ProjectionDefinition) => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
   const category = /publish\('(\w+)'/.exec(source)?.[1]
   if (category === undefined) {
-    throw new Error(`the text of ${name} does not say where it publishes`)
+    throw new Error(`The source of ${name} has no publish() call`)
   }
   const definition: ProjectionDefinition = {
     name: `${name}-${tag}`,
@@ -19,9 +16,9 @@ export const isolateProjection = ({ name, source, version, emits }: ProjectionDe
   }
   return {
     definition,
-    /** The stream that stands for `room-{room}`. */
+    /** Returns the stream to use in place of `room-{room}`. */
     streamOf: (room: string): string => `${tag}-${room}`,
-    /** Where it emits what it makes of a room. */
+    /** Returns the output stream for a room. */
     outputOf: (room: string): string => `${category}${tag}-${room}`,
   }
 }
@@ -29,7 +26,7 @@ export type IsolatedProjection = ReturnType<typeof isolateProjection>
 
 const replaced = (text: string, part: string, by: string): string => {
   if (text.split(part).length !== 2) {
-    throw new Error(`the text was to have ${part} once`)
+    throw new Error(`Expected the source to contain ${part} exactly once`)
   }
   return text.replace(part, () => by)
 }

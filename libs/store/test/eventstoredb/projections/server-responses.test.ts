@@ -11,9 +11,9 @@ import {
 import { parseLastHandledEntry, formatStateReason, parseProjectionStatus } from '../../../src/eventstoredb/projections/status.js'
 import type { EsdbReader } from '../../../src/eventstoredb/read.js'
 
-const failed = (code: number, message: string): Error => Object.assign(new Error(message), { code })
+const grpcError = (code: number, message: string): Error => Object.assign(new Error(message), { code })
 
-describe('what the server says of a projection', () => {
+describe('parsing the status of a projection', () => {
   it.each([
     ['Running', 'Running'],
     ['Starting/Initial', 'Running'],
@@ -25,66 +25,66 @@ describe('what the server says of a projection', () => {
     ['Faulted (Enabled)', 'Faulted'],
     ['Running/FaultedStopping', 'Faulted'],
     ['', 'Stopped'],
-  ])('given "%s", then it is %s', (text, status) => {
+  ])('maps the server status "%s" to %s', (text, status) => {
     expect(parseProjectionStatus(text)).toBe(status)
   })
 
-  it('given places, then the number of the last entry handled', () => {
+  it('extracts the last handled entry from a position', () => {
     expect(parseLastHandledEntry({ position: '$ce-room: 19' })).toBe(19)
     expect(parseLastHandledEntry({ position: '$ce-room: -1' })).toBe(-1)
     expect(parseLastHandledEntry({ position: '' })).toBe(-1)
   })
 
-  it('given a report over several lines, then one line; given none, then nothing while it runs, else what the server calls it', () => {
+  it('joins a fault report into one line, and falls back to the server status if there is no report', () => {
     const report = 'The p projection failed to process an event.\nHandler: H\n\nMessage:\n\nbang'
     expect(formatStateReason({ status: 'Faulted (Enabled)', stateReason: report })).toBe(
       'The p projection failed to process an event. Handler: H Message: bang',
     )
     expect(formatStateReason({ status: 'Running', stateReason: '' })).toBeNull()
-    expect(formatStateReason({ status: 'Aborted/Stopped', stateReason: '' })).toBe('the server says: Aborted/Stopped')
+    expect(formatStateReason({ status: 'Aborted/Stopped', stateReason: '' })).toBe('the server reports the status Aborted/Stopped')
   })
 })
 
-describe('a refusal of the server', () => {
+describe('a rejected projection request', () => {
   it.each([
-    [failed(2, 'UNKNOWN: Envelope callback expected Updated, received Conflict instead'), 'Conflict'],
-    [failed(2, 'UNKNOWN: Envelope callback expected Statistics, received NotFound instead'), 'NotFound'],
-    [failed(2, 'UNKNOWN: Envelope callback expected Updated, received OperationFailed instead'), 'OperationFailed'],
-    [failed(2, 'UNKNOWN: Exception was thrown by handler.'), 'Broken'],
-    [failed(5, 'no such projection'), 'NotFound'],
-    [failed(6, 'it exists'), 'Conflict'],
-    [failed(7, 'Access Denied'), 'NotAuthorized'],
-    [failed(12, 'Service is unimplemented.'), 'Off'],
-    [failed(14, 'unavailable'), undefined],
-    [failed(2, 'something else'), undefined],
+    [grpcError(2, 'UNKNOWN: Envelope callback expected Updated, received Conflict instead'), 'Conflict'],
+    [grpcError(2, 'UNKNOWN: Envelope callback expected Statistics, received NotFound instead'), 'NotFound'],
+    [grpcError(2, 'UNKNOWN: Envelope callback expected Updated, received OperationFailed instead'), 'OperationFailed'],
+    [grpcError(2, 'UNKNOWN: Exception was thrown by handler.'), 'Broken'],
+    [grpcError(5, 'no such projection'), 'NotFound'],
+    [grpcError(6, 'it exists'), 'Conflict'],
+    [grpcError(7, 'Access Denied'), 'NotAuthorized'],
+    [grpcError(12, 'Service is unimplemented.'), 'Off'],
+    [grpcError(14, 'unavailable'), undefined],
+    [grpcError(2, 'something else'), undefined],
     ['no error', undefined],
-  ])('given %s, then %s', (error, answer) => {
-    expect(getProjectionErrorReason(error)).toBe(answer)
+  ])('maps the error %s to the reason %s', (error, reason) => {
+    expect(getProjectionErrorReason(error)).toBe(reason)
   })
 
   it.each([
     ['Off', /EVENT_STORE_URL.*EVENTSTORE_RUN_PROJECTIONS=All(?! and)/],
     ['NotAuthorized', /EVENT_STORE_URL.*\$admins/],
-    ['NotFound', /EVENT_STORE_URL.*Start the service again/],
+    ['NotFound', /EVENT_STORE_URL.*Restart the service/],
     ['Conflict', /EVENT_STORE_URL.*Conflict/],
-  ] as const)('given %s, then the message names the setting and the remedy', (answer, message) => {
-    expect(String(new ProjectionRequestRejected(answer))).toMatch(message)
+  ] as const)('names the setting and the fix in the message for %s', (reason, message) => {
+    expect(String(new ProjectionRequestRejected(reason))).toMatch(message)
   })
 
-  it('given an answer, then it is thrown as a refusal; given none, then the error stays as it is, and the store is unavailable', () => {
-    expect(() => rethrowProjectionError(failed(12, 'Service is unimplemented.'))).toThrow(ProjectionRequestRejected)
-    const unavailable = failed(14, 'unavailable')
+  it('is wrapped in ProjectionRequestRejected, while a connection error is rethrown unchanged', () => {
+    expect(() => rethrowProjectionError(grpcError(12, 'Service is unimplemented.'))).toThrow(ProjectionRequestRejected)
+    const unavailable = grpcError(14, 'unavailable')
     expect(() => rethrowProjectionError(unavailable)).toThrow(unavailable)
     expect(translateClientError(unavailable)).toBeInstanceOf(StoreUnavailable)
   })
 })
 
-describe('reading what was emitted', () => {
-  const entry = (revision: number, mark: string): RecordedEvent => ({
+describe('reading emitted entries', () => {
+  const entry = (revision: number, marker: string): RecordedEvent => ({
     id: `e${revision}`,
     type: 'Entry',
     data: {},
-    metadata: { $v: mark, $s: { '$ce-room': revision }, $causedBy: 'x' },
+    metadata: { $v: marker, $s: { '$ce-room': revision }, $causedBy: 'x' },
     stream: 's',
     revision,
     position: 0n,
@@ -107,12 +107,12 @@ describe('reading what was emitted', () => {
   const revisions = async (...given: Parameters<typeof read>) => (await read(...given)).map(({ revision }) => revision)
   const both = [entry(3, '6:-1:0:4'), entry(4, '6:-1:0:4'), entry(5, '6:2:2:4'), entry(6, '6:2:3:4')]
 
-  it('given entries of the epoch, then they come without the marks of the server', async () => {
+  it("strips the server's internal metadata", async () => {
     expect(await read([entry(0, '6:-1:0:4')], -1)).toEqual([
       { id: 'e0', type: 'Entry', data: {}, metadata: { $causedBy: 'x' }, stream: 's', revision: 0 },
     ])
   })
-  it('given entries of an epoch that is over, in whichever direction and with a limit, then they are hidden', async () => {
+  it('hides entries from an earlier epoch, in both directions and with a limit', async () => {
     expect(await revisions(both, 2)).toEqual([5, 6])
     expect(await revisions(both, 2, { limit: 1 })).toEqual([5])
     expect(await revisions(both, 2, { from: 4, limit: 2 })).toEqual([5, 6])
@@ -120,11 +120,11 @@ describe('reading what was emitted', () => {
     expect(await revisions(both, 2, { direction: 'backwards', from: 4 })).toEqual([])
     expect(await revisions(both.slice(0, 2), 2)).toEqual([])
   })
-  it('given an epoch that began just now and that we have not heard of, then entries of two epochs never come together', async () => {
+  it('never mixes two epochs, even if the cached epoch is stale', async () => {
     expect(await revisions(both, -1)).toEqual([3, 4])
     expect(await revisions(both, -1, { direction: 'backwards' })).toEqual([6, 5])
   })
-  it('given some events of the source, then the entries of the epoch for them are found, wherever they stand', async () => {
+  it("finds the current epoch's entries for any range of source events", async () => {
     const sources = [0, 1, 2, 4, 5, 9, 10]
     const stored = [...sources.slice(0, 5), ...sources].map((revision, place) => ({
       ...entry(place, place < 5 ? '6:-1:0:4' : '6:2:0:4'),
@@ -138,7 +138,7 @@ describe('reading what was emitted', () => {
       }
     }
   })
-  it('given entries that no projection of ours emitted, then they are not shown', async () => {
+  it("hides entries that none of the ledger's projections emitted", async () => {
     expect(await revisions([entry(0, '9:-1:0:4'), entry(1, 'nonsense')], -1)).toEqual([])
     expect(parseEpochMarker(undefined)).toBeUndefined()
   })

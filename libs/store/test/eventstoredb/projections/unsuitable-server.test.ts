@@ -10,7 +10,10 @@ import type { ProjectionAdminClient } from '../../../src/eventstoredb/projection
 import { ensureCategoryProjectionRuns } from '../../../src/eventstoredb/projections/system-projections.js'
 import { createCountingProjection } from './workbench.js'
 
-const onADouble = async (options: DoubleOptions, urlOf: (double: Awaited<ReturnType<typeof startDouble>>) => string = ({ url }) => url) => {
+const openOnDouble = async (
+  options: DoubleOptions,
+  urlOf: (double: Awaited<ReturnType<typeof startDouble>>) => string = ({ url }) => url,
+) => {
   const double = await startDouble(options)
   const { store, projections } = await openEventStoreDb({ connectionString: urlOf(double) })
   const close = async () => {
@@ -20,14 +23,14 @@ const onADouble = async (options: DoubleOptions, urlOf: (double: Awaited<ReturnT
   return { double, close, running: projections([createCountingProjection().definition], { check: checkDefinition }) }
 }
 
-describe('a server that cannot run our projections as it stands', () => {
-  it('given one that serves no projections, when they are started, then the remedy is named within 15 s', async () => {
-    const { running, close } = await onADouble({ projections: 'none' })
-    await expect(expectWithin('an answer', running.start())).rejects.toThrow(/EVENT_STORE_URL.*EVENTSTORE_RUN_PROJECTIONS=All/)
+describe('starting projections on a server that is not ready for them', () => {
+  it('names the server setting to change if projections are disabled', async () => {
+    const { running, close } = await openOnDouble({ projections: 'none' })
+    await expect(expectWithin('a response', running.start())).rejects.toThrow(/EVENT_STORE_URL.*EVENTSTORE_RUN_PROJECTIONS=All/)
     await close()
   })
 
-  it('given one that is still making its index of categories, then that is enabled as soon as it is there, and once', async () => {
+  it('waits for $by_category to be created, and enables it once', async () => {
     const states = [undefined, 'Stopped', 'Stopped', 'Running']
     const enabled: string[] = []
     const server = {
@@ -38,26 +41,26 @@ describe('a server that cannot run our projections as it stands', () => {
     expect(enabled).toEqual(['$by_category'])
   })
 
-  it('given one whose own projections were not started, when ours are started, then its index of categories is enabled', async () => {
-    const { running, close } = await onADouble({ projections: 'standard-stopped' })
+  it('enables $by_category if the system projections are stopped', async () => {
+    const { running, close } = await openOnDouble({ projections: 'standard-stopped' })
     await expectWithin('the start', running.start())
     expect(await running.status()).toMatchObject([{ status: 'Running' }])
     await close()
   })
 
-  it('given a user without the right, when they are started, then the right is named within 15 s, and no password', async () => {
+  it('names the required group, without the password, if the user lacks permission', async () => {
     const users = { reader: { password: 'hush-hush', groups: ['$admins'] } }
-    const { double, running, close } = await onADouble({ tls: true, users }, (double) => double.urlAs('reader', 'hush-hush'))
+    const { double, running, close } = await openOnDouble({ tls: true, users }, (double) => double.urlAs('reader', 'hush-hush'))
     double.faults.always({ kind: 'denied', on: 'projections' })
-    const error: unknown = await expectWithin('an answer', running.start()).catch((error: unknown) => error)
+    const error: unknown = await expectWithin('a response', running.start()).catch((error: unknown) => error)
     expect(String(error)).toMatch(/EVENT_STORE_URL.*\$admins/)
     expect(String(error)).not.toContain('hush')
     await expect(running.status()).rejects.toThrow(/EVENT_STORE_URL.*\$admins/)
     await close()
   })
 
-  it('given one that stumbles again and again, when they are started, then they run in the end', async () => {
-    const { double, running, close } = await onADouble({})
+  it('succeeds despite repeated transient errors', async () => {
+    const { double, running, close } = await openOnDouble({})
     const faults = (['unavailable', 'drop-before', 'drop-after', 'not-leader', 'late-answer'] as const).map(
       (kind) => ({ kind, on: 'projections' }) as const,
     )
@@ -68,12 +71,12 @@ describe('a server that cannot run our projections as it stands', () => {
     await close()
   })
 
-  it('given one that goes away, then the status is StoreUnavailable within 5 s, and the start within 15 s', async () => {
-    const { double, running, close } = await onADouble({})
+  it('throws StoreUnavailable from status and start if the server goes down', async () => {
+    const { double, running, close } = await openOnDouble({})
     await running.start()
     await double.stop()
-    await expect(expectWithin('an answer', running.status())).rejects.toThrow(StoreUnavailable)
-    await expect(expectWithin('an answer', running.start())).rejects.toThrow(StoreUnavailable)
+    await expect(expectWithin('a response', running.status())).rejects.toThrow(StoreUnavailable)
+    await expect(expectWithin('a response', running.start())).rejects.toThrow(StoreUnavailable)
     await close()
   })
 })

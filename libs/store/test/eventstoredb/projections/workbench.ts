@@ -13,7 +13,7 @@ export interface ProjectionTestInstance {
   readonly logMessages: string[]
 }
 
-/** Names that no other test uses, and a text that counts what happens in each room and says who counted. */
+/** Creates a uniquely named projection that counts the events of each room. Each entry includes `by`, to show which source emitted it. */
 export const createCountingProjection = (version = 1, by = 'first', change: (source: string) => string = (source) => source) => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
   const define = (version: number, by: string, change: (source: string) => string = (source) => source): ProjectionDefinition => ({
@@ -34,7 +34,7 @@ export const createCountingProjection = (version = 1, by = 'first', change: (sou
 }
 export type CountingProjection = ReturnType<typeof createCountingProjection>
 
-/** Instances of the service on one server, and a hand that meddles with it; all are closed behind each test. */
+/** Opens service instances and raw clients on one server, and closes them after each test. */
 export const useProjectionWorkbench = (server: { readonly url: string }) => {
   const open: { close(): Promise<unknown> }[] = []
   afterEach(async () => {
@@ -45,15 +45,15 @@ export const useProjectionWorkbench = (server: { readonly url: string }) => {
   const instance = async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
     const { store, projections } = await openEventStoreDb({ connectionString: server.url })
     open.push(store)
-    const said: string[] = []
-    return { store, logMessages: said, projections: projections([definition], { check: checkDefinition, logger: collectMessages(said) }) }
+    const logMessages: string[] = []
+    return { store, logMessages, projections: projections([definition], { check: checkDefinition, logger: collectMessages(logMessages) }) }
   }
   return {
     openInstance: instance,
     startInstance: async (definition: ProjectionDefinition): Promise<ProjectionTestInstance> => {
-      const made = await instance(definition)
-      await made.projections.start()
-      return made
+      const opened = await instance(definition)
+      await opened.projections.start()
+      return opened
     },
     openRawClient: (): EventStoreDBClient => {
       const client = EventStoreDBClient.connectionString(server.url)
