@@ -132,7 +132,7 @@ describe('the event log during a vendor call', () => {
     ['done, and nothing told', 'confirmed', { drop: 1, acceptThenTimeout: 1 }],
     ['accepted, and nothing told', 'confirmed', { drop: 1 }],
     ['never done', 'rejected', { timeout: 1 }],
-  ] as const)('given operations that were %s, when the service is started again, then each ends %s', async (name, status, faults) => {
+  ] as const)('resolves operations that were %s as %s after a restart', async (name, status, faults) => {
     const rooms = commandKinds.map((kind) => ({ kind, roomId: `${world.startedAt}-${name.length}-${kind}` }))
     for (const { kind, roomId } of rooms) {
       await steps.prepare(kind, roomId)

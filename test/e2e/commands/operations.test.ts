@@ -138,7 +138,7 @@ describe('operation outcomes', () => {
     [60010, 'destroy-room', 502, 'vendor-configuration'],
     [70001, 'change-owner', 502, 'vendor-configuration'],
     [100007, 'create-room', 502, 'vendor-configuration'],
-  ] as const)('given the vendor refuses with %i, when %s is asked for, then %i %s', async (code, kind, status, type) => {
+  ] as const)('maps the vendor code %i on %s to %i %s', async (code, kind, status, type) => {
     const roomId = `refused-${code}`
     await steps.prepare(kind, roomId)
     await steps.faults({ failWith: code, commands: writes })

@@ -10,7 +10,7 @@ import { serve, type Program } from '../../support/program.js'
 const walkPage = 'docs/tutorial/an-auditors-walk.md'
 const stepsPage = 'docs/tutorial/first-steps.md'
 
-/** What a page has its reader type in, in order, in one shell; before each piece the number of its step is printed. */
+/** Runs a page's commands in order in one shell, and prints the step number before each code block. */
 const walkOf = async (file: string): Promise<string> => {
   const steps = (await readFile(file, 'utf8')).split(/^## /m).slice(1)
   const pieces = steps.flatMap((step) =>
@@ -19,7 +19,7 @@ const walkOf = async (file: string): Promise<string> => {
   return `set -eu\n${pieces.join('')}`
 }
 
-// An embedded ledger with its sandbox, as `npm start` has it.
+// Starts a SQLite ledger with its sandbox, as `npm start` does.
 needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
   let folder: string
   let program: Program
@@ -36,8 +36,8 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
 
   const found = (pattern: RegExp) => pattern.exec(program.stdout())![1]!
 
-  describe('the first steps, and the question in the README', () => {
-    /** What a block of code of a page answers, at this service and with its key. */
+  describe('the tutorials and the README', () => {
+    /** Runs one code block of a page against this service, with its API key, and returns the output. */
     const run = async (page: string, part: string): Promise<string> => {
       const code = (await codeOf(page, part))
         .replace('http://127.0.0.1:3000', found(/Service\s+(http\S+)/))
@@ -49,7 +49,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       return shell.output()
     }
 
-    it('given a room, when the commands are run in their order, then its owners are those of the page', async () => {
+    it('produces the owners that the first tutorial shows', async () => {
       await run(stepsPage, '"drop":1')
       await run(stepsPage, "-d '{}'")
       const headers = { Authorization: `Bearer ${found(/API key\s+(\S+)/)}`, 'Content-Type': 'application/json' }
@@ -68,20 +68,20 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       }
     })
 
-    it('given the sandbox, then maya was live for as long as the README says', async () => {
+    it('produces the broadcast time for maya that the README shows', async () => {
       const seconds = /`("seconds":\d+)`/.exec(await readFile('README.md', 'utf8'))![1]!
       expect(await run('README.md', '/v1/broadcasts/summary')).toContain(seconds)
     })
   })
 
-  it('given the page on the walk word for word, then it leads from the question to a proof, and a forged record is named', async () => {
-    // Whatever state the sandbox was left in.
+  it('leads from an audit question to a proof and detects a forged record, following the audit tutorial exactly', async () => {
+    // This works regardless of the state that earlier tests left the sandbox in.
     await fetch(`${found(/Sandbox\s+(http\S+)/)}/_sandbox/faults`, { method: 'PUT', body: '{"drop":1}' })
     await writeFile(join(folder, 'walk.sh'), await walkOf(walkPage))
     const walk = startForeign('bash', ['walk.sh'], {
       cwd: folder,
       env: {
-        // The Node of the machine, as an auditor has one, and not the project's.
+        // An auditor has the system's Node, not the project's.
         PATH: process.env['PATH']!.split(delimiter)
           .filter((path) => !path.includes('node_modules'))
           .join(delimiter),

@@ -13,10 +13,10 @@ import { startReceiver } from '../../support/receiver.js'
 import { callWith, settingsFor } from '../../support/settings-for.js'
 import { createWorld, type World } from '../../support/world.js'
 
-/** Accounts that no other word of a ledger holds. */
+/** These account names appear nowhere else in a ledger, not even as part of a word. */
 const [ann, bea] = ['xyzzy', 'plugh']
 
-describe('an account that is erased from a store that several instances share', () => {
+describe('erasing an account from a store that several instances share', () => {
   let world: World
   let folder: string
   let other: RunningService
@@ -64,7 +64,7 @@ describe('an account that is erased from a store that several instances share', 
     await rm(folder, { recursive: true, force: true })
   })
 
-  it('given one instance has answered, then no other one names it, and soon none of its files does', async () => {
+  it('hides the account on every instance once the response is sent, and soon removes it from their files', async () => {
     await eventually(async () => JSON.stringify(await ask('/v1/rooms')).includes(ann))
     expect(JSON.stringify(await askAll('of-5-x'))).toContain(ann)
     await erase(ann)
@@ -76,7 +76,7 @@ describe('an account that is erased from a store that several instances share', 
     await eventually(() => filesWith(folder, ann).length === 0)
   })
 
-  it('given an instance that was stopped meanwhile, then it has forgotten when it starts', async () => {
+  it('applies the erasure at startup on an instance that was stopped', async () => {
     await other.stop()
     expect(filesWith(folder, bea)).not.toEqual([])
     await erase(bea)
@@ -85,7 +85,7 @@ describe('an account that is erased from a store that several instances share', 
     await eventually(() => filesWith(folder, bea).length === 0)
   })
 
-  it('given the account comes again, then it is new, and what was erased stays so', async () => {
+  it('treats a later callback with the account as new data and keeps the old events erased', async () => {
     await own(`live_${ann}`, ann)
     expect(await ask(`/v1/rooms/live_${ann}/owners`)).toMatchObject({ items: [{ to: ann }] })
     expect((await ask(`/v1/rooms/live_${ann}/history`)).items).toHaveLength(2)
@@ -111,7 +111,7 @@ describe('an account that is erased from a store that several instances share', 
     await eventually(async () => JSON.stringify(await ask('/v1/rooms')).includes('carla'))
   })
 
-  it('given a migration, then the new store holds no byte of it, answers the same, and an export verifies', async () => {
+  it('leaves no trace of the account after a migration, with the same responses and a valid export', async () => {
     const paths = ['/v1/rooms', '/v1/rooms/live_erased:1/owners', '/v1/rooms/of-5-p/history']
     const before = await Promise.all(paths.map(ask))
     await other.stop()

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-/** What somebody with rights at the server does to the ledger's streams and projections while the service runs. */
-describe("the operators' hands in the server", () => {
+/** An administrator of the server changes the ledger's streams and projections while the service runs. */
+describe('changes made directly on the EventStoreDB server', () => {
   let world: World
   let admin: EventStoreDBClient
   let steps: ReturnType<typeof stepsIn>
@@ -31,7 +31,7 @@ describe("the operators' hands in the server", () => {
     EventTime: Date.now(),
   })
 
-  it("given the stream of a room that was deleted for good, then that room is gone and says why, and index and audit go on with the others'", async () => {
+  it('reports a hard-deleted room as deleted, and keeps indexing and auditing the other rooms', async () => {
     await steps.create('deleted').set('Prefer', 'wait=10').expect(200)
     await steps.create('other').set('Prefer', 'wait=10').expect(200)
     await eventually(() => listed('deleted'))
@@ -57,10 +57,10 @@ describe("the operators' hands in the server", () => {
     await eventually(async () => (await signedSize()) > size)
     expect((await steps.giveTo('deleted', 'ben')).body.type).toMatch(/room-record-deleted$/)
 
-    // The store can record nothing more of it: the callback is kept whole where it can be found.
+    // The store can no longer append to the room's stream, so the whole callback is quarantined.
     await world.callback(callbackOf('deleted', 'dora')).expect(200)
     const { items } = (await world.api('get', '/v1/quarantine').expect(200)).body
-    // A real server is shared: others have callbacks there.
+    // A real server is shared, so it may contain callbacks from other tests.
     expect(items.at(-1)).toMatchObject({ why: expect.stringContaining('deleted at the event store') as string })
     await world.restart()
     await eventually(async () => (await listed('other'))?.owner === 'carla' && (await listed('deleted')) === undefined)
@@ -69,38 +69,33 @@ describe("the operators' hands in the server", () => {
   it.each([
     ['$maxCount', { maxCount: 1 }],
     ['$tb', { truncateBefore: 3 }],
-  ])(
-    'given %s on the stream of a room, then its callbacks are recorded on, and history and index go on with what is left',
-    async (name, metadata) => {
-      const roomId = `cut-by-${name.slice(1)}`
-      await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
-      await admin.setStreamMetadata(`room-${roomId}`, metadata)
-      // As after a restart of the service, or on another instance: nothing of the room is held in memory.
-      await world.restart()
+  ])("keeps recording a room's callbacks after %s on its stream, and serves the remaining history", async (name, metadata) => {
+    const roomId = `cut-by-${name.slice(1)}`
+    await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
+    await admin.setStreamMetadata(`room-${roomId}`, metadata)
+    // The room is no longer cached, as after a restart or on another instance.
+    await world.restart()
 
-      for (const owner of ['ben', 'carla']) {
-        await world.callback(callbackOf(roomId, owner)).expect(200)
-      }
+    for (const owner of ['ben', 'carla']) {
+      await world.callback(callbackOf(roomId, owner)).expect(200)
+    }
 
-      expect(await world.store.events(`room-${roomId}`)).toEqual(
-        expect.arrayContaining([
-          expect.objectContaining({ type: 'OwnerChanged', data: expect.objectContaining({ to: 'carla' }) as object }),
-        ]),
-      )
-      await eventually(
-        () => listed(roomId),
-        (room) => room?.owner === 'carla',
-      )
-      expect((await steps.owners(roomId)).items.at(-1).to).toBe('carla')
-      const anomalies = (await world.api('get', `/v1/audit/anomalies?roomId=${roomId}&kind=events-missing`).expect(200)).body.items
-      expect(anomalies).toMatchObject([{ missing: expect.any(Number) as number }])
-    },
-  )
+    expect(await world.store.events(`room-${roomId}`)).toEqual(
+      expect.arrayContaining([expect.objectContaining({ type: 'OwnerChanged', data: expect.objectContaining({ to: 'carla' }) as object })]),
+    )
+    await eventually(
+      () => listed(roomId),
+      (room) => room?.owner === 'carla',
+    )
+    expect((await steps.owners(roomId)).items.at(-1).to).toBe('carla')
+    const anomalies = (await world.api('get', `/v1/audit/anomalies?roomId=${roomId}&kind=events-missing`).expect(200)).body.items
+    expect(anomalies).toMatchObject([{ missing: expect.any(Number) as number }])
+  })
 
-  it('given $maxAge that has removed all events of a room, then its callbacks are recorded on', async () => {
+  it("keeps recording a room's callbacks after $maxAge has removed all of its events", async () => {
     await steps.create('aged').set('Prefer', 'wait=10').expect(200)
     await admin.setStreamMetadata('room-aged', { maxAge: 1 })
-    // A service that has read them holds them: it is started when they are gone.
+    // A running service would have the events cached, so it is started after they have expired.
     await eventually(async () => (await Array.fromAsync(admin.readStream('room-aged')).catch(() => [])).length === 0)
     await world.restart()
     await world.api('get', '/v1/rooms/aged').expect(404)
@@ -108,33 +103,30 @@ describe("the operators' hands in the server", () => {
     expect((await world.store.events('room-aged')).at(-1)).toMatchObject({ type: 'OwnerChanged', data: { to: 'ben' } })
   })
 
-  it.each(['$by_category', 'owner-trail'])(
-    'given the projection %s that somebody stopped, then it is said, and it runs again',
-    async (name) => {
-      // A server that is slow to give the status, or to catch up, is answered with 503.
-      const answered = async (path: string) =>
-        (
-          await eventually(
-            () => world.api('get', path),
-            ({ status }) => status !== 503,
-          )
-        ).body.items
-      const states = () => answered('/v1/projections')
-      const trail = (items: readonly { name: string }[]) => items.find((one) => one.name === 'owner-trail')
-      // The service may be faster than the question: one that it has just enabled, it enables again at once.
-      const stopped = async () => {
-        await admin.disableProjection(name)
-        return trail(await states())
-      }
-      await expect.poll(stopped).toMatchObject({ status: 'Stopped', stateReason: expect.any(String) as string })
-      await steps
-        .giveTo('other', name === 'owner-trail' ? 'dora' : 'eve')
-        .set('Prefer', 'wait=10')
-        .expect(200)
-      await eventually(states, (items) =>
-        items.every(({ status, lag }: { status: string; lag: number }) => status === 'Running' && lag === 0),
-      )
-      expect((await answered('/v1/rooms/other/owners')).at(-1).to).toBe(name === 'owner-trail' ? 'dora' : 'eve')
-    },
-  )
+  it.each(['$by_category', 'owner-trail'])('reports and restarts the projection %s after someone stops it', async (name) => {
+    // The service responds with 503 if the server is slow to report the status or to catch up.
+    const answered = async (path: string) =>
+      (
+        await eventually(
+          () => world.api('get', path),
+          ({ status }) => status !== 503,
+        )
+      ).body.items
+    const states = () => answered('/v1/projections')
+    const trail = (items: readonly { name: string }[]) => items.find((one) => one.name === 'owner-trail')
+    // The service may have restarted the projection before this request, because it restarts a repeatedly stopped one immediately.
+    const stopped = async () => {
+      await admin.disableProjection(name)
+      return trail(await states())
+    }
+    await expect.poll(stopped).toMatchObject({ status: 'Stopped', stateReason: expect.any(String) as string })
+    await steps
+      .giveTo('other', name === 'owner-trail' ? 'dora' : 'eve')
+      .set('Prefer', 'wait=10')
+      .expect(200)
+    await eventually(states, (items) =>
+      items.every(({ status, lag }: { status: string; lag: number }) => status === 'Running' && lag === 0),
+    )
+    expect((await answered('/v1/rooms/other/owners')).at(-1).to).toBe(name === 'owner-trail' ? 'dora' : 'eve')
+  })
 })

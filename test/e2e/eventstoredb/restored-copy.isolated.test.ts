@@ -2,12 +2,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('an EventStoreDB that comes back with an older copy of its files, while the service runs', () => {
+describe('an EventStoreDB that is restored from an older backup while the service runs', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100' }, {}, 'eventstoredb')))
   afterAll(() => world.close())
 
-  it('then lists, rooms and histories show what is left, no checkpoint is signed over it, and new callbacks are recorded', async () => {
+  it('serves the remaining data, stops signing checkpoints, and records new callbacks', async () => {
     const steps = stepsIn(world)
     const get = async (path: string) => world.api('get', path)
     const listed = async () => (await get('/v1/rooms?sort=roomId')).body.items.map(({ roomId }: { roomId: string }) => roomId)
@@ -29,7 +29,7 @@ describe('an EventStoreDB that comes back with an older copy of its files, while
     expect(checkpoint.refused).toMatch(/has a checkpoint of \d+ events.*restored backup/)
     expect(Number(/checkpoint of (\d+)/.exec(checkpoint.refused)![1])).toBeGreaterThanOrEqual(before.last.size)
     await steps.giveTo('kept', 'carla').set('Prefer', 'wait=10').expect(200)
-    // The vendor was not restored: its callback names ben as the owner before.
+    // The vendor was not restored, so its callback names ben as the previous owner.
     expect((await steps.owners('kept')).items).toMatchObject([{ to: 'anna' }, { to: 'ben', link: 'inferred' }, { to: 'carla' }])
     await eventually(async () => (await get('/v1/rooms?owner=carla')).body.items.length === 1)
   })

@@ -2,14 +2,14 @@ import { afterAll, beforeAll, describe, it } from 'vitest'
 import { idsIn, tryConsumer } from '../../support/consumer.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('the page on subscribing to EventStoreDB', () => {
+describe('the guide to subscribing to EventStoreDB', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld({}, {}, 'eventstoredb')
   })
   afterAll(() => world.close())
 
-  it('given its program, killed and started again while facts come in, then it has handled all of them in order', () =>
+  it('has a program that handles all facts in order across kills and restarts', () =>
     tryConsumer(world, 'read-directly', {
       page: 'docs/how-to/subscribe-to-eventstoredb.md',
       file: 'follow-store.mjs',

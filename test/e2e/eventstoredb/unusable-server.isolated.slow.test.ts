@@ -10,7 +10,7 @@ import { serve, urlOf, type Program } from '../../support/program.js'
 import { writeKey } from '../../support/settings-for.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
 
-/** Milliseconds from the start of the program to its end, loading included. */
+/** The longest time from the start of the process to its exit, in milliseconds, including module loading. */
 const max = 60_000
 const secret = 'hidden-password'
 const users = {
@@ -21,16 +21,16 @@ const users = {
 
 interface Case {
   readonly name: string
-  /** Prepares what the connection string that it returns leads to. */
+  /** Sets up a server and returns its connection string. */
   readonly url: () => string | Promise<string>
   readonly code: 1 | 78
-  /** What to do about it. */
+  /** The remedy that the error message must name. */
   readonly remedy: RegExp
-  /** Until there is no more patience: begun before all others, which run meanwhile. */
+  /** The service retries until its timeout. Such a case is started first, and the others run in the meantime. */
   readonly waits?: true
 }
 
-describe('a service whose EventStoreDB cannot be used', () => {
+describe('starting with an unusable EventStoreDB', () => {
   let folder: string
   let key: string
   let acls: Double
@@ -41,7 +41,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-refused-'))
     key = (await writeKey(folder)).file
     acls = await withAcls()
-    // Each when one that is refused at once has loaded beside the one before: measured is a start, not a crowd.
+    // The starts are staggered by the duration of one fast failure, so that each is timed without competing for the CPU.
     const atOnce = cases.filter(({ code, waits }) => code === 1 && !waits)
     for (const [index, each] of cases.filter(({ waits }) => waits).entries()) {
       begun.set(each, begin(each))
@@ -66,7 +66,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
     doubles.push(made)
     return made
   }
-  /** One server whose ACLs let `reader` read all that the service does, but not write, and `guest` not even that. */
+  /** A server whose ACLs give `reader` read-only access to everything that the service reads, and give `guest` no access. */
   const withAcls = async (): Promise<Double> => {
     const server = await double({ tls: true, users })
     const admin = EventStoreDBClient.connectionString(server.urlAs('admin', 'changeit'))
@@ -77,7 +77,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
     await admin.dispose()
     return server
   }
-  /** By name, as TLS wants it: Node warns of an address. */
+  /** TLS needs a host name. Node prints a warning for an IP address. */
   const named = (url: string): string => url.replace('127.0.0.1', 'localhost')
   const start = async (url: string): Promise<Program> => {
     const cwd = await mkdtemp(join(folder, 'run-'))
@@ -184,7 +184,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
   ]
 
   it.concurrent.each(cases)(
-    'given $name, then one message names the setting and the remedy, no password, and the exit code is $code',
+    'reports $name in one message with the setting and the remedy but no password, and exits with $code',
     async (each) => {
       const { code, remedy } = each
       const program = await (begun.get(each) ?? begin(each))
@@ -203,7 +203,7 @@ describe('a service whose EventStoreDB cannot be used', () => {
     },
   )
 
-  it('given a server that is not up yet, then the service says so and waits; when it comes up, then the service starts', async () => {
+  it('waits for a server that is not up yet, says so, and starts once the server is up', async () => {
     const server = await double()
     await server.stop()
     const program = await start(server.url)

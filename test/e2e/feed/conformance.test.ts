@@ -18,7 +18,7 @@ interface Event extends Record<string, unknown> {
 
 const prefix = `conform-${Date.now()}`
 const roomId = `${prefix}-whole`
-/** In a store that others use too, nobody else has the name. */
+/** The name is unique, because other tests may share the store. */
 const erased = `mia${Date.now()}`
 const info = {
   maxMemberCount: 100,
@@ -29,7 +29,7 @@ const info = {
   coverUrl: 'https://example.org/a',
 }
 
-/** Lets every type of event occur: by command, by callback, by a look at the vendor, by an erasure. */
+/** Produces every event type, through commands, callbacks, reconciliation checks, and an erasure. */
 const everything = async (world: World): Promise<void> => {
   const steps = stepsIn(world)
   const told = (event: string, more: object) =>
@@ -48,9 +48,9 @@ const everything = async (world: World): Promise<void> => {
   await told('DelMetadata', { Keys: ['__proto__'] })
   await told('ModifyAdmin', { Admin_Account: [144115216631667826n.toString(), 'carl'], opType: 'add' })
   await steps.destroy(roomId).set('Prefer', 'wait=10').expect(200)
-  // Refused by the vendor.
+  // The vendor rejects this command.
   await steps.giveTo(`${prefix}-absent`, 'ben').expect(404)
-  // Without a clear answer, of a room that is there, and of one that never was.
+  // These commands get no clear response: one for a room that exists, and one for a room that never did.
   await steps.create(`${prefix}-lost`).set('Prefer', 'wait=10').expect(200)
   await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: Object.values(vendorApi) })
   const lost = [await steps.update(`${prefix}-lost`, { roomName: 'Third' }), await steps.destroy(`${prefix}-never`)]
@@ -58,7 +58,7 @@ const everything = async (world: World): Promise<void> => {
   for (const { body } of lost) {
     await steps.ended(body.operationId)
   }
-  // Given away, and then gone, without a word.
+  // The room changes owner and is then destroyed, both without a callback.
   await steps.faults({ drop: 1 })
   await steps.act('transferOwner', `${prefix}-lost`, { newOwner: erased })
   await steps.reconcile(`${prefix}-lost`).expect(200)
@@ -68,7 +68,7 @@ const everything = async (world: World): Promise<void> => {
   await world.api('post', '/v1/erasures').send({ account: erased, reason: 'asked for' }).expect(202)
 }
 
-describe('what the feed gives out', () => {
+describe('the events in the feed', () => {
   let world: World
   let events: readonly Event[]
   beforeAll(async () => {
@@ -83,19 +83,19 @@ describe('what the feed gives out', () => {
   })
   afterAll(() => world.close())
 
-  it('given every type of event, then each is as docs/asyncapi.yaml says, its data and all around it', async () => {
+  it('match docs/asyncapi.yaml in both envelope and data, for every event type', async () => {
     const validatorOf = await readFeedSchemas()
 
     for (const event of events) {
       const valid = validatorOf(`${event.type.replace('room-ledger.', '')}Event`)
       expect([event, valid(event), valid.errors]).toEqual([event, true, null])
-      // What it does not name, it does not let pass: neither around the data nor in it.
+      // The schema rejects unknown fields, both in the envelope and in the data.
       expect(valid({ ...event, stranger: 1 })).toBe(false)
       expect(valid({ ...event, data: { ...event.data, stranger: 1 } })).toBe(false)
     }
   })
 
-  it('given what an event calls its schema, when that is asked for without a credential, then the data is as it says', async () => {
+  it('match the schema at their dataschema URL, which needs no credential', async () => {
     const ajv = new Ajv()
     for (const event of events) {
       const { status, headers, text } = await world.anonymous.get(new URL(event.dataschema).pathname).buffer(true)
@@ -106,7 +106,7 @@ describe('what the feed gives out', () => {
     }
   })
 
-  it('given every type of event, then the reader that CloudEvents has for Node takes it and gives it back whole', () => {
+  it('survive a round trip through the CloudEvents SDK for Node', () => {
     for (const event of events) {
       const read = new CloudEvent(event, true)
       expect(read.validate()).toBe(true)
@@ -115,7 +115,7 @@ describe('what the feed gives out', () => {
     }
   })
 
-  it('given a room, then its events tell who, when, in which life and by which operation', () => {
+  it('carry the actor, time, life, and operation', () => {
     const of = (type: string) => events.find((event) => event.type === `room-ledger.${type}` && event.subject === roomId)!
     const { data: requested, ...request } = of('RoomCreationRequested')
     const common = {
@@ -161,7 +161,7 @@ describe('what the feed gives out', () => {
     })
   })
 
-  it('given changes that a look at the vendor found, then they tell since when they may have held, and no other event does', () => {
+  it('carry notbefore only if a reconciliation check found them', () => {
     const lost = events.filter(({ subject }) => subject === `${prefix}-lost`)
     const lastOfAnna = lost.findLast(({ data }) => data['owner'] === 'anna')!
     const found = lost.find(({ type, data }) => type === 'room-ledger.OwnerChanged' && /^erased:\d+$/.test(String(data['to'])))!
@@ -171,7 +171,7 @@ describe('what the feed gives out', () => {
     expect(events.filter((event) => 'notbefore' in event && event['timesource'] !== 'observed')).toEqual([])
   })
 
-  it('given a name that is no type, or a version that is none, then its schema is not found', async () => {
+  it('have no schema for an unknown type or version', async () => {
     for (const path of ['/schemas/Nothing/1', '/schemas/OwnerChanged/2', '/schemas/__proto__/1']) {
       const { status, body, headers } = await world.anonymous.get(path)
       expect([status, body.type, headers['content-type']]).toEqual([
@@ -184,7 +184,7 @@ describe('what the feed gives out', () => {
     expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
   })
 
-  it('given PUBLIC_URL, then events, schemas and both descriptions name the service by it', async () => {
+  it('use PUBLIC_URL, as do the schemas and both API descriptions', async () => {
     await world.restart({ PUBLIC_URL: 'https://ledger.test/rooms/' })
     const { body: page } = await world.api('get', '/v1/events?limit=1').expect(200)
     const { body: schemas } = await world.anonymous.get('/schemas').expect(200)

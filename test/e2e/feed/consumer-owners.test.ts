@@ -4,7 +4,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 import { join } from 'node:path'
 import { writeFile } from 'node:fs/promises'
 
-describe('a consumer and the credential that made it', () => {
+describe('consumer ownership', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld()
@@ -34,7 +34,7 @@ describe('a consumer and the credential that made it', () => {
   const subjects = async (key: string, name: string): Promise<string[]> =>
     (await as(key, 'get', `/${name}/events`).expect(200)).body.events.map(({ subject }: { subject: string }) => subject)
 
-  it('given one of another credential, then it can be neither read, moved nor deleted, and nothing of it shows', async () => {
+  it('does not let another credential see, read, move, or delete a consumer', async () => {
     await as('analytics', 'put', '/daily').send({ from: 'start' }).expect(201)
     const before = (await as('analytics', 'get', '/daily')).body
     for (const answer of [
@@ -47,7 +47,7 @@ describe('a consumer and the credential that made it', () => {
       expect([answer.status, answer.body.type]).toEqual([403, '/problems/forbidden'])
       expect(JSON.stringify(answer.body)).not.toContain('analytics')
     }
-    // The name is taken, whatever the settings.
+    // The name is in use, regardless of the settings.
     for (const from of ['start', 'now']) {
       expect((await as('warehouse', 'put', '/daily').send({ from }).expect(409)).body.type).toBe('/problems/consumer-exists')
     }
@@ -56,7 +56,7 @@ describe('a consumer and the credential that made it', () => {
     expect((await as('analytics', 'get', '/daily')).body).toEqual(before)
   })
 
-  it('given the scope admin beside that of the feed, then all of them may be used', async () => {
+  it('lets a credential with the admin and events:read scopes use every consumer', async () => {
     await as('analytics', 'put', '/nightly').send({ from: 'start' }).expect(201)
     expect(await names('operator')).toEqual(expect.arrayContaining(['nightly']))
     await as('operator', 'put', '/nightly').send({ from: 'start' }).expect(200)
@@ -66,7 +66,7 @@ describe('a consumer and the credential that made it', () => {
     await as('admin-alone', 'get', '').expect(403)
   })
 
-  it('given a new secret for a key, then its consumers are still its own', async () => {
+  it("keeps a key's consumers when its secret changes", async () => {
     await as('analytics', 'put', '/kept').send({ from: 'start' }).expect(201)
     await useKeys([
       keyEntry('new-secret', ['events:read'], 'analytics'),
@@ -76,7 +76,7 @@ describe('a consumer and the credential that made it', () => {
     await as('new-secret', 'get', '/kept').expect(200)
   })
 
-  it('given it is set to start, now, a cursor or a time, then it goes on from there', async () => {
+  it('continues from the start, now, a cursor, or a time after a seek', async () => {
     await as('warehouse', 'put', '/moved').send({ from: 'now' }).expect(201)
     const seek = (to: unknown) => as('warehouse', 'post', '/moved/seek').send({ to } as object)
     const all = (await world.anonymous.get('/v1/events').set('Authorization', 'Bearer warehouse')).body.events as {
@@ -88,7 +88,7 @@ describe('a consumer and the credential that made it', () => {
     const rooms = all.map(({ subject }) => subject)
     expect(await subjects('warehouse', 'moved')).toEqual(rooms)
     expect((await seek(all[0]!.cursor).expect(200)).body.position).toBe(all[0]!.cursor)
-    // Others may have written more to the same store: what follows is not asked about.
+    // Other tests may have written to the same store, so later events are not checked.
     const first = async (count: number) => (await subjects('warehouse', 'moved')).slice(0, count)
     expect(await first(rooms.length - 1)).toEqual(rooms.slice(1))
     await seek('now').expect(200)
@@ -98,7 +98,7 @@ describe('a consumer and the credential that made it', () => {
     const expected = all.filter(({ recordedtime }) => recordedtime >= since).map(({ subject }) => subject)
     await seek(since).expect(200)
     expect(await first(expected.length)).toEqual(expected)
-    // The same moment by another clock on the wall.
+    // This is the same moment in another time zone.
     await seek(since.replace('Z', '+00:00')).expect(200)
     expect(await first(expected.length)).toEqual(expected)
     await seek('2015-01-01T00:00:00Z').expect(200)
@@ -112,7 +112,7 @@ describe('a consumer and the credential that made it', () => {
     await as('warehouse', 'post', '/unknown/seek').send({ to: 'now' }).expect(404)
   })
 
-  it('given a time to read pages after, then they begin with the first event recorded then', async () => {
+  it('starts at the first event recorded at or after the time in after=', async () => {
     const page = (after: string) =>
       world.anonymous.get(`/v1/events?after=${encodeURIComponent(after)}`).set('Authorization', 'Bearer warehouse')
     const before = new Date().toISOString()

@@ -22,19 +22,19 @@ describe('named consumers', () => {
   const put = (name: string, body: object) => world.api('put', `/v1/consumers/${name}`).send(body)
   const find = (name: string) => world.api('get', `/v1/consumers/${name}`)
   const read = (name: string, query = '') => world.api('get', `/v1/consumers/${name}/events?${query}`)
-  /** What was recorded a moment ago need not be there yet. */
+  /** An event that was just recorded may not be available yet. */
   const readSome = (name: string, count: number, query = '') =>
     eventually(
       async () => (await read(name, query).expect(200)).body as { events: Event[]; cursor: string },
       ({ events }) => events.length >= count,
     )
   const ack = (name: string, cursor: unknown) => world.api('post', `/v1/consumers/${name}/ack`).send({ cursor } as object)
-  /** What changes nothing at the vendor, and writes two events: request and rejection. */
+  /** Sends a command that changes nothing at the vendor and writes two events: a request and its rejection. */
   const twoEvents = (roomId: string) => stepsIn(world).giveTo(roomId, 'bob').expect(404)
   const lastCursor = async () => (await world.api('get', '/v1/events?after=now')).body.cursor as string
   const problem = (type: string) => ({ type: `/problems/${type}` })
 
-  it('given a new consumer, when it reads, then the same again until it acknowledges, and then what follows', async () => {
+  it('returns the same events until they are acknowledged, and then the next ones', async () => {
     const made = await put('depot', { from: 'now' }).expect(201)
     expect(made.headers['location']).toBe('/v1/consumers/depot')
     expect(made.body).toMatchObject({ name: 'depot', from: 'now', types: null, createdBy: { kind: 'apiKey', id: 'all' }, lag: 0 })
@@ -65,7 +65,7 @@ describe('named consumers', () => {
     expect((await find('depot')).body).toMatchObject({ position: second.cursor, lag: 0, oldestWaiting: null })
   })
 
-  it('given a consumer of some types, then it gets those, and may acknowledge what lies beyond its last event', async () => {
+  it('returns only the selected types, and accepts an acknowledgment beyond the last matching event', async () => {
     const before = await lastCursor()
     await put('rejections', { from: before, types: ['RequestRejected', 'RoomCreated', 'RequestRejected'] }).expect(201)
     await twoEvents('consumed-3')
@@ -84,7 +84,7 @@ describe('named consumers', () => {
     expect((await find('nothing-for-it')).body.position).toBe(page.cursor)
   })
 
-  it('given one that waits, then it is answered when there is something', async () => {
+  it('responds to a long poll as soon as there is an event', async () => {
     await put('patient', { from: 'now' }).expect(201)
     const waiting = read('patient', 'wait=20').then(({ body }) => body)
     await twoEvents('consumed-4')
@@ -92,7 +92,7 @@ describe('named consumers', () => {
     await ack('patient', (await waiting).cursor).expect(200)
   })
 
-  it('given two readers of one name, when one is slower, then both get everything, and its older acknowledgement is refused', async () => {
+  it("gives all events to both readers of one name, and rejects the slower reader's older acknowledgment", async () => {
     await put('shared', { from: 'now' }).expect(201)
     await twoEvents('consumed-5')
     await readSome('shared', 2)
@@ -102,7 +102,7 @@ describe('named consumers', () => {
     expect((await ack('shared', one.body.cursor).expect(409)).body).toMatchObject(problem('ack-backwards'))
   })
 
-  it('given a restart between reading and acknowledging, then nothing is lost, and now stays what it was', async () => {
+  it('loses nothing if the service restarts before an acknowledgment, and keeps the position that now resolved to', async () => {
     await put('restarted', { from: 'now' }).expect(201)
     await twoEvents('consumed-6')
     await world.restart()
@@ -117,7 +117,7 @@ describe('named consumers', () => {
     expect((await put('restarted', { from: 'now' }).expect(200)).body.position).toBe(page.cursor)
   })
 
-  it('given a name that is there, then the same settings are taken as done and others refused, also at the same time', async () => {
+  it('accepts a repeated registration with the same settings and rejects other settings, also concurrently', async () => {
     await put('settings', { from: 'start', types: ['RoomCreated', 'OwnerChanged'] }).expect(201)
     await put('settings', { from: 'start', types: ['OwnerChanged', 'RoomCreated'] }).expect(200)
     for (const other of [
@@ -135,7 +135,7 @@ describe('named consumers', () => {
     expect(raced.filter(({ status }) => status === 201)).toHaveLength(1)
   })
 
-  it('given one that was removed, then nothing is left of it for the next of its name', async () => {
+  it('leaves nothing of a deleted consumer for the next consumer with that name', async () => {
     await put('renewed', { from: 'start' }).expect(201)
     await ack('renewed', (await read('renewed', 'limit=2')).body.cursor).expect(200)
     await world.api('delete', '/v1/consumers/renewed').expect(204)
@@ -154,7 +154,7 @@ describe('named consumers', () => {
     expect((await read('renewed', 'limit=2')).body.events).toEqual(all)
   })
 
-  it('given all of them, then they are listed by name, page by page, and the metrics tell their lag', async () => {
+  it('lists consumers by name with paging, and reports their lag in the metrics', async () => {
     for (const name of ['z.last', 'A-first', '_', '7']) {
       await put(name, { from: 'now' }).expect(201)
     }
@@ -178,13 +178,13 @@ describe('named consumers', () => {
     expect(metrics).toMatch(/^room_ledger_feed_streams 0$/m)
   })
 
-  it('given all that consumers do, then the feed has none of it, and nothing else minds', async () => {
+  it('keeps consumer activity out of the feed and does not affect anything else', async () => {
     const before = await lastCursor()
     await put('unseen', { from: 'start' }).expect(201)
     await ack('unseen', (await read('unseen')).body.cursor).expect(200)
     expect((await world.api('get', `/v1/events?after=${before}`)).body).toEqual({ events: [], cursor: before })
     expect((await world.store.events('feedConsumer')).length).toBeGreaterThan(0)
-    // Nor does it keep what is computed from the log from being up to date.
+    // Consumer events do not make the read models report a lag either.
     await eventually(
       async () => (await world.anonymous.get('/metrics')).text.match(/^room_ledger_(directory|projection)_lag\b.*$/gm) ?? [],
       (lags) => lags.length === 3 && lags.every((line) => line.endsWith(' 0')),
@@ -192,7 +192,7 @@ describe('named consumers', () => {
     expect((await world.api('get', '/v1/quarantine')).body.items).toEqual([])
   })
 
-  describe('what is refused', () => {
+  describe('invalid requests', () => {
     const unheld = () => encryptCursor(`${decodeFeedCursor(cursor)!.recordedAt}.900000@consumed-8`)
     const foreign = () => '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     let cursor: string
@@ -214,28 +214,28 @@ describe('named consumers', () => {
       ['an unknown type', { from: 'start', types: ['OwnerChanged', 'Unheard'] }, 'types'],
       ['types as text', { from: 'start', types: 'OwnerChanged' }, 'types'],
       ['types of null', { from: 'start', types: null }, 'types'],
-    ])('given a registration with %s, then 400 names it', async (_, body, field) => {
+    ])('rejects a registration with %s and names the field', async (_, body, field) => {
       const answer = await put('refused', body as object)
       expect([answer.status, answer.body.type, Object.keys(answer.body.errors)]).toEqual([400, '/problems/invalid-request', [field]])
       await find('refused').expect(404)
     })
 
-    it.each(['a'.repeat(65), 'with%20blank', 'sl%2Fash', '%C3%A9t%C3%A9', 'line%0A'])('given the name %s, then 400', async (name) => {
+    it.each(['a'.repeat(65), 'with%20blank', 'sl%2Fash', '%C3%A9t%C3%A9', 'line%0A'])('rejects the name %s', async (name) => {
       for (const answer of [await put(name, { from: 'start' }), await find(name), await read(name), await ack(name, 'start')]) {
         expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['name']])
         expect(answer.body.detail).toContain('64')
       }
     })
-    it('given a name of 64, then it is taken', () => put('n'.repeat(64), { from: 'now' }).expect(201))
+    it('accepts a name with 64 characters', () => put('n'.repeat(64), { from: 'now' }).expect(201))
 
     it.each(['limit=0', 'limit=501', 'limit=10000', 'limit=x', 'wait=31', 'wait=-1', 'after=start', 'types=RoomCreated'])(
-      'given a page with %s, then 400',
+      'rejects a read with %s',
       async (query) => {
         const answer = await read('refusing', query)
         expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, [query.split('=')[0]]])
       },
     )
-    it.each(['limit=0', 'cursor=nonsense', 'colour=red'])('given a list with %s, then 400', async (query) => {
+    it.each(['limit=0', 'cursor=nonsense', 'colour=red'])('rejects a list request with %s', async (query) => {
       const answer = await world.api('get', `/v1/consumers?${query}`)
       expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, [query.split('=')[0]]])
     })
@@ -245,7 +245,7 @@ describe('named consumers', () => {
       ['null', () => null],
       ['now', () => 'now'],
       ['what is no cursor', () => 'nonsense'],
-    ])('given an acknowledgement of %s, then 400 names it', async (_, of) => {
+    ])('rejects an acknowledgment of %s and names the field', async (_, of) => {
       const answer = await ack('refusing', of())
       expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['cursor']])
     })
@@ -253,7 +253,7 @@ describe('named consumers', () => {
     it.each<[string, () => string, string]>([
       ['a cursor of another ledger', foreign, 'cursor-of-another-ledger'],
       ['a cursor beyond the end', unheld, 'cursor-not-in-ledger'],
-    ])('given %s, then 409, to begin from and to acknowledge', async (_, of, type) => {
+    ])('responds with 409 to %s, both as a starting point and in an acknowledgment', async (_, of, type) => {
       expect((await put('refused', { from: of() }).expect(409)).body).toMatchObject({
         ...problem(type),
         errors: { from: [expect.any(String)] },
@@ -261,7 +261,7 @@ describe('named consumers', () => {
       expect((await ack('refusing', of()).expect(409)).body).toMatchObject({ ...problem(type), errors: { cursor: [expect.any(String)] } })
     })
 
-    it('given an acknowledgement of what was not given out yet, then 409; given it was, then it is taken', async () => {
+    it('responds with 409 to acknowledging an undelivered event, and accepts it after delivery', async () => {
       await put('eager', { from: 'now' }).expect(201)
       await twoEvents('consumed-9')
       const last = await lastCursor()
@@ -272,6 +272,6 @@ describe('named consumers', () => {
       await ack('eager', last).expect(200)
     })
 
-    it('given a key without the scope, then 403', () => world.reader('get', '/v1/consumers').expect(403))
+    it('responds with 403 to a key without the scope', () => world.reader('get', '/v1/consumers').expect(403))
   })
 })

@@ -25,8 +25,8 @@ const now = async (): Promise<string> => (await world.api('get', '/v1/events?aft
 const get = (query: string) => world.api('get', `/v1/events?${query}`)
 const owners = (events: readonly { data: { to?: string } }[]): (string | undefined)[] => events.map(({ data }) => data.to)
 
-describe('the paged feed', () => {
-  it('given a request and what became of it, then both are shown in the order of recording, and the cursor leads on', async () => {
+describe('polling the feed', () => {
+  it('returns a request and its outcome in recording order, with a cursor for the next page', async () => {
     const cursor = await now()
     await world.api('put', '/v1/rooms/feed-paged/owner').send({ newOwner: 'bob' })
     const { body } = await get(`after=${cursor}&roomId=feed-paged`)
@@ -38,7 +38,7 @@ describe('the paged feed', () => {
     expect((await get(`after=${body.cursor}&roomId=feed-paged`)).body).toEqual({ events: [], cursor: body.cursor })
   })
 
-  it('given facts that come out of order, then they stand in the order of recording, page by page, also after a restart', async () => {
+  it('returns out-of-order facts in recording order, page by page, also after a restart', async () => {
     const cursor = await now()
     for (const n of [3, 1, 2, 0, 4]) {
       await change('feed-pages', n)
@@ -51,7 +51,7 @@ describe('the paged feed', () => {
     expect(first.events[1].revision).toBe(1)
   })
 
-  it('given a client that has just written, when it asks, then the event is there, however far the live readers are', async () => {
+  it("returns a client's own write immediately, even if the live subscription is behind", async () => {
     await get(`after=${await now()}&wait=1&roomId=feed-nobody`)
     for (let n = 0; n < 20; n += 1) {
       const cursor = await now()
@@ -60,14 +60,14 @@ describe('the paged feed', () => {
     }
   })
 
-  it('given types and a room, then nothing else comes, and the cursor moves on past the rest', async () => {
+  it('filters by type and room, and advances the cursor past other events', async () => {
     const cursor = await now()
     await change('feed-types', 1)
     await world.api('put', '/v1/rooms/feed-types/owner').send({ newOwner: 'bob' })
     await change('feed-types-other', 2)
     const { body } = await get(`after=${cursor}&types=OwnerChanged,RoomCreated&roomId=feed-types`)
     expect(owners(body.events)).toEqual(['owner-1'])
-    // On EventStoreDB the service learns a moment later how far the log has grown.
+    // On EventStoreDB, the service learns about the new end of the log with a short delay.
     await vi.waitFor(async () => {
       const none = (await get(`after=${cursor}&roomId=feed-types-nobody`)).body
       expect(none.events).toEqual([])
@@ -75,7 +75,7 @@ describe('the paged feed', () => {
     }, 60_000)
   })
 
-  it('given a client that waits, when an event comes, then it gets the event; when none comes, an empty page in time', async () => {
+  it('responds to a long poll with the next event, or with an empty page when the wait ends', async () => {
     const cursor = await now()
     const waiting = get(`after=${cursor}&wait=30&roomId=feed-wait`).then(({ body }) => body)
     await change('feed-wait-other', 1)
@@ -84,9 +84,9 @@ describe('the paged feed', () => {
     expect((await get(`after=${await now()}&wait=1&roomId=feed-wait`)).body.events).toEqual([])
   })
 
-  it('given a client that waits, when the service stops, then it gets an answer', async () => {
+  it('responds to a waiting long poll when the service stops', async () => {
     const waiting = get(`after=${await now()}&wait=30&roomId=feed-nobody`).then(({ status }) => status)
-    // What was asked later is answered: so it waits.
+    // A later request has had its response, so the long poll must be waiting by now.
     await now()
     await world.restart()
     expect(await waiting).toBe(200)
@@ -105,12 +105,12 @@ describe('the paged feed', () => {
     ['types=OwnerChanged,', 'types'],
     [`roomId=${'a'.repeat(49)}`, 'roomId'],
     ['since=2026-01-01', 'since'],
-  ])('given %s, then 400 names the field', async (query, field) => {
+  ])('rejects %s and names the field', async (query, field) => {
     const { status, body } = await get(query)
     expect([status, body.type, Object.keys(body.errors)]).toEqual([400, '/problems/invalid-request', [field]])
   })
 
-  it('given a cursor of another ledger, or of an event that is not there, then 409 says which', async () => {
+  it('responds with a specific 409 to a cursor from another ledger and to a cursor for a missing event', async () => {
     await change('feed-cursors', 1)
     const { roomId, recordedAt } = decodeFeedCursor(await now())!
     const foreign = '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
@@ -123,13 +123,13 @@ describe('the paged feed', () => {
   })
 })
 
-describe('the live feed', () => {
+describe('streaming the feed', () => {
   const headers = () => ({ Authorization: `Bearer ${world.secret}` })
   const open = (query: string, messages: SseMessage[], lastEventId?: string) =>
     openSse(`${world.url}/v1/events/stream?${query}`, { headers: headers(), lastEventId, onMessage: (message) => messages.push(message) })
   const told = (messages: readonly SseMessage[]) => owners(messages.map(({ data }) => JSON.parse(data)))
 
-  it('given what was there and what comes, then all of it is sent, each with its cursor and type', async () => {
+  it('sends past and new events, each with its cursor and type', async () => {
     const cursor = await now()
     await change('feed-live', 1)
     const messages: SseMessage[] = []
@@ -144,7 +144,7 @@ describe('the live feed', () => {
     expect((await get(`after=${messages[0]!.id}&roomId=feed-live`)).body.events).toEqual([JSON.parse(messages[1]!.data)])
   })
 
-  it('given a stream that broke off, when it comes again with the last id, then it goes on behind that, whatever `after` says', async () => {
+  it('resumes after Last-Event-ID, regardless of the after parameter', async () => {
     const cursor = await now()
     for (const n of [1, 2, 3]) {
       await change('feed-resumed', n)
@@ -162,7 +162,7 @@ describe('the live feed', () => {
     expect(told(after)).toEqual(['owner-3', 'owner-4'])
   })
 
-  it('given subscribers, when the service stops, then it ends their streams and does not wait for them', async () => {
+  it('ends all streams at shutdown without waiting for the subscribers', async () => {
     const lines = await Promise.all(Array.from({ length: 20 }, () => open('after=now', [])))
     const began = performance.now()
     await world.restart()
@@ -170,7 +170,7 @@ describe('the live feed', () => {
     expect(performance.now() - began).toBeLessThan(8_000)
   })
 
-  it('given a bad place or filter, then there is no stream but a problem', async () => {
+  it('responds with a problem instead of a stream to an invalid cursor or filter', async () => {
     const refused = (query: string, lastEventId?: string) =>
       open(query, [], lastEventId).then(
         () => undefined,
@@ -183,7 +183,7 @@ describe('the live feed', () => {
     expect(await refused('wait=5')).toEqual([400, ['wait']])
   })
 
-  it('given a page at another origin that is allowed, then its browser may read the stream', async () => {
+  it('lets a page on an allowed origin read the stream', async () => {
     await world.restart({ CORS_ORIGINS: 'https://dashboard.example.org' })
     const gone = new AbortController()
     const answer = await fetch(`${world.url}/v1/events/stream?after=now`, {

@@ -3,24 +3,24 @@ import { allScopes, writeKeysFile } from '../../support/keys-file.js'
 import { routesOf, type Route } from '../../support/routes.js'
 import { createWorld, type World } from '../../support/world.js'
 
-/** Open to everybody, and why. Everything else needs a credential. */
+/** The public routes, each with its reason. All other routes need a credential. */
 const open: readonly RegExp[] = [
-  /^\/health\/(live|ready)$/, // asked by the supervisor of the process
+  /^\/health\/(live|ready)$/, // used by process supervisors
   /^\/metrics$/, // unless METRICS_SCOPE is set
   /^\/docs(\/.*)?$/, // unless DOCS_SCOPE is set
   /^\/openapi\.(json|yaml)$/,
   /^\/asyncapi\.yaml$/,
-  /^\/problems(\/:slug)?$/, // what an error means, told to the one who got it
-  /^\/schemas(\/:type\/:version)?$/, // what an event may hold: nothing of any room
-  /^\/verify\.(mjs|html)$/, // the programs that verify an export, as they stand in the repository
-  /^\/(assets\/\*)?$/, // the console: the same files for everybody, who then sign in
-  /^\/(rooms|broadcasts|operations|callbacks|webhooks|feed|audit|health|accounts|keys|events)(\/\*|\/production)?$/, // its pages
+  /^\/problems(\/:slug)?$/, // explains an error to the client that received it
+  /^\/schemas(\/:type\/:version)?$/, // event schemas, which contain no room data
+  /^\/verify\.(mjs|html)$/, // the export verifiers, which are also in the repository
+  /^\/(assets\/\*)?$/, // the console's static files, which are needed to sign in
+  /^\/(rooms|broadcasts|operations|callbacks|webhooks|feed|audit|health|accounts|keys|events)(\/\*|\/production)?$/, // the console's pages
   /^\/session(\/oidc(\/callback)?)?$/, // where a browser signs in
 ]
-/** Has checks of its own: no API key opens it. */
+/** The callback routes have their own authentication and accept no API key. */
 const callbacks = /^\/callbacks\/live(\/:pathSecret)?$/
 
-/** What each of the others needs; a new one has to be named here. `or`: either of them. */
+/** The scope that each other route needs. Add every new route here. `or` means that either scope is enough. */
 const needs: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[] = [
   ['admin', /./, /^\/v1\/(callbacks|drift|erasures|forwards|keys|quarantine|projections|status|vendor)\b|\/reconcile$/],
   ['rooms:command', /POST|PUT|PATCH|DELETE/, /^\/v1\/rooms\b/],
@@ -37,7 +37,7 @@ const isOpen = ({ url, method }: Route): boolean => method === 'OPTIONS' || open
 const addressOf = ({ url }: Route): string => url.replaceAll(/:\w+/g, 'some-thing').replaceAll('*', 'some-thing')
 type Method = 'get' | 'post' | 'put' | 'patch' | 'delete' | 'head'
 
-describe('every route there is', () => {
+describe('route access', () => {
   let world: World
   let routes: readonly Route[]
   beforeAll(
@@ -50,20 +50,20 @@ describe('every route there is', () => {
     return key === undefined ? request : request.set('Authorization', `Bearer ${key}`)
   }
 
-  it('given all of them, then there are those one expects', () => {
+  it('finds the expected routes', () => {
     const known = routes.map(({ method, url }) => `${method} ${url}`)
     expect(known).toEqual(expect.arrayContaining(['POST /v1/rooms', 'DELETE /v1/rooms/:roomId', 'GET /v1/quarantine', 'GET /metrics']))
     expect(routes.length).toBeGreaterThan(25)
   })
 
-  it('given no credential, then each answers 401, but for those that are meant to be open', async () => {
+  it('responds with 401 without a credential on every route that is not public', async () => {
     for (const route of closed()) {
       const { status, headers } = await ask(route)
       expect([route, status, headers['www-authenticate']]).toEqual([route, 401, 'Bearer'])
     }
   })
 
-  it('given every scope but the one that a route needs, then it answers 403', async () => {
+  it('responds with 403 to a key that has every scope except the required one', async () => {
     expect(closed().filter((route) => scopeOf(route) === undefined)).toEqual([])
     const without = (needed?: string) => `all-but-${needed?.replaceAll(' ', '-')}`
     const file = await writeKeysFile(
@@ -76,7 +76,7 @@ describe('every route there is', () => {
     }
   })
 
-  it('given those that are open, then they change nothing but who has signed in: they only read', () => {
+  it('has no public route that writes, except for signing in and out', () => {
     expect(
       routes
         .filter((route) => isOpen(route) && route.url !== '/session')

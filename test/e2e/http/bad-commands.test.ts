@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('commands that are not well formed', () => {
+describe('malformed commands', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
@@ -25,7 +25,7 @@ describe('commands that are not well formed', () => {
     ['an unknown seat mode', { ...room, takeSeatMode: 'None' }, 'takeSeatMode'],
     ['a reason of 501 characters', { ...room, reason: 'x'.repeat(501) }, 'reason'],
     ['__proto__', JSON.parse('{"roomId":"r","seatTemplate":"Karaoke","__proto__":{"a":1}}'), '__proto__'],
-  ])('given %s, then 400 names the field and nothing is sent', async (_, body, field) => {
+  ])('rejects %s, names the field, and does not call the vendor', async (_, body, field) => {
     const answer = await world.api('post', '/v1/rooms').send(JSON.stringify(body)).set('Content-Type', 'application/json')
     expect(answer.status).toBe(400)
     expect(answer.headers['content-type']).toContain('application/problem+json')
@@ -42,24 +42,24 @@ describe('commands that are not well formed', () => {
     ['', 400],
     ['{"newOwner":"a","newOwner":"b"}', 400],
     [JSON.stringify({ newOwner: 'x'.repeat(300 * 1024) }), 413],
-  ])('given the body %.40s, then %i', async (body, status) => {
+  ])('responds to the body %.40s with %i', async (body, status) => {
     const answer = await world.api('put', '/v1/rooms/r/owner').set('Content-Type', 'application/json').send(body)
     expect(answer.status).toBe(status)
     expect(answer.headers['content-type']).toContain('application/problem+json')
   })
 
-  it('given a body that is not JSON by its type, then 415', async () => {
+  it('responds with 415 to a content type other than JSON', async () => {
     expect((await world.api('put', '/v1/rooms/r/owner').set('Content-Type', 'text/plain').send('newOwner=a')).status).toBe(415)
   })
 
-  it('given an update of nothing, then 400', async () => {
+  it('rejects an update without fields', async () => {
     expect((await world.api('patch', '/v1/rooms/r').send({ reason: 'why not' })).status).toBe(400)
   })
 
   it.each([
     ['Idempotency-Key', 'two words'],
     ['If-Match', 'abc'],
-  ])('given the header %s: %s, then 400 names it', async (header, value) => {
+  ])('rejects the header %s: %s and names it', async (header, value) => {
     const answer = await world.api('put', '/v1/rooms/r/owner').set(header, value).send({ newOwner: 'a' })
     expect(answer.status).toBe(400)
     expect(Object.keys(answer.body.errors)).toEqual([header])
@@ -76,13 +76,13 @@ describe('commands that are not well formed', () => {
     'updatedSince=yesterday',
     'minPosition=nonsense',
     'colour=red',
-  ])('given the query %s, then 400', async (query) => {
+  ])('rejects the query %s', async (query) => {
     const answer = await world.api('get', `/v1/rooms?${query}`)
     expect(answer.status).toBe(400)
     expect(Object.keys(answer.body.errors)).toEqual([query.split('=')[0]])
   })
 
-  it('given no credential, a wrong one, or too little scope, then 401, 401 and 403', async () => {
+  it('responds with 401 to a missing or wrong credential, and with 403 to a missing scope', async () => {
     const nobody = await world.anonymous.get('/v1/rooms')
     expect(nobody.status).toBe(401)
     expect(nobody.headers['www-authenticate']).toMatch(/^Bearer/)

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('what headers ask of a command', () => {
+describe('command headers', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -11,7 +11,7 @@ describe('what headers ask of a command', () => {
   })
   afterAll(() => world.close())
 
-  it('given a callback that takes its time, when the client waits, then 200 confirmed; when it does not, 202 at once', async () => {
+  it('responds with 200 confirmed if the client waits for a slow callback, and with 202 immediately if it does not', async () => {
     await steps.prepare('change-owner', 'wait')
     await steps.faults({ delayMs: 1500 })
     const waited = await steps.giveTo('wait', 'ben').set('Prefer', 'respond-async, wait=10')
@@ -29,7 +29,7 @@ describe('what headers ask of a command', () => {
     await steps.faults()
   })
 
-  it('given If-Match: *, then a known room may be changed and an unknown one is not even asked for', async () => {
+  it('accepts If-Match: * for a known room, and does not call the vendor for an unknown one', async () => {
     const unknown = await steps.giveTo('star', 'ben').set('If-Match', '*')
     expect([unknown.status, unknown.body.type]).toEqual([412, '/problems/precondition-failed'])
     expect((await world.api('get', '/v1/rooms/star/operations')).body.items).toEqual([])
@@ -39,7 +39,7 @@ describe('what headers ask of a command', () => {
     expect((await steps.giveTo('star', 'carla').set('If-Match', 'W/"1"')).status).toBe(412)
   })
 
-  it('given On-Behalf-Of, then the person stands in the operation and in the trail; too long a name, or a key that may not, is refused', async () => {
+  it('records On-Behalf-Of in the operation and the trail, and rejects it if it is too long or the key may not use it', async () => {
     await steps.prepare('change-owner', 'behalf')
     const given = await steps.giveTo('behalf', 'ben').set('On-Behalf-Of', 'zoe@support').set('Prefer', 'wait=10')
     const requestedBy = { kind: 'apiKey', id: 'all', onBehalfOf: 'zoe@support' }
@@ -52,7 +52,7 @@ describe('what headers ask of a command', () => {
   })
 })
 
-describe('what settings ask of commands and callbacks', () => {
+describe('settings for commands and callbacks', () => {
   const secret = 'kept-secret.of-the-path'
   const kept = 'Live.CallbackAfterEndBattle'
   let world: World
@@ -72,13 +72,13 @@ describe('what settings ask of commands and callbacks', () => {
   const refusedCount = async (): Promise<number> =>
     Number(/live_callbacks_total\{[^}]*result="refused"[^}]*\} (\d+)/.exec((await world.anonymous.get('/metrics')).text)?.[1] ?? 0)
 
-  it('given REQUIRE_REASON, then a command without one is 400, uses no key up, and is carried out with one', async () => {
+  it('rejects a command without a reason under REQUIRE_REASON, without consuming its Idempotency-Key', async () => {
     for (const command of [steps.create('why'), steps.update('why', { roomName: 'x' }), steps.giveTo('why', 'ben'), steps.destroy('why')]) {
       const answer = await command.set('Idempotency-Key', 'why-1')
       expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['reason']])
     }
     expect((await steps.create('why', { reason: '   ' })).status).toBe(400)
-    // The answer comes in by the path with the secret, where this world's vendor sends its callbacks.
+    // The confirmation arrives at the path with the secret, which is where this sandbox sends its callbacks.
     const made = await steps.create('why', { reason: 'opening' }).set('Idempotency-Key', 'why-1').set('Prefer', 'wait=10')
     expect(made.body).toMatchObject({ status: 'confirmed', reason: 'opening', confirmation: { source: 'callback' } })
     const gone = await world.api('delete', '/v1/rooms/why?reason=closing%20time').set('Prefer', 'wait=10')
@@ -103,7 +103,7 @@ describe('what settings ask of commands and callbacks', () => {
     `/callbacks/live/${secret}%2Fmore`,
     `/CALLBACKS/live/${secret}`,
     `/callbacks/live;${secret}`,
-  ])('given a path secret, when a signed callback comes to %s, then nothing is stored', async (path) => {
+  ])('stores nothing for a signed callback to %s when a path secret is set', async (path) => {
     const before = await refusedCount()
     const answer = await world.callback(created('intruder'), { path })
     expect([400, 403, 404]).toContain(answer.status)
@@ -112,13 +112,13 @@ describe('what settings ask of commands and callbacks', () => {
     expect((await refusedCount()) - before).toBe(answer.status === 403 ? 1 : 0)
   })
 
-  it('given a path secret, when it is spelled with percent signs, then it is the same secret', async () => {
+  it('accepts a percent-encoded path secret', async () => {
     await world.callback(created('spelled'), { path: `/callbacks/live/kept%2Dsecret.of-the-path` }).expect(200)
     await world.callback(created('spelled'), { path: `/callbacks/%6Cive/${secret}` }).expect(200)
     expect(await steps.room('spelled')).toMatchObject({ owner: 'anna' })
   })
 
-  it('given LIVE_CALLBACK_KEEP, then what it names is kept once and whole, its neighbours are not', async () => {
+  it('stores only the commands in LIVE_CALLBACK_KEEP, once each and in full', async () => {
     const path = `/callbacks/live/${secret}`
     const battle = { CallbackCommand: kept, RoomId: 'battles', Operator_Account: 'anna' }
     for (let i = 0; i < 2; i += 1) {
@@ -131,7 +131,7 @@ describe('what settings ask of commands and callbacks', () => {
     ])
   })
 
-  it('given LIVE_CALLBACK_ALLOWED_IPS, then callbacks come from there and from nowhere else', async () => {
+  it('accepts callbacks only from LIVE_CALLBACK_ALLOWED_IPS', async () => {
     const path = `/callbacks/live/${secret}`
     await world.restart({ LIVE_CALLBACK_ALLOWED_IPS: '10.0.0.0/8,2001:db8::/32' })
     const refused = await world.callback(created('elsewhere'), { path }).set('X-Forwarded-For', '10.0.0.1')

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('conditions and preferences of a request', () => {
+describe('conditional requests and preferences', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -15,7 +15,7 @@ describe('conditions and preferences of a request', () => {
     const request = world.api('get', `/v1/rooms/${roomId}`)
     return known === undefined ? request : request.set('If-None-Match', known)
   }
-  /** An owner that the room does not have yet; makes the room where there is none. */
+  /** Returns an account that does not own the room yet. Creates the room if necessary. */
   const nextOwner = async (roomId: string): Promise<string> => {
     if ((await read(roomId)).status === 404) {
       await steps.prepare('change-owner', roomId)
@@ -24,7 +24,7 @@ describe('conditions and preferences of a request', () => {
   }
   const etagOf = async (roomId: string): Promise<string> => (await read(roomId).expect(200)).headers['etag']!
 
-  it('given the ETag of a list, then the answer is 304 until a room in it changes, and If-Match does not take it', async () => {
+  it("responds with 304 to a list's ETag until one of its rooms changes, and does not accept that ETag in If-Match", async () => {
     await steps.prepare('change-owner', 'listed')
     const list = async (known = '') =>
       world.api('get', `/v1/rooms?q=listed&minPosition=${(await read('listed')).body.position}`).set('If-None-Match', known)
@@ -45,13 +45,13 @@ describe('conditions and preferences of a request', () => {
     expect(await list(etag)).toMatchObject({ status: 200, body: { items: [{ owner: 'carla' }] } })
   })
 
-  it('given open operations, then the ETag has a suffix that changes with them, and a 304 never hides them', async () => {
+  it('adds a changing suffix to the ETag while operations are open, so that a 304 never hides them', async () => {
     await steps.prepare('change-owner', 'open')
     const idle = await etagOf('open')
     expect(idle).toMatch(/^"\d+"$/)
     await read('open', idle).expect(304)
 
-    // Neither a callback nor a look may bring a fact meanwhile.
+    // Neither a callback nor a reconciliation check may add a fact in the meantime.
     await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
     await steps.giveTo('open', 'ben').expect(202)
     const answer = await read('open', idle).expect(200)
@@ -63,13 +63,13 @@ describe('conditions and preferences of a request', () => {
     await steps.update('open', { roomName: 'Second' }).expect(202)
     const two = (await read('open', one).expect(200)).headers['etag']!
     expect([idle, one]).not.toContain(two)
-    // The revision alone counts for a command: our own requests do not stand in each other's way.
+    // If-Match compares only the revision, so our own requests do not conflict with each other.
     for (const tag of [idle, one, two]) {
       expect((await steps.update('open', { roomName: 'Third' }).set('If-Match', tag)).status).toBe(202)
     }
   })
 
-  it('given a 304, then it has the headers of the answer and no body', async () => {
+  it('sends the usual headers and no body with a 304', async () => {
     await steps.prepare('change-owner', 'same')
     const etag = await etagOf('same')
     const answer = await read('same', etag).expect(304)
@@ -90,7 +90,7 @@ describe('conditions and preferences of a request', () => {
     ['others', () => '"98", W/"99"', 200],
     ['no tags at all', () => 'yesterday', 200],
     ['nothing', () => '', 200],
-  ])('given If-None-Match with $0, then $2', async (_, header, status) => {
+  ])('responds to If-None-Match with $0 with $2', async (_, header, status) => {
     await nextOwner('conditional')
     await read('conditional', header(await etagOf('conditional'))).expect(status)
   })
@@ -102,7 +102,7 @@ describe('conditions and preferences of a request', () => {
     ['a tag with a comma before it', (tag) => `"a,b",${tag}`, 200],
     ['the tag with a suffix of before', (tag) => `${tag.slice(0, -1)}.p00c0ffee"`, 200],
     ['a tag that only looks like a list', (tag) => `"a, ${tag.slice(1, -1)}"`, 412],
-    // Proxies that compress change it, and do not change it back (httpd bug 45023; nginx: ngx_http_weak_etag; Jetty: GzipHandler).
+    // Compressing proxies change the ETag and do not change it back (httpd bug 45023; nginx: ngx_http_weak_etag; Jetty: GzipHandler).
     ['the tag behind nginx', (tag) => `W/${tag}`, 200],
     ['the tag behind Apache, with gzip', (tag) => `${tag.slice(0, -1)}-gzip"`, 200],
     ['the tag behind Apache, with Brotli', (tag) => `"98", ${tag.slice(0, -1)}-br"`, 200],
@@ -114,7 +114,7 @@ describe('conditions and preferences of a request', () => {
     ['text without quotes', () => '4', 400],
     ['a quote that is left open', (tag) => tag.slice(0, -1), 400],
     ['* within a list', (tag) => `*, ${tag}`, 400],
-  ])('given If-Match with $0, then $2', async (_, header, status) => {
+  ])('responds to If-Match with $0 with $2', async (_, header, status) => {
     const next = await nextOwner('matched')
     await steps
       .giveTo('matched', next)
@@ -129,9 +129,9 @@ describe('conditions and preferences of a request', () => {
     ['wait=10; x=y, wait=0', 'wait=10'],
     ['return=minimal, handling=lenient, wait = 10', 'wait=10'],
     ['x="a, wait=0", wait=10', 'wait=10'],
-    // The most that a client will wait: 30 seconds keep to it.
+    // The value is an upper bound, so waiting for our maximum of 30 s honors it.
     ['wait=3600', 'wait=30'],
-  ])('given Prefer: %s, then the answer waits and says %s', async (prefer, applied) => {
+  ])('waits for Prefer: %s and reports %s as applied', async (prefer, applied) => {
     const answer = await steps
       .giveTo('preferred', await nextOwner('preferred'))
       .set('Prefer', prefer)
@@ -148,7 +148,7 @@ describe('conditions and preferences of a request', () => {
     [',;="', undefined],
     ['respond-async', 'respond-async'],
     ['respond-async, wait=0', 'respond-async, wait=0'],
-  ])('given Prefer: %s, then it is no reason to refuse', async (prefer, applied) => {
+  ])('does not reject a request because of Prefer: %s', async (prefer, applied) => {
     const next = await nextOwner('unhonoured')
     await steps.faults({ drop: 1 })
     const answer = await steps.giveTo('unhonoured', next).set('Prefer', prefer).expect(202)
@@ -157,7 +157,7 @@ describe('conditions and preferences of a request', () => {
     await steps.reconcile('unhonoured').expect(200)
   })
 
-  it('given a room whose totals come after its last fact, then its ETag changes with them', async () => {
+  it("changes the ETag when a room's totals arrive after its last fact", async () => {
     await steps.prepare('destroy-room', 'totals')
     await steps.destroy('totals').set('Prefer', 'wait=10').expect(200)
     const { body, headers } = await eventually(

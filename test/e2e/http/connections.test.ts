@@ -13,7 +13,7 @@ describe('clients that abuse connections', () => {
   afterAll(() => world.close())
   const post = (rest: string) => `POST /v1/rooms HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n${rest}`
 
-  it('given a hundred that send nothing, or a byte now and then, in headers or bodies, then others are served meanwhile, and each is cut off with 408', async () => {
+  it('serves other clients while 100 connections stall or trickle, and closes each of those with 408', async () => {
     const began = performance.now()
     const kinds = [
       { begin: '', drip: '' },
@@ -45,13 +45,13 @@ describe('clients that abuse connections', () => {
     ['one header of 20 KiB', { 'X-Long': 'x'.repeat(20 * 1024) }],
     ['a thousand headers', Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`X-${i}`, 'x'.repeat(20)]))],
     ['a credential of 17 KiB', { Authorization: `Bearer ${'x'.repeat(17 * 1024)}` }],
-  ])('given %s, then 431 as a problem, and the connection is closed', async (_, headers) => {
+  ])('responds to %s with a 431 problem and closes the connection', async (_, headers) => {
     const answer = await getRaw(world.url, '/v1/rooms', headers)
     expect([answer.status, problemOf(answer).type]).toEqual([431, '/problems/headers-too-large'])
     expect(answer.head).toMatch(/connection: close/i)
   })
 
-  it('given an address of 20 KiB, then it is refused as a problem', async () => {
+  it('rejects a 20 KiB URL with a problem response', async () => {
     const answer = await getRaw(world.url, `/v1/rooms?q=${'x'.repeat(20 * 1024)}`)
     expect([answer.status, problemOf(answer).type]).toEqual([431, '/problems/headers-too-large'])
   })
@@ -69,13 +69,13 @@ describe('clients that abuse connections', () => {
     ['a line break of its own in a header', 'GET /health/live HTTP/1.1\r\nHost: x\r\nX-A: b\nGET /metrics HTTP/1.1\r\n\r\n'],
     ['NUL in a header', 'GET /health/live HTTP/1.1\r\nHost: x\r\nX-A: b\0c\r\n\r\n'],
     ['no host', 'GET /health/live HTTP/1.1\r\n\r\n'],
-  ])('given %s, then 400, once, and the connection is closed', async (_, text) => {
+  ])('responds to %s with a single 400 and closes the connection', async (_, text) => {
     const { status, head, body } = await sendRaw(world.url, text)
     expect(status).toBe(400)
     expect(`${head}${body}`.match(/HTTP\/1\.1 \d/g)).toHaveLength(1)
   })
 
-  it('given a method that nobody uses, then it is refused and nothing is traced back', async () => {
+  it('rejects unusual methods and does not echo the request', async () => {
     for (const method of ['TRACE', 'CONNECT', 'PROPFIND', 'OPTIONS']) {
       const { status, body } = await sendRaw(
         world.url,
@@ -86,7 +86,7 @@ describe('clients that abuse connections', () => {
     }
   })
 
-  it('given a body without end, announced or not, then 413 without reading on', async () => {
+  it('responds to an endless body with 413 and stops reading, with or without Content-Length', async () => {
     const announced = await sendRaw(world.url, post(`Authorization: ${bearer()}\r\nContent-Length: 9000000000\r\n\r\n{`))
     expect([announced.status, problemOf(announced).type]).toEqual([413, '/problems/payload-too-large'])
     const socket = await openSocket(world.url)

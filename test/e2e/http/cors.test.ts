@@ -5,7 +5,7 @@ import { createWorld, type World } from '../../support/world.js'
 const dashboard = 'https://dashboard.example.org'
 const listOf = (header: string | undefined): string[] => (header ?? '').split(',').map((name) => name.trim().toLowerCase())
 
-describe('a dashboard in a browser, at an origin of its own', () => {
+describe('a dashboard on another origin', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld({ CORS_ORIGINS: dashboard })
@@ -26,7 +26,7 @@ describe('a dashboard in a browser, at an origin of its own', () => {
     ['PUT', '/v1/rooms/shown/owner', 'authorization,content-type,if-match,on-behalf-of'],
     ['DELETE', '/v1/rooms/shown', 'authorization,prefer,traceparent,x-request-id'],
     ['GET', '/v1/events/stream', 'authorization,cache-control,last-event-id'],
-  ])('given %s %s with %s, when the browser asks first, then it may', async (method, path, headers) => {
+  ])('passes the preflight for %s %s with %s', async (method, path, headers) => {
     const answer = await preflight(method, path, headers)
     expect(answer.status).toBe(204)
     expect(answer.headers['access-control-allow-origin']).toBe(dashboard)
@@ -34,14 +34,14 @@ describe('a dashboard in a browser, at an origin of its own', () => {
     expect(listOf(answer.headers['access-control-allow-headers'])).toEqual(expect.arrayContaining(headers.split(',')))
   })
 
-  it('given a header that the API does not take, or another origin, then the browser hears of no leave', async () => {
+  it('fails the preflight for an unsupported header or an unlisted origin', async () => {
     const odd = await preflight('GET', '/v1/rooms', 'x-odd')
     expect(listOf(odd.headers['access-control-allow-headers'])).not.toContain('x-odd')
     const other = await preflight('DELETE', '/v1/rooms/shown', 'authorization', 'https://elsewhere.example.org')
     expect(other.headers['access-control-allow-origin']).toBeUndefined()
   })
 
-  it('given an answer, also one that refuses, then the page may read it and the headers that it needs', async () => {
+  it('can read successful and error responses and the headers that it needs', async () => {
     await stepsIn(world).create('shown').set('Prefer', 'wait=10').expect(200)
     for (const [path, status] of [
       ['/v1/rooms/shown', 200],

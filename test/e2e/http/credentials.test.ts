@@ -20,13 +20,13 @@ describe('forged tokens', () => {
   const claims = () => ({ iss: issuer.url, aud: 'room-ledger', sub: 'eve', iat: now(), exp: now() + 60, scope: allScopes.join(' ') })
   const signedWith = (key: string, kid = 'RS256') =>
     new SignJWT(claims()).setProtectedHeader({ alg: 'HS256', kid }).sign(new TextEncoder().encode(key))
-  /** A token with another header, its signature left as it is. */
+  /** Returns the token with a different header and its original signature. */
   const withHeader = async (header: object) => {
     const [, body, signature] = (await issuer.token({ scope: allScopes.join(' ') })).split('.')
     return `${Buffer.from(JSON.stringify(header)).toString('base64url')}.${body}.${signature}`
   }
 
-  it('given a token of the issuer, then its scopes count, and no others', async () => {
+  it('grants exactly the scopes in a valid token', async () => {
     await show(await issuer.token()).expect(200)
     await show(await issuer.token(), '/v1/quarantine').expect(403)
   })
@@ -59,7 +59,7 @@ describe('forged tokens', () => {
     ['another issuer', () => issuer.token({ iss: 'https://id.example.org' })],
     ['the issuer with a slash more', () => issuer.token({ iss: `${issuer.url}/` })],
     ['no issuer', () => issuer.token({ iss: undefined })],
-  ])('given one with %s, then 401 says why, and nothing of the token', async (_, make) => {
+  ])('responds to a token with %s with a 401 that gives the reason but no part of the token', async (_, make) => {
     const token = await make()
     const { status, body, headers } = await show(token)
     expect([status, headers['www-authenticate']]).toEqual([401, `Bearer error="invalid_token", error_description="${body.detail}"`])
@@ -82,7 +82,7 @@ describe('guessed credentials', () => {
     return statuses
   }
 
-  it('given thirty that are wrong, then the next ones are 429 and say when to come again; one that is right passes all the same', async () => {
+  it('responds with 429 and Retry-After after 30 wrong credentials, but still accepts a valid one', async () => {
     expect([...new Set(await guesses(100))]).toEqual([401])
     const { status, body, headers } = await guess(101)
     expect([status, body.type, headers['content-type']]).toEqual([
@@ -93,18 +93,18 @@ describe('guessed credentials', () => {
     expect(Number(headers['retry-after'])).toBeGreaterThan(0)
     expect(Number(headers['retry-after'])).toBeLessThanOrEqual(60)
     await world.api('get', '/v1/rooms').expect(200)
-    // And does not wipe the slate.
+    // A valid credential does not reset the count.
     await guess(102).expect(429)
   })
 
-  it('given too many of them, then who shows none is still asked for one, and what is open is open', async () => {
+  it('still responds with 401 to a missing credential and still serves public routes after too many guesses', async () => {
     await guesses(31)
     await world.anonymous.get('/v1/rooms').expect(401)
     await world.anonymous.get('/health/live').expect(200)
     await world.anonymous.get('/metrics').expect(200)
   })
 
-  it('given scopes that lack, however often, then that is no failed attempt', async () => {
+  it('does not count a missing scope as a failed attempt', async () => {
     await world.restart()
     for (let n = 0; n < 120; n += 1) {
       await world.reader('get', '/v1/quarantine').expect(403)
@@ -112,14 +112,14 @@ describe('guessed credentials', () => {
     await guess(1).expect(401)
   })
 
-  it('given a proxy that is trusted, then each client behind it is counted for itself', async () => {
+  it('counts each client behind a trusted proxy separately', async () => {
     await world.restart({ TRUSTED_PROXIES: '127.0.0.0/8' })
     const from = (client: string) => guess(1).set('X-Forwarded-For', client)
     for (let n = 0; n < 100; n += 1) {
       await from('192.0.2.1').expect(401)
     }
     await from('192.0.2.1').expect(429)
-    // What a client itself puts before it is not believed.
+    // Entries that the client itself prepends are ignored.
     await from('198.51.100.9, 192.0.2.1').expect(429)
     await from('192.0.2.2').expect(401)
     for (const odd of ['unknown', '', '::1, x y', 'a'.repeat(300)]) {
@@ -127,7 +127,7 @@ describe('guessed credentials', () => {
     }
   })
 
-  it('given no proxy that is trusted, then nobody becomes another by saying so', async () => {
+  it('ignores X-Forwarded-For without a trusted proxy', async () => {
     await world.restart()
     for (let n = 0; n < 100; n += 1) {
       await guess(n).set('X-Forwarded-For', `192.0.2.${n}`).expect(401)
@@ -135,7 +135,7 @@ describe('guessed credentials', () => {
     await guess(101).set('X-Forwarded-For', '198.51.100.1').expect(429)
   })
 
-  it('given METRICS_SCOPE and DOCS_SCOPE, then each needs its scope, however its address is spelled, and guesses count', async () => {
+  it('enforces METRICS_SCOPE and DOCS_SCOPE for every spelling of the URL, and counts guesses there', async () => {
     const file = await writeKeysFile(world.folder, { admin: ['admin'], auditor: ['audit:read'] })
     await world.restart({ API_KEYS_FILE: file, METRICS_SCOPE: 'admin', DOCS_SCOPE: 'audit:read' })
     const get = (path: string, key?: string) =>
@@ -162,7 +162,7 @@ describe('guessed credentials', () => {
     await guess(101, '/docs').expect(429)
   })
 
-  it('given METRICS_SCOPE=metrics:read, then a key with that scope reads the metrics, and nothing else', async () => {
+  it('lets a key with the scope metrics:read read only the metrics', async () => {
     const file = await writeKeysFile(world.folder, { prometheus: ['metrics:read'], admin: ['admin'] })
     await world.restart({ API_KEYS_FILE: file, METRICS_SCOPE: 'metrics:read' })
     const get = (path: string, key: string) => world.anonymous.get(path).set('Authorization', `Bearer ${key}`)

@@ -6,7 +6,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const dashboard = 'https://dashboard.example.org'
 const at = 1_774_546_156_000
 
-describe('what HTTP clients rely on', () => {
+describe('HTTP behavior that clients rely on', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -17,7 +17,7 @@ describe('what HTTP clients rely on', () => {
   afterAll(() => world.close())
   const authorization = () => ({ Authorization: `Bearer ${world.secret}` })
 
-  it('given null for any field of any body, then 400 names it', async () => {
+  it('rejects null in any body field and names the field', async () => {
     const { body: api } = await world.anonymous.get('/openapi.json').expect(200)
     const calls = Object.entries(api.paths as Record<string, Record<string, { requestBody?: Body }>>).flatMap(([path, methods]) =>
       Object.entries(methods).flatMap(([method, { requestBody }]) => (requestBody ? [{ path, method, requestBody }] : [])),
@@ -46,7 +46,7 @@ describe('what HTTP clients rely on', () => {
   })
 
   it.each(['/v1/events/stream', '/v1/audit/export', '/v1/audit/access-log?format=csv'])(
-    'given %s, which is sent piece by piece, then no header comes twice',
+    'sends no duplicate headers when it streams %s',
     async (path) => {
       for (const method of ['GET', 'HEAD']) {
         const answer = await fetch(`${world.url}${path}`, { method, headers: authorization() })
@@ -60,7 +60,7 @@ describe('what HTTP clients rely on', () => {
     },
   )
 
-  it('given a body where a call takes none, then 400 names its fields', async () => {
+  it('rejects a body on a route that takes none and names its fields', async () => {
     for (const [method, path] of [
       ['post', '/v1/rooms/details/reconcile'],
       ['delete', '/v1/consumers/details'],
@@ -71,7 +71,7 @@ describe('what HTTP clients rely on', () => {
     }
   })
 
-  it.each([129, 300, 2_000])('given an account of %i bytes, then its rooms can be asked for', async (length) => {
+  it.each([129, 300, 2_000])('looks up the rooms of an account with %i bytes', async (length) => {
     const account = `ü${'a'.repeat(length - 2)}`
     const roomId = `long-${length}`
     const RoomInfo = { RoomId: roomId, RoomName: 'Name', RoomType: 'Live', Owner_Account: account }
@@ -85,7 +85,7 @@ describe('what HTTP clients rely on', () => {
     expect((await world.api('get', `/v1/audit/export?format=csv&account=${named}`).expect(200)).text).toContain(roomId)
   })
 
-  it('given lastEventId in the query, as polyfills send it, then the stream goes on behind it; the header goes before', async () => {
+  it('resumes a stream from the lastEventId parameter, unless the header is also present', async () => {
     const first = (await world.api('get', '/v1/events?limit=1').expect(200)).body.cursor
     const second = (await world.api('get', '/v1/events?limit=2').expect(200)).body.cursor
     const begins = async (query: string, headers: Record<string, string> = {}) => {
@@ -103,7 +103,7 @@ describe('what HTTP clients rely on', () => {
     expect(Object.keys(odd.body.errors)).toEqual(['lastEventId'])
   })
 
-  it('given line separators of Unicode in a name, then the stream holds none, and the event is whole', async () => {
+  it('escapes Unicode line separators in the stream without changing the event', async () => {
     const { cursor } = (await world.api('get', '/v1/events?after=now').expect(200)).body
     const roomName = 'a\u2028b\u2029c\u0085d'
     await steps.update('details', { roomName }).set('Prefer', 'wait=10').expect(200)
@@ -125,7 +125,7 @@ describe('what HTTP clients rely on', () => {
     expect(JSON.parse(messages[0]!.data).data.info.roomName).toBe(roomName)
   })
 
-  it('given answers that depend on a header, then Vary names it', async () => {
+  it('lists in Vary the headers that a response depends on', async () => {
     const vary = async (path: string) =>
       (await world.anonymous.get(path)).headers['vary']
         ?.split(',')
@@ -137,7 +137,7 @@ describe('what HTTP clients rely on', () => {
     }
   })
 
-  it('given a refusal before any route is reached, then a page at another origin may read it and its id', async () => {
+  it('lets another origin read an error that occurs before routing, and its request ID', async () => {
     for (const [method, path, status] of [
       ['get', '/v1/rooms?limit=1&limit=2', 400],
       ['delete', '/v1/rooms', 405],
@@ -149,7 +149,7 @@ describe('what HTTP clients rely on', () => {
     }
   })
 
-  it('given OPTIONS that is no preflight, then it is answered', async () => {
+  it('responds to an OPTIONS request that is not a preflight', async () => {
     await world.anonymous.options('/v1/rooms').expect(204)
   })
 })

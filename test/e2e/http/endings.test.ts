@@ -3,10 +3,10 @@ import { sendRaw } from '../../support/raw-request.js'
 import { openStubborn } from '../../support/stubborn-client.js'
 import { createWorld, type World } from '../../support/world.js'
 
-/** Milliseconds; the service waits three seconds, a busy machine longer. */
+/** In milliseconds. The service waits 3 s, but a busy machine takes longer. */
 const aFewSeconds = 10_000
 
-describe('a connection that has ended', () => {
+describe('connections after an early response', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
@@ -25,25 +25,22 @@ describe('a connection that has ended', () => {
     ['a body and no credential', 401, () => post('Content-Length: 200000'), '{'],
     ['a body and a credential that does not hold', 401, () => post('Authorization: Bearer wrong', 'Content-Length: 200000'), '{'],
     ['a body for a callback without Sign', 403, () => 'POST /callbacks/live HTTP/1.1\r\nHost: x\r\nContent-Length: 200000\r\n\r\n', '{'],
-  ])(
-    'given %s, when it is answered %i and the client goes on sending, then it is cut off within seconds',
-    async (_, status, begin, drip) => {
-      const client = await openStubborn(world.url, begin(), drip)
-      expect(await client.cutOff).toBeLessThan(aFewSeconds)
-      expect(client.text()).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
-      expect(client.text()).toMatch(/\r\nconnection: close\r\n/i)
-      expect(client.text().match(/HTTP\/1\.1 \d/g)).toHaveLength(1)
-    },
-  )
+  ])('closes the connection within seconds if the client keeps sending after %s gets %i', async (_, status, begin, drip) => {
+    const client = await openStubborn(world.url, begin(), drip)
+    expect(await client.cutOff).toBeLessThan(aFewSeconds)
+    expect(client.text()).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
+    expect(client.text()).toMatch(/\r\nconnection: close\r\n/i)
+    expect(client.text().match(/HTTP\/1\.1 \d/g)).toHaveLength(1)
+  })
 
-  it('given 256 KB of JSON without a credential, then 401 arrives whole, and nothing of the body was parsed', async () => {
-    // Were it parsed, it would be 400: a key comes twice.
+  it('delivers a complete 401 for 256 KB of JSON without a credential, and does not parse the body', async () => {
+    // The body has a duplicate key, so parsing it would lead to a 400.
     const body = `{"a":1,"a":"${'x'.repeat(256_000)}"}`
     const { status, body: answer } = await sendRaw(world.url, post(`Content-Length: ${body.length}`, 'Connection: close') + body)
     expect([status, JSON.parse(answer).type]).toEqual([401, '/problems/unauthorized'])
   })
 
-  it('given a body that is no JSON, with a credential that lacks the scope, then 403', async () => {
+  it('responds with 403 to a missing scope before it checks whether the body is JSON', async () => {
     await world.reader('post', '/v1/rooms').set('Content-Type', 'application/json').send('{"a":').expect(403)
     await world.api('post', '/v1/rooms').set('Content-Type', 'application/json').send('{"a":').expect(400)
   })

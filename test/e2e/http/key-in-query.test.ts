@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createWorld, type World } from '../../support/world.js'
 
-/** Asks for a stream, and looks at no more of it than its beginning. */
+/** Opens a stream and reads only its beginning. */
 const begin = async (url: string, headers: Record<string, string> = {}) => {
   const gone = new AbortController()
   const answer = await fetch(url, { headers, signal: gone.signal })
@@ -10,13 +10,13 @@ const begin = async (url: string, headers: Record<string, string> = {}) => {
   return { status: answer.status, headers: answer.headers, text }
 }
 
-describe('the key of the live feed, in the query', () => {
+describe('an API key in the query of the event stream', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ EVENTS_KEY_IN_QUERY: 'allow' })))
   afterAll(() => world.close())
   const stream = (key = world.secret) => `${world.url}/v1/events/stream?access_token=${key}`
 
-  it('given leave, then the stream begins, and nobody may store it or pass its address on', async () => {
+  it('starts the stream when allowed, with headers that forbid caching and referrers', async () => {
     const { status, headers, text } = await begin(stream())
     expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream; charset=utf-8'])
     expect(headers.get('cache-control')).toMatch(/\bno-store\b/)
@@ -24,12 +24,12 @@ describe('the key of the live feed, in the query', () => {
     expect(text).toMatch(/^retry: /)
   })
 
-  it('given leave, when the headers alone are asked for, then they come, and that is all', async () => {
+  it('responds to HEAD with headers only', async () => {
     const { status, headers } = await fetch(stream(), { method: 'HEAD', signal: AbortSignal.timeout(5_000) })
     expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream; charset=utf-8'])
   })
 
-  it('given leave, then a wrong key, two keys, and parameters that are wrong are refused as ever', async () => {
+  it('still rejects a wrong key, two keys, and invalid parameters', async () => {
     const wrong = await begin(stream('hidden-guess'))
     const two = await begin(stream(), { Authorization: `Bearer ${world.secret}` })
     const odd = await begin(`${stream()}&types=Nothing`)
@@ -41,19 +41,19 @@ describe('the key of the live feed, in the query', () => {
     }
   })
 
-  it.each(['/v1/events', '/v1/rooms', '/v1/operations'])('given leave, then %s takes no key from there all the same', async (path) => {
+  it.each(['/v1/events', '/v1/rooms', '/v1/operations'])('is not accepted by %s', async (path) => {
     const answer = await world.anonymous.get(`${path}?access_token=${world.secret}`)
     expect([answer.status, answer.text.includes(world.secret)]).toEqual([401, false])
     await world.api('get', `${path}?access_token=${world.secret}`).expect(400)
   })
 
-  it('given leave, then the metrics know the address, and not the key', async () => {
+  it('does not appear in the metrics, although the route does', async () => {
     await begin(stream())
     const { text } = await world.anonymous.get('/metrics').expect(200)
     expect(text).not.toMatch(new RegExp(`access_token|${world.secret}`))
   })
 
-  it('given no leave, then the refusal names the setting, and not the key', async () => {
+  it('is rejected when not allowed, with an error that names the setting but not the key', async () => {
     await world.restart({ EVENTS_KEY_IN_QUERY: '' })
     const { status, headers, text } = await begin(stream())
     expect([status, headers.get('www-authenticate'), headers.get('cache-control')]).toEqual([401, 'Bearer', 'no-store'])

@@ -3,11 +3,11 @@ import { sendRaw } from '../../support/raw-request.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const secret = 'a-path-secret-of-a-test'
-/** RFC 3986, appendix A: a path with nothing in it that would have to be escaped, and that names no host. */
+/** Matches a path that needs no escaping and has no host (RFC 3986, appendix A). */
 const uriReference = /^\/(?!\/)(?:[\w.~!$&'()*+,;=:@/-]|%[\da-f]{2})*$/i
 
-/** What Node or Fastify would answer by themselves, before any route is looked for. */
-describe('requests that no route ever sees', () => {
+/** Node or Fastify would respond to these requests by themselves, before routing. */
+describe('requests that fail before routing', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ LIVE_CALLBACK_PATH_SECRET: secret })))
   afterAll(() => world.close())
@@ -34,7 +34,7 @@ describe('requests that no route ever sees', () => {
     ['a callback with its secret', `POST /callbacks/live/${secret}/more HTTP/1.1${end}`, 404],
     ['a whole address with the secret', `GET http://x/callbacks/live/${secret} HTTP/1.1${end}`, 405],
     ['an expectation that nobody knows', `GET /v1/rooms HTTP/1.1\r\nExpect: the-unexpected${end}`, 401],
-  ])('given %s, then a problem with its id, and an instance that is a URI', async (_, request, status) => {
+  ])('responds to %s with a problem that has a request ID and a valid instance URI', async (_, request, status) => {
     const answer = await sendRaw(world.url, request)
     expect([answer.status, /content-type: ([^\r;]+)/i.exec(answer.head)?.[1]]).toEqual([status, 'application/problem+json'])
     const problem = JSON.parse(answer.body)
@@ -44,7 +44,7 @@ describe('requests that no route ever sees', () => {
     expect(answer.body).not.toContain(secret)
   })
 
-  it('given a request id of the caller, then it stands in the problem; one that is none does not', async () => {
+  it("includes the caller's request ID in the problem only if it is valid", async () => {
     const ask = (id: string) => world.anonymous.get('/v1/rooms').set('X-Request-Id', id).expect(401)
     expect((await ask('trace-1')).body.requestId).toBe('trace-1')
     expect((await ask('a b<script>')).body.requestId).toMatch(/^[\da-f-]{36}$/)

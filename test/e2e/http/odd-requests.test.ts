@@ -3,11 +3,11 @@ import { getRaw, sendRaw } from '../../support/raw-request.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-/** What every object has by nature. Writing to one of them in memory writes to all objects at once. */
+/** Keys that every object inherits. Writing through one of them would pollute the prototype of all objects. */
 const natural = ['__proto__', 'constructor', 'prototype', 'toString', 'hasOwnProperty']
 const at = 1_774_546_156_000
 
-describe('odd requests', () => {
+describe('unusual requests', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -16,13 +16,13 @@ describe('odd requests', () => {
     await steps.create('stands').set('Prefer', 'wait=10').expect(200)
   })
   afterAll(() => world.close())
-  /** Nothing that came in has left a mark on what all objects share, and the service works. */
+  /** Checks that no request has polluted `Object.prototype`, and that the service still works. */
   const isUnharmed = async (): Promise<boolean> =>
     Object.keys(Object.prototype).length === 0 && !('polluted' in {}) && (await world.api('get', '/v1/rooms/stands')).status === 200
   const credential = (): string => (world.api('get', '/') as unknown as { header: Record<string, string> }).header['Authorization']!
   const get = (path: string) => getRaw(world.url, path, { Authorization: credential() })
 
-  describe('room ids in a path', () => {
+  describe('room IDs in a path', () => {
     it.each([
       ['parents', '..%2f..%2f..%2fetc%2fpasswd'],
       ['parents twice encoded', '%252e%252e%252fetc%252fpasswd'],
@@ -32,7 +32,7 @@ describe('odd requests', () => {
       ['an address', 'http:%2f%2f169.254.169.254%2flatest'],
       ['a query within', 'a%3Fusersig=x%26identifier=administrator'],
       ['a stream of another kind', '$$room-stands'],
-    ])('given %s, then it is the name of a room that nobody knows, and nothing else', async (_, id) => {
+    ])('treats %s as the ID of an unknown room', async (_, id) => {
       for (const path of ['', '/history', '/owners', '/operations']) {
         const { status, body } = await get(`/v1/rooms/${id}${path}`)
         expect([200, 404]).toContain(status)
@@ -52,7 +52,7 @@ describe('odd requests', () => {
       ['no UTF-8', '%ff%fe'],
       ['a slash in too many bytes', '%c0%af%c0%ae'],
       ['half an escape', '%zz'],
-    ])('given %s, then 400 as a problem, and nothing of it in a header', async (_, id) => {
+    ])('rejects %s with a 400 problem and does not echo it in a header', async (_, id) => {
       for (const method of ['GET', 'DELETE']) {
         const { status, head, body } = await sendRaw(
           world.url,
@@ -64,13 +64,13 @@ describe('odd requests', () => {
       }
     })
 
-    it('given one without end, then it is refused and not searched for', async () => {
+    it('rejects a very long ID without looking it up', async () => {
       for (const length of [513, 8_000]) {
         expect([400, 404, 414]).toContain((await get(`/v1/rooms/${'x'.repeat(length)}`)).status)
       }
     })
 
-    it('given paths that climb out of the pages, then there are no files behind them', async () => {
+    it('serves no files for path traversal attempts', async () => {
       for (const path of [
         '/docs/..%2f..%2fpackage.json',
         '/docs/../package.json',
@@ -83,7 +83,7 @@ describe('odd requests', () => {
       }
     })
 
-    it('given a header of ours with a line break smuggled in, then it is no header', async () => {
+    it('does not let a line break inject a response header', async () => {
       const { status, head } = await getRaw(world.url, '/v1/rooms/stands', {
         Authorization: credential(),
         'X-Request-Id': 'a%0d%0aevil: 1',
@@ -94,10 +94,10 @@ describe('odd requests', () => {
     })
   })
 
-  describe('keys that every object has by nature', () => {
+  describe('keys of Object.prototype', () => {
     const poisonous = (key: string) => `"${key}":{"polluted":true,"prototype":{"polluted":true}}`
 
-    it.each(natural)('given %s in the body of a command, at the top or within, then 400 names it', async (key) => {
+    it.each(natural)('rejects %s in a command body at any depth and names it', async (key) => {
       const bodies: readonly (readonly ['post' | 'patch' | 'put' | 'delete', string, string])[] = [
         ['post', '/v1/rooms', `{"roomId":"poisoned","seatTemplate":"Karaoke",${poisonous(key)}}`],
         ['post', '/v1/rooms', `{"roomId":"poisoned","seatTemplate":"Karaoke","category":[{${poisonous(key)}}]}`],
@@ -114,7 +114,7 @@ describe('odd requests', () => {
       expect(await isUnharmed()).toBe(true)
     })
 
-    it.each(natural)('given %s all over a callback, then the room is as if it were not there', async (key) => {
+    it.each(natural)('ignores %s anywhere in a callback', async (key) => {
       const RoomId = `callback ${key}`
       const body = `{"CallbackCommand":"Live.CallbackAfterCreateRoom","Operator_Account":"anna",${poisonous(key)},"EventTime":${at},
         "RoomInfo":{"RoomId":"${RoomId}","RoomName":"Name","RoomType":"Live","Owner_Account":"anna","CreateTime":${at / 1000},${poisonous(key)}}}`
@@ -125,7 +125,7 @@ describe('odd requests', () => {
       expect(await isUnharmed()).toBe(true)
     })
 
-    it.each(natural)('given metadata under %s, then it is an entry like any other: set, read, told, and deleted', async (Key) => {
+    it.each(natural)('sets, reads, publishes, and deletes metadata with the key %s like any other', async (Key) => {
       const RoomId = `metadata ${Key}`
       const send = (command: string, more: object, EventTime: number) =>
         world.callback({ CallbackCommand: `Live.${command}`, Operator_Account: 'anna', RoomId, EventTime, ...more }).expect(200)
@@ -153,21 +153,18 @@ describe('odd requests', () => {
       expect(await isUnharmed()).toBe(true)
     })
 
-    it.each(natural)(
-      'given a room, an account, and an Idempotency-Key of the name %s, then they are names like any other',
-      async (name) => {
-        const made = await steps.create(name, { owner: name }).set('Prefer', 'wait=10').set('Idempotency-Key', name).expect(200)
-        const again = await steps.create(name, { owner: name }).set('Idempotency-Key', name)
-        expect(again.body.operationId).toBe(made.body.operationId)
-        await steps.giveTo(name, 'ben').set('Prefer', 'wait=10').expect(200)
-        expect(await steps.room(name)).toMatchObject({ roomId: name, owner: 'ben' })
-        expect((await steps.owners(name)).items.map(({ to }: { to: string }) => to)).toEqual([name, 'ben'])
-        expect((await world.api('get', `/v1/accounts/${name}/ownerships`).expect(200)).body.items).toHaveLength(1)
-        expect((await world.api('get', `/v1/rooms?owner=ben&q=${name}`).expect(200)).body.items).toHaveLength(1)
-      },
-    )
+    it.each(natural)('accepts %s as a room ID, an account, and an Idempotency-Key', async (name) => {
+      const made = await steps.create(name, { owner: name }).set('Prefer', 'wait=10').set('Idempotency-Key', name).expect(200)
+      const again = await steps.create(name, { owner: name }).set('Idempotency-Key', name)
+      expect(again.body.operationId).toBe(made.body.operationId)
+      await steps.giveTo(name, 'ben').set('Prefer', 'wait=10').expect(200)
+      expect(await steps.room(name)).toMatchObject({ roomId: name, owner: 'ben' })
+      expect((await steps.owners(name)).items.map(({ to }: { to: string }) => to)).toEqual([name, 'ben'])
+      expect((await world.api('get', `/v1/accounts/${name}/ownerships`).expect(200)).body.items).toHaveLength(1)
+      expect((await world.api('get', `/v1/rooms?owner=ben&q=${name}`).expect(200)).body.items).toHaveLength(1)
+    })
 
-    it.each(natural)('given %s in a query, then it is 400, or nobody reads it', async (key) => {
+    it.each(natural)('rejects or ignores %s as a query parameter', async (key) => {
       for (const query of [`${key}=1`, `${key}[polluted]=1`, `${key}.polluted=1`]) {
         expect([query, (await world.api('get', `/v1/rooms?${query}`)).status]).toEqual([query, 400])
       }

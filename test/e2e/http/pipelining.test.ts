@@ -5,12 +5,12 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const statusesIn = (text: string): number[] => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
 const idsIn = (text: string): string[] => [...text.matchAll(/\r\nx-request-id: (\S+)\r\n/gi)].map(([, id]) => id!)
 
-describe('a client that does not wait for answers', () => {
+describe('a client that pipelines requests', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
 
-  /** Bodies hold what ends headers; one has a length, one comes in chunks. */
+  /** The bodies contain the sequence that ends a header block. One has a Content-Length, and one is chunked. */
   const requests = (count: number): string[] =>
     Array.from({ length: count }, (_, n) => {
       const headers = `Host: x\r\nX-Request-Id: n${n}\r\nAuthorization: Bearer ${world.secret}\r\nContent-Type: application/json\r\n`
@@ -26,7 +26,7 @@ describe('a client that does not wait for answers', () => {
     ['all at once', 400, Infinity],
     ['in pieces of 7 bytes', 40, 7],
     ['a byte at a time', 8, 1],
-  ])('given many requests %s, then each is answered, in their order', async (_, count, piece) => {
+  ])('gets all responses in order for many requests sent %s', async (_, count, piece) => {
     const socket = await openSocket(world.url)
     socket.setNoDelay(true)
     const answer = heard(socket)
@@ -42,7 +42,7 @@ describe('a client that does not wait for answers', () => {
     expect(statusesIn(all)).toEqual([...Array.from({ length: count }, (_, n) => [200, 400, 400, 404][n % 4]), 200])
   })
 
-  it('given a request that takes its time, then the one behind it is not begun before', async () => {
+  it('does not get its second request started before the first has finished', async () => {
     const socket = await openSocket(world.url)
     const answer = heard(socket)
     const headers = `Host: x\r\nAuthorization: Bearer ${world.secret}\r\nContent-Type: application/json\r\n`
@@ -55,7 +55,7 @@ describe('a client that does not wait for answers', () => {
   })
 
   it.each(['/openapi.json', '/metrics', '/v1/rooms?limit=500'])(
-    'given 16 that ask 1,500 times for %s and read nothing, then others are answered meanwhile, and memory stays',
+    'cannot block other clients or exhaust memory with 16 connections that each request %s 1,500 times and never read',
     async (path) => {
       const before = process.memoryUsage().rss
       const sockets = await Promise.all(Array.from({ length: 16 }, () => openSocket(world.url)))

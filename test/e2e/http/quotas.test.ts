@@ -3,14 +3,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { writeKeysFile } from '../../support/keys-file.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('a key that takes all it can get', () => {
+describe('quotas per API key', () => {
   let world: World
   const sockets: Socket[] = []
   beforeAll(async () => {
     world = await createWorld()
     const all = ['audit:read', 'events:read']
     await world.restart({ API_KEYS_FILE: await writeKeysFile(world.folder, { greedy: all, other: all }) })
-    // More than connections hold, so that an export that is not read stays under way.
+    // The export must be larger than the socket buffers, so that it stays in flight while the client does not read.
     const body = (n: number) => ({ CallbackCommand: 'Live.Unheard', n, padding: 'x'.repeat(200_000) })
     for (let n = 0; n < 100; n += 1) {
       await world.callback(body(n)).expect(200)
@@ -23,7 +23,7 @@ describe('a key that takes all it can get', () => {
     await world.close()
   })
   const get = (key: string, path: string) => world.anonymous.get(path).set('Authorization', `Bearer ${key}`)
-  /** Asks, and reads nothing of the answer but its first bytes. */
+  /** Sends a request and reads only the first bytes of the response. */
   const neverReads = async (key: string, path: string): Promise<void> => {
     const socket = createConnection(Number(new URL(world.url).port), '127.0.0.1')
     sockets.push(socket)
@@ -32,7 +32,7 @@ describe('a key that takes all it can get', () => {
     socket.pause()
   }
 
-  it('given exports that it never reads, then its next is 429 and names the limit, and others have theirs', async () => {
+  it('responds with 429 and the limit when a key has too many unread exports, without affecting other keys', async () => {
     for (let n = 0; n < 3; n += 1) {
       await neverReads('greedy', '/v1/audit/export')
     }
@@ -40,7 +40,7 @@ describe('a key that takes all it can get', () => {
     expect(refused.body).toMatchObject({ type: '/problems/too-many-requests', detail: expect.stringContaining('3 exports') })
     expect(Number(refused.headers['retry-after'])).toBeGreaterThan(0)
     await get('other', '/v1/audit/export?format=csv').expect(200)
-    // What it lets go of it has again.
+    // Closing an export frees its slot.
     for (const socket of sockets.splice(0)) {
       socket.destroy()
     }
@@ -50,7 +50,7 @@ describe('a key that takes all it can get', () => {
     )
   })
 
-  it('given consumers without end, then 429 names the limit, and others have theirs', async () => {
+  it('responds with 429 and the limit when a key has too many consumers, without affecting other keys', async () => {
     const put = (key: string, name: string) =>
       world.anonymous.put(`/v1/consumers/${name}`).set('Authorization', `Bearer ${key}`).send({ from: 'now' })
     for (let n = 0; n < 100; n += 1) {

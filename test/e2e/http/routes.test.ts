@@ -8,11 +8,11 @@ const roomId = 'routed'
 const account = 'anna'
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE']
 
-/** What holds for every address, the next one too. */
+/** These rules apply to all routes, including any that are added later. */
 describe('every route', () => {
   let world: World
   let routes: readonly Route[]
-  /** Address as it is registered → its methods. */
+  /** Maps each registered path to its methods. */
   let known: Map<string, string[]>
   let operationId: string
   let eventId: string
@@ -37,9 +37,9 @@ describe('every route', () => {
       .replace(':slug', 'not-found')
       .replace(':type/:version', 'OwnerChanged/1')
       .replace(':pathSecret', 'secret')
-  /** Without those that stand for all files of a folder. */
+  /** Excludes the wildcard routes for static files. */
   const addresses = (): [string, string[]][] => [...known].filter(([url]) => !url.includes('*'))
-  /** Of the API itself. */
+  /** Only the routes of the API itself. */
   const api = (method: string): string[] =>
     addresses().flatMap(([url, of]) => (url.startsWith('/v1/') && of.includes(method) ? [addressOf(url)] : []))
   const raw = (method: string, path: string, headers: Record<string, string> = {}) =>
@@ -62,7 +62,7 @@ describe('every route', () => {
         .map((line) => line.split(/: ?(.*)/s).slice(0, 2) as [string, string]),
     )
 
-  it('given a method that it does not have, then 405 names those that it has', async () => {
+  it('responds to an unsupported method with 405 and the allowed methods', async () => {
     expect(addresses().length).toBeGreaterThan(30)
     for (const [url, has] of addresses()) {
       for (const method of methods.filter((one) => !has.includes(one))) {
@@ -75,7 +75,7 @@ describe('every route', () => {
     expect((await raw('POST', '/nowhere')).status).toBe(404)
   })
 
-  it('given HEAD, then the status and type of GET, and no length of 0', async () => {
+  it('responds to HEAD with the status and content type of GET, and without Content-Length: 0', async () => {
     const query: Record<string, string> = { '/v1/audit/report': `?roomId=${roomId}`, '/v1/audit/proofs/inclusion': `?eventId=${eventId}` }
     const streams = ['/v1/events/stream', '/v1/audit/export']
     const ended = api('GET').filter((path) => !streams.includes(path))
@@ -93,7 +93,7 @@ describe('every route', () => {
     }
   })
 
-  it('given no credential, then 401 under the id that stands in header and body, and no cache keeps it', async () => {
+  it('responds to a missing credential with an uncacheable 401 that has the same request ID in header and body', async () => {
     for (const method of methods.filter((one) => one !== 'HEAD')) {
       for (const path of api(method)) {
         const { status, head, body } = await raw(method, path)
@@ -104,7 +104,7 @@ describe('every route', () => {
     }
   })
 
-  it('given a credential, then no cache keeps the answer', async () => {
+  it('marks authenticated responses as uncacheable', async () => {
     for (const path of api('GET')) {
       const { head } = await raw('HEAD', path, authorization())
       expect([path, headersOf(head).get('cache-control')]).toEqual([path, expect.stringMatching(/^no-store/)])
@@ -112,7 +112,7 @@ describe('every route', () => {
     }
   })
 
-  it('given a query parameter that it does not know, then 400 names it', async () => {
+  it('rejects an unknown query parameter and names it', async () => {
     for (const method of methods.filter((one) => one !== 'HEAD')) {
       for (const path of api(method)) {
         const { status, body } = await raw(method, `${path}?colour=red`, authorization())

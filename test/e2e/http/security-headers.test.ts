@@ -3,7 +3,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 const strict = "default-src 'none';base-uri 'none';form-action 'none';frame-ancestors 'none'"
 
-/** A policy as a browser reads it: directive → sources. */
+/** Parses a Content-Security-Policy into the sources of each directive. */
 const policyOf = (header: string): Map<string, string[]> =>
   new Map(
     header.split(';').map((directive) => {
@@ -12,7 +12,7 @@ const policyOf = (header: string): Map<string, string[]> =>
     }),
   )
 
-describe('what browsers are told', () => {
+describe('security headers', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ TRUSTED_PROXIES: '127.0.0.1' })))
   afterAll(() => world.close())
@@ -25,7 +25,7 @@ describe('what browsers are told', () => {
     ['an address that is none', '/v1/rooms/%zz', 400],
     ['metrics', '/metrics', 200],
     ['a page', '/problems/not-found', 200],
-  ])('given %s, then it is no page that may do anything, may be framed, or be taken for another type', async (_, path, status) => {
+  ])('forbid scripts, framing, and content sniffing for %s', async (_, path, status) => {
     const { headers } = await world.api('get', path).set('Accept', 'text/html').expect(status)
     expect(headers).toMatchObject({
       'content-security-policy': strict,
@@ -39,7 +39,7 @@ describe('what browsers are told', () => {
     expect(headers).not.toHaveProperty('server')
   })
 
-  it('given a callback, taken or refused, then the same holds', async () => {
+  it('are also sent for accepted and rejected callbacks', async () => {
     const queries: readonly Record<string, string>[] = [{}, { Sign: '0'.repeat(64) }]
     for (const query of queries) {
       const { headers } = await world.callback({ CallbackCommand: 'Live.CallbackAfterSomethingNew' }, { query })
@@ -47,7 +47,7 @@ describe('what browsers are told', () => {
     }
   })
 
-  it('given a client that came by TLS, as a trusted proxy says, then HSTS; else none', async () => {
+  it('include HSTS only if a trusted proxy reports TLS', async () => {
     const by = async (protocol?: string) => {
       const request = world.anonymous.get('/health/live')
       return (await (protocol === undefined ? request : request.set('X-Forwarded-Proto', protocol))).headers['strict-transport-security']
@@ -58,7 +58,7 @@ describe('what browsers are told', () => {
     expect(await by('https')).toBeUndefined()
   })
 
-  it('given the page of the API, then its policy lets in all that the page needs, and no script that stands in it', async () => {
+  it('allow everything that the API page needs, but no inline scripts', async () => {
     const { text, headers } = await world.anonymous.get('/docs').expect(200)
     const policy = policyOf(headers['content-security-policy']!)
     expect(policy.get('script-src')).toEqual(["'self'"])

@@ -8,7 +8,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 const flagsOf = (cookie: string): string[] => cookie.split('; ').slice(1)
 
-describe('a session of a browser', () => {
+describe('a browser session', () => {
   let world: World
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   beforeAll(async () => {
@@ -29,7 +29,7 @@ describe('a session of a browser', () => {
   const get = (cookie: string, path = '/v1/rooms') => world.anonymous.get(path).set('Cookie', cookie)
   const userOf = async (cookie: string) => (await get(cookie, '/session').expect(200)).body.user
 
-  it('given an API key, when it signs in, then scripts cannot read the cookie, no other site has it sent, and it ends within 12 hours', async () => {
+  it('uses an HttpOnly, SameSite cookie that expires within 12 hours', async () => {
     const { body, headers } = await post({ apiKey: world.secret }).expect(200)
     const [cookie = ''] = headers['set-cookie'] as unknown as string[]
     expect(flagsOf(cookie)).toEqual(['Path=/', expect.stringMatching(/^Max-Age=(43200|43199)$/), 'HttpOnly', 'SameSite=Strict'])
@@ -45,36 +45,36 @@ describe('a session of a browser', () => {
     expect(await userOf(cookie.split(';')[0]!)).toEqual(body.user)
   })
 
-  it('given a browser that came by TLS, then the cookie is for TLS and this host alone', async () => {
+  it('uses a Secure, host-only cookie over TLS', async () => {
     const { headers } = await post({ apiKey: world.secret }).set('X-Forwarded-Proto', 'https').expect(200)
     const [cookie = ''] = headers['set-cookie'] as unknown as string[]
     expect([cookie.startsWith('__Host-'), flagsOf(cookie)]).toEqual([true, expect.arrayContaining(['Secure', 'Path=/'])])
     const [pair = ''] = cookie.split(';')
     await get(pair).set('X-Forwarded-Proto', 'https').expect(200)
-    // A cookie without the prefix could come from another host of the domain.
+    // A cookie without the prefix could have been set by another host in the domain.
     await get(pair.replace('__Host-', '')).set('X-Forwarded-Proto', 'https').expect(401)
   })
 
-  it('given nobody who has signed in, then the page learns what it may offer, and nothing of the service', async () => {
+  it('shows an anonymous visitor the sign-in options but no details of the service', async () => {
     const { body } = await world.anonymous.get('/session').expect(200)
     expect(body).toEqual({ sandbox: false, oidc: false, user: null, service: null })
   })
 
-  it('given a key that is not known, then 401 says so as elsewhere, and there is no cookie', async () => {
+  it('is not started for an unknown key, which gets the usual 401', async () => {
     const { body, headers } = await post({ apiKey: 'guess' }).expect(401)
     const elsewhere = await world.anonymous.get('/v1/rooms').set('Authorization', 'Bearer guess').expect(401)
     expect([body.detail, headers['set-cookie']]).toEqual([elsewhere.body.detail, undefined])
   })
 
   it.each([{}, { apiKey: 'a', token: 'b' }, { apiKey: null }, { apiKey: 7 }, { password: 'a' }])(
-    'given %j, then 400 names the field',
+    'is not started for the body %j, and the 400 names the field',
     async (body) => {
       const answer = await post(body).expect(400)
       expect(Object.keys(answer.body.errors)).toEqual([Object.keys(body).find((name) => name !== 'token') ?? 'apiKey'])
     },
   )
 
-  it('given a session, then it reads, and writes for pages of this service alone', async () => {
+  it("can read, and can write only from the service's own origin", async () => {
     const cookie = await signIn()
     await get(cookie).expect(200)
     const create = (roomId: string, headers: Record<string, string>) =>
@@ -98,8 +98,8 @@ describe('a session of a browser', () => {
     expect(body.requestedBy).toEqual({ kind: 'apiKey', id: 'all', onBehalfOf: 'nadia' })
   })
 
-  it('given PUBLIC_URL with https, then pages there are of this service too, and the cookie is for TLS', async () => {
-    // What `__Host-` promises holds only for the whole host (RFC 6265bis, section 4.1.3.2).
+  it('accepts an https PUBLIC_URL as its own origin and uses a Secure cookie', async () => {
+    // The `__Host-` prefix requires a cookie for the whole host (RFC 6265bis, section 4.1.3.2).
     await world.restart({ PUBLIC_URL: 'https://example.org/ledger' })
     expect(await signIn()).toMatch(/^__Secure-/)
     await world.restart({ PUBLIC_URL: 'https://ledger.example.org' })
@@ -112,19 +112,19 @@ describe('a session of a browser', () => {
     await world.restart()
   })
 
-  it('given another credential beside the cookie, then that one counts', async () => {
+  it('is ignored if the request has its own credential', async () => {
     const cookie = await signIn()
     await world.reader('get', '/v1/quarantine').set('Cookie', cookie).expect(403)
     await get(cookie).set('Authorization', 'Bearer guess').expect(401)
   })
 
-  it('given a page of another site, then it can neither sign a browser in nor out', async () => {
+  it('cannot be started or ended from another site', async () => {
     const foreign = { Origin: 'https://elsewhere.example.org' }
     await post({ apiKey: world.secret }).set(foreign).expect(403)
     await world.anonymous.delete('/session').set(foreign).expect(403)
   })
 
-  it('given a restart, then the session goes on; given a key that is removed, or has another secret, then it ends', async () => {
+  it('survives a restart, but ends if its key is removed or gets a new secret', async () => {
     const cookie = await signIn()
     await world.restart()
     await get(cookie).expect(200)
@@ -142,7 +142,7 @@ describe('a session of a browser', () => {
     await world.restart()
   })
 
-  it('given 12 hours, then the session has ended, however often its cookie is sent', async () => {
+  it('ends after 12 hours, however often it is used', async () => {
     const cookie = await signIn()
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 12 * 3_600_000 })
     for (let n = 0; n < 120; n += 1) {
@@ -151,7 +151,7 @@ describe('a session of a browser', () => {
     expect(await userOf(cookie)).toBeNull()
   })
 
-  it('given a token, then the session has its scopes, and ends when it does', async () => {
+  it('has the scopes of its token and ends when the token expires', async () => {
     const exp = Math.floor(Date.now() / 1000) + 60
     const cookie = await signIn({ token: await issuer.token({ exp }) })
     expect(await userOf(cookie)).toEqual({
@@ -167,7 +167,7 @@ describe('a session of a browser', () => {
     await get(cookie).expect(401)
   })
 
-  it('given an altered cookie, then it is none', async () => {
+  it('is not recognized from an altered cookie', async () => {
     const cookie = await signIn()
     const altered = [
       cookie.slice(0, -2),
@@ -181,7 +181,7 @@ describe('a session of a browser', () => {
     }
   })
 
-  it('given a session, when it signs out, then the browser forgets the cookie', async () => {
+  it('clears its cookie on sign-out', async () => {
     const { headers } = await world.anonymous
       .delete('/session')
       .set('Cookie', await signIn())
@@ -190,7 +190,7 @@ describe('a session of a browser', () => {
     expect(headers['set-cookie']![0]).toMatch(/^room-ledger-session=; Path=\/; Max-Age=0;/)
   })
 
-  it('given a session, then the live feed takes it, as an EventSource sends it', async () => {
+  it('authenticates an EventSource on the event stream', async () => {
     await stepsIn(world).create('followed').set('Prefer', 'wait=10').expect(200)
     const answer = await fetch(`${world.url}/v1/events/stream?after=start&roomId=followed`, { headers: { Cookie: await signIn() } })
     expect([answer.status, answer.headers.get('content-type')]).toEqual([200, expect.stringContaining('text/event-stream')])

@@ -4,7 +4,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 type Answer = Awaited<ReturnType<World['anonymous']['get']>>
 
-describe('signing in with an account of the issuer', () => {
+describe('signing in with OIDC', () => {
   let world: World
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   beforeAll(async () => {
@@ -16,7 +16,7 @@ describe('signing in with an account of the issuer', () => {
     await issuer.close()
   })
 
-  /** As a browser sends them back. */
+  /** Formats the cookies as a browser would send them back. */
   const cookiesOf = ({ headers }: Answer): string =>
     [headers['set-cookie'] ?? []]
       .flat()
@@ -26,11 +26,11 @@ describe('signing in with an account of the issuer', () => {
   const begin = (to = '/rooms?status=active&q=a') => world.anonymous.get('/session/oidc').query({ to }).redirects(0).expect(302)
   const comeBack = (address: URL, cookie: string) => world.anonymous.get(`${address.pathname}${address.search}`).set('Cookie', cookie)
 
-  it('given the setting, then the page learns that it may offer it', async () => {
+  it('tells the console that OIDC is available', async () => {
     expect((await world.anonymous.get('/session').expect(200)).body.oidc).toBe(true)
   })
 
-  it('given somebody who signs in there, then the session has the scopes of the token, and the page goes on to where it began', async () => {
+  it("starts a session with the token's scopes and returns to the original page", async () => {
     const begun = await begin()
     const address = new URL(begun.headers['location']!)
     expect(Object.fromEntries(address.searchParams)).toMatchObject({
@@ -48,7 +48,7 @@ describe('signing in with an account of the issuer', () => {
     expect(back.text).toContain(`<meta http-equiv="refresh" content="0; url=${world.url}/rooms?status=active&amp;q=a">`)
     const cookie = cookiesOf(back)
     expect(back.headers['set-cookie']).toEqual(expect.arrayContaining([expect.stringMatching(/^room-ledger-session=.*SameSite=Strict$/)]))
-    // The secrets of this attempt have served.
+    // The secrets of this attempt have been cleared.
     expect(back.headers['set-cookie']).toContainEqual(expect.stringMatching(/^[\w-]+=; .*Max-Age=0; .*SameSite=Lax$/))
     expect(JSON.stringify([back.text, back.headers])).not.toContain(token)
     const { body } = await world.anonymous.get('/session').set('Cookie', cookie).expect(200)
@@ -66,14 +66,14 @@ describe('signing in with an account of the issuer', () => {
       'client_secret_basic',
     ],
     ['both, and takes the other one', ['client_secret_basic', 'client_secret_post'], 'client_secret_post'],
-  ])('given an issuer that announces %s, then the client authenticates that way', async (_, announced, taken) => {
+  ])('authenticates the client with %s if the issuer advertises it', async (_, announced, taken) => {
     Object.assign(issuer.state, { announced, taken })
     await world.restart()
     const begun = await begin()
     await comeBack(await issuer.signIn(begun.headers['location']!, await issuer.token()), cookiesOf(begun)).expect(200)
   })
 
-  it('given a browser that did not begin it, or another state, or a code that was used, then there is no session', async () => {
+  it('starts no session for another browser, a wrong state, or a used code', async () => {
     const begun = await begin()
     const address = await issuer.signIn(begun.headers['location']!, await issuer.token())
     const otherState = new URL(address)
@@ -95,13 +95,13 @@ describe('signing in with an account of the issuer', () => {
   it.each([
     ['of another audience', () => issuer.token({ aud: 'somebody-else' }), 'The token was issued for a different audience (aud).'],
     ['that nobody but the issuer can read', () => 'opaque', 'not a JWT'],
-  ])('given an access token %s, then the page says so', async (_, make, reason) => {
+  ])('explains the failure for an access token %s', async (_, make, reason) => {
     const begun = await begin()
     const back = await comeBack(await issuer.signIn(begun.headers['location']!, await make()), cookiesOf(begun)).expect(401)
     expect([back.text, cookiesOf(back)]).toEqual([expect.stringContaining(reason), ''])
   })
 
-  it('given somebody who declines, then the page says so, and runs nothing of what it was sent', async () => {
+  it("reports that the user declined, and escapes the issuer's text", async () => {
     const begun = await begin()
     const state = new URL(begun.headers['location']!).searchParams.get('state')!
     const address = new URL(`${world.url}/session/oidc/callback`)
@@ -111,14 +111,14 @@ describe('signing in with an account of the issuer', () => {
   })
 
   it.each(['https://elsewhere.example.org', '//elsewhere.example.org', '/\\elsewhere.example.org', '@elsewhere.example.org', ''])(
-    'given %j to go on to, then 400: it is no path of this service',
+    'rejects %j as a return path',
     async (to) => {
       const { body } = await world.anonymous.get('/session/oidc').query({ to }).expect(400)
       expect(Object.keys(body.errors)).toEqual(['to'])
     },
   )
 
-  it('given an issuer that is away, then 503; once it is back, it works', async () => {
+  it('responds with 503 while the issuer is unavailable, and recovers afterward', async () => {
     await world.restart()
     issuer.state.away = true
     await world.anonymous.get('/session/oidc').expect(503)
@@ -126,7 +126,7 @@ describe('signing in with an account of the issuer', () => {
     await begin()
   })
 
-  it('given no client at the issuer, then the page does not offer it', async () => {
+  it('does not offer OIDC without a client ID', async () => {
     await world.restart({ OIDC_CLIENT_ID: '', OIDC_CLIENT_SECRET: '' })
     expect((await world.anonymous.get('/session').expect(200)).body.oidc).toBe(false)
     await world.anonymous.get('/session/oidc').expect(404)

@@ -6,7 +6,7 @@ import { adminAccount, createWorld, secretKey, token, type World } from '../../s
 const command = 'PUT /v1/rooms/:roomId/owner'
 const vendorCall = 'POST /v4/live_engine_http_srv/change_room_owner'
 
-describe('given a collector of traces', () => {
+describe('tracing', () => {
   let collector: Collector
   let world: World
   beforeEach(async () => {
@@ -15,7 +15,7 @@ describe('given a collector of traces', () => {
   })
   afterEach(() => collector.close())
 
-  /** Gives a room to another, waits for the callback of that, and ends the service, which sends what is left. */
+  /** Changes a room's owner, waits for the callback, and stops the service, which flushes the remaining spans. */
   const changeOwner = async (headers: Readonly<Record<string, string>> = {}) => {
     const steps = stepsIn(world)
     await steps.create('traced').set('Prefer', 'wait=10').expect(200)
@@ -31,12 +31,12 @@ describe('given a collector of traces', () => {
     }
   }
 
-  it('when a command changes the owner, then the trace of its callback links to that of the command', async () => {
+  it('links the trace of a callback to the trace of its command', async () => {
     const { operation, named, callback } = await changeOwner()
     const { traceId, spanId } = named(command)
     expect(traceId).toBe(operation)
     expect(named(vendorCall)).toMatchObject({ traceId, parentSpanId: spanId })
-    // What OpenTelemetry's conventions for HTTP client spans require.
+    // OpenTelemetry's conventions require these attributes on HTTP client spans.
     const attributes = Object.fromEntries(named(vendorCall).attributes.map(({ key, value }) => [key, Object.values(value)[0]]))
     const { hostname, port, pathname } = new URL(String(attributes['url.full']))
     expect(pathname).toBe('/v4/live_engine_http_srv/change_room_owner')
@@ -49,7 +49,7 @@ describe('given a collector of traces', () => {
     }
   })
 
-  it('when the caller has a trace, then the command belongs to it, and the callback leads there', async () => {
+  it("adds a command to the caller's trace, and lets the callback lead to that trace", async () => {
     const [caller, parent] = ['0af7651916cd43dd8448eb211c80319c', 'b7ad6b7169203331']
     const { spans, named, callback } = await changeOwner({ traceparent: `00-${caller}-${parent}-01` })
     const { spanId } = named(command)
@@ -59,7 +59,7 @@ describe('given a collector of traces', () => {
     expect(linked?.links).toMatchObject([{ traceId: caller, spanId }])
   })
 
-  it('when the callback comes after a restart, then it links to the command all the same', async () => {
+  it('links a callback to its command across a restart', async () => {
     const steps = stepsIn(world)
     await steps.create('traced').set('Prefer', 'wait=10').expect(200)
     await steps.faults({ callbacks: { drop: 1 } })

@@ -4,7 +4,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 const many = Array.from({ length: 24 }, (_, n) => `held ${String(n).padStart(2, '0')}`)
 
-describe('many rooms that are missing at the vendor', () => {
+describe('many rooms missing at the vendor', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -28,7 +28,7 @@ describe('many rooms that are missing at the vendor', () => {
   const drift = async () => (await world.api('get', '/v1/drift').expect(200)).body
   const decide = (body: object) => world.api('post', '/v1/drift').send(body)
 
-  it('given that the walk finds them, then none is recorded as gone, and each place to look at says so, also after a restart', async () => {
+  it('records none of them as gone and reports the hold everywhere, also after a restart', async () => {
     for (const restart of [false, true]) {
       if (restart) {
         await world.restart({ RECONCILE_RATE: '100' })
@@ -42,10 +42,10 @@ describe('many rooms that are missing at the vendor', () => {
     }
   })
 
-  it('given that it is held, when an administrator asks about one room, or a command names one, then that one is dealt with', async () => {
+  it('still handles a single room that an administrator checks or a command names', async () => {
     expect((await steps.reconcile(many[4]!).expect(200)).body).toMatchObject({ status: 'destroyed', destroyCause: null })
     expect((await steps.destroy(many[5]!)).status).toBe(404)
-    // What the vendor says of it is on record with the operation; the room waits with the others.
+    // The vendor's response is recorded with the operation, but the room stays on hold with the others.
     expect(await steps.room(many[5]!)).toMatchObject({ status: 'active' })
   })
 
@@ -55,29 +55,29 @@ describe('many rooms that are missing at the vendor', () => {
     ['null', { decision: null }, /decision/],
     ['an unknown field', { decision: 'accept', rooms: [] }, /rooms/],
     ['no time', { decision: 'accept', since: 'now' }, /since/],
-  ])('given a body with %s, then it is refused by name, and nothing is decided', async (_, body, named) => {
+  ])('rejects a decision with %s, names the field, and decides nothing', async (_, body, named) => {
     const refused = await decide(body).expect(400)
     expect([refused.body.type, JSON.stringify(refused.body.errors)]).toEqual(['/problems/invalid-request', expect.stringMatching(named)])
     expect((await drift()).state).toBe('held')
   })
 
-  it('given a key without the scope, then it may neither look nor decide', async () => {
+  it('lets a key without the scope neither see nor decide the hold', async () => {
     expect((await world.reader('get', '/v1/drift')).status).toBe(403)
     expect((await world.reader('post', '/v1/drift').send({ decision: 'accept' })).status).toBe(403)
   })
 
-  it('given that it is discarded, then it is held again while the rooms are missing', async () => {
+  it('goes on hold again after a discard if the rooms are still missing', async () => {
     const { hold } = await drift()
     expect((await decide({ decision: 'discard' }).expect(200)).body).toMatchObject({ state: 'running', decision: { decision: 'discard' } })
     await eventually(drift, (now) => now.state === 'held' && now.hold.since > hold.since)
-    // Somebody who still sees the question of before has not read which rooms this one is about.
+    // An administrator who is looking at the previous hold has not seen which rooms this hold covers.
     const late = await decide({ decision: 'accept', since: hold.since }).expect(409)
     expect(late.body).toMatchObject({ type: '/problems/drift-not-held', detail: expect.stringContaining('Other rooms') })
-    // But for the two that somebody has asked about.
+    // The two rooms that were handled individually are not included.
     expect(await active()).toEqual(expect.arrayContaining([...many.slice(0, 4), ...many.slice(6)]))
   })
 
-  it('given that it is accepted, then what is missing is recorded, what is there stays, and there is nothing more to decide', async () => {
+  it('records only the missing rooms after an accept, and leaves nothing to decide', async () => {
     const { since } = (await drift()).hold
     const decided = await decide({ decision: 'accept', since }).set('On-Behalf-Of', 'dora').expect(200)
     expect(decided.body.decision).toMatchObject({ decision: 'accept', by: { kind: 'apiKey', id: 'all', onBehalfOf: 'dora' } })

@@ -65,7 +65,7 @@ const openFixture = async () => {
     return all.filter(({ stream }) => !emittedPrefixes.some((prefix) => stream.startsWith(prefix)))
   }
 
-  /** Stands for the derived files and the caches: it remembers what it was told to forget. */
+  /** Replaces the derived files and the caches, and records what it was told to erase. */
   const forgotten = { streams: new Set<string>(), isRebuilt: false, isCompacted: false }
   const derivedFile = {
     rewrite: async ({ streams }: RewriteSummary) => streams.forEach((stream) => forgotten.streams.add(stream)),

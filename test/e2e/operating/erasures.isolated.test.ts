@@ -6,10 +6,10 @@ import { eventually } from '../../support/eventually.js'
 import { filesWith, readFilesIn } from '../../support/files-with.js'
 import { createWorld, type World } from '../../support/world.js'
 
-/** An account that no other word of a ledger holds. */
+/** This account name appears nowhere else in a ledger, not even as part of a word. */
 const ann = 'xyzzy'
 
-/** The verdict on an export. @param old a checkpoint from before */
+/** Verifies an export. @param old An earlier checkpoint that the export must extend. */
 const verdictOn = async ({ url, secret, api }: World, query = '', old?: string) => {
   const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
   if (!trust.ok) {
@@ -19,11 +19,11 @@ const verdictOn = async ({ url, secret, api }: World, query = '', old?: string) 
   return verifyExport(readExportLines(answer.body!), { ...trust, old })
 }
 
-describe('an account that is erased', () => {
+describe('erasing an account', () => {
   let world: World
-  /** A checkpoint from before. */
+  /** A checkpoint from before the erasure. */
   let old: string
-  /** What follows from the callbacks that name the account, in hex. Whoever tries all names, and guesses the rest, comes to the same. */
+  /** The hex values derived from the callbacks that name the account. An attacker could reproduce them by trying every account. */
   let traces: readonly string[]
   const begun = Date.now() - 3_600_000
   let at = begun
@@ -84,7 +84,7 @@ describe('an account that is erased', () => {
   })
   afterAll(() => world.close())
 
-  it('given the account owns an active room, then 409 names the room; given a reason that holds the account, then 400', async () => {
+  it('responds with 409 and the room if the account owns an active room, and with 400 if the reason contains the account', async () => {
     await create('busy', ann)
     const refused = await erase({ account: ann, reason: 'asked for' }).expect(409)
     expect(refused.body).toMatchObject({ type: '/problems/account-in-use', errors: { account: ['is in use in room busy'] } })
@@ -92,7 +92,7 @@ describe('an account that is erased', () => {
     expect((await erase({ account: ann, reason: `${ann} asked` }).expect(400)).body.errors).toHaveProperty('reason')
   })
 
-  it('given a dry run, then it counts, and changes nothing', async () => {
+  it('counts the affected data in a dry run and changes nothing', async () => {
     const counted = await erase({ account: ann, reason: 'asked for' }, '?dryRun=true').expect(200)
     expect(counted.body).toEqual({
       rooms: 4,
@@ -103,7 +103,7 @@ describe('an account that is erased', () => {
     expect((await get('/v1/erasures')).items).toEqual([])
   })
 
-  it('given it is erased, then an alias stands everywhere in its place, and the rest is as it was', async () => {
+  it('replaces the account with an alias everywhere and leaves everything else unchanged', async () => {
     const before = {
       owners: await get('/v1/rooms/shared/owners'),
       quiet: await get('/v1/rooms/quiet'),
@@ -145,14 +145,14 @@ describe('an account that is erased', () => {
     expect((await get('/v1/accounts/erased:1/ownerships')).items).toHaveLength(4)
   })
 
-  it('given somebody asks for the account afterwards, then the name does not come back into the record', async () => {
+  it('does not record the name again when someone later queries it', async () => {
     await world.api('get', `/v1/audit/export?account=${ann}&roomId=live_${ann}`).expect(404)
     expect(await exported('?account=ben')).toContain('ben')
     const queries = (await get('/v1/audit/access-log')).items.map(({ query }: { query: object }) => query)
     expect(queries).toEqual(expect.arrayContaining([{ account: '[unknown]', roomId: '[unknown]' }, { account: 'ben' }]))
   })
 
-  it('given it is done, then no file holds the account', async () => {
+  it('leaves the account in no file once the erasure is done', async () => {
     await callback('AfterDestroyRoom', { RoomId: `live_${ann}a`, EventType: 'DestroyByUser', Operator_Account: `${ann}a` })
     await erase({ account: `${ann}a`, reason: 'Asked for' }).expect(202)
     await eventually(
@@ -175,7 +175,7 @@ describe('an account that is erased', () => {
     await world.api('get', '/v1/erasures/none').expect(404)
   })
 
-  it('given the Idempotency-Key of an erased request, then it answers with what is left of the operation', async () => {
+  it('returns the remaining parts of the operation for the Idempotency-Key of an erased request', async () => {
     const again = await change().expect(200)
     expect(again.body).toMatchObject({
       operationId: asked.body.operationId,
@@ -185,7 +185,7 @@ describe('an account that is erased', () => {
     })
   })
 
-  it('given the feed, then it tells what to delete, with cursors that lead to the events', async () => {
+  it('tells feed subscribers what to delete, with the cursors of the erased events', async () => {
     const { events } = await get('/v1/events?types=SubjectErased&roomId=shared')
     const [{ data }] = events
     expect(data).toEqual({ erasureId: expect.any(String), cursors: [expect.any(String), expect.any(String)] })
@@ -194,7 +194,7 @@ describe('an account that is erased', () => {
   })
 
   it.each(['', '?types=OwnerChanged', '?account=erased:1', '?roomId=live_erased:1', '?roomId=shared&types=RoomCreated'])(
-    'given an export (%s), then it continues the checkpoint from before, and says how many events were erased, and when',
+    'produces an export (%s) that extends the earlier checkpoint and reports the number and date of erased events',
     async (query) => {
       expect(await exported(query)).not.toContain(ann)
       const { findings, notes } = await verdictOn(world, query, old)
@@ -206,7 +206,7 @@ describe('an account that is erased', () => {
     },
   )
 
-  it('given an erased event, then it can be read, and its leaf is still proved', async () => {
+  it('keeps an erased event readable and its inclusion proof valid', async () => {
     const erased = (await world.store.events('room-')).filter(({ metadata }) => metadata['erasure'])
     expect(erased.length).toBeGreaterThan(0)
     for (const { id } of erased) {
@@ -218,7 +218,7 @@ describe('an account that is erased', () => {
     }
   })
 
-  it('given the checkpoint from before, then an export at it is refused, since it would lack the record of the erasure', async () => {
+  it('rejects an export at an earlier checkpoint, because it would lack the erasure record', async () => {
     const size = old.split('\n')[1]
     const { body } = await world.api('get', `/v1/audit/export?size=${size}`).expect(400)
     expect(body.errors.size.join()).toContain('before the last erasure')
@@ -226,13 +226,13 @@ describe('an account that is erased', () => {
   })
 })
 
-describe('the answers about everybody else', () => {
-  /** What is another after an erasure: ids that follow from the content, and places. */
+describe('responses about other accounts', () => {
+  /** Removes the values that an erasure changes: content-derived IDs and positions. */
   const fresh = new Set(['eventId', 'eventIds', 'destroyedBy', 'position', 'nextCursor', 'erasures', 'reason'])
   const comparable = (answer: unknown): unknown =>
     JSON.parse(JSON.stringify(answer).replaceAll(ann, 'erased:1'), (name, value) => (fresh.has(name) ? undefined : value))
 
-  it('given rooms with owners, gaps, late and lost callbacks, when one owner is erased, then each answer is as before, but for the name', async () => {
+  it('are unchanged apart from the erased name, even with gaps and late or lost callbacks', async () => {
     const world = await createWorld()
     onTestFinished(() => world.close())
     const people = [ann, 'ben', 'carla', 'dora']
@@ -258,7 +258,7 @@ describe('the answers about everybody else', () => {
         EventType: 'DestroyByUser',
         Operator_Account: 'ben',
       }
-      // One is lost in every third room, two change places in every second, and two happen within one millisecond.
+      // Every third room loses a callback, every second room has two swapped, and two changes occur in the same millisecond.
       const changes = [given(1), given(2), { ...given(3), EventTime: at(2) }, given(5)].filter((_, k) => n % 3 !== 0 || k !== 1)
       return [made, ...(n % 2 === 0 ? changes : changes.toReversed()), gone]
     })
@@ -286,8 +286,8 @@ describe('the answers about everybody else', () => {
   })
 })
 
-describe('a room that ended long ago', () => {
-  it('given RETENTION_DAYS, when the service starts, then it is gone everywhere, and what is left verifies', async () => {
+describe('retention', () => {
+  it('removes an expired room everywhere at startup, and the remaining log still verifies', async () => {
     const world = await createWorld()
     onTestFinished(() => world.close())
     const day = 24 * 3_600_000

@@ -2,12 +2,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('how far the projections are behind', () => {
+describe('projection lag', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
 
-  it('given a room, when all is read, then readiness and the list of projections both say 0', async () => {
+  it('is 0 in both readiness and the projection list once all events are processed', async () => {
     await stepsIn(world).create('behind').set('Prefer', 'wait=10').expect(200)
     const lags = async () => {
       const ready = (await world.anonymous.get('/health/ready').expect(200)).body.details.projections

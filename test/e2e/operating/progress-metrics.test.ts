@@ -3,14 +3,14 @@ import { startDouble } from '../../double/index.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('how far the projections and the search index are, in the metrics', () => {
+describe('the metrics for projections and the room index', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
   const metrics = async () => (await world.anonymous.get('/metrics').expect(200)).text
   const samples = (text: string) => text.match(/^room_ledger_(projection|directory)_.*$/gm) ?? []
 
-  it('given a room, when all is read, then no lag, all run, and the help names the units', async () => {
+  it('report no lag and running projections once caught up, and name their units', async () => {
     await stepsIn(world).create('measured').set('Prefer', 'wait=10').expect(200)
     const text = await eventually(metrics, (found) => {
       const shown = samples(found)
@@ -30,7 +30,7 @@ describe('how far the projections and the search index are, in the metrics', () 
   })
 })
 
-it('given a server that is away, when metrics are read, then the rest comes soon; given it is back, then all again', async () => {
+it('are omitted promptly while the server is unavailable, and return when it is back', async () => {
   const double = await startDouble()
   const world = await createWorld({ EVENT_STORE_URL: double.url })
   const scrape = async () => (await world.anonymous.get('/metrics').expect(200)).text

@@ -2,14 +2,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('how the service is', () => {
+describe('the service status', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100', REQUIRE_REASON: 'true' })))
   afterAll(() => world.close())
 
   const status = async () => (await world.api('get', '/v1/status').expect(200)).body
 
-  it('given a service that works, when it is asked, then every part says so, and the checklist names what is left', async () => {
+  it('reports every part as healthy and lists the open checklist items', async () => {
     await stepsIn(world).create('status-1', { reason: 'a test' }).set('Prefer', 'wait=10').expect(200)
     await world.api('put', '/v1/consumers/warehouse').send({ from: 'start' }).expect(201)
     const found = await eventually(status, ({ consumers, checkpoint }) => consumers.greatestLag >= 3 && checkpoint.last !== null)
@@ -30,7 +30,7 @@ describe('how the service is', () => {
     expect(checklist.get('checkpoint-sink')).toEqual({ ok: false, detail: expect.stringContaining('AUDIT_CHECKPOINT_SINK') })
   })
 
-  it('given a vendor that answers no more, when that shows, then its last failure is named', async () => {
+  it('reports the last failure when the vendor stops responding', async () => {
     await stepsIn(world).faults({ http502: 1 })
     const { vendor } = await eventually(status, (found) => !found.vendor.reachable)
     expect(vendor.lastFailure).toMatchObject({ command: 'get_room_info', cause: 'http-502' })
@@ -38,7 +38,7 @@ describe('how the service is', () => {
   })
 
   it.each(['/v1/keys', '/v1/projections', '/v1/audit/public-keys'])(
-    'given %s, then pages of one lead through the same list',
+    'returns the same items from %s with a page size of 1',
     async (path) => {
       const whole = (await world.api('get', path).expect(200)).body.items.map(Object.keys)
       const found: unknown[] = []
@@ -55,7 +55,7 @@ describe('how the service is', () => {
     },
   )
 
-  it('given keys, when they are listed, then each has its scopes and its last use, and nothing of its secret', async () => {
+  it('lists each API key with its scopes and last use, but without its secret', async () => {
     const before = await world.api('get', '/v1/keys').expect(200)
     expect(before.body.items).toEqual([
       { id: 'all', scopes: expect.arrayContaining(['admin']), mayActFor: true, lastUsedAt: expect.any(String) },

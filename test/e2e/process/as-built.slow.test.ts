@@ -11,7 +11,7 @@ import { settingsFor, writeKey } from '../../support/settings-for.js'
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const listing = join(root, 'test/support/list-modules.mjs')
 
-// Other tests run a bundle of the program. This one runs what `npm start` does.
+// Other tests run a bundle of the program. This test runs the same files as `npm start`.
 let folder: string
 beforeAll(async () => {
   await buildAll()
@@ -19,7 +19,7 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
-it('given the program as it is built, a SQLite store, no OIDC and no traces, when it starts, then each thread loads only what it needs', async () => {
+it('loads only the packages that each thread needs with SQLite and without OIDC or tracing', async () => {
   const { secret } = await writeKey(folder)
   const list = join(folder, 'modules')
   const env = { ...settingsFor(folder), NODE_OPTIONS: `--import=${listing}`, LOADED_MODULES: list }

@@ -16,8 +16,8 @@ const pathSecret = 'hidden-path-of-callbacks-2'
 const wrong = ['hidden-guess-3', 'hidden-basic-4', 'hidden-query-5', 'hidden-path-guess-6', 'hidden-cookie-7', 'hidden-body-8']
 const at = 1_774_546_156_000
 
-/** All that a process says at its most talkative, while it is used, misused and told to change its keys. */
-describe('the log of a process', () => {
+/** Checks everything that the process logs at the most verbose level, during normal use, misuse, and a key reload. */
+describe('the process log', () => {
   let folder: string
   let store: TestStore
   let sandbox: Sandbox
@@ -77,16 +77,16 @@ describe('the log of a process', () => {
     EventTime: at,
   })
 
-  it('given requests of all kinds with secrets in every place, then none of them is in the log', async () => {
+  it('contains no secret, wherever in a request it was sent', async () => {
     const call = callWith(apiKey)
     expect((await call(`${url}/v1/rooms`, 'POST', { roomId: 'logged', seatTemplate: 'Karaoke', owner: 'anna' })).status).toBe(202)
     expect(await callback(updated('logged'))).toBe(200)
-    // Refused, in each way there is.
+    // These requests cover every kind of rejection.
     expect(await get('/v1/rooms', { Authorization: `Bearer ${wrong[0]}` })).toBe(401)
     expect(await get('/v1/rooms', { Authorization: `Basic ${wrong[1]}`, Cookie: `session=${wrong[4]}` })).toBe(401)
     expect(await get(`/v1/rooms?token=${wrong[2]}&usersig=${wrong[2]}`, { Authorization: `Bearer ${apiKey}` })).toBe(400)
     expect(await get(`/v1/events/stream?access_token=${wrong[2]}`)).toBe(401)
-    // Taken for one that may not: the key in the query is a good one.
+    // The key in the query is valid, but this route must not accept it there.
     expect(await get(`/v1/events/stream?access_token=${apiKey}`)).toBe(403)
     expect(await get(`/v1/events/stream?access_token=${apiKey}`, { Authorization: `Bearer ${apiKey}` })).toBe(400)
     expect(await get(`/v1/events/stream/more?access_token=${apiKey}`)).toBe(404)
@@ -97,7 +97,7 @@ describe('the log of a process', () => {
     expect(await callback(updated('x'), `/%63allbacks/live/${pathSecret}x`)).toBe(403)
     expect((await fetch(`${url}/callbacks/live/${pathSecret}?${signed()}`, { method: 'POST', body: `{"${wrong[5]}` })).status).toBe(400)
     expect((await call(`${url}/v1/rooms`, 'POST', { [wrong[5]!]: wrong[5] })).status).toBe(400)
-    // The vendor fails: what is called and how is in many an error's words.
+    // The vendor call fails. Error messages often contain the URL that was called.
     await fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify({ http502: 1 }) })
     expect((await call(`${url}/v1/rooms/logged/owner`, 'PUT', { newOwner: 'ben' })).status).toBe(202)
     await sandbox.close()
@@ -108,7 +108,7 @@ describe('the log of a process', () => {
     for (const secret of [apiKey, secretKey, token, pathSecret, ...wrong]) {
       expect([secret, program.output().includes(secret)]).toEqual([secret, false])
     }
-    // Why it was refused is there all the same.
+    // The reason for each rejection is still logged.
     expect(program.output()).toMatch(/"client":"127\.0\.0\.1","count":1,"msg":"Credential rejected: The API key is invalid\./)
     expect(program.output()).toMatch(
       /"sender":"127\.0\.0\.1","count":1,"msg":"Callback rejected: Callbacks are not accepted at this path\./,
@@ -117,7 +117,7 @@ describe('the log of a process', () => {
     expect(program.output()).not.toMatch(/Sign=(?!\[redacted\])/i)
   })
 
-  it('given line breaks, escapes and changes of direction wherever they get in, then each entry is one line of JSON and plain text', async () => {
+  it('writes each entry as one line of plain-text JSON, despite line breaks, escape sequences, and bidi controls', async () => {
     const evil = ['\n', '\r\n', '\u001b[31m', '\u009b31m', '\u0085', '\u2028', '\u202e', '\u0000', '\u007f']
     const entry = '{"level":60,"msg":"evil"}'
     const raw = (path: string, more = '') => sendRaw(url, `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n${more}\r\n`)
@@ -149,7 +149,7 @@ describe('the log of a process', () => {
     }
   })
 
-  it('given other keys and a SIGHUP, then they count at once and the old ones no more; a file that is damaged changes nothing', async () => {
+  it('switches to new API keys on SIGHUP, and keeps the previous keys if the file is invalid', async () => {
     const status = (key: string) => get('/v1/rooms', { Authorization: `Bearer ${key}` })
     await writeKeys('hidden-second-key')
     program.kill('SIGHUP')

@@ -14,7 +14,7 @@ describe('the program', () => {
     )
 
   describe('without settings', () => {
-    it('given nothing, when it starts, then it prints an address that signs in, and three lines that work, and SIGTERM ends it and its sandbox', async () => {
+    it('prints a sign-in link and three working commands, and stops with its sandbox on SIGTERM', async () => {
       const program = start({ PORT: '0' })
       await program.shows(/\/stream\n/)
       const lines = program
@@ -62,7 +62,7 @@ describe('the program', () => {
     })
 
     needing(['curl'], 'the line that shows the live feed', () => {
-      it('given the line to watch with, then it shows what happens in the demo, readable and as it comes', async () => {
+      it("prints a command that streams the demo's events as they occur", async () => {
         const program = start({ PORT: '0' })
         const [line] = await program.shows(/curl -N .*/)
         const curl = startForeign('sh', ['-c', line])
@@ -85,7 +85,7 @@ describe('the program', () => {
       })
     })
 
-    it('given it was killed, when it starts again, then rooms and key are the same', async () => {
+    it('keeps its rooms and API key after being killed and restarted', async () => {
       const first = start({ PORT: '0' })
       await first.shows(/\/owners\n/)
       const key = /API key\s+(\S+)/.exec(first.stdout())![1]!
@@ -102,7 +102,7 @@ describe('the program', () => {
     })
   })
 
-  describe('with settings that cannot be used', () => {
+  describe('with invalid settings', () => {
     const secrets = ['hidden-key-1', 'hidden-token-of-callbacks-2', 'hidden/path-3', 'hidden-password-4']
     const bad = {
       PORT: '99999',
@@ -129,7 +129,7 @@ describe('the program', () => {
         [...wrong, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
       ],
       ['no vendor but a port in words', { PORT: 'abc' }, ['PORT']],
-    ])('given %s, then one message names each variable, no secret is in it, and the exit code is 78', async (_, env, names) => {
+    ])('reports %s in one message that names each variable but no secret, and exits with 78', async (_, env, names) => {
       const program = start(env)
       expect(await program.ended).toMatchObject({ code: 78 })
       expect(program.stdout()).toBe('')

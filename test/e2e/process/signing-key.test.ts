@@ -19,8 +19,8 @@ const verifierOf = (vkey: string): NoteVerifier => {
   return read.verifier
 }
 
-/** The service on a SQLite file of its own, with a key that it makes itself. */
-describe('the key that signs', () => {
+/** These tests run the service on its own SQLite file, with a key that it generates. */
+describe('the signing key', () => {
   let folder: string
   let secret: string
   let key: string
@@ -53,7 +53,7 @@ describe('the key that signs', () => {
     await service?.stop()
     service = undefined
   }
-  /** What a start that is refused says: of a program it is the exit code 78, and this message. */
+  /** Returns the error of a failed startup. The program would print this message and exit with code 78. */
   const refusal = async (more: Record<string, string> = {}): Promise<string> => {
     const error = await startService(env(more)).catch((refused: unknown) => refused)
     expect(error).toBeInstanceOf(SettingsError)
@@ -67,7 +67,7 @@ describe('the key that signs', () => {
     return { code: (await rotation.ended).code, stdout: rotation.stdout(), stderr: rotation.stderr() }
   }
 
-  it('given a rotation while the service runs, when it starts again, then the old key vouches for the new one, and both can be had', async () => {
+  it('is replaced at the next startup after a rotation, with the old key vouching for the new one and both available', async () => {
     const first = await start()
     expect(statSync(key).mode & 0o777).toBe(0o600)
     const old = verifierOf(await first.text('public-key?format=vkey'))
@@ -90,7 +90,7 @@ describe('the key that signs', () => {
     expect(verifyNote(await third.text('checkpoints/latest'), [current])).toMatchObject({ ok: true })
     await stop()
 
-    // The old key is no longer the ledger's, though it once was.
+    // The old key belonged to the ledger once, but is no longer accepted.
     copyFileSync(
       readdirSync(folder)
         .filter((name) => name.endsWith('.old'))
@@ -100,7 +100,7 @@ describe('the key that signs', () => {
     expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*contains key .*signed with key/)
   })
 
-  it('given another key, none, one of another ledger, or another name, then it does not start, and names the setting', async () => {
+  it('prevents startup if it is different, missing, from another ledger, or has another origin, and the error names the setting', async () => {
     await start()
     await stop()
     const kept = `${key}.kept`
@@ -133,7 +133,7 @@ describe('the key that signs', () => {
       /another kind \(x25519\)/,
       (file) => writeFileSync(file, generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' })),
     ],
-  ])('given %s in the key file, then one message names the setting', async (_, says, put) => {
+  ])('is rejected with one message that names the setting if its file contains %s', async (_, says, put) => {
     put(key)
     const before = readFileSync(key)
     const message = await refusal()
@@ -142,12 +142,12 @@ describe('the key that signs', () => {
     expect(readFileSync(key).equals(before)).toBe(true)
   })
 
-  it('given a place where no key can be made, then one message names the setting', async () => {
+  it('causes one message that names the setting if it cannot be created', async () => {
     writeFileSync(join(folder, 'file'), '')
     expect(await refusal({ AUDIT_SIGNING_KEY_FILE: join(folder, 'file', 'key.pem') })).toMatch(/AUDIT_SIGNING_KEY_FILE .*(ENOTDIR|EEXIST)/)
   })
 
-  it('given EventStoreDB and no key file, then none is made: all instances need the same', async () => {
+  it('is not generated with EventStoreDB, because all instances need the same key', async () => {
     const double = await startDouble()
     try {
       expect(await refusal({ EVENT_STORE_URL: double.url })).toMatch(/AUDIT_SIGNING_KEY_FILE .*does not exist.*openssl genpkey/)
@@ -157,7 +157,7 @@ describe('the key that signs', () => {
     }
   })
 
-  it('given nothing to rotate, or a file of its own, then rotate-key says so, or takes that', async () => {
+  it('makes rotate-key report a missing key, and lets rotate-key use a given file', async () => {
     expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE: .*is not there/) })
     const own = join(folder, 'own.pem')
     createKeyFile(own)

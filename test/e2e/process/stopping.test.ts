@@ -10,13 +10,13 @@ import { startedPrograms } from '../../support/started-programs.js'
 import { openStubborn } from '../../support/stubborn-client.js'
 import { eventually } from '../../support/world.js'
 
-describe('the end of the program', () => {
+describe('shutdown', () => {
   const { start, folder } = startedPrograms()
   let sink: SinkForTest
   beforeEach(async () => void (sink = await directoryForTest()))
   afterEach(() => sink.close())
 
-  it('given clients that are silent, half sent, dripping or never read, then it ends in time with 0, and all stands under a checkpoint', async () => {
+  it('exits with 0 in time despite silent, partial, slow, and non-reading clients, with all events under a checkpoint', async () => {
     const { secret } = await writeKey(folder())
     const program = start({
       ...settingsFor(folder()),
@@ -63,7 +63,7 @@ describe('the end of the program', () => {
     expect(program.stderr()).toBe('')
   })
 
-  it('given a start that waits for its store, when it is ended, then it ends with 0 too', async () => {
+  it('exits with 0 when stopped while waiting for the store at startup', async () => {
     await writeKey(folder())
     const silent = createServer().listen(0, '127.0.0.1')
     const reached = once(silent, 'connection')

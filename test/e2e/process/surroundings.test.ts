@@ -14,8 +14,8 @@ import { startedPrograms } from '../../support/started-programs.js'
 const { start, folder } = startedPrograms()
 const namesOf = (program: Program) => [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!)
 
-describe('what only the machine can tell of the settings', () => {
-  it('given a vendor, and files and hosts that are none, then one message names them all beside what is badly written', async () => {
+describe('settings that only the file system or network can validate', () => {
+  it('reports missing files and invalid hosts in the same message as malformed settings', async () => {
     const { file } = await writeKey(folder())
     const key = join(folder(), 'key.pem')
     await writeFile(key, 'no key')
@@ -41,7 +41,7 @@ describe('what only the machine can tell of the settings', () => {
     ])
   })
 
-  it.runIf(process.platform === 'linux')('given places where not even the superuser can write, then they are named too', async () => {
+  it.runIf(process.platform === 'linux')('reports paths that even root cannot write to', async () => {
     await writeKey(folder())
     const nowhere = join(folder(), 'nowhere')
     await symlink(join(folder(), 'gone'), nowhere)
@@ -56,7 +56,7 @@ describe('what only the machine can tell of the settings', () => {
     expect(namesOf(program).toSorted()).toEqual(['AUDIT_CHECKPOINT_SINK', 'AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL'])
   })
 
-  it('given the folder of release 9db1f1e, whose ledger was not in DATA_DIR, then no empty one begins, and the message says how to open it', async () => {
+  it('does not start an empty ledger in a 9db1f1e data directory whose ledger is elsewhere, and says how to open it', async () => {
     execFileSync('tar', ['-xzf', 'test/released/9db1f1e.tgz', '-C', folder()])
     const settings = { PORT: '0', DATA_DIR: 'kept' }
     const refused = start(settings)
@@ -68,7 +68,7 @@ describe('what only the machine can tell of the settings', () => {
     expect(opened.stdout()).not.toMatch(/was altered since it was closed/)
   })
 
-  it('given no vendor, then they are named before a sandbox is started', async () => {
+  it('reports invalid settings before it starts a sandbox', async () => {
     const file = join(folder(), 'file')
     await writeFile(file, '')
     const program = start({ HOST: 'no-such-host.invalid', PORT: '0', DATA_DIR: join(file, 'data') })
@@ -77,30 +77,27 @@ describe('what only the machine can tell of the settings', () => {
     expect(await readdir(folder())).toEqual(['file'])
   })
 
-  it('given any free ports, and others that take each port that is given back, then it starts, and callbacks reach it', async () => {
+  it('starts on port 0 and receives callbacks even if other programs grab every released port', async () => {
     const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
     const [, sandbox] = await program.shows(/Sandbox +(http\S+)/)
     const { items } = (await (await fetch(`${sandbox}/_sandbox/callbacks`)).json()) as { items: unknown[] }
     expect(items).toContainEqual(expect.objectContaining({ httpStatus: 200 }))
   })
 
-  it.each(['PORT', 'SANDBOX_PORT'])(
-    'given the port of %s is in use, then one sentence names the variable, and nothing is written',
-    async (variable) => {
-      const other = createServer().listen(0, '127.0.0.1')
-      await once(other, 'listening')
-      const port = String((other.address() as AddressInfo).port)
-      const program = start({ PORT: '0', DATA_DIR: join(folder(), 'data'), [variable]: port })
-      expect(await program.ended).toMatchObject({ code: 78 })
-      other.close()
-      expect(program.stderr()).toMatch(new RegExp(`^Port ${port} .* set ${variable} .*\\.\n$`))
-      expect(await readdir(folder())).toEqual([])
-    },
-  )
+  it.each(['PORT', 'SANDBOX_PORT'])('reports in one sentence that the port in %s is in use, and writes nothing', async (variable) => {
+    const other = createServer().listen(0, '127.0.0.1')
+    await once(other, 'listening')
+    const port = String((other.address() as AddressInfo).port)
+    const program = start({ PORT: '0', DATA_DIR: join(folder(), 'data'), [variable]: port })
+    expect(await program.ended).toMatchObject({ code: 78 })
+    other.close()
+    expect(program.stderr()).toMatch(new RegExp(`^Port ${port} .* set ${variable} .*\\.\n$`))
+    expect(await readdir(folder())).toEqual([])
+  })
 })
 
 describe.runIf(process.platform !== 'win32')('files', () => {
-  /** Path → mode, of everything below. A running service replaces files: one that is gone after the listing has no mode. */
+  /** Maps each path in the directory tree to its mode. A running service replaces files, so a file that vanishes after the listing has none. */
   const modesIn = async (root: string): Promise<Record<string, string>> => {
     const names = ['', ...(await readdir(root, { recursive: true }))]
     const found = names.map((name) => [name, statSync(join(root, name), { throwIfNoEntry: false })] as const)
@@ -121,7 +118,7 @@ describe.runIf(process.platform !== 'win32')('files', () => {
     }
   }
 
-  it('given a umask of 000, then everything that the program writes is for its owner alone; what was opened to others is closed again, and files of the user stay as they are', async () => {
+  it("creates private files under umask 000, restricts its own files that were opened up, and leaves the user's files alone", async () => {
     const data = join(folder(), 'data')
     const env = { PORT: '0', DATA_DIR: data, AUDIT_CHECKPOINT_SINK: join(data, 'sink'), AUDIT_CHECKPOINT_INTERVAL_MS: '100' }
     const first = startWithUmask(0, env)
@@ -148,7 +145,7 @@ describe.runIf(process.platform !== 'win32')('files', () => {
     expect(again.stdout()).toMatch(/room-ledger\.db was accessible to other users \(mode 644\)\. Its mode is now 600/)
   })
 
-  it('given a folder that holds folders of others, then it stays open to them, and the ledger is closed', async () => {
+  it("leaves a directory accessible if it contains other users' directories, but restricts the ledger", async () => {
     const shared = join(folder(), 'shared')
     await mkdir(join(shared, 'of-others'), { recursive: true })
     await writeFile(join(shared, 'certificate.pem'), '')
@@ -168,12 +165,12 @@ describe.runIf(process.platform !== 'win32')('files', () => {
   })
 })
 
-describe('the sandbox beside a service that is open to the network', () => {
+describe('the sandbox of a service that listens on all interfaces', () => {
   const outside = Object.values(networkInterfaces())
     .flatMap((addresses) => addresses ?? [])
     .find(({ family, internal }) => family === 'IPv4' && !internal)?.address
 
-  it.runIf(outside)('given HOST=0.0.0.0, then the service can be reached from outside, and the sandbox cannot', async () => {
+  it.runIf(outside)('is not reachable from outside with HOST=0.0.0.0, although the service is', async () => {
     const program = start({ PORT: '0', HOST: '0.0.0.0', SANDBOX_HOST: '0.0.0.0' })
     await program.shows(/\/stream\n/)
     const [, service] = /Service\s+http:\/\/[^:]+:(\d+)/.exec(program.stdout())!

@@ -11,7 +11,7 @@ import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js
 
 const { start, folder } = startedPrograms()
 
-/** Ended with the exit code for settings, and the variables named at the beginning of a line. */
+/** Expects exit code 78, and a message that has each of the variables at the start of a line. */
 const refusalOf = async (program: Program) => {
   expect(await program.ended).toMatchObject({ code: 78 })
   expect(program.stdout()).toBe('')
@@ -21,7 +21,7 @@ const refusalOf = async (program: Program) => {
   return { says: program.stderr(), names: [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!) }
 }
 
-describe('a ledger of real rooms, and a vendor that got lost', () => {
+describe('protection against mixing real and sandbox data', () => {
   let vendor: Sandbox
   let real: Record<string, string>
   beforeEach(async () => {
@@ -31,14 +31,14 @@ describe('a ledger of real rooms, and a vendor that got lost', () => {
     real = settingsFor(folder(), vendor.url)
   })
   afterEach(() => vendor.close())
-  /** Starts and ends the service, as `room-ledger serve` does with a vendor. */
+  /** Starts and stops the service with a vendor, as `room-ledger serve` would. */
   const serveOnce = async (env: Record<string, string>): Promise<void> => (await startService({ ...env, LOG_LEVEL: 'fatal' })).stop()
   const endOf = async (program: Program) => {
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0 })
   }
 
-  it('given everything but LIVE_BASE_URL, or that misspelt, then no sandbox takes its place', async () => {
+  it('does not fall back to the sandbox if only LIVE_BASE_URL is missing or misspelled', async () => {
     const { LIVE_BASE_URL, ...rest } = real
     const lost = await refusalOf(start(rest))
     expect(lost.names).toEqual(['LIVE_BASE_URL'])
@@ -48,7 +48,7 @@ describe('a ledger of real rooms, and a vendor that got lost', () => {
     expect(misspelt.says).toContain('Did you mean LIVE_BASE_URL?')
   })
 
-  it('given a ledger that was begun with a vendor, when all settings of it are lost, then it is refused; with them it goes on', async () => {
+  it('rejects a real ledger if all vendor settings are missing, and opens it once they are back', async () => {
     await serveOnce({ ...real, DATA_DIR: join(folder(), 'real') })
     const { names, says } = await refusalOf(start({ PORT: '0', DATA_DIR: join(folder(), 'real') }))
     expect(names).toEqual(['LIVE_BASE_URL'])
@@ -56,7 +56,7 @@ describe('a ledger of real rooms, and a vendor that got lost', () => {
     await serveOnce({ ...real, DATA_DIR: join(folder(), 'real') })
   })
 
-  it('given a ledger that was begun with a sandbox, then a vendor is refused there, and the sandbox goes on', async () => {
+  it('rejects a sandbox ledger with a real vendor, and still opens it with the sandbox', async () => {
     const first = start({ PORT: '0', DATA_DIR: join(folder(), 'tried') })
     await first.shows(/\/stream\n/)
     expect(first.stdout()).toContain('SANDBOX')
@@ -65,12 +65,12 @@ describe('a ledger of real rooms, and a vendor that got lost', () => {
     await start({ PORT: '0', DATA_DIR: join(folder(), 'tried') }).shows(/\/stream\n/)
   })
 
-  it('given another application than the ledger was begun with, then it is refused, whatever its checkpoints are called', async () => {
+  it('rejects a ledger of another vendor application, regardless of its checkpoint origin', async () => {
     await serveOnce(real)
     expect((await refusalOf(start({ ...real, LIVE_SDK_APP_ID: '1400000001' }))).names).toEqual(['LIVE_SDK_APP_ID'])
   })
 
-  it('given an EventStoreDB and no vendor, then a sandbox is run there only when that was allowed', async () => {
+  it('runs a sandbox on EventStoreDB only if that is explicitly allowed', async () => {
     const double = await startDouble()
     try {
       const tried = { PORT: '0', EVENT_STORE_URL: double.url }

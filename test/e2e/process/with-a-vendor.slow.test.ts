@@ -45,7 +45,7 @@ describe('the program with a vendor', () => {
   }
   const operationsOf = async (url: string, roomId: string) => (await call(`${url}/v1/rooms/${roomId}/operations`, 'GET')).body.items
 
-  it('given answers held back and a vendor that hangs, when SIGTERM comes, then each is answered, and it ends with 0 in time', async () => {
+  it('responds to all waiting requests and exits with 0 in time on SIGTERM, even if the vendor hangs', async () => {
     const { program, url } = await startWith()
     for (const roomId of ['held', 'hanging']) {
       await create(url, roomId)
@@ -72,7 +72,7 @@ describe('the program with a vendor', () => {
     expect(program.output()).not.toContain(token)
   })
 
-  it('given operations and callbacks under way, when it is killed, then after the start each operation ends and each fact stands once', async () => {
+  it('resolves every operation and records each fact once after being killed with work in flight', async () => {
     const first = await startWith({ LIVE_TIMEOUT_MS: '60000' })
     for (const roomId of ['done', 'undone', 'busy']) {
       await create(first.url, roomId)
@@ -102,7 +102,7 @@ describe('the program with a vendor', () => {
     const begin = Date.now()
     const killed = new AbortController()
     const streams = [0, 1, 2, 3].map(async (lane) => {
-      // Each is sent again at the end.
+      // Each callback is sent again at the end.
       for (let i = lane; !killed.signal.aborted; i += 4, await delay(10)) {
         if (await rename(first.url, begin + i)) {
           acknowledged.push(begin + i)
@@ -144,7 +144,7 @@ describe('the program with a vendor', () => {
     const room = async (roomId: string) => (await call(`${second.url}/v1/rooms/${roomId}`, 'GET')).body
     expect(await room('done')).toMatchObject({ owner: 'ben', status: 'active', pendingOperations: [] })
     expect(await room('undone')).toMatchObject({ owner: 'anna', status: 'active', pendingOperations: [] })
-    // Nothing was sent a second time: what the vendor did, it did once.
+    // No command was sent twice, so the vendor carried out each one at most once.
     expect(
       sandbox
         .deliveries()
@@ -175,7 +175,7 @@ describe('the program with a vendor', () => {
     expect((await call(`${url}/v1/rooms/mine`, 'GET')).body).toMatchObject({ owner: 'anna' })
   }
 
-  it('given it runs, when another one starts on its port, then that one says so and ends, and the first goes on', async () => {
+  it('keeps running when a second process fails to start on its port', async () => {
     const { url } = await startWith()
     await create(url, 'mine')
     const ownFile = engineUnderTest === 'sqlite' && { EVENT_STORE_URL: `sqlite:${join(folder(), 'second.db')}` }
@@ -184,9 +184,9 @@ describe('the program with a vendor', () => {
     expect(second.stderr()).toMatch(new RegExp(`^Port ${new URL(url).port} .* set PORT .*\\.\n$`))
   })
 
-  // A file belongs to one process. EventStoreDB is there for several: test/chaos/instances.test.ts.
+  // A SQLite file belongs to one process. Several instances on EventStoreDB are tested in test/chaos/eventstoredb.
   if (engineUnderTest === 'sqlite') {
-    it('given it runs, when a second one starts on the same file, then that one says so and ends, and the first goes on', async () => {
+    it('keeps running when a second process fails to start on its SQLite file', async () => {
       const { url } = await startWith()
       await create(url, 'mine')
       const second = start({ ...env, DATA_DIR: join(folder(), 'other') })

@@ -18,7 +18,7 @@ describe('broadcasts', () => {
   let steps: ReturnType<typeof stepsIn>
   const tell = (command: string, at: string, body: object) =>
     world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: Date.parse(at), ...body }).expect(200)
-  /** A broadcast as the vendor reports it. */
+  /** Sends the callbacks of one broadcast. */
   const broadcast = async ({ roomId, from, to, owners, totals, cause = 'DestroyByUser' }: Given): Promise<void> => {
     await tell('CreateRoom', from, { RoomInfo: { RoomId: roomId, RoomName: `Show of ${roomId}`, Owner_Account: owners[0]![0] } })
     for (const [index, [account, since]] of owners.entries()) {
@@ -42,7 +42,7 @@ describe('broadcasts', () => {
       TotalUniqueGiftSenders: 2,
       TotalLikesReceived: 40,
     })
-    // The clocks of Berlin go forward on 29 March 2026, at 01:00 UTC.
+    // In Berlin, daylight saving time starts on March 29, 2026, at 01:00 UTC.
     await broadcast({
       roomId: 'b-maya',
       from: '2026-03-28T20:00:00Z',
@@ -66,7 +66,7 @@ describe('broadcasts', () => {
   })
   afterAll(() => world.close())
 
-  it('given a room id used twice, then each life is a row, with its time, its owners and the totals of the vendor', async () => {
+  it('lists each life of a reused room ID as a row with its duration, owners, and totals', async () => {
     const { items } = await get('', { roomId: 'b-maya', sort: 'startedAt' })
     expect(items).toMatchObject([
       {
@@ -86,7 +86,7 @@ describe('broadcasts', () => {
     ])
   })
 
-  it('given a room that was handed over twice, then time counts for whoever owned it, and the totals for who owned it longest', async () => {
+  it('credits time to each owner and the totals to the longest owner', async () => {
     const { items } = await get('/summary', { by: 'owner', from: '2026-03-29T09:00:00Z', to: '2026-03-30T00:00:00Z' })
     expect(items).toMatchObject([
       { key: 'ben', seconds: 3600, broadcasts: 1, withoutStatistics: 1 },
@@ -100,7 +100,7 @@ describe('broadcasts', () => {
     ])
   })
 
-  it('given one owner or one room, then the sums are of these alone, however they are grouped', async () => {
+  it('summarizes only the selected owner or room, for every grouping', async () => {
     const period = { from: '2026-03-28T00:00:00Z', to: '2026-03-30T00:00:00Z' }
     const sums = async (query: object) =>
       (await get('/summary', { ...period, ...query })).items.map(({ key, seconds, viewers }: Record<string, unknown>) => [
@@ -109,7 +109,7 @@ describe('broadcasts', () => {
         viewers,
       ])
     expect(await sums({ owner: 'maya' })).toEqual([['maya', 21_600, 180]])
-    // She owned b-talk as long as ben, who had it first: its totals are his.
+    // She owned b-talk for as long as ben did. He owned it first, so he gets the totals.
     expect(await sums({ owner: 'maya', by: 'room' })).toEqual([
       ['b-maya', 18_000, 180],
       ['b-talk', 3600, 0],
@@ -123,13 +123,13 @@ describe('broadcasts', () => {
     expect(await sums({ owner: 'nobody' })).toEqual([])
   })
 
-  it('given a broadcast over midnight, and a day of 23 hours, then each day has its time, and the totals are on the day of the end', async () => {
+  it('splits time at midnight, also on a 23-hour day, and assigns the totals to the day of the end', async () => {
     const period = { from: '2026-03-27T23:00:00Z', to: '2026-03-29T22:00:00Z' }
     const days = await get('/summary', { by: 'day', zone: 'Europe/Berlin', ...period })
     expect(days.items).toMatchObject([
       // From 21:00 to 23:30, and from 23:45 to midnight.
       { key: '2026-03-28', seconds: 2.75 * 3600, broadcasts: 2, viewers: 100, giftCoins: 50 },
-      // From midnight to 03:15, of which an hour is left out; then from 12:00 to 14:00.
+      // From midnight to 03:15, minus the hour that the clock change skips, and then from 12:00 to 14:00.
       { key: '2026-03-29', seconds: 4.25 * 3600, broadcasts: 2, viewers: 80, giftCoins: 20, withoutStatistics: 1 },
     ])
     const sum = ({ items }: { items: { seconds: number }[] }) => items.reduce((total, { seconds }) => total + seconds, 0)
@@ -137,7 +137,7 @@ describe('broadcasts', () => {
     expect(sum(await get('/summary', { by: 'room', ...period }))).toBe(sum(days))
   })
 
-  it('given filters, then only what fits all of them is listed, in the order asked for', async () => {
+  it('lists only broadcasts that match all filters, in the requested order', async () => {
     const listed = async (query: object) =>
       (await get('', query)).items.map(({ roomId, life }: { roomId: string; life: number }) => `${roomId} ${life}`)
     const period = { from: '2026-03-28T00:00:00Z', to: '2026-03-30T00:00:00Z' }
@@ -153,7 +153,7 @@ describe('broadcasts', () => {
     await world.api('get', '/v1/broadcasts/summary?by=day&zone=Mars').expect(400)
   })
 
-  it('given lives of one room that are equally long, then they stand in the order of their numbers, on whatever page', async () => {
+  it('orders equally long lives of one room by life number, across pages', async () => {
     for (const [sort, lives] of [
       ['seconds', [1, 2]],
       ['-seconds', [2, 1]],
@@ -165,7 +165,7 @@ describe('broadcasts', () => {
     }
   })
 
-  it('given a broadcast that is still live, then it has no end, and its time so far is in the sums', async () => {
+  it('shows no end for a live broadcast, and includes its time so far in the summary', async () => {
     const from = new Date(Date.now() - hour).toISOString()
     await broadcast({ roomId: 'b-live', from, owners: [['zoe']] })
     expect((await get('', { status: 'live', owner: 'zoe' })).items).toMatchObject([{ status: 'live', endedAt: null, seconds: null }])
@@ -174,7 +174,7 @@ describe('broadcasts', () => {
     expect(Math.abs(sum.seconds - 3600)).toBeLessThan(60)
   })
 
-  it('given lost callbacks, then what is not known is said and not guessed, and a late one corrects the row', async () => {
+  it('reports what lost callbacks leave unknown instead of guessing, and corrects the row when one arrives late', async () => {
     await broadcast({ roomId: 'b-lost', from: '2026-02-01T10:00:00Z', owners: [['ann']] })
     await broadcast({ roomId: 'b-lost', from: '2026-02-01T12:00:00Z', to: '2026-02-01T13:00:00Z', owners: [['ann']] })
     const before = await get('', { roomId: 'b-lost', sort: 'startedAt' })
@@ -199,7 +199,7 @@ describe('broadcasts', () => {
     expect(corrected.items[0]).toMatchObject({ life: 1, seconds: 3600, cause: 'DestroyBySystem', uncertain: false })
   })
 
-  it('given format=csv, then there is a line for each broadcast, and ids stay as they are in a spreadsheet', async () => {
+  it('exports one CSV line per broadcast, with IDs that a spreadsheet leaves unchanged', async () => {
     await broadcast({ roomId: '0042', from: '2026-01-01T10:00:00Z', to: '2026-01-01T11:00:00Z', owners: [['7123456789012345678']] })
     const { text, headers } = await world.api('get', '/v1/broadcasts?format=csv&roomId=0042').expect(200)
     expect(headers['content-type']).toContain('text/csv')
@@ -212,7 +212,7 @@ describe('broadcasts', () => {
     await world.api('get', '/v1/broadcasts?bom=true').expect(400)
   })
 
-  it('given a key without the scope, then nothing is shown', async () => {
+  it('shows nothing to a key without the scope', async () => {
     expect((await steps.room('b-talk')).status).toBe('destroyed')
     await world.anonymous.get('/v1/broadcasts').expect(401)
   })

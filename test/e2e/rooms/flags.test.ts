@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('what a list of rooms says to look at', () => {
+describe('flags and filters in lists', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -11,8 +11,8 @@ describe('what a list of rooms says to look at', () => {
   })
   afterAll(() => world.close())
 
-  it('given a change of owners that was missed, when rooms are listed, then that room alone is marked, and says when the vendor was heard', async () => {
-    // The vendor knows neither of the rooms: what it would say of them is not the matter here.
+  it('flags only the room with a missed owner change, and shows when the vendor last reported on it', async () => {
+    // The vendor knows neither room. Its view of them is irrelevant to this test.
     await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
     const begun = Date.now() - 10_000
     for (const RoomId of ['marked', 'plain']) {
@@ -43,7 +43,7 @@ describe('what a list of rooms says to look at', () => {
     expect(vendorHeardAt).toBe(recordedAt)
   })
 
-  it('given callbacks that come late while a client polls, when it asks with the time of its last answer, then it misses no room', async () => {
+  it('misses no room for a client that polls with recordedUntil while late callbacks arrive', async () => {
     const rooms = Array.from({ length: 60 }, (_, n) => `polled-${n}`)
     const told = Promise.all(
       rooms.map((RoomId, n) =>
@@ -70,11 +70,11 @@ describe('what a list of rooms says to look at', () => {
     await told
     await poll()
     expect(rooms.filter((roomId) => !seen.has(roomId))).toEqual([])
-    // The rooms of the last millisecond come again; all others were seen.
+    // Only the rooms of the last millisecond are returned again.
     expect(await poll()).toBeLessThan(rooms.length)
   })
 
-  it('given operations that ended and others, when some statuses are asked for, then exactly those come', async () => {
+  it('returns exactly the operations with the requested statuses', async () => {
     await steps.faults()
     await steps.prepare('change-owner', 'asked')
     await steps.faults({ drop: 1 })

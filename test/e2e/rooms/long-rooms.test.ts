@@ -14,18 +14,18 @@ import { stepsIn } from '../../support/steps.js'
 import { readLogOf } from '../../support/test-store.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('a room with a long past', () => {
+describe('a room with a long history', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld()
-    // The vendor knows none of these rooms: a look at it would add facts.
+    // The vendor knows none of these rooms, so a reconciliation check would add facts.
     await stepsIn(world).faults({ http502: 1 })
   })
   afterAll(() => world.close())
 
   const startedAt = Date.now() - 3_600_000
   let rooms = 0
-  /** A room of which each broadcast has ten callbacks. */
+  /** Builds a room with ten callbacks per broadcast. */
   const newRoom = () => {
     const run = `long-${startedAt}-${(rooms += 1)}`
     const bodyOf = (n: number) => ({ ...callbackAt({ run, shape: 'reused', rooms: 1, startedAt }, n), EventTime: startedAt + n * 400 })
@@ -42,7 +42,7 @@ describe('a room with a long past', () => {
     return createRoomSnapshotStore(db).read(roomId)
   }
 
-  it('given lost, late and doubled callbacks and a restart, then room, owners and history are those of the reference model', async () => {
+  it('matches the reference model in room, owners, and history after lost, late, and duplicate callbacks and a restart', async () => {
     const length = 160
     const mishaps = fc.array(fc.record({ n: fc.nat(length - 1), delay: fc.nat(length), kind: fc.constantFrom('lost', 'late', 'again') }))
     let summarised = 0
@@ -78,10 +78,10 @@ describe('a room with a long past', () => {
       { numRuns: casesOf(20), endOnFailure: true },
     )
     expect(summarised).toBeGreaterThan(0)
-    // Thousands of callbacks, one after another: on the double of EventStoreDB and a busy machine they take five minutes.
+    // Thousands of sequential callbacks take five minutes on the EventStoreDB double when the machine is busy.
   }, 900_000)
 
-  /** A room in its eighth life that has a summary, in a service that holds nothing of it. */
+  /** Creates a room in its eighth life that has a snapshot in the index and is not cached by the service. */
   const summarisedRoom = async () => {
     const room = newRoom()
     for (let n = 0; n < 75; n += 1) {
@@ -92,7 +92,7 @@ describe('a room with a long past', () => {
     return room
   }
 
-  it('given a summary that is not as it was written, when the room is read, then the answer is right, and the summary is rebuilt', async () => {
+  it('responds correctly and rebuilds the snapshot if the snapshot was corrupted', async () => {
     const { roomId } = await summarisedRoom()
     using db = openIndex()
     db.prepare(`UPDATE room_states SET state = json_set(state, '$.life.life', 70) WHERE room_id = ?`).run(roomId)
@@ -100,7 +100,7 @@ describe('a room with a long past', () => {
     expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
   })
 
-  it('given a wrong summary with a right checksum, when the room is read whole, then it is found and rebuilt', async () => {
+  it('detects and rebuilds a wrong snapshot with a valid checksum when the whole room is read', async () => {
     const { roomId } = await summarisedRoom()
     const { state, ...place } = summaryOf(roomId)!
     using db = openIndex()
@@ -111,7 +111,7 @@ describe('a room with a long past', () => {
     expect(summaryOf(roomId)).toMatchObject({ state: { life: { life: 8 } } })
   })
 
-  it('given no summaries, when the service starts, then it takes callbacks and builds them', async () => {
+  it('accepts callbacks and builds the snapshots if they are missing at startup', async () => {
     const { roomId, send } = await summarisedRoom()
     await world.restart({}, () => rmSync(join(world.folder, 'derived'), { recursive: true }))
     await send(75)

@@ -12,7 +12,7 @@ describe('the main job', () => {
       .set('Prefer', 'wait=10')
       .send({ roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First', reason: 'opening night' })
 
-  it('given a create with a value that no callback carries, then the vendor is asked for it at once', async () => {
+  it('reads the room from the vendor right after a create with a value that no callback reports', async () => {
     await world
       .api('post', '/v1/rooms')
       .set('Prefer', 'wait=10')
@@ -25,7 +25,7 @@ describe('the main job', () => {
     expect(body.info.activityStatus).toBe(3)
   })
 
-  it('given a new room, when its owner is changed, then the operation is confirmed and room, history and trail tell', async () => {
+  it('confirms an owner change and shows it in the room, the history, and the owner trail', async () => {
     const created = await create('main-1')
     expect(created.status).toBe(200)
     expect(created.body).toMatchObject({
@@ -95,7 +95,7 @@ describe('the main job', () => {
     expect(ownerships.body.items).toContainEqual(expect.objectContaining({ roomId: 'main-1', until: owners.body.items[1].since }))
   })
 
-  it('given a room, when it is updated with a notice, then what no callback carries is read and the operation is confirmed', async () => {
+  it('confirms an update of the notice by reading the room, because no callback reports it', async () => {
     await create('main-2')
     const updated = await world
       .api('patch', '/v1/rooms/main-2')
@@ -107,7 +107,7 @@ describe('the main job', () => {
     expect(room.body.info).toMatchObject({ roomName: 'Second', notice: 'On air at seven' })
   })
 
-  it('given a room, when a command changes nothing, then it is confirmed all the same', async () => {
+  it('confirms a command that changes nothing', async () => {
     await create('main-3')
     const updated = await world.api('patch', '/v1/rooms/main-3').set('Prefer', 'wait=10').send({ roomName: 'First' })
     expect(updated.body).toMatchObject({ status: 'confirmed' })
@@ -115,7 +115,7 @@ describe('the main job', () => {
     expect(again.body).toMatchObject({ status: 'confirmed' })
   })
 
-  it('given a room, when it is dissolved and the id used again, then a second life begins', async () => {
+  it("begins a second life when a destroyed room's ID is used again", async () => {
     await create('main-4')
     const destroyed = await world.api('delete', '/v1/rooms/main-4?reason=over').set('Prefer', 'wait=10')
     expect(destroyed.body).toMatchObject({ kind: 'destroy-room', status: 'confirmed', reason: 'over' })
@@ -131,7 +131,7 @@ describe('the main job', () => {
     expect(room.body).toMatchObject({ status: 'active', life: 2, owner: 'anna', destroyedAt: null })
   })
 
-  it('given a command for a room that the vendor does not have, then the refusal is a problem that names the operation', async () => {
+  it('responds with a problem that names the operation if the vendor does not have the room', async () => {
     const refused = await world.api('delete', '/v1/rooms/nowhere')
     expect(refused.status).toBe(404)
     expect(refused.headers['content-type']).toContain('application/problem+json')
@@ -141,7 +141,7 @@ describe('the main job', () => {
     expect((await world.api('get', '/v1/rooms/nowhere')).status).toBe(404)
   })
 
-  it('given an Idempotency-Key, when the command is repeated, then it is the same operation; with another body it is refused', async () => {
+  it('returns the same operation for a repeated Idempotency-Key, and rejects the key with another body', async () => {
     await create('main-5')
     const send = (newOwner: string) =>
       world.api('put', '/v1/rooms/main-5/owner').set('Idempotency-Key', 'k-1').set('Prefer', 'wait=10').send({ newOwner })
@@ -154,7 +154,7 @@ describe('the main job', () => {
     expect(operations.body.items.map((operation: { kind: string }) => operation.kind)).toEqual(['change-owner', 'create-room'])
   })
 
-  it('given an ETag, when the room has changed since, then If-Match refuses; our own requests leave the ETag alone', async () => {
+  it('rejects a stale If-Match, and does not change the ETag for our own requests', async () => {
     await create('main-6')
     const { etag } = (await world.api('get', '/v1/rooms/main-6')).headers
     await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).set('Prefer', 'wait=10').send({ newOwner: 'ben' }).expect(200)
@@ -163,7 +163,7 @@ describe('the main job', () => {
     expect(refused.body.type).toBe('/problems/precondition-failed')
   })
 
-  it('given a life in the ledger, when the service restarts, then rooms, trails, ETags and lists are the same', async () => {
+  it('serves the same rooms, trails, ETags, and lists after a restart', async () => {
     const read = async () => {
       const bodies = await Promise.all(
         [
@@ -186,7 +186,7 @@ describe('the main job', () => {
     await world.restart()
     expect(await read()).toEqual(before)
     const after = await caughtUp()
-    // A projection that had started over would have handled events again.
+    // A projection that had restarted from the beginning would have processed the events again.
     expect(after.body.items).toMatchObject(
       body.items.map(({ name, epoch, eventsProcessed }: Record<string, unknown>) => ({ name, epoch, eventsProcessed })),
     )

@@ -3,10 +3,10 @@ import { callbackAt } from '../../bench/generator/series.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const t0 = Date.UTC(2026, 2, 3, 12)
-/** So many seconds after noon on March 3rd. */
+/** Returns the time that is this many seconds after noon on March 3. */
 const at = (seconds: number): string => new Date(t0 + 1000 * seconds).toISOString()
 
-describe('looking back', () => {
+describe('point-in-time queries', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld()
@@ -30,7 +30,7 @@ describe('looking back', () => {
   const owners = async (roomId: string, query: object) => (await get(`/v1/rooms/${roomId}/owners`, query)).body
   const history = async (roomId: string, query: object) => (await get(`/v1/rooms/${roomId}/history`, query)).body.items
   const owned = async (account: string, query: object) => (await get(`/v1/accounts/${account}/ownerships`, query)).body.items
-  /** When each fact was recorded, in that order, once so many are in the history. */
+  /** Waits until the history has the given number of facts, and returns their recording times in order. */
   const recorded = async (roomId: string, count: number): Promise<string[]> => {
     const entries = await eventually(
       () => history(roomId, {}),
@@ -38,12 +38,12 @@ describe('looking back', () => {
     )
     return entries.map(({ recordedAt }: { recordedAt: string }) => recordedAt)
   }
-  /** The clock of recording moves on, so that what comes next is known later. */
+  /** Waits for the clock to advance, so that the next event gets a later `recordedAt`. */
   const later = () => new Promise((resolve) => setTimeout(resolve, 5))
   const intervals = ({ items }: { items: { to: string; since: string; until: string; late: boolean }[] }) =>
     items.map(({ to, since, until, late }) => [to, since, until, late])
 
-  it('given a room of many broadcasts, when its pages are read, then they are those of all that is known', async () => {
+  it('returns the same pages for a room with many broadcasts as a read of its full history', async () => {
     const series = { run: 'two-times', shape: 'reused', rooms: 1, startedAt: t0 } as const
     const roomId = 'two-times-0'
     const lines = Array.from({ length: 100 }, (_, n) => JSON.stringify({ body: { ...callbackAt(series, n), EventTime: t0 + 1000 * n } }))
@@ -56,7 +56,7 @@ describe('looking back', () => {
       }
       return pages.flatMap(({ items }) => items)
     }
-    // To look back, all of the room is read.
+    // A point-in-time query reads the whole room.
     const knownAt = new Date().toISOString()
     const whole = await pagesOf('history', { knownAt, limit: 200 })
     expect(whole).toHaveLength(100)
@@ -65,7 +65,7 @@ describe('looking back', () => {
     expect(await pagesOf('owners', {})).toEqual(await pagesOf('owners', { knownAt, limit: 200 }))
   })
 
-  describe('on a room with a callback that was late', () => {
+  describe('on a room with a late callback', () => {
     const roomId = 'two-times late'
     let known: string[]
     beforeAll(async () => {
@@ -77,7 +77,7 @@ describe('looking back', () => {
       known = await recorded(roomId, 3)
     })
 
-    it('given a time before the late one was known, when asked who owned the room between, then it is who was known then', async () => {
+    it('returns the owner that was known before the late callback arrived', async () => {
       expect(await room(roomId, { at: at(6) })).toMatchObject({ owner: 'bruno', updatedAt: at(5), status: 'active' })
       expect(await room(roomId, { at: at(6), knownAt: known[1] })).toMatchObject({
         owner: null,
@@ -89,7 +89,7 @@ describe('looking back', () => {
       expect(await room(roomId, { knownAt: known[1] })).toMatchObject({ owner: 'clara', revision: 1 })
     })
 
-    it('given each pair of times, when the trail is asked for, then gaps, ends and lateness are of what is seen', async () => {
+    it('computes gaps, ends, and late flags from the facts that are visible at each pair of times', async () => {
       expect(await owners(roomId, { knownAt: known[1] })).toMatchObject({
         continuous: false,
         gaps: [{ expected: 'agnes', found: 'bruno' }],
@@ -114,7 +114,7 @@ describe('looking back', () => {
       expect(intervals(await owners(roomId, { at: at(9) }))).toEqual(intervals(now))
     })
 
-    it('given each pair of times, when the history is asked for, then each entry stands among those that are seen', async () => {
+    it('computes history entries from the facts that are visible at each pair of times', async () => {
       const now = await history(roomId, {})
       const owners = (items: { changes: { before: string }[] }[]) => items.map(({ changes }) => changes[0]?.before)
       expect(owners(now)).toEqual([null, 'bruno', null])
@@ -126,7 +126,7 @@ describe('looking back', () => {
       expect(await history(roomId, { at: at(6), types: 'OwnerChanged' })).toEqual([now[2]])
     })
 
-    it('given each pair of times, when ownerships are asked for, then they are those that hold then, of what was known', async () => {
+    it('returns the ownerships that applied and were known at each pair of times', async () => {
       const expectRooms = async (account: string, query: object, found: object[]) =>
         expect((await owned(account, query)).filter((one: { roomId: string }) => one.roomId === roomId)).toMatchObject(found)
       await expectRooms('bruno', { at: at(6) }, [{ since: at(5), until: null, link: 'continuous', certain: true }])
@@ -140,7 +140,7 @@ describe('looking back', () => {
       await expectRooms('bruno', { knownAt: known[2] }, [{ since: at(5), until: at(9) }])
     })
 
-    it('given a time that has yet to come, when asked, then nobody knows it', async () => {
+    it('rejects a time in the future', async () => {
       for (const field of ['at', 'knownAt']) {
         for (const part of ['', '/history', '/owners']) {
           const { status, body } = await get(`/v1/rooms/${encodeURIComponent(roomId)}${part}`, { [field]: '2999-01-01T00:00:00Z' })
@@ -149,7 +149,7 @@ describe('looking back', () => {
       }
     })
 
-    it('given a view of another time, when its headers are read, then none lets it pass for the room of now', async () => {
+    it('sends no header that would let a past view pass for the current room', async () => {
       const now = await get(`/v1/rooms/${roomId}`)
       expect(now.headers['etag']).toBe('"2"')
       const past = await get(`/v1/rooms/${roomId}`, { at: at(6) }).set('If-None-Match', '"2"')
@@ -159,17 +159,17 @@ describe('looking back', () => {
       expect(past.headers['ledger-position']).toBe(past.body.position)
     })
 
-    it('given a position, when a look back waits for it, then it answers', async () => {
+    it('supports minPosition', async () => {
       const { body } = await get(`/v1/rooms/${roomId}`)
       expect((await get(`/v1/rooms/${roomId}/owners`, { at: at(6), minPosition: body.position })).status).toBe(200)
     })
 
-    it('given a time between two milliseconds or with an offset, when asked, then further digits are cut and it is the same moment', async () => {
+    it('drops digits beyond milliseconds and accepts an offset', async () => {
       expect(await room(roomId, { at: at(4).replace('.000Z', '.9999999Z') })).toMatchObject({ owner: 'agnes' })
       expect(await room(roomId, { at: '2026-03-03T14:00:05+02:00' })).toMatchObject({ owner: 'bruno' })
     })
 
-    it('given times before anything was, or was known, when asked, then it is not known at that time', async () => {
+    it('reports the room as not known at a time before it existed or was recorded', async () => {
       const times = [
         { at: at(-0.001) },
         { knownAt: new Date(Date.parse(known[0]!) - 1).toISOString() },
@@ -187,14 +187,14 @@ describe('looking back', () => {
     })
   })
 
-  it('given a room id that was used again, when asked about any time of it, then it is the life of then', async () => {
+  it('returns the life that was current at the requested time for a reused room ID', async () => {
     const roomId = 'two-times again'
     await created(roomId, 0)
     await renamed(roomId, 1, 'Second')
     await destroyed(roomId, 10)
     await renamed(roomId, 11, 'After its end')
     await created(roomId, 20, 'dorit')
-    // At least: a fact about a destroyed room makes the service ask the vendor.
+    // There may be more facts, because a fact about a destroyed room triggers a reconciliation check.
     await recorded(roomId, 5)
     expect(await room(roomId, { at: at(9.999) })).toMatchObject({ life: 1, status: 'active', owner: 'agnes', destroyedAt: null })
     expect(await room(roomId, { at: at(0.5) })).toMatchObject({ info: { roomName: 'First' } })
@@ -212,7 +212,7 @@ describe('looking back', () => {
     expect(await owned('dorit', { at: at(25) })).toMatchObject([{ roomId, life: 2, since: at(20) }])
   })
 
-  it('given a change after the end, when the end was not known yet, then the room was that account’s, as known then', async () => {
+  it('shows a change after a destroy as applied at a time when the destroy was not yet known', async () => {
     const roomId = 'two-times lost end'
     await created(roomId, 0)
     await changed(roomId, 6, 'agnes', 'zelda')
@@ -225,7 +225,7 @@ describe('looking back', () => {
     expect(await owned('zelda', { at: at(7), knownAt: known[1] })).toMatchObject([{ roomId }])
   })
 
-  it('given an operation, when asked what was known before its end, then it was on its way', async () => {
+  it('shows an operation as pending at a time before its outcome was known', async () => {
     const roomId = 'two-times-operation'
     const body = { roomId, seatTemplate: 'Karaoke', owner: 'agnes' }
     const answer = await world.api('post', '/v1/rooms').set('Prefer', 'wait=10').send(body)
@@ -238,7 +238,7 @@ describe('looking back', () => {
     expect(await room(roomId, {})).toMatchObject({ owner: 'bruno', pendingOperations: [] })
   })
 
-  it('given many rooms of an account, when they are read page by page while others come, then each stands once', async () => {
+  it("returns each of an account's rooms once while rooms are added between pages", async () => {
     const ids = Array.from({ length: 7 }, (_, n) => `two-times page ${n}`)
     for (const [n, id] of ids.entries()) {
       await created(id, n, 'pavel')
@@ -253,7 +253,7 @@ describe('looking back', () => {
       const { body } = await get('/v1/accounts/pavel/ownerships', { at: at(5), limit: 2, ...(cursor && { cursor }) })
       found.push(...body.items.map(({ roomId }: { roomId: string }) => roomId))
       cursor = body.nextCursor
-      // One that is behind, and one that is gone: neither moves the others.
+      // One room is added before the cursor, and one is destroyed. Neither shifts the other rooms.
       if (found.length === 2) {
         await created('two-times page !', 1, 'pavel')
         await destroyed(ids[0]!, 4)
@@ -262,7 +262,7 @@ describe('looking back', () => {
     expect(found).toEqual(ids.slice(0, 6))
   })
 
-  it('given the pages of a history, when a fact comes between them, then they go on where they were', async () => {
+  it('continues a history from its cursor when a fact arrives between pages', async () => {
     const roomId = 'two-times pages'
     await created(roomId, 0)
     for (let n = 1; n < 6; n += 1) {
@@ -277,7 +277,7 @@ describe('looking back', () => {
     expect(times).toEqual([at(0), at(1), at(2), at(3), at(4), at(0.5)])
   })
 
-  it('given a room that nobody knows, when asked about a time, then it is not found', async () => {
+  it('responds with 404 for an unknown room', async () => {
     for (const path of ['', '/history', '/owners']) {
       const { status, body } = await get(`/v1/rooms/two-times-nobody${path}`, { at: at(0) })
       expect([status, body.type]).toEqual([404, '/problems/not-found'])
@@ -286,7 +286,7 @@ describe('looking back', () => {
   })
 
   const badTimes = ['', 'now', '2026-03-03', '2026-03-03T12:00:00', '2026-02-30T00:00:00Z', '1772539200', '9999-12-31T23:59:59-01:00']
-  it.each(badTimes)('given %j as a time, when asked, then the field is named', async (bad) => {
+  it.each(badTimes)('rejects the time %j and names the field', async (bad) => {
     for (const field of ['at', 'knownAt']) {
       for (const path of ['rooms/x', 'rooms/x/history', 'rooms/x/owners', 'accounts/x/ownerships']) {
         const { status, body } = await get(`/v1/${path}`, { [field]: bad })
@@ -298,7 +298,7 @@ describe('looking back', () => {
     expect(Object.keys(twice.body.errors)).toEqual(['at'])
   })
 
-  it('given a cursor of another list, when ownerships are asked for, then it is refused', async () => {
+  it('rejects an ownerships cursor that belongs to another list', async () => {
     const foreign = Buffer.from(JSON.stringify(['x'])).toString('base64url')
     for (const cursor of [foreign, 'x', Buffer.from('["a",-1]').toString('base64url')]) {
       const { status, body } = await get('/v1/accounts/agnes/ownerships', { at: at(0), cursor })

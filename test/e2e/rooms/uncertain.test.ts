@@ -3,10 +3,10 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 import { stepsIn } from '../../support/steps.js'
 
 const t0 = Date.UTC(2026, 2, 26, 12)
-/** So many seconds after noon. */
+/** Returns the time that is this many seconds after noon. */
 const at = (seconds: number): string => new Date(t0 + 1000 * seconds).toISOString()
 
-describe('what nobody knows', () => {
+describe('uncertain values', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -34,7 +34,7 @@ describe('what nobody knows', () => {
   const owners = (id: string, query: object = {}) => get(`/v1/rooms/${id}/owners`, query)
   const owned = async (account: string, query: object = {}) => (await get(`/v1/accounts/${account}/ownerships`, query)).items
 
-  it('given a change of owners that was lost, when asked about a time between, then nobody is named as if it were certain', async () => {
+  it('names no certain owner within the interval of a lost owner change', async () => {
     await created('unknown-gap', 0, 'gap-anna')
     await changed('unknown-gap', 10, 'gap-ben', 'gap-carla')
     const within = { after: at(0), by: at(10) }
@@ -57,7 +57,7 @@ describe('what nobody knows', () => {
     expect(await owned('gap-ben')).toMatchObject([{ link: 'inferred', since: null, until: at(10) }])
   })
 
-  it('given such a change, when asked about its bounds, then they are certain', async () => {
+  it('names a certain owner at the bounds of that interval', async () => {
     const early = await room('unknown-gap', { at: at(0) })
     expect([early.owner, early.uncertain]).toEqual(['gap-anna', undefined])
     const late = await room('unknown-gap', { at: at(10) })
@@ -67,7 +67,7 @@ describe('what nobody knows', () => {
     expect(await owned('gap-anna', { at: at(10) })).toEqual([])
   })
 
-  it('given such a change, when it comes after all, then the gap is closed, and all is certain', async () => {
+  it('closes the gap and removes the uncertainty when the lost change arrives', async () => {
     await created('unknown-closed', 0, 'anna')
     await changed('unknown-closed', 10, 'ben', 'carla')
     await changed('unknown-closed', 4, 'anna', 'ben')
@@ -75,7 +75,7 @@ describe('what nobody knows', () => {
     expect((await owners('unknown-closed')).continuous).toBe(true)
   })
 
-  it('given an owner that only a destroy names, a bare number, then the room shows it, and it is an owner of the trail', async () => {
+  it('shows an owner that only a destroy names, even as a bare number, in the room and the trail', async () => {
     const body = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Operator_Account":"admin","RoomId":"unknown-last","EventType":"DestroyByUser","EventTime":${t0},"RoomInfo":{"RoomName":"n","Owner_Account":144115216631667826}}`
     await world.callback(body, { command: 'Live.CallbackAfterDestroyRoom' }).expect(200)
     expect(await room('unknown-last')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
@@ -85,7 +85,7 @@ describe('what nobody knows', () => {
     })
   })
 
-  it('given a destroy that names another owner than the chain, then it is a gap', async () => {
+  it('reports a gap if a destroy names a different owner than the trail', async () => {
     await created('unknown-other', 0, 'anna')
     await destroyed('unknown-other', 9, { Owner_Account: 'ben', RoomName: 'Last' })
     expect(await room('unknown-other')).toMatchObject({ owner: 'ben', info: { roomName: 'Last' } })
@@ -107,7 +107,7 @@ describe('what nobody knows', () => {
     })
   })
 
-  it('given what a look at the vendor found changed, when asked about a time between, then it is uncertain field by field', async () => {
+  it('reports each field that a reconciliation check found changed as uncertain within the interval', async () => {
     await steps.create('unknown-look').set('Prefer', 'wait=10').expect(200)
     const before = new Date().toISOString()
     await steps.faults({ drop: 1 })
@@ -146,7 +146,7 @@ describe('what nobody knows', () => {
   })
 
   it.each(Array.from({ length: 6 }, (_, n) => [n]))(
-    'given two and three changes of owners in one millisecond, in any order, then they stand in their chain (%i)',
+    'chains two or three owner changes in the same millisecond in any arrival order (%i)',
     async (n) => {
       const links: readonly (readonly [from: string, to: string])[] = [
         ['a', 'b'],
@@ -170,7 +170,7 @@ describe('what nobody knows', () => {
     },
   )
 
-  it('given a room id used again within a second, the create known to the second, then the second life begins with the destroy', async () => {
+  it('begins the second life at the destroy if a room ID is reused within the second of its CreateTime', async () => {
     await created('unknown-second', 0, 'anna')
     await destroyed('unknown-second', 5.3)
     await created('unknown-second', undefined, 'ben', { CreateTime: (t0 + 5000) / 1000 })
@@ -186,7 +186,7 @@ describe('what nobody knows', () => {
     expect(history[2]).toMatchObject({ type: 'RoomCreated', occurredAt: at(5.3), life: 2 })
   })
 
-  it('given what we asked for, then the history says who asked, on whose behalf, and why; what others did does not', async () => {
+  it('shows the requester, On-Behalf-Of, and reason in the history only for our own commands', async () => {
     await steps.create('unknown-asked').set('Prefer', 'wait=10').expect(200)
     const by = { kind: 'apiKey', id: 'all', onBehalfOf: 'mia' }
     const change = world.api('put', '/v1/rooms/unknown-asked/owner').set('Prefer', 'wait=10').set('On-Behalf-Of', 'mia')
@@ -206,7 +206,7 @@ describe('what nobody knows', () => {
     expect(of('RoomUpdated')).not.toHaveProperty('reason')
   })
 
-  it('given a room with a lost callback, then the printed report and the export say so in words', async () => {
+  it('explains a lost callback in the printed report and the export', async () => {
     const report = await world.api('get', '/v1/audit/report').query({ roomId: 'unknown-gap' }).expect(200)
     const words = `unknown between ${at(0)} and ${at(10)}`
     expect(report.text).toContain(`Life 1: owner ${words}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)

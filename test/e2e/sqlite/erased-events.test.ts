@@ -18,7 +18,7 @@ interface Shown {
 
 const forget = (text: string): string => text.replaceAll(/(?<![A-Za-z0-9])ann(?![A-Za-z0-9])/g, 'erased:1')
 
-/** Erases what names `ann`, in the file itself, and leaves alone what clients and consumers hold. */
+/** Erases `ann` directly in the SQLite file, without updating the cursors that clients and consumers hold. */
 const eraseAnn = (folder: string): void => {
   const file = join(folder, 'room-ledger.db')
   const db = new DatabaseSync(file)
@@ -47,14 +47,14 @@ const eraseAnn = (folder: string): void => {
   rmSync(join(folder, 'derived'), { recursive: true })
 }
 
-describe('given events that are erased while clients hold their cursors', () => {
+describe('cursors for erased events', () => {
   let world: World
   let before: readonly Shown[]
   let position: string
   let owners: { readonly items: readonly { readonly eventId: string; readonly link: string }[]; readonly nextCursor: string }
   const read = async (after: string, query = ''): Promise<readonly Shown[]> =>
     (await world.api('get', `/v1/events?after=${after}&limit=500${query}`).expect(200)).body.events
-  /** As releases 9db1f1e and 965de60 made them. */
+  /** Builds a cursor in the format of releases 9db1f1e and 965de60. */
   const earlier = ({ id, revision, subject }: Shown): string =>
     Buffer.from(`${before[0]!.id.slice(0, 8)}${id.slice(0, 8)}${revision}@${subject}`).toString('base64url')
 
@@ -80,13 +80,13 @@ describe('given events that are erased while clients hold their cursors', () => 
   })
   afterAll(() => world.close())
 
-  it('then no cursor or position ever held a name', () => {
+  it('never contained a name', () => {
     for (const opaque of [position, ...before.map(({ cursor }) => cursor)]) {
       expect(Buffer.from(opaque, 'base64url').toString('latin1')).not.toMatch(/ann|music/)
     }
   })
 
-  it('then each goes on behind its event, as those of earlier releases do, or before it', async () => {
+  it('resume after or before their event, including cursors from earlier releases', async () => {
     const now = await read('start')
     expect(now.map(({ revision }) => revision)).toEqual(before.map(({ revision }) => revision))
     expect(JSON.stringify(now)).not.toMatch(/\bann\b|live_ann\b/)
@@ -97,7 +97,7 @@ describe('given events that are erased while clients hold their cursors', () => 
     }
   })
 
-  it('then a list of owners goes on behind the one that was erased, or begins again', async () => {
+  it('continue a list of owners after the erased owner, or restart the list', async () => {
     const [{ eventId, link }] = owners.items as [(typeof owners.items)[0]]
     const ownersFrom = async (cursor: string) =>
       (await world.api('get', `/v1/rooms/music/owners?cursor=${cursor}`).expect(200)).body.items.map(({ to }: { to: string }) => to)
@@ -105,19 +105,19 @@ describe('given events that are erased while clients hold their cursors', () => 
     expect(await ownersFrom(Buffer.from(JSON.stringify([eventId, link])).toString('base64url'))).toEqual(['erased:1', 'ben'])
   })
 
-  it('then a consumer that stands at one goes on, and is the same to the client that registers it again', async () => {
+  it('let a consumer continue, and let its client register it again', async () => {
     const { events } = (await world.api('get', '/v1/consumers/reader/events?limit=500').expect(200)).body
     expect(events).toEqual((await read('start')).slice(2))
     await world.api('put', '/v1/consumers/reader').send({ from: before[1]!.cursor }).expect(200)
   })
 
-  it('then a read that waits for a position in a room with another name is answered', async () => {
+  it('let a read wait for a position in a renamed room', async () => {
     expect((await world.api('get', `/v1/rooms?minPosition=${position}`)).status).toBe(200)
   })
 })
 
-describe('given deliveries that wait for a room, when its owner is erased', () => {
-  it('then they go on, and what is kept of them names nobody', async () => {
+describe('pending deliveries for a room whose owner is erased', () => {
+  it('continue, and their stored state names nobody', async () => {
     const receiver = await startReceiver(({ body }) => (body.includes('xyzzy') ? 500 : 204))
     const world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: receiver.url, DELIVERY_ALLOW: '127.0.0.1' })
     await world.api('put', '/v1/webhooks/reader').send({ url: receiver.url, from: 'start' }).expect(201)

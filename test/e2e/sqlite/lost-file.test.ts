@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('a ledger whose file is lost while the service runs', () => {
+describe('a ledger file that is lost while the service runs', () => {
   let world: World
   let file: string
   beforeEach(async () => {
@@ -30,7 +30,7 @@ describe('a ledger whose file is lost while the service runs', () => {
         renameSync(`${file}.backup`, file)
       },
     ],
-  ])('given that it is %s, then callbacks and commands get 503, the service is not ready, and reads go on', async (_, lose) => {
+  ])('makes callbacks, commands, and readiness respond with 503 when it is %s, while reads continue', async (_, lose) => {
     expect([(await tell()).status, await ready()]).toEqual([200, 200])
     lose()
     const refused = await eventually(tell, ({ status }) => status !== 200)
@@ -43,7 +43,7 @@ describe('a ledger whose file is lost while the service runs', () => {
     expect((await tell()).status).toBe(503)
   })
 
-  it('given that it is put back, then all is well by itself', async () => {
+  it('lets the service recover by itself once it is put back', async () => {
     await tell().expect(200)
     renameSync(file, `${file}.away`)
     await eventually(ready, (status) => status === 503)

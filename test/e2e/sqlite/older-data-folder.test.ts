@@ -16,14 +16,14 @@ import { startDouble } from '../../double/index.js'
 import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/world.js'
 
 /**
- * A data folder that the version before wrote: with times that it believed, callbacks that it took for others since they were
- * written anew, and an operation that it called confirmed. Made on 2026-11-29 by running that version; the key in it is only its own.
+ * A data directory that a pre-release version wrote. It contains implausible times that were accepted, reserialized duplicates that were
+ * stored as new callbacks, and an operation that was wrongly confirmed. The signing key in it is used only by this fixture.
  */
 const fixture = fileURLToPath(new URL('../../fixtures/data-folder-before-bounds.tgz', import.meta.url))
 const T = Date.UTC(2026, 2, 26, 12)
 const at = (seconds: number): string => new Date(T + 1000 * seconds).toISOString()
 
-describe('a data folder of the version before', () => {
+describe('a data directory from a pre-release version', () => {
   let folder: string
   let service: RunningService
   let sandbox: Sandbox
@@ -72,7 +72,7 @@ describe('a data folder of the version before', () => {
   const history = async (id: string) => (await get(`/v1/rooms/${id}/history?limit=500`)).items
   const chain = async (id: string) => (await owners(id)).items.map(({ to, link }: { to: string; link: string }) => [to, link])
 
-  it('given a lost callback in it, when it is opened, then the gap has bounds', async () => {
+  it('gives bounds to the gap of a lost callback', async () => {
     expect(await room('gap', `?at=${at(5)}`)).toMatchObject({
       owner: null,
       uncertain: [{ candidates: ['anna', 'ben'], after: at(0), by: at(10) }],
@@ -84,7 +84,7 @@ describe('a data folder of the version before', () => {
     ])
   })
 
-  it('given times in it that cannot be, then those facts count from when they were recorded', async () => {
+  it('orders facts with implausible times by their recording time', async () => {
     expect(await room('future-owner')).toMatchObject({ owner: 'carla', life: 1 })
     expect(await chain('future-owner')).toEqual([
       ['anna', 'first'],
@@ -98,13 +98,13 @@ describe('a data folder of the version before', () => {
     expect(wrong).toMatchObject({ claimedAt: '1970-01-01T00:00:00.001Z', timeSource: 'received', occurredAt: wrong.recordedAt, life: 1 })
   })
 
-  it('given callbacks in it that were serialised again, then each stands once', async () => {
+  it('counts reserialized duplicates once', async () => {
     expect(await room('twice')).toMatchObject({ life: 1, owner: 'ben' })
     expect((await history('twice')).map(({ type }: { type: string }) => type)).toEqual(['RoomCreated', 'OwnerChanged'])
     expect(await owners('twice')).toMatchObject({ continuous: true, items: [{ to: 'anna' }, { to: 'ben' }] })
   })
 
-  it('given such a callback once more, as it came or serialised again, then it adds nothing', async () => {
+  it('ignores such a callback when it arrives again in either form', async () => {
     const body = {
       CallbackCommand: 'Live.CallbackAfterChangeOwner',
       RoomId: 'twice',
@@ -131,12 +131,12 @@ describe('a data folder of the version before', () => {
     expect((await room('twice')).revision).toBe(before)
   })
 
-  it('given what a destroy had told, then its owner counts', async () => {
+  it('uses the owner that a destroy reported', async () => {
     expect(await room('last-owner')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
     expect(await owners('last-other')).toMatchObject({ continuous: false, gaps: [{ expected: 'anna', found: 'ben' }] })
   })
 
-  it('given ties, lives within a second and late creates in it, then they come out by the rules of today', async () => {
+  it('applies the current rules to ties, lives within one second, and late creates', async () => {
     for (const id of ['tie-1', 'tie-2', 'tie-3', 'tie-4']) {
       expect((await room(id)).owner).toBe('c')
       expect((await owners(id)).continuous).toBe(true)
@@ -146,13 +146,13 @@ describe('a data folder of the version before', () => {
     expect(last).toMatchObject({ life: 1, changes: [{ field: 'owner', before: 'ann', after: 'bob', applied: true }] })
   })
 
-  it('given an operation in it that was called confirmed though nothing had happened, then it ended as accepted but not done', async () => {
+  it('reports a wrongly confirmed operation as accepted but not done', async () => {
     const { items } = await get('/v1/rooms/not-done/operations')
     expect(items[0]).toMatchObject({ kind: 'change-owner', status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })
     expect(items[0].vendor).toMatchObject({ errorCode: 0 })
   })
 
-  it('given what a look had found, then it is known only within bounds', async () => {
+  it('reports a reconciliation result only within bounds', async () => {
     const { items } = await owners('looked')
     expect(items).toMatchObject([
       { to: 'anna', until: null, untilWithin: {} },
@@ -160,12 +160,12 @@ describe('a data folder of the version before', () => {
     ])
   })
 
-  it('given a room that nothing is wrong with, then it is as it was, and who asked for what is still known', async () => {
+  it('leaves an unaffected room unchanged, including its requesters', async () => {
     expect(await room('usual')).toMatchObject({ owner: 'ben', life: 1, status: 'active' })
     expect((await owners('usual')).items.at(-1)).toMatchObject({ to: 'ben', reason: 'holiday', requestedBy: { id: 'all' } })
   })
 
-  it('given what the version before had put into quarantine, when it is replayed, then it is understood', async () => {
+  it('recognizes a quarantined callback when it is replayed', async () => {
     const { items } = await get('/v1/quarantine')
     expect(items).toHaveLength(1)
     const replayed = await request(service.url)
@@ -175,14 +175,14 @@ describe('a data folder of the version before', () => {
     expect(await room('odd')).toMatchObject({ info: { roomName: 'Odd', maxMemberCount: 300, category: [1, 2] } })
   })
 
-  it('given its log, then what was signed before is still proved', async () => {
+  it('keeps earlier checkpoints provable', async () => {
     const { body } = await ask('/v1/audit/checkpoints')
     const size = body.items.at(-1).size
     await ask('/v1/audit/checkpoints/latest').expect(200)
     await ask(`/v1/audit/proofs/consistency?from=${body.items[0].size}&to=${size}`).expect(200)
   })
 
-  it('given it is migrated to EventStoreDB, when the same is asked there, then every answer is the same', async () => {
+  it('returns the same responses after a migration to EventStoreDB', async () => {
     const { items: rooms } = await get('/v1/rooms?limit=500')
     const paths = rooms.flatMap(({ roomId }: { roomId: string }) =>
       ['', `?at=${at(5)}`, '/history?include=operations', '/owners', `/owners?at=${at(5)}`, '/operations'].map(
@@ -193,7 +193,7 @@ describe('a data folder of the version before', () => {
       ['', `?at=${at(5)}`].map((query) => `/v1/accounts/${account}/ownerships${query}`),
     )
     const all = [...paths, ...accounts, '/v1/rooms?limit=500']
-    // Each problem has an id of its own.
+    // Each problem has its own request ID.
     const answerTo = async (path: string) => ({ ...(await get(path)), requestId: undefined })
     const here = await Promise.all(all.map(answerTo))
     await service.stop()

@@ -18,7 +18,7 @@ const startedAt = Date.now() - 3_600_000
 interface Running {
   readonly url: string
   stop(): Promise<void>
-  /** Of a program what it said, once it has ended. */
+  /** Waits for a program to exit and returns its output. */
   output?(): string
 }
 type Start = (folder: string, env: Readonly<Record<string, string>>) => Promise<Running>
@@ -32,12 +32,12 @@ const asProgram: Start = async (folder, env) => {
   return { url: await urlOf(program), stop, output: program.output }
 }
 
-/** The service on a SQLite file, as an operator runs it, stops it and puts files in its place. */
+/** These tests run the service on SQLite, stop it, and replace its files, as an operator would. */
 describe.each<[string, () => Promise<SinkForTest>, Start]>([
   ['a directory', directoryForTest, inThisProcess],
-  // Node learns of its authority when a process begins.
+  // Node loads extra certificate authorities only at process start.
   ['an HTTPS address', httpsForTest, asProgram],
-])('checkpoints that also go to %s', (_, openSink, usual) => {
+])('checkpoints that are copied to %s', (_, openSink, usual) => {
   let folder: string
   let file: string
   let sink: SinkForTest
@@ -86,7 +86,7 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
   const files = ['', '-head']
   const leftovers = ['-wal', '-shm']
 
-  it('given a backup that is put back, then nothing is signed any more, which is said everywhere, and rooms are still served', async () => {
+  it('stops signing after a backup is restored, reports that everywhere, and still serves rooms', async () => {
     const first = await start()
     await first.send(5)
     await eventually(
@@ -126,7 +126,7 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
     expect(await restored.metrics()).toMatch(/^room_ledger_audit_refused 1$/m)
     const { roomId } = callbackOf(10_000, 0, startedAt)
     expect((await restored.call(`${restored.url}/v1/rooms/${roomId}`, 'GET')).status).toBe(200)
-    // More events do not repair it: what comes now is another history.
+    // New events do not repair the log, because they form a different history.
     await restored.send(20)
     await eventually(
       async () => (await restored.signing()).size,
@@ -141,7 +141,7 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
     expect(await sink.read('latest.txt')).toBe(last)
   })
 
-  it('given a row that was altered so that its checksum fits, when the tree is rebuilt, then the earlier checkpoint shows it', async () => {
+  it('detects an altered row with a valid checksum from an earlier checkpoint when the tree is rebuilt', async () => {
     const first = await start()
     await first.send(5)
     expect((await first.latest()).status).toBe(200)

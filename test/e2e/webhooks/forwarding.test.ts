@@ -18,7 +18,7 @@ const arrived = (backend: Backend, text: string, times = 1) =>
     ({ length }) => length >= times,
   )
 
-describe('callbacks that are passed on', () => {
+describe('callback forwarding', () => {
   let world: World
   let backend: Backend
   let isDown = false
@@ -36,7 +36,7 @@ describe('callbacks that are passed on', () => {
     ['recorded', 'Live.CallbackAfterDestroyRoom'],
     ['not recorded', 'Live.CallbackAfterMemberStateChanged'],
     ['not recognised', 'Live.CallbackAfterNews'],
-  ])('given one that is %s, then the backend gets query, headers and body as they came', async (_, command) => {
+  ])('forwards the original query, headers, and body of a callback that is %s', async (_, command) => {
     const body = `\uFEFF{"CallbackCommand":"${command}",  "RoomId":"as \\u0061\u2028 \u{1F600}","EventTime":${Date.now()} }\r\n`
     const sent = await world
       .callback(body, { command, query: { OptPlatform: 'a b+c%' } })
@@ -50,7 +50,7 @@ describe('callbacks that are passed on', () => {
   })
 
   it.each(['Live.CallbackAfterDestroyRoom', 'Live.CallbackAfterMemberStateChanged'])(
-    'given a packed %s, then the backend gets it packed',
+    'forwards a compressed %s without decompressing it',
     async (command) => {
       const packed = gzipSync(JSON.stringify({ CallbackCommand: command, RoomId: 'packed', EventTime: Date.now() }), { level: 1 })
       const { url } = world.callback('', { command })
@@ -64,7 +64,7 @@ describe('callbacks that are passed on', () => {
     },
   )
 
-  it('given one that comes again, then the backend gets it once', async () => {
+  it('forwards a duplicate callback only once', async () => {
     const first = renamed('again', 1)
     for (const body of [first, first, renamed('again', 2)]) {
       await world.callback(body).expect(200)
@@ -73,7 +73,7 @@ describe('callbacks that are passed on', () => {
     expect(namesOf(backend, 'again')).toEqual(['name 1', 'name 2'])
   })
 
-  it('given a backend that is down while the service restarts, then it gets all that was recorded, each room in its order', async () => {
+  it('delivers all recorded callbacks in order per room after the backend was down during a restart', async () => {
     isDown = true
     const rooms = ['down-1', 'down-2']
     for (let n = 0; n < 5; n += 1) {
@@ -100,8 +100,8 @@ describe('callbacks that are passed on', () => {
   })
 })
 
-describe('a backend that refuses a callback for good', () => {
-  it('given an administrator who skips it, then the room goes on, and nothing else was held up', async () => {
+describe('a backend that keeps rejecting a callback', () => {
+  it('blocks only that room, which continues once an administrator skips the callback', async () => {
     const backend = await startReceiver(({ body }) => (body.includes('poison') ? 500 : 204))
     const world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: `${backend.url}?key=hidden` })
     const listed = async () => (await world.api('get', '/v1/forwards').expect(200)).body.items[0]
@@ -117,7 +117,7 @@ describe('a backend that refuses a callback for good', () => {
     expect(url).toBe(backend.url)
     expect(waiting).toMatchObject([{ stream: 'room-bad', next: '0@room-bad', answer: '500' }])
     expect((await world.anonymous.get('/health/ready').expect(200)).text).toContain('"forwards"')
-    // On a busy machine a gauge may not be read in time, and is left out then.
+    // On a busy machine, a gauge may time out and be omitted.
     await eventually(
       async () => (await world.anonymous.get('/metrics').expect(200)).text,
       (text) => /^room_ledger_forward_waiting_seconds\{target="127\S+ [\d.]+$/m.test(text),
@@ -134,7 +134,7 @@ describe('a backend that refuses a callback for good', () => {
     await backend.close()
   })
 
-  it('given nothing but callbacks that it refuses, then each can be skipped, or all', async () => {
+  it('lets an administrator skip rejected callbacks one by one or all at once', async () => {
     const backend = await startReceiver(({ body }) => (body.includes('well') ? 204 : 500))
     const world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: backend.url })
     const listed = async () => (await world.api('get', '/v1/forwards').expect(200)).body.items[0]
@@ -155,7 +155,7 @@ describe('a backend that refuses a callback for good', () => {
 })
 
 describe('several backends', () => {
-  it('given one that hangs and one that is new, then the others get all, and each goes on where it was', async () => {
+  it('keeps delivering to the others while one backend hangs or is added, and resumes each from its own position', async () => {
     let hangs = true
     const never = new Promise<number>(() => undefined)
     const slow = await startReceiver(() => (hangs ? never : 200))

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { webhookSteps, type Sent } from '../../support/webhook-steps.js'
 import { eventually } from '../../support/world.js'
 
-describe('events of a webhook that are skipped', () => {
+describe('skipping webhook events', () => {
   const { as, put, post, look, rename, eventsOf, arrived, receiver } = webhookSteps()
 
-  it('given an event that is never taken, then its room waits and others go on, until it is skipped', async () => {
+  it('blocks only the room of an undeliverable event until the event is skipped', async () => {
     const poison = 'poisoned'
     const one = await receiver(({ body }) => (body.includes(`"subject":"${poison}","time"`) && body.includes('"revision":1') ? 500 : 204))
     await put('skips', { url: one.url, from: 'now' }).expect(201)
@@ -28,7 +28,7 @@ describe('events of a webhook that are skipped', () => {
     await as('analytics', 'delete', '/skips').expect(204)
   })
 
-  it('given an event ahead of what was sent is skipped, then its room goes on behind it, and nothing else is left out', async () => {
+  it('continues a room after a skipped event that had not been sent yet, and omits nothing else', async () => {
     const one = await receiver()
     await put('ahead', { url: one.url, from: 'now' }).expect(201)
     await post('ahead/pause').expect(200)
@@ -44,7 +44,7 @@ describe('events of a webhook that are skipped', () => {
     await as('analytics', 'delete', '/ahead').expect(204)
   })
 
-  it('given a webhook of one room, then an event of another cannot be skipped', async () => {
+  it('rejects skipping an event of another room for a single-room webhook', async () => {
     await rename('foreign')
     await put('one-room', { url: 'https://example.com/', roomId: 'skipping', from: 'now' }).expect(201)
     const { body } = await post('one-room/skip', { cursor: (await eventsOf('foreign'))[0]!.cursor }).expect(400)

@@ -5,10 +5,10 @@ import type { Delivery } from '../../support/receiver.js'
 import { webhookSteps } from '../../support/webhook-steps.js'
 import { eventually } from '../../support/world.js'
 
-describe('the calls of webhooks', () => {
+describe('the webhook API', () => {
   const { world, as, put, post, look, rename, eventsOf, arrived, receiver } = webhookSteps()
 
-  it('given a webhook, when it is set again, then the same settings change nothing, and others are refused', async () => {
+  it('accepts a repeated PUT with the same settings and rejects other settings', async () => {
     const { url } = await receiver()
     const settings = { url, roomId: 'set', types: ['RoomUpdated', 'OwnerChanged'], from: 'now', batch: 10 }
     const made = await put('set', settings).expect(201)
@@ -26,7 +26,7 @@ describe('the calls of webhooks', () => {
     expect((await put('own-secret', { ...settings, secret }).expect(200)).body).not.toHaveProperty('secret')
   })
 
-  it('given a webhook of one credential, then another sees and changes nothing of it, and an administrator may', async () => {
+  it('hides a webhook from other credentials, except administrators', async () => {
     const { url } = await receiver()
     await put('own', { url, roomId: 'own', from: 'now' }).expect(201)
     const calls = ['pause', 'resume', 'test', 'secret', 'seek', 'skip'].map((call) => ['post', `/own/${call}`] as const)
@@ -42,13 +42,13 @@ describe('the calls of webhooks', () => {
       expect(shown).toContain('own')
       await as(key, 'post', '/own/pause').expect(200)
     }
-    // Who may not read events cannot have them sent either.
+    // A credential that may not read events may not have them delivered either.
     await as('admin', 'put', '/theirs').send({ url, from: 'now' }).expect(403)
     await as('operator', 'delete', '/own').expect(204)
     await as('analytics', 'get', '/own').expect(404)
   })
 
-  it('given several webhooks, then they are listed in pages', async () => {
+  it('lists webhooks in pages', async () => {
     const settings = { url: 'https://example.com/', roomId: 'paged', from: 'now' }
     for (const name of ['one', 'two']) {
       await as('pages', 'put', `/page-${name}`).send(settings).expect(201)
@@ -69,13 +69,13 @@ describe('the calls of webhooks', () => {
     ['types', { types: [] }],
     ['url', { url: 'nowhere' }],
     ['colour', { colour: 'red' }],
-  ])('given a bad %s, %o, then the problem names it', async (field, bad) => {
+  ])('rejects an invalid %s (%o) and names the field', async (field, bad) => {
     const { status, body } = await put('bad', { url: 'https://example.com/', from: 'now', ...bad })
     expect([status, Object.keys(body.errors)]).toEqual([400, [field]])
     await as('analytics', 'get', '/bad').expect(404)
   })
 
-  it('given start, now, a cursor or a time, then it begins there, with the types that are wanted', async () => {
+  it('starts from the beginning, now, a cursor, or a time, with the selected types', async () => {
     await rename('from', 4)
     const all = await eventsOf('from')
     const since = all[2]!.recordedtime
@@ -95,7 +95,7 @@ describe('the calls of webhooks', () => {
     }
   })
 
-  it('given a batch, then events come in lists, signed as one', async () => {
+  it('delivers batches as arrays with one signature', async () => {
     await rename('batched', 5)
     const one = await receiver()
     const { secret } = (await put('batched', { url: one.url, roomId: 'batched', from: 'start', batch: 2 }).expect(201)).body
@@ -110,7 +110,7 @@ describe('the calls of webhooks', () => {
     }
   })
 
-  it('given a pause, then nothing comes until it is resumed, and nothing is lost or doubled', async () => {
+  it('delivers nothing while paused, and loses or repeats nothing after resuming', async () => {
     const one = await receiver()
     await put('paused', { url: one.url, roomId: 'paused', from: 'now' }).expect(201)
     await rename('paused')
@@ -126,7 +126,7 @@ describe('the calls of webhooks', () => {
     expect(await arrived(one, 3)).toEqual([0, 1, 2])
   })
 
-  it('given it is set back or forward, also beyond the end, then it goes on from there', async () => {
+  it('continues from the new position after a seek backward, forward, or past the end', async () => {
     const one = await receiver()
     await rename('sought', 3)
     const [first] = await eventsOf('sought')
@@ -142,7 +142,7 @@ describe('the calls of webhooks', () => {
     expect((await post('sought/seek', { to: 'nowhere' }).expect(400)).body.errors).toHaveProperty('to')
   })
 
-  it('given rooms that are called like what every object has, then their events come too, also after a failure', async () => {
+  it('delivers events for rooms named like Object.prototype keys, also after a failure', async () => {
     const rooms = ['constructor', '__proto__', 'toString']
     const one = await receiver((_, count) => (count === 2 ? 500 : 204))
     await put('odd', { url: one.url, from: 'now', types: ['RoomUpdated'] }).expect(201)
@@ -154,7 +154,7 @@ describe('the calls of webhooks', () => {
     await as('analytics', 'delete', '/odd').expect(204)
   })
 
-  it('given a test, then one event is sent, and the answer says what became of it', async () => {
+  it('sends one test event and reports the result', async () => {
     const one = await receiver((_, count) => (count === 1 ? 204 : 503))
     const { secret } = (await put('tested', { url: one.url, roomId: 'tested', from: 'now' }).expect(201)).body
     expect((await post('tested/test').expect(200)).body).toMatchObject({ ok: true, answer: '204', events: 1 })
@@ -166,7 +166,7 @@ describe('the calls of webhooks', () => {
     expect((await post('tested/test').expect(200)).body).toMatchObject({ ok: false, answer: '503' })
   })
 
-  it('given a new secret, then the old ones stay valid beside it', async () => {
+  it('keeps old secrets valid alongside a new one', async () => {
     const one = await receiver()
     const secrets = [(await put('secret', { url: one.url, roomId: 'secret', from: 'now' }).expect(201)).body.secret]
     for (let n = 0; n < 2; n += 1) {
@@ -183,7 +183,7 @@ describe('the calls of webhooks', () => {
     expect((await post('secret/secret', { secret: 'mine' }).expect(400)).body.errors).toHaveProperty('secret')
   })
 
-  it('given a target that answers 410, then the webhook is paused after one attempt, which is shown', async () => {
+  it('pauses after one attempt that gets 410, and shows that attempt', async () => {
     const one = await receiver((_, count) => (count === 1 ? 410 : 204))
     await put('gone', { url: one.url, roomId: 'gone', from: 'now' }).expect(201)
     await rename('gone')
@@ -199,7 +199,7 @@ describe('the calls of webhooks', () => {
     expect(await arrived(one, 2)).toEqual([0, 0])
   })
 
-  it('given a target that fails, then status, readiness and metrics say so, and the service is ready', async () => {
+  it('reports a failing target in status, readiness, and metrics, but stays ready', async () => {
     const one = await receiver(() => 500)
     await put('fails', { url: one.url, roomId: 'fails', from: 'now' }).expect(201)
     await rename('fails')
@@ -209,7 +209,7 @@ describe('the calls of webhooks', () => {
       (deliveries) => deliveries.failing > 0,
     )
     expect([failing, failed]).toEqual([1, 0])
-    // On a busy machine a check or a gauge may not answer in time, and says nothing then.
+    // On a busy machine, a check or a gauge may time out and report nothing.
     const ready = async () => (await world().anonymous.get('/health/ready').expect(200)).body.details.deliveries
     expect(await eventually(ready, (deliveries) => deliveries.failing > 0)).toMatchObject({ failing: 1, status: 'up' })
     const metrics = async () => (await world().anonymous.get('/metrics').expect(200)).text
@@ -220,7 +220,7 @@ describe('the calls of webhooks', () => {
     await as('analytics', 'delete', '/fails').expect(204)
   })
 
-  it('given one that is deleted and made again, then it begins at its own place, and knows nothing of the former', async () => {
+  it('starts a re-created webhook from its own position, with no state from the deleted one', async () => {
     const one = await receiver()
     await rename('again', 2)
     const settings = { url: one.url, roomId: 'again', from: 'start' }

@@ -12,7 +12,7 @@ describe('webhooks', () => {
 
   const made = async (name: string, settings: object) => (await world.api('put', `/v1/webhooks/${name}`).send(settings).expect(201)).body
 
-  it('given a webhook, when a room changes, then the events come in their order, signed', async () => {
+  it("delivers a room's events in order and signed", async () => {
     const receiver = await startReceiver()
     const { secret } = await made('signed', { url: receiver.url, from: 'now', roomId: 'signed-1' })
     await stepsIn(world).create('signed-1').set('Prefer', 'wait=10').expect(200)
@@ -31,7 +31,7 @@ describe('webhooks', () => {
     await receiver.close()
   })
 
-  it('given single events, a batch and a test event, then each delivery is as docs/asyncapi.yaml says', async () => {
+  it('delivers single events, batches, and test events as docs/asyncapi.yaml describes', async () => {
     const receiver = await startReceiver()
     await made('described', { url: receiver.url, from: 'now', roomId: 'described-1' })
     await made('described-batch', { url: receiver.url, from: 'now', roomId: 'described-1', batch: 10 })
@@ -56,7 +56,7 @@ describe('webhooks', () => {
     'https://[fe80::1%25eth0]/',
     'http://example.org/',
     'https://a:b@example.org/',
-  ])('given %s, when a webhook is set, then it is refused, with the reason', async (url) => {
+  ])('rejects the URL %s with a reason', async (url) => {
     const { body } = await world.api('put', '/v1/webhooks/hostile').send({ url, from: 'now' }).expect(422)
     expect(body).toMatchObject({ type: '/problems/address-not-allowed', errors: { url: [expect.stringMatching(/^must/)] } })
     await world.api('get', '/v1/webhooks/hostile').expect(404)
