@@ -41,7 +41,7 @@ needing(['chromium'], 'looking back in a browser', () => {
 
     it('when the moment lies before its first event, then one sentence says so', async () => {
       const page = await open('?at=2020-01-01')
-      await page.getByText('The room was not known then').waitFor()
+      await page.getByText('Room not known at that time').waitFor()
       await page.getByRole('alert').first().waitFor()
       await page.waitForLoadState('networkidle')
       // It is read once more when the page begins to follow the feed.

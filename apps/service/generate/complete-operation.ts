@@ -4,7 +4,6 @@ import type { JsonSchema } from './response-schemas.js'
 import { buildExample } from './examples.js'
 import { operationDetails, requestHeaders } from './operations.js'
 
-/** @schemaName Operation */
 export type OpenApiOperation = NonNullable<OpenAPIObject['paths'][string]['get']>
 type Named = Readonly<Record<string, JsonSchema>>
 const none = {}

@@ -149,6 +149,7 @@ const nameAnonymousSchema = (method: string, schema: JsonSchema | undefined, nam
     return { $ref: `#/components/schemas/${name}${suffix}` }
   }
   const { items, ...others } = properties as Readonly<Record<string, JsonSchema>>
+  // The suffix `Answer` is part of released schema names.
   if (!items) {
     return hoist(short === method ? 'Answer' : '', schema!)
   }

@@ -22,15 +22,15 @@ import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 describe('point-in-time queries on 1,000 random ledgers', () => {
   const seed = Date.now() % 2 ** 31
   const all = generateRandomLedgers(1000, seed)
-  let folder: string
+  let tempDir: string
   let store: EventStore
-  let directory: RoomIndex
+  let roomIndex: RoomIndex
   let projections: Projections
   let ledger: RoomLedger
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-as-of-'))
-    store = await openSqliteEventStore(join(folder, 'store.db'))
+    tempDir = await mkdtemp(join(tmpdir(), 'room-ledger-as-of-'))
+    store = await openSqliteEventStore(join(tempDir, 'store.db'))
     const append = ({ roomId, events }: RandomLedger) =>
       store.append(
         `room-${roomId}`,
@@ -46,16 +46,16 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
     if (results.some(({ ok }) => !ok)) {
       throw new Error('the ledgers could not be written')
     }
-    directory = await openRoomIndex({ store, file: join(folder, 'directory.db') })
+    roomIndex = await openRoomIndex({ store, file: join(tempDir, 'directory.db') })
     projections = createEmbeddedProjections(store, projectionDefinitions)
     ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
-    await directory.start()
-    await directory.catchUp(60_000)
+    await roomIndex.start()
+    await roomIndex.catchUp(60_000)
   })
   afterAll(async () => {
-    await directory.stop()
+    await roomIndex.stop()
     await store.close()
-    await rm(folder, { recursive: true, force: true })
+    await rm(tempDir, { recursive: true, force: true })
   })
 
   /** Returns the result, or the kind of refusal if the query was refused. */
@@ -97,7 +97,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same owner trail as the reference model', async () => {
-    const owners = new GetOwnerTrailHandler(projections, ledger, directory, createPageCache(), alwaysConsistent)
+    const owners = new GetOwnerTrailHandler(projections, ledger, roomIndex, createPageCache(), alwaysConsistent)
     await check(async (sample) => {
       const result = await unwrap(owners.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parsed))
       const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.asOf.at)
@@ -106,7 +106,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same history as the reference model, with facts and operations in recorded order', async () => {
-    const histories = new GetRoomHistoryHandler(projections, ledger, directory, createPageCache(), alwaysConsistent)
+    const histories = new GetRoomHistoryHandler(projections, ledger, roomIndex, createPageCache(), alwaysConsistent)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
       let cursor: string | null = null
@@ -135,7 +135,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same ownerships as the reference model, including the uncertain ones at a given time', async () => {
-    const ownerships = new ListOwnershipsHandler(directory, ledger, alwaysConsistent)
+    const ownerships = new ListOwnershipsHandler(roomIndex, ledger, alwaysConsistent)
     const readAll = async (account: string, params: AsOf) => {
       const items: object[] = []
       let cursor: string | null = null

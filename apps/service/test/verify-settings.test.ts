@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
 import { checkedSettings } from '../src/startup/verify-settings.js'
 
-/** Linux files that even the superuser cannot write and read, respectively. */
+/** On Linux, even the superuser cannot write to the first file or read the second. */
 const [unwritable, unreadable] = ['/proc/sys/kernel/osrelease', '/proc/sys/vm/compact_memory']
 
 describe.runIf(process.platform === 'linux')('file permission checks at startup', () => {

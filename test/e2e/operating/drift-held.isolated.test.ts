@@ -72,7 +72,7 @@ describe('many rooms missing at the vendor', () => {
     await eventually(drift, (now) => now.state === 'held' && now.hold.since > hold.since)
     // An administrator who is looking at the previous hold has not seen which rooms this hold covers.
     const late = await decide({ decision: 'accept', since: hold.since }).expect(409)
-    expect(late.body).toMatchObject({ type: '/problems/drift-not-held', detail: expect.stringContaining('Other rooms') })
+    expect(late.body).toMatchObject({ type: '/problems/drift-not-held', detail: expect.stringContaining('missing rooms has changed') })
     // The two rooms that were handled individually are not included.
     expect(await active()).toEqual(expect.arrayContaining([...many.slice(0, 4), ...many.slice(6)]))
   })

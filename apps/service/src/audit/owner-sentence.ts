@@ -118,7 +118,7 @@ const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }
       return `${room}没有房主：房间已在 ${formatEnd(ownership.end)} 被解散。${lastOwner}`
     }
     case 'perhaps-back':
-      return `${room}的房主未知：房间已在 ${formatEnd(ownership.end)} 被解散，但平台此后仍上报了它的变更。`
+      return `${room}的房主未知：房间已在 ${formatEnd(ownership.end)} 被解散，但服务商此后仍上报了它的变更。`
     case 'unnamed':
       return `${room}的房主未知：从未上报过房主。`
     case 'unheard': {

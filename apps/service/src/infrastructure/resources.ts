@@ -38,7 +38,7 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
       startReadSide({ eventStore, dataDir }, store, logger.child({ context: 'read-side' })),
       whileWaiting(),
     ])
-    const { directory: roomIndex, auditLog } = readSide
+    const { roomIndex, auditLog } = readSide
     const projections = openProjections(logger.child({ context: 'projections' }))
     const close = async (): Promise<void> => {
       await Promise.all([projections.stop(), roomIndex.stop(), auditLog.stop()])

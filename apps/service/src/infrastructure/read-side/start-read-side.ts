@@ -15,7 +15,7 @@ import { getDerivedFileOptions, createProjectorFactory, type ReadSideSettings } 
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
   const { follower, stop } = await startProjectorThread(() => spawn(settings), logger)
   return {
-    directory: openIndexReader(follower('directory'), getDerivedFileOptions('directory', settings, store, logger)),
+    roomIndex: openIndexReader(follower('directory'), getDerivedFileOptions('directory', settings, store, logger)),
     auditLog: openAuditLogReader(follower('audit'), {
       ...getDerivedFileOptions('audit', settings, store, logger),
       streams: evidenceStreams,

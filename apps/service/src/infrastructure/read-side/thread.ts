@@ -22,18 +22,18 @@ export const getDerivedFileOptions = (name: string, { dataDir }: ReadSideSetting
 /** Creates the function that opens both projectors: the room index and the Merkle tree. */
 export const createProjectorFactory =
   (settings: ReadSideSettings): OpenProjectors =>
-  async (logDestination, changed) => {
+  async (logDestination, onChange) => {
     // The main thread applies LOG_LEVEL.
     const logger = createLogger('trace', logDestination)
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
-    const getOptions = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), changed: () => changed(name) })
-    const directory = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), deniesRoom: isRoomNotFound }), (resource) =>
+    const getOptions = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), changed: () => onChange(name) })
+    const roomIndex = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), deniesRoom: isRoomNotFound }), (resource) =>
       resource.stop(),
     )
-    const audit = await openAuditLogWriter({ ...getOptions('audit'), streams: evidenceStreams })
+    const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: evidenceStreams })
     cleanup.move()
-    return { projectors: { directory, audit }, store }
+    return { projectors: { directory: roomIndex, audit: auditLog }, store }
   }
 
 const workerOptions = workerData as { readonly readSide?: ReadSideSettings } | null
