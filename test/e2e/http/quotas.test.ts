@@ -37,7 +37,10 @@ describe('quotas per API key', () => {
       await neverReads('greedy', '/v1/audit/export')
     }
     const refused = await get('greedy', '/v1/audit/export').expect(429)
-    expect(refused.body).toMatchObject({ type: '/problems/too-many-requests', detail: expect.stringContaining('3 exports') })
+    expect(refused.body).toMatchObject({
+      type: '/problems/too-many-requests',
+      detail: expect.stringContaining('exports for this credential (limit: 3)'),
+    })
     expect(Number(refused.headers['retry-after'])).toBeGreaterThan(0)
     await get('other', '/v1/audit/export?format=csv').expect(200)
     // Closing an export frees its slot.
@@ -57,7 +60,10 @@ describe('quotas per API key', () => {
       await put('greedy', `greedy-${n}`).expect(201)
     }
     const refused = await put('greedy', 'greedy-100').expect(429)
-    expect(refused.body).toMatchObject({ type: '/problems/too-many-consumers', detail: expect.stringContaining('100 consumers') })
+    expect(refused.body).toMatchObject({
+      type: '/problems/too-many-consumers',
+      detail: expect.stringContaining('consumers for this credential (limit: 100)'),
+    })
     await put('greedy', 'greedy-99').expect(200)
     await put('other', 'other-1').expect(201)
     await world.anonymous.delete('/v1/consumers/greedy-0').set('Authorization', 'Bearer greedy').expect(204)
