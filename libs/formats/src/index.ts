@@ -1,6 +1,6 @@
 /**
- * Text format helpers that work in both Node and browsers. `csv.ts` writes CSV that is safe to open in a spreadsheet. The other files handle
- * JSON in ways that `JSON.parse` cannot, such as reading a long number without losing digits; start with `scan-json.ts`.
+ * Text format helpers that work in both Node and browsers. `csv.ts` writes CSV that is safe to open in a spreadsheet. The other files
+ * handle JSON in ways that `JSON.parse` cannot, such as reading a long number without losing digits; start with `scan-json.ts`.
  */
 export { decodeCsvCell, formatCsvRow } from './csv.js'
 export { readRawJsonMembers } from './raw-json-members.js'

@@ -2,54 +2,54 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatCsvRow, decodeCsvCell } from '#formats'
 
-/** RFC 4180, read character by character. */
+/** A minimal RFC 4180 parser. */
 const parseCsv = (text: string): string[][] => {
   const rows: string[][] = []
   let [row, cell, quoted]: [string[], string, boolean] = [[], '', false]
   for (let at = 0; at < text.length; at += 1) {
-    const sign = text[at]!
+    const char = text[at]!
     if (quoted) {
-      if (sign !== '"') {
-        cell += sign
+      if (char !== '"') {
+        cell += char
       } else if (text[at + 1] === '"') {
         cell += '"'
         at += 1
       } else {
         quoted = false
       }
-    } else if (sign === '"') {
+    } else if (char === '"') {
       quoted = true
-    } else if (sign === ',') {
+    } else if (char === ',') {
       row.push(cell)
       cell = ''
-    } else if (sign === '\r' && text[at + 1] === '\n') {
+    } else if (char === '\r' && text[at + 1] === '\n') {
       rows.push([...row, cell])
       ;[row, cell] = [[], '']
       at += 1
     } else {
-      cell += sign
+      cell += char
     }
   }
   expect(quoted).toBe(false)
   return rows
 }
 
-const cellOf = (value: unknown): string => {
+const roundTripCell = (value: unknown): string => {
   const [[cell, end] = [], ...more] = parseCsv(formatCsvRow([value, 'end']))
   expect([end, more]).toEqual(['end', []])
   return cell!
 }
 
-describe('a cell', () => {
-  it('given any text, then a program reads it back, and no spreadsheet runs it', () => {
+describe('CSV cells', () => {
+  it('round-trips any string without letting a spreadsheet evaluate it', () => {
     const text = fc.string({
       unit: fc.constantFrom('=', '+', '-', '@', '\t', '\r', '\n', ' ', '"', "'", ',', ';', 'a', 'e', '1', '0', '\u200b', '＝', '💥'),
     })
     fc.assert(
       fc.property(text, (value) => {
-        const cell = cellOf(value)
+        const cell = roundTripCell(value)
         expect(decodeCsvCell(cell)).toBe(value)
-        // The only formula is one that gives a text.
+        // The only formula allowed is a plain string literal.
         expect(cell.replace(/^="[^"=@|]*"$/, '').replace(/^[\s"\p{Cf}]+/u, '')).not.toMatch(/^[=+\-@]/)
       }),
       { numRuns: 2_000 },
@@ -57,13 +57,13 @@ describe('a cell', () => {
   })
 
   it.each(['=1+1', '@SUM(A1)', '+cmd', '-a', '\t=1', '\rx', '  =1', '" =1', "' =1", '\u200b=1', '|cmd', '\n1', '="0042"'])(
-    'given %j, which a spreadsheet would run, then an apostrophe is put before it',
+    'prefixes the formula %j with an apostrophe',
     (value) => {
-      expect(cellOf(value)).toBe(`'${value}`)
+      expect(roundTripCell(value)).toBe(`'${value}`)
     },
   )
 
-  // LibreOffice 7.4 and Gnumeric 1.12 show each of them as it was; without the formula, at least one of them or Excel does not.
+  // LibreOffice 7.4 and Gnumeric 1.12 display each of these unchanged. Without the formula, at least one of them or Excel converts it.
   it.each([
     '0042',
     '7123456789012345678',
@@ -93,8 +93,8 @@ describe('a cell', () => {
     '3 March',
     '１２',
     '٣',
-  ])('given %j, which a spreadsheet would misread, then it is a formula that gives this text', (value) => {
-    expect(cellOf(value)).toBe(`="${value}"`)
+  ])('wraps %j in a formula so that a spreadsheet does not convert it', (value) => {
+    expect(roundTripCell(value)).toBe(`="${value}"`)
   })
 
   it.each([
@@ -110,8 +110,8 @@ describe('a cell', () => {
     'a-b@c',
     '2026-01-01T00:00:00.000Z',
     '9'.repeat(256),
-  ])('given %j, then it stays as it is', (value) => {
-    expect(cellOf(value)).toBe(value)
+  ])('leaves %j unchanged', (value) => {
+    expect(roundTripCell(value)).toBe(value)
   })
 
   it.each([
@@ -120,7 +120,7 @@ describe('a cell', () => {
     [null, ''],
     [undefined, ''],
     [{ a: '=1' }, '{"a":"=1"}'],
-  ])('given %j, which is no text, then it is %j', (value, cell) => {
-    expect(cellOf(value)).toBe(cell)
+  ])('formats the non-string value %j as %j', (value, cell) => {
+    expect(roundTripCell(value)).toBe(cell)
   })
 })

@@ -21,7 +21,9 @@ import {
 export interface AsOf {
   /** Includes only events that occurred by this time, according to the vendor's timestamp if there is one. */
   readonly at?: string | undefined
-  /** Includes only events that were recorded by this time. Each event is filtered by time, not revision, because instance clocks may differ. */
+  /**
+   * Includes only events that were recorded by this time. Each event is filtered by time, not revision, because instance clocks may differ.
+   */
   readonly knownAt?: string | undefined
 }
 
@@ -145,7 +147,7 @@ export interface ValueSpan<V, T> extends TimeInterval {
   /**
    * How this span follows the previous one.
    * - `inferred`: no fact set this value. A fact only mentions it, as a previous or final value.
-   * - `gap`: a change is missing. Either the fact reports a different previous value than the timeline has, or only a check found the value.
+   * - `gap`: a change is missing. Either the fact reports an unexpected previous value, or only a check found the value.
    */
   readonly link: 'first' | 'continuous' | 'gap' | 'inferred'
   /** The fact that reports the value. */
@@ -246,7 +248,9 @@ export const followsGap = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'li
 const reportsChange = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
-/** True if reconciliation recorded the fact as a change from `value`. A late fact may since have put a different owner before the change. */
+/**
+ * True if reconciliation recorded the fact as a change from `value`. A late fact may since have put a different owner before the change.
+ */
 const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unknown): boolean =>
   source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))
 

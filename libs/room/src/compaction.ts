@@ -141,7 +141,9 @@ const mayJoinLostLife = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean
   return last !== undefined && last.afterDestroy && last.summary.type !== 'RoomDestroyed'
 }
 
-/** True if the last owner changes share a millisecond. Their order is not final, because it depends on the next fact that reports an owner. */
+/**
+ * True if the last owner changes share a millisecond. Their order is not final, because it depends on the next fact that reports an owner.
+ */
 const endsInTie = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
   const last = oldFacts.findLast(({ summary: { type, to } }) => to !== undefined || type === 'RoomCreated' || type === 'RoomDestroyed')
   const isTied = ({ summary }: PlacedFact<RecordedFact>): boolean =>

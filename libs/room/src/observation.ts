@@ -93,7 +93,9 @@ const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => 
 
 const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
-/** @param concurrentFacts the facts recorded while the check was in flight. They may be newer than the check, so it never overrides them. */
+/**
+ * @param concurrentFacts the facts recorded while the check was in flight. They may be newer than the check, so it never overrides them.
+ */
 const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts: readonly RecordedFact[]): readonly Fact[] => {
   const { roomId, exists, owner, info, operationId } = observation
   const life = state.life?.status === 'active' ? state.life : undefined

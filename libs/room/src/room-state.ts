@@ -100,7 +100,9 @@ export interface RoomState {
   readonly reviews: readonly RecordedReview[]
   /** The number of `SubjectErased` events in the stream. Omitted if there are none. */
   readonly erasures?: number
-  /** The revision of the first event read, or -1 if there is none. A value above 0 means that earlier events were deleted from the store. */
+  /**
+   * The revision of the first event read, or -1 if there is none. A value above 0 means that earlier events were deleted from the store.
+   */
   readonly firstRevision: number
   /** The revision of the last recorded fact, or -1 if there is none. This is the room's ETag, so requests and outcomes do not change it. */
   readonly factRevision: number

@@ -27,7 +27,9 @@ export interface EmittedEntry
 export interface PlacedFact<T> {
   readonly fact: T
   readonly summary: FactSummary
-  /** When the fact takes effect. This is its own time, unless it is a create that was moved after a destroy and takes that destroy's time. */
+  /**
+   * When the fact takes effect. This is its own time, unless it is a create that was moved after a destroy and takes that destroy's time.
+   */
   readonly at: string
   /** The life number, starting at 1. It is 0 for a check of a room that never existed. */
   readonly life: number

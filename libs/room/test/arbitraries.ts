@@ -15,8 +15,8 @@ const info = fc.record(
 const key = fc.constantFrom('k1', 'k2', '__proto__')
 
 const anyFact: fc.Arbitrary<Fact> = fc.oneof(
-  { weight: 3, arbitrary: fc.tuple(account, info).map(([owner, said]) => created(owner, said)) },
-  { weight: 4, arbitrary: info.map((said) => updated(said)) },
+  { weight: 3, arbitrary: fc.tuple(account, info).map(([owner, attributes]) => created(owner, attributes)) },
+  { weight: 4, arbitrary: info.map((attributes) => updated(attributes)) },
   { weight: 4, arbitrary: fc.tuple(account, account).map(([from, to]) => ownerChanged(from, to)) },
   {
     weight: 3,
@@ -36,53 +36,53 @@ const anyFact: fc.Arbitrary<Fact> = fc.oneof(
     weight: 2,
     arbitrary: fc
       .tuple(fc.boolean(), account, info)
-      .map(([exists, owner, said]) => (exists ? observed(true, owner, said) : observed(false))),
+      .map(([exists, owner, attributes]) => (exists ? observed(true, owner, attributes) : observed(false))),
   },
 )
 
-/** A few seconds with many facts: ties in the same millisecond, several lives, creates known only to the second. */
-const moment = fc.oneof(
+/** Event times packed into a few seconds, which produces same-millisecond ties, several lives, and second-precision creates. */
+const eventTimeMs = fc.oneof(
   fc.integer({ min: 0, max: 3 }).map((s) => s * 1000),
   fc.integer({ min: 0, max: 3500 }),
   fc.constantFrom(300, 301, 1300),
 )
 
-type Drawn = readonly [Fact, number, boolean, number]
+type GeneratedFact = readonly [Fact, number, boolean, number]
 
-/** A life that ends with owner changes of one millisecond, and a change that is reported after its end. */
-const tiedEnd: fc.Arbitrary<readonly Drawn[]> = fc
+/** A life that ends with owner changes in the same millisecond, followed by a change after the destroy. */
+const tiedEnd: fc.Arbitrary<readonly GeneratedFact[]> = fc
   .tuple(fc.array(fc.tuple(account, account), { minLength: 2, maxLength: 3 }), fc.constantFrom(301, 500), fc.tuple(account, account))
   .map(([tied, end, [from, to]]) => [
-    ...tied.map(([before, after], tie): Drawn => [ownerChanged(before, after), 301, false, tie]),
+    ...tied.map(([before, after], tie): GeneratedFact => [ownerChanged(before, after), 301, false, tie]),
     [{ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser' } }, end, false, 0],
     [ownerChanged(from, to), 1000, false, 0],
   ])
 
-/** Facts with unique ids, recorded in the order in which they stand. */
+/** Generates facts with unique IDs, in recording order. */
 export const arbitraryFacts = (options: { maxLength?: number } = {}): fc.Arbitrary<RecordedFact[]> =>
   fc
     .oneof(
       {
         weight: 9,
-        arbitrary: fc.array(fc.tuple(anyFact, moment, fc.boolean(), fc.integer({ min: 0, max: 9 })), {
+        arbitrary: fc.array(fc.tuple(anyFact, eventTimeMs, fc.boolean(), fc.integer({ min: 0, max: 9 })), {
           maxLength: options.maxLength ?? 14,
         }),
       },
       tiedEnd,
     )
-    .map((drawn) =>
-      drawn.map(([event, ms, loose, tie], revision) => {
-        const wholeSecond = loose && event.type === 'RoomCreated'
+    .map((generated) =>
+      generated.map(([event, ms, isImprecise, tie], revision) => {
+        const wholeSecond = isImprecise && event.type === 'RoomCreated'
         return fact(
           event,
           wholeSecond ? Math.floor(ms / 1000) * 1000 : ms,
-          { timeSource: wholeSecond ? 'createTime' : loose && tie > 6 ? 'received' : 'eventTime' },
+          { timeSource: wholeSecond ? 'createTime' : isImprecise && tie > 6 ? 'received' : 'eventTime' },
           { revision, id: `${tie}-${revision}` },
         )
       }),
     )
 
-/** Facts, and the same in another order with some of them twice. */
+/** Generates a list of facts, and a shuffled copy in which some facts are duplicated. */
 export const arbitraryShuffledFacts: fc.Arbitrary<{ once: RecordedFact[]; again: RecordedFact[] }> = arbitraryFacts().chain((once) =>
   fc
     .tuple(fc.shuffledSubarray(once, { minLength: once.length, maxLength: once.length }), fc.subarray(once))

@@ -14,7 +14,7 @@ const anna = { owner: 'anna' }
 
 const cases: [Request['type'], object, string, Observation, boolean][] = [
   ['RoomDestructionRequested', {}, 'is gone', gone, true],
-  ['RoomDestructionRequested', {}, 'is there', seen(anna), false],
+  ['RoomDestructionRequested', {}, 'still exists', seen(anna), false],
   ['OwnerChangeRequested', { newOwner: 'ben' }, 'has the new owner', seen({ owner: 'ben' }), true],
   ['OwnerChangeRequested', { newOwner: 'ben' }, 'has another owner', seen(anna), false],
   ['OwnerChangeRequested', { newOwner: 'ben' }, 'is gone', gone, false],
@@ -23,31 +23,37 @@ const cases: [Request['type'], object, string, Observation, boolean][] = [
   [
     'RoomUpdateRequested',
     { roomName: 'x', notice: 'n' },
-    'has the name, without a word of the rest',
+    'has the name and omits the other field',
     seen({ info: { roomName: 'x' } }),
     true,
   ],
-  ['RoomUpdateRequested', { notice: 'n' }, 'is there, without a word of it', seen({ ...anna, info: { roomName: 'x' } }), false],
-  ['OwnerChangeRequested', { newOwner: 'ben' }, 'is there, without a word of its owner', seen({ info: { roomName: 'x' } }), false],
-  ['RoomCreationRequested', { roomName: 'x' }, 'is there, without a word of it', seen(), true],
-  ['RoomUpdateRequested', { roomName: 'x', notice: 'n' }, 'has only one of two', seen({ info: { roomName: 'x', notice: '' } }), false],
-  ['RoomUpdateRequested', { category: [1, 2] }, 'has them in another order', seen({ info: { category: [2, 1] } }), false],
+  ['RoomUpdateRequested', { notice: 'n' }, 'exists but omits the field', seen({ ...anna, info: { roomName: 'x' } }), false],
+  ['OwnerChangeRequested', { newOwner: 'ben' }, 'exists but omits its owner', seen({ info: { roomName: 'x' } }), false],
+  ['RoomCreationRequested', { roomName: 'x' }, 'exists but omits the field', seen(), true],
+  [
+    'RoomUpdateRequested',
+    { roomName: 'x', notice: 'n' },
+    'matches only one of two fields',
+    seen({ info: { roomName: 'x', notice: '' } }),
+    false,
+  ],
+  ['RoomUpdateRequested', { category: [1, 2] }, 'has the categories in another order', seen({ info: { category: [2, 1] } }), false],
   ['RoomUpdateRequested', { roomName: 'x' }, 'is gone', gone, false],
-  ['RoomCreationRequested', { owner: 'anna', roomName: 'x' }, 'is there as asked', seen({ ...anna, info: { roomName: 'x' } }), true],
+  ['RoomCreationRequested', { owner: 'anna', roomName: 'x' }, 'exists as requested', seen({ ...anna, info: { roomName: 'x' } }), true],
   [
     'RoomCreationRequested',
     { owner: 'anna', roomName: 'x' },
-    "is there, but another's",
+    'exists with another owner',
     seen({ owner: 'b', info: { roomName: 'x' } }),
     false,
   ],
-  ['RoomCreationRequested', { owner: 'anna', seatTemplate: 's' }, 'is there with whatever seats', seen(anna), true],
-  ['RoomCreationRequested', {}, 'is there, whosever it is', seen(anna), true],
-  ['RoomCreationRequested', {}, 'is not there', gone, false],
+  ['RoomCreationRequested', { owner: 'anna', seatTemplate: 's' }, 'exists with any seat template', seen(anna), true],
+  ['RoomCreationRequested', {}, 'exists with any owner', seen(anna), true],
+  ['RoomCreationRequested', {}, 'does not exist', gone, false],
 ]
 
-describe('whether a room is as an operation asked for', () => {
-  it.each(cases)('given a %s of %j, when the room %s, then that decides', (type, parameters, _, observation, expected) => {
+describe('isAsRequested', () => {
+  it.each(cases)('evaluates %s with %j when the room %s', (type, parameters, _, observation, expected) => {
     const [operation] = foldRoom([requested(type, 'op', parameters, 0)]).operations
     expect(isAsRequested(operation!, observation)).toBe(expected)
   })

@@ -7,26 +7,26 @@ import { referenceBroadcasts } from './reference/broadcasts.js'
 import { vendorHistories } from './vendor-history.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-describe('what the lives of a room came to', () => {
-  it('given 2,000 ledgers with lost, late, tied and doubled facts, then each life has the row that the contract says', () => {
+describe('buildBroadcasts', () => {
+  it('matches the reference implementation for lost, late, simultaneous, and duplicate facts', () => {
     fc.assert(
       fc.property(arbitraryLedgers, (all) => {
-        const told = all.map(withTotals)
-        const rows = buildBroadcasts('r', foldRoom([...told, ...told.filter((_, index) => index % 3 === 0)])).map(
+        const facts = all.map(withTotals)
+        const rows = buildBroadcasts('r', foldRoom([...facts, ...facts.filter((_, index) => index % 3 === 0)])).map(
           ({ roomId: _id, statisticsSource: _source, recordedAt: _at, ...row }) => row,
         )
-        expect(rows).toEqual(referenceBroadcasts(told))
+        expect(rows).toEqual(referenceBroadcasts(facts))
       }),
       { numRuns: casesOf(2000) },
     )
   })
 
-  it('given a life whose destroy was lost, then its row is as new as the create that ended it', () => {
+  it('takes recordedAt from the next create if the destroy was lost', () => {
     const rows = buildBroadcasts('r', foldRoom([created('anna').at(0), created('ben').at(5_000)]))
     expect(rows[0]).toMatchObject({ cause: 'Superseded', recordedAt: at(5_000) })
   })
 
-  it('given a room at the vendor, then the times of its owners add up to each broadcast that is known whole', () => {
+  it('returns owner periods that add up to the duration whenever the duration is known', () => {
     fc.assert(
       fc.property(vendorHistories, ({ ledger }) => {
         for (const { seconds, owners } of buildBroadcasts('r', ledger).filter((broadcast) => broadcast.seconds !== null)) {

@@ -20,10 +20,10 @@ import { created, fact, ownerChanged, updated } from './fixtures.js'
 import { longRooms } from './recorded-rooms.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-const held = { min: 1, max: 2 }
+const limits = { min: 1, max: 2 }
 
-/** What a list has of a room, by keys. */
-const rowsOf = (state: RoomState): ReadonlyMap<string, string> =>
+/** Returns the rows that the room index would store for a room, by key. */
+const getIndexRows = (state: RoomState): ReadonlyMap<string, string> =>
   new Map(
     [
       ...getRoomOwnerships('r', state).map((row) => [`ownership ${row.account} ${row.since} ${row.eventId}`, row]),
@@ -33,8 +33,8 @@ const rowsOf = (state: RoomState): ReadonlyMap<string, string> =>
     ].map(([key, row]) => [key as string, JSON.stringify(row)]),
   )
 
-/** Folds on; a room that was reduced is read whole where that is needed. @returns the room before the events, and after them */
-const foldOn = (state: RoomState, events: readonly RoomEvent[], from: number, to: number): readonly [RoomState, RoomState] => {
+/** Applies events, falling back to the full history if necessary. Returns the state before and after the events. */
+const applyEvents = (state: RoomState, events: readonly RoomEvent[], from: number, to: number): readonly [RoomState, RoomState] => {
   try {
     return [state, evolveRoom(state, events.slice(from, to))]
   } catch (error) {
@@ -45,16 +45,16 @@ const foldOn = (state: RoomState, events: readonly RoomEvent[], from: number, to
   }
 }
 
-describe('a room of which only the newest facts are held', () => {
-  it('given any room that is reduced again and again, then it and its rows are those of the whole room', () => {
-    let reduced = 0
+describe('compactRoom', () => {
+  it('produces the same state and index rows as the full history, even when applied repeatedly', () => {
+    let compactions = 0
     fc.assert(
-      fc.property(longRooms, fc.integer({ min: 1, max: 9 }), (events, atOnce) => {
+      fc.property(longRooms, fc.integer({ min: 1, max: 9 }), (events, batchSize) => {
         let room = initialRoom
         const rows = new Map<string, string>()
-        for (let from = 0; from < events.length; from += atOnce) {
-          const [before, after] = foldOn(room, events, from, from + atOnce)
-          const [old, now] = [rowsOf(before), rowsOf(after)]
+        for (let from = 0; from < events.length; from += batchSize) {
+          const [before, after] = applyEvents(room, events, from, from + batchSize)
+          const [old, now] = [getIndexRows(before), getIndexRows(after)]
           for (const [key, row] of old) {
             if (!now.has(key) && rows.get(key) === row) {
               rows.delete(key)
@@ -65,44 +65,44 @@ describe('a room of which only the newest facts are held', () => {
               rows.set(key, row)
             }
           }
-          const whole = foldRoom(events.slice(0, from + atOnce))
-          room = compactRoom(after, held)
+          const fullState = foldRoom(events.slice(0, from + batchSize))
+          room = compactRoom(after, limits)
           if (room.snapshot && room !== after) {
-            reduced += 1
+            compactions += 1
           }
           for (const state of [after, room]) {
-            expect(toRoomView('r', state)).toEqual(toRoomView('r', whole))
-            // A difference would be taken for damage, and each broadcast is written as it is found.
-            expect(state.life).toEqual(whole.life)
-            expect(buildBroadcasts('r', whole)).toEqual(expect.arrayContaining([...buildBroadcasts('r', state)]))
-            expect(needsReconciliation(state)).toBe(needsReconciliation(whole))
-            expect(computeRoomFlags(state)).toEqual(computeRoomFlags(whole))
+            expect(toRoomView('r', state)).toEqual(toRoomView('r', fullState))
+            // These must match exactly: any difference is treated as corruption, and each broadcast is written to the index unchanged.
+            expect(state.life).toEqual(fullState.life)
+            expect(buildBroadcasts('r', fullState)).toEqual(expect.arrayContaining([...buildBroadcasts('r', state)]))
+            expect(needsReconciliation(state)).toBe(needsReconciliation(fullState))
+            expect(computeRoomFlags(state)).toEqual(computeRoomFlags(fullState))
           }
-          expect([...rows].toSorted()).toEqual([...rowsOf(whole)].toSorted())
+          expect([...rows].toSorted()).toEqual([...getIndexRows(fullState)].toSorted())
         }
       }),
       { numRuns: casesOf(300) },
     )
-    expect(reduced).toBeGreaterThan(casesOf(300))
+    expect(compactions).toBeGreaterThan(casesOf(300))
   })
 
-  it('given a room of very many facts in one life, when it is reduced, then it says the same', () => {
+  it('preserves the state of a life with 200,000 facts', () => {
     const facts = Array.from({ length: 200_000 }, (_, n) =>
       fact(updated({ roomName: `${n}` }), n * 1000, {}, { revision: n + 1, id: `${n}` }),
     )
     const room = foldRoom([created('anna').at(0, {}, { revision: 0 }), ...facts])
-    const { facts: sorted, life } = compactRoom(room)
-    expect(sorted.length).toBeLessThan(64)
+    const { facts: retained, life } = compactRoom(room)
+    expect(retained.length).toBeLessThan(64)
     expect(life).toEqual(room.life)
   })
 
-  it('given two changes of owner in one millisecond, whose order the next one decides, then they are held until newer ones have come', () => {
+  it('does not compact simultaneous owner changes until a later change has fixed their order', () => {
     const tied = [ownerChanged(undefined, 'ben').at(1_000), ownerChanged(undefined, 'dora').at(1_000)]
     const room = foldRoom([created('anna').at(0), ...tied, updated({ roomName: 'later' }).at(2_000)])
-    expect(compactRoom(room, held).snapshot).toBeUndefined()
+    expect(compactRoom(room, limits).snapshot).toBeUndefined()
     const owners = ['ben', 'emil', 'fred', 'gina', 'hugo', 'ida', 'jon']
     const later = owners.slice(1).map((to, n) => ownerChanged(owners[n], to).at(3_000 + n * 1_000))
     const decided = evolveRoom(room, later)
-    expect(compactRoom(decided, held).snapshot).toBeDefined()
+    expect(compactRoom(decided, limits).snapshot).toBeDefined()
   })
 })

@@ -16,13 +16,13 @@ function requestOf(operationId: string, revision: number): RoomEvent {
   return { ...requested('OwnerChangeRequested', operationId, { newOwner: 'ben' }, 0), revision }
 }
 
-describe('a request', () => {
+describe('decideRequest', () => {
   it.each([
     ['create-room', 'RoomCreationRequested'],
     ['update-room', 'RoomUpdateRequested'],
     ['change-owner', 'OwnerChangeRequested'],
     ['destroy-room', 'RoomDestructionRequested'],
-  ] as const)('given a room that nobody knows, when %s is asked for, then it is written down all the same', (kind, type) => {
+  ] as const)('records a %s request even if the room is unknown', (kind, type) => {
     expect(decideRequest(foldRoom([]), command({ kind, reason: 'why' }))).toEqual({
       ok: true,
       events: [
@@ -40,27 +40,27 @@ describe('a request', () => {
     })
   })
 
-  it('given no reason, when asked, then none is written', () => {
+  it('omits the reason if none is given', () => {
     const decision = decideRequest(foldRoom([]), command())
     expect(decision.ok && Object.keys(decision.events[0]!.event.data)).toEqual(['operationId', 'roomId', 'parameters', 'requestedBy'])
   })
 
-  it('given the same operation id, when asked a second time, then nothing is written, whatever the room is by now', () => {
+  it('records nothing for a repeated operation ID, even if If-Match no longer matches', () => {
     expect(decideRequest(foldRoom(known), command({ operationId: 'op-0', ifMatch: [99] }))).toEqual({ ok: true, events: [] })
   })
 
   const matches: [string, OperationCommand['ifMatch'], readonly RoomEvent[], number | 'written'][] = [
-    ['the revision of its newest fact', [4], known, 'written'],
-    ['several, one of them right', [1, 4], known, 'written'],
+    ['the revision of the last fact', [4], known, 'written'],
+    ['several revisions, one of which matches', [1, 4], known, 'written'],
     ['an older revision', [3], known, 4],
     ['the revision of a request', [5], known, 4],
-    ['no revision at all', [], known, 4],
-    ['any, of a room that is known', ['*'], known, 'written'],
-    ['any, of a room that nobody knows', ['*'], [], -1],
-    ['any, of a room that was only asked for', ['*'], [requestOf('op-0', 0)], -1],
-    ['what stands for a room that nobody knows', [-1], [], -1],
+    ['an empty list', [], known, 4],
+    ['* for a known room', ['*'], known, 'written'],
+    ['* for an unknown room', ['*'], [], -1],
+    ['* for a room that has only a request', ['*'], [requestOf('op-0', 0)], -1],
+    ['-1 for an unknown room', [-1], [], -1],
   ]
-  it.each(matches)('given If-Match with %s, when asked, then the room is compared with it', (_, ifMatch, events, expected) => {
+  it.each(matches)('evaluates If-Match with %s', (_, ifMatch, events, expected) => {
     const decision = decideRequest(foldRoom(events), command({ ifMatch: ifMatch! }))
     expect(decision.ok ? 'written' : decision.revision).toBe(expected)
   })
@@ -75,10 +75,10 @@ const outcomes = {
 const unclear: Outcome = { type: 'RequestUnresolved', data: { operationId: 'op-1', cause: 'vendor-100001', vendor: { errorCode: 100001 } } }
 const request = requestOf('op-1', 0)
 const confirmedBy = ownerChanged('anna', 'ben').at(1000, { operationId: 'op-1' })
-const had = (outcome: Outcome): RoomEvent => recorded(outcome, { source: 'command', recordedAt: at(500) })
+const recordedOutcome = (outcome: Outcome): RoomEvent => recorded(outcome, { source: 'command', recordedAt: at(500) })
 
-describe('an outcome', () => {
-  it('given a request, when the vendor has answered, then that is written with the request as its cause', () => {
+describe('decideOutcome', () => {
+  it("records the vendor's response with the request as its cause", () => {
     expect(decideOutcome(foldRoom([request]), 'outcome-1', outcomes.accepted)).toEqual([
       {
         id: 'outcome-1',
@@ -97,16 +97,16 @@ describe('an outcome', () => {
 
   type Name = keyof typeof outcomes
   const rules: [string, readonly RoomEvent[], readonly Name[]][] = [
-    ['is not known', [], []],
-    ['was written down', [request], ['accepted', 'rejected', 'unresolved']],
-    ['is unresolved', [request, had(outcomes.unresolved)], ['accepted', 'rejected']],
-    ['is unresolved in the words of the vendor', [request, had(unclear)], ['accepted', 'rejected']],
+    ['is unknown', [], []],
+    ['was only requested', [request], ['accepted', 'rejected', 'unresolved']],
+    ['is unresolved after a timeout', [request, recordedOutcome(outcomes.unresolved)], ['accepted', 'rejected']],
+    ['is unresolved after an unclear response', [request, recordedOutcome(unclear)], ['accepted', 'rejected']],
     ['was accepted', [request, accepted('op-1')], ['rejected']],
-    ['was rejected', [request, had(outcomes.rejected)], []],
-    ['was confirmed before the answer', [request, confirmedBy], ['accepted', 'rejected']],
+    ['was rejected', [request, recordedOutcome(outcomes.rejected)], []],
+    ['was confirmed before the response arrived', [request, confirmedBy], ['accepted', 'rejected']],
     ['was accepted and confirmed', [request, accepted('op-1'), confirmedBy], ['rejected']],
   ]
-  it.each(rules)('given an operation that %s, when outcomes come, then only those that tell more are written', (_, events, written) => {
+  it.each(rules)('records only outcomes that add information to an operation that %s', (_, events, written) => {
     const names = Object.keys(outcomes) as Name[]
     expect(names.filter((name) => decideOutcome(foldRoom(events), 'o', outcomes[name]).length > 0)).toEqual(written)
   })

@@ -33,7 +33,7 @@ const requestOf = (kind: string, operationId: string, ms: number): RoomEvent => 
 
 const incomingOf = ({ id, type, data, metadata }: RecordedFact): IncomingFact => {
   const { occurredAt, timeSource, actor } = metadata
-  // Some carry the id that they had before ids came from contents.
+  // `formerId` is the ID that earlier releases derived from the callback's raw bytes.
   return {
     id,
     formerId: () => `former ${id}`,
@@ -46,28 +46,30 @@ const incomingOf = ({ id, type, data, metadata }: RecordedFact): IncomingFact =>
   }
 }
 
-/** As it is read back once it is written. */
+/** Converts a decided event to the form in which it is read back from the store. */
 const asWritten = ({ id, event, metadata }: DecidedEvent, revision: number): RoomEvent =>
   recorded(event, { ...metadata, recordedAt: at(10_000 + revision) } as Partial<RecordedFact['metadata']>, { id, revision })
 
-it('given a room and callbacks of it, some twice, when they are decided on together, then each is as if decided on by itself', () => {
+it('decides a batch of callbacks, including duplicates, the same way as one at a time', () => {
   fc.assert(
     fc.property(
       requests,
       arbitraryFacts().chain((all) =>
         fc.tuple(
           fc.nat(all.length).map((known) => ({ known: all.slice(0, known), fresh: all.slice(known) })),
-          fc.array(fc.nat(Math.max(0, all.length - 1)), { maxLength: 8 }).map((twice) => twice.flatMap((index) => all[index] ?? [])),
+          fc
+            .array(fc.nat(Math.max(0, all.length - 1)), { maxLength: 8 })
+            .map((duplicates) => duplicates.flatMap((index) => all[index] ?? [])),
         ),
       ),
-      (asked, [{ known, fresh }, twice]) => {
-        const ledger = [...known, ...asked.map(([kind, ms], index) => requestOf(kind, `op-${index}`, ms))]
-        const incoming = [...fresh, ...twice].map(incomingOf)
+      (requestSpecs, [{ known, fresh }, duplicates]) => {
+        const ledger = [...known, ...requestSpecs.map(([kind, ms], index) => requestOf(kind, `op-${index}`, ms))]
+        const incoming = [...fresh, ...duplicates].map(incomingOf)
         let state = foldRoom(ledger)
         const together = decideFacts(state, incoming)
         let revision = ledger.length
-        const oneByOne = incoming.map((one) => {
-          const decided = decideFact(state, one)
+        const oneByOne = incoming.map((incomingFact) => {
+          const decided = decideFact(state, incomingFact)
           state = evolveRoom(
             state,
             decided.map((event) => asWritten(event, revision++)),
@@ -77,7 +79,7 @@ it('given a room and callbacks of it, some twice, when they are decided on toget
         expect(together).toEqual(oneByOne)
       },
     ),
-    // Planted mistakes took up to 90 runs.
+    // Deliberately injected bugs took up to 90 runs to find.
     { numRuns: 500 },
   )
 })

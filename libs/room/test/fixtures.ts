@@ -17,11 +17,11 @@ import {
 
 import { getReportedValues } from './reference/history.js'
 
-/** Time of the tests: so many milliseconds after a round second. */
+/** Returns the timestamp that is `ms` milliseconds after a fixed whole second. */
 export const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17, 0, 0) + ms).toISOString()
 
 let counter = 0
-/** Recorded one after another, unless `revision` says otherwise. */
+/** Builds a recorded event. Each call gets the next revision, unless `revision` is given. */
 export const recorded = (
   event: Fact | Request | Outcome,
   metadata: Partial<RoomEventMetadata> = {},
@@ -53,7 +53,7 @@ export const fact = (
 ): RecordedFact => recorded(event, { occurredAt: at(ms), ...metadata }, more) as RecordedFact
 
 const roomId = 'r'
-/** A fact that can be given a time: `created('anna').at(0)` is recorded. It equals the bare fact. */
+/** Adds a non-enumerable `at` method to a fact, so that `created('anna').at(0)` builds a recorded fact and equality is unaffected. */
 const happens = <Event extends Fact>(event: Event) =>
   Object.defineProperty(event, 'at', {
     value: (ms: number, ...more: [Partial<RoomEventMetadata>?, { id?: string; revision?: number }?]) => fact(event, ms, ...more),
@@ -61,7 +61,7 @@ const happens = <Event extends Fact>(event: Event) =>
 
 export const created = (owner: string, info: object = {}) => happens({ type: 'RoomCreated', data: { roomId, owner, info } })
 export const updated = (info: object) => happens({ type: 'RoomUpdated', data: { roomId, info } })
-/** @param from undefined: the vendor did not name the owner before. */
+/** @param from the previous owner, or undefined if the vendor did not report one */
 export const ownerChanged = (from: string | undefined, to: string) =>
   happens({ type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } })
 export const destroyed = (cause: string | null = 'DestroyByUser') => happens({ type: 'RoomDestroyed', data: { roomId, cause } })
@@ -73,7 +73,7 @@ export const observed = (exists: boolean, owner?: string, info?: object) =>
   happens({ type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } })
 
 export const requestedBy = { kind: 'apiKey', id: 'dashboard' } as const
-/** A request as `decideRequest` writes it, recorded at `ms`. */
+/** Builds a request as `decideRequest` would, recorded at `ms`. */
 export const requested = (type: Request['type'], operationId: string, parameters: object, ms: number): RoomEvent =>
   recorded({ type, data: { operationId, roomId, parameters, requestedBy } } as Request, {
     source: 'command',
@@ -86,16 +86,16 @@ const outcome = (event: Outcome, ms: number): RoomEvent =>
 export const accepted = (operationId: string, ms = 0, statistics?: Statistics): RoomEvent =>
   outcome({ type: 'RequestAccepted', data: { operationId, vendor: { errorCode: 0 }, ...(statistics && { statistics }) } }, ms)
 
-/** The vendor's answer about the room, asked for at `ms`; by default after all that the tests record. */
+/** Builds the result of a check that started at `ms`. The default time is later than every other event in the tests. */
 export const buildObservation = (answer: Omit<Partial<Observation>, 'observedAt'>, ms = 900_000): Observation => ({
   roomId,
   exists: true,
   ...answer,
   observedAt: at(ms),
-  eventId: (name) => `look-${ms}-${name}`,
+  eventId: (name) => `check-${ms}-${name}`,
 })
 
-/** What the service does with decided events: appends them, recorded at `ms`, and folds on. */
+/** Appends decided events with the recording time `ms` and folds them into the state, as the service does. */
 export const append = (state: RoomState, events: readonly DecidedEvent[], ms: number): RoomState =>
   evolveRoom(
     state,
@@ -110,11 +110,11 @@ export const getOperation = (state: RoomState, operationId: string): Operation =
   return found
 }
 
-/** A fact as the projection `owner-trail` emits it. */
+/** Converts a fact to an entry of the `owner-trail` projection. */
 export const trailEntry = toOwnerTrailEntry
 export { summarizeFact } from '../src/index.js'
 
-/** A fact as the projection `room-history` emits it. */
+/** Converts a fact to an entry of the `room-history` projection. */
 export const historyFact = (one: RecordedFact): HistoryFact => {
   const { occurredAt, timeSource, occurredAfter, claimedAt, recordedAt, source, actor, operationId, attribution } = one.metadata
   return {

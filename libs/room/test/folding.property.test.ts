@@ -17,7 +17,7 @@ import { at, created, destroyed, metadataSet } from './fixtures.js'
 import { referenceRoom } from './reference/room.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** Planted mistakes took up to 220 runs, but for those that only the comparison with the reference found: up to 2,650. */
+/** Deliberately injected bugs took up to 220 runs to find, or up to 2,650 if only the reference comparison could detect them. */
 const runs = { numRuns: casesOf(1000) }
 
 const summary = ({ life }: RoomState) =>
@@ -39,14 +39,14 @@ const incoming = (fact: RecordedFact): IncomingFact => {
   return { id: fact.id, fact, occurredAt, timeSource, source, actor, ours: false }
 }
 
-/** What the service does with a fact that comes in: decide, append, fold. */
+/** Handles an incoming fact as the service does: decide, append, and fold. */
 const receive = (state: RoomState, fact: RecordedFact): RoomState => {
   const [event] = decideFact(state, incoming(fact))
   return event ? evolveRoom(state, [fact as RoomEvent]) : state
 }
 
-describe('folding', () => {
-  it('given any facts, when they come in any order and any of them again, then they fold to the same life', () => {
+describe('folding facts', () => {
+  it('produces the same life regardless of order and duplicates', () => {
     fc.assert(
       fc.property(arbitraryShuffledFacts, ({ once, again }) => {
         expect(foldRoom(again).life).toEqual(foldRoom(once).life)
@@ -56,11 +56,11 @@ describe('folding', () => {
     )
   })
 
-  it('given any facts, when they are folded one by one or in batches, then the state is that of folding them at once', () => {
+  it('produces the same state one fact at a time, in batches, or all at once', () => {
     fc.assert(
       fc.property(arbitraryShuffledFacts, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
         const atOnce = foldRoom(again)
-        // Without the short cut for facts that are newer than all before.
+        // `foldFacts` skips the fast path for facts that are newer than all the others.
         expect({ facts: atOnce.facts, life: atOnce.life }).toEqual(foldFacts(again.map(toFoldedFact)))
         expect(again.reduce((state, fact) => evolveRoom(state, [fact]), initialRoom)).toEqual(atOnce)
         let state = initialRoom
@@ -75,13 +75,13 @@ describe('folding', () => {
     )
   })
 
-  it('given a create known to the second only, when a destroy of that second comes as the newest, then the create waits for it', () => {
+  it('moves a second-precision create after a destroy in the same second that arrives last', () => {
     const loose = { timeSource: 'createTime' } as const
     const all = [created('anna').at(0), created('ben').at(1000, loose), metadataSet({}).at(1100), destroyed().at(1300)]
     expect(foldRoom(all).life).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
   })
 
-  it("given any facts, then the life is the one that the contract's words lead to", () => {
+  it('matches the reference implementation', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         expect(summary(foldRoom(all))).toEqual(referenceRoom(all)?.room)
@@ -90,7 +90,7 @@ describe('folding', () => {
     )
   })
 
-  it('given any callbacks, when each comes in up to three times in any order, then each is recorded once', () => {
+  it('records each callback once if it is delivered up to three times in any order', () => {
     fc.assert(
       fc.property(arbitraryShuffledFacts, ({ once, again }) => {
         const state = [...again, ...once].reduce(receive, initialRoom)
@@ -101,7 +101,7 @@ describe('folding', () => {
     )
   })
 
-  it('given a fact without a time of the vendor, when it comes again later, then it is still recorded once', () => {
+  it('detects a later duplicate of a fact that has no vendor timestamp', () => {
     fc.assert(
       fc.property(arbitraryFacts(), arbitraryFacts({ maxLength: 3 }), ([first, ...rest], later) => {
         fc.pre(first !== undefined)
@@ -114,7 +114,7 @@ describe('folding', () => {
     )
   })
 
-  it('given any facts and then a destroy and a create, then a new life begins with nothing of the one before', () => {
+  it('starts a new life without any state from the previous one after a destroy and a create', () => {
     fc.assert(
       fc.property(arbitraryFacts(), fc.boolean(), (all, withinSecond) => {
         const before = foldRoom(all).life?.life ?? 0
@@ -143,7 +143,7 @@ describe('folding', () => {
         } as RecordedFact
         const { life } = foldRoom([again, ...all, end])
         const wasOpen = foldRoom(all).life?.status === 'active'
-        // Nothing was open for the destroy to end and for the create to wait for: it comes first in its second, and the destroy ends it.
+        // If no life is open, the create is not moved. It comes first in its second, and the destroy ends the life that it began.
         const comesFirst = withinSecond && !wasOpen
         expect(life).toMatchObject({
           owner: 'new',

@@ -12,23 +12,23 @@ import {
 import { append, buildObservation } from './fixtures.js'
 
 /**
- * A room of these events, in the order of recording. Reads like the titles of the tests:
- * `given(created('anna').at(0)).when(seen({ owner: 'ben' })).records(ownerChanged('anna', 'ben'), observed(true, 'ben'))`.
+ * Builds a room from events in recording order, for tests in given-when-then style. For example:
+ * `given(created('anna').at(0)).when(decideCheck({ owner: 'ben' })).records(ownerChanged('anna', 'ben'), observed(true, 'ben'))`.
  */
 export const given = (...events: readonly RoomEvent[]) => room(foldRoom(events))
 
 const room = (state: RoomState) => ({
   state,
-  /** Expects the room to be so by now. */
+  /** Asserts that the current life has these values. */
   is: (life: Partial<Life>) => expect(state.life).toMatchObject(life),
-  /** Something more is recorded. */
+  /** Records more events. */
   and: (...events: readonly RoomEvent[]) => room(evolveRoom(state, events)),
-  /** Something is decided on the room as it stands. */
+  /** Runs a decision on the current state. */
   when: (decide: (state: RoomState) => readonly DecidedEvent[]) => {
     const decided = decide(state)
     return {
       decided,
-      /** Expects these events to be recorded, and goes on with the room that has them. */
+      /** Asserts that the decision produced these events, and returns the room with the events appended. */
       records: (...expected: readonly DecidedEvent['event'][]) => {
         expect(decided.map(({ event }) => event)).toEqual(expected)
         return room(append(state, decided, 900_001))
@@ -37,6 +37,6 @@ const room = (state: RoomState) => ({
   },
 })
 
-/** The vendor is asked about the room, at `ms`; by default after all that the tests record. */
+/** Returns the decision for a check that started at `ms`. The default time is later than every other event in the tests. */
 export const decideCheck = (answer: Omit<Partial<Observation>, 'observedAt'>, ms?: number) => (state: RoomState) =>
   decideObservation(state, buildObservation(answer, ms))

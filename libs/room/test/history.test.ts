@@ -14,27 +14,27 @@ import {
   updated,
 } from './fixtures.js'
 
-/** Facts in the order of their recording. */
+/** Builds the history of facts that were recorded in the given order. */
 const historyOf = (...facts: RecordedFact[]) =>
   readHistory(facts.map((one, revision) => historyFact({ ...one, revision, id: `e${revision}` })))
 const change = (field: string, before: unknown, after: unknown, applied = true) => ({ field, before, after, applied })
 const changesIn = (facts: readonly RecordedFact[]) => historyOf(...facts).map(({ changes }) => changes)
-const named = (roomName: string, ms: number) => updated({ roomName }).at(ms)
-const given = (from: string, to: string, ms: number) => ownerChanged(from, to).at(ms)
+const renamed = (roomName: string, ms: number) => updated({ roomName }).at(ms)
+const ownerChange = (from: string, to: string, ms: number) => ownerChanged(from, to).at(ms)
 
-describe('what a fact changed', () => {
-  it('given a create, then it sets owner and info', () => {
+describe('changes in the room history', () => {
+  it('lists the owner and attributes of a create', () => {
     expect(changesIn([created('ann', { roomName: 'A', category: [1, 2] }).at(1)])).toEqual([
       [change('owner', null, 'ann'), change('roomName', null, 'A'), change('category', null, [1, 2])],
     ])
   })
 
-  it('given fields as sent, then only what really differs is listed', () => {
+  it('lists only the fields whose value changed', () => {
     const again = updated({ roomName: 'A', category: [1, 2], notice: 'n' }).at(2)
     expect(changesIn([created('ann', { roomName: 'A', category: [1, 2] }).at(1), again])[1]).toEqual([change('notice', null, 'n')])
   })
 
-  it('given metadata, then it is listed key by key; null after a delete, and nothing where there was none', () => {
+  it('lists metadata by key, shows a deleted key as null, and ignores the deletion of a missing key', () => {
     const facts = [
       created('ann').at(1),
       metadataSet({ a: '1', b: '2' }).at(2),
@@ -48,7 +48,7 @@ describe('what a fact changed', () => {
     ])
   })
 
-  it('given admins, then the sorted lists before and after; each has a time of its own', () => {
+  it('shows administrators as sorted lists, and orders the changes for each account separately', () => {
     const facts = [
       created('ann').at(1),
       adminsChanged('delete', 'bob').at(9),
@@ -62,7 +62,7 @@ describe('what a fact changed', () => {
     ])
   })
 
-  it("given a destroy's last words, then they count, the owner's too", () => {
+  it('includes the final values that a destroy reports, including the owner', () => {
     const last = fact(
       { type: 'RoomDestroyed', data: { roomId: 'r', cause: 'X', lastInfo: { roomName: 'B', owner: 'eve', viewCount: 7 } } },
       5,
@@ -73,51 +73,57 @@ describe('what a fact changed', () => {
   })
 })
 
-describe('facts that come late', () => {
-  it('given a change of a field that a newer fact holds, then it was not applied, and what was before it is not said', () => {
-    const [, , late] = historyOf(created('ann', { roomName: 'A' }).at(1), named('C', 9), named('B', 5))
+describe('late facts in the room history', () => {
+  it('marks a change as not applied, without a previous value, if a newer value was already recorded', () => {
+    const [, , late] = historyOf(created('ann', { roomName: 'A' }).at(1), renamed('C', 9), renamed('B', 5))
     expect(late).toMatchObject({ late: true, changes: [change('roomName', null, 'B', false)] })
   })
 
-  it('given a value that was only repeated, then a late one of before the repetition was not applied', () => {
-    expect(changesIn([created('ann', { roomName: 'A' }).at(1), named('A', 10), named('B', 5)])[2]).toEqual([
+  it('does not apply a late change if a newer fact repeated the old value', () => {
+    expect(changesIn([created('ann', { roomName: 'A' }).at(1), renamed('A', 10), renamed('B', 5)])[2]).toEqual([
       change('roomName', null, 'B', false),
     ])
   })
 
-  it('given a late change, then the one after it says what was before it as it is known now', () => {
-    const facts = [created('ann').at(1), given('bob', 'cid', 9), given('ann', 'bob', 5)]
+  it('updates the previous value of the following change', () => {
+    const facts = [created('ann').at(1), ownerChange('bob', 'cid', 9), ownerChange('ann', 'bob', 5)]
     expect(changesIn(facts).slice(1)).toEqual([[change('owner', 'bob', 'cid')], [change('owner', null, 'bob', false)]])
     expect(readHistory(facts.slice(0, 2).map(historyFact))[1]!.changes).toEqual([change('owner', 'ann', 'cid')])
   })
 
   it.each([
     [
-      'a change in the life before the late create',
-      [given('x', 'ann', 1000), given('bob', 'zoe', 5000), created('cid').at(4000), given('ann', 'bob', 2000)],
+      'a change in the life before a late create',
+      [ownerChange('x', 'ann', 1000), ownerChange('bob', 'zoe', 5000), created('cid').at(4000), ownerChange('ann', 'bob', 2000)],
       { life: 1, before: 'ann', applied: true },
     ],
     [
-      'one that a newer fact of that life was recorded before',
-      [given('ann', 'bob', 2000), given('bob', 'zoe', 5000), created('cid').at(4000), given('x', 'ann', 1000)],
+      'a change recorded after a newer fact of its life',
+      [ownerChange('ann', 'bob', 2000), ownerChange('bob', 'zoe', 5000), created('cid').at(4000), ownerChange('x', 'ann', 1000)],
       { life: 1, before: null, applied: false },
     ],
-  ])('given %s, then life, before and applied are right', (_, facts, { life, ...expected }) => {
+  ])('computes life, before, and applied for %s', (_, facts, { life, ...expected }) => {
     const last = historyOf(...facts).at(-1)!
     expect(last.life).toBe(life)
     expect(last.changes).toMatchObject([expected])
   })
 
-  it('given any number of lives, then a late change stands under its own', () => {
+  it('assigns a late change to its own life, however many lives there are', () => {
     const lives = Array.from({ length: 7 }, (_, n) => [created(`owner-${n}`).at(n * 100), destroyed().at(n * 100 + 50)]).flat()
     for (const n of [0, 3, 6]) {
-      const last = historyOf(...lives, given(`owner-${n}`, 'late', n * 100 + 20)).at(-1)!
+      const last = historyOf(...lives, ownerChange(`owner-${n}`, 'late', n * 100 + 20)).at(-1)!
       expect(last).toMatchObject({ life: n + 1, late: true, afterDestroy: false, changes: [change('owner', `owner-${n}`, 'late')] })
     }
   })
 
-  it('given facts after the end, then they changed nothing; a look that finds the room there begins a life', () => {
-    const entries = historyOf(created('ann').at(1), destroyed().at(5), named('B', 9), observed(true, 'bob').at(12), observed(false).at(13))
+  it('does not apply facts after a destroy, and begins a new life when a check finds the room', () => {
+    const entries = historyOf(
+      created('ann').at(1),
+      destroyed().at(5),
+      renamed('B', 9),
+      observed(true, 'bob').at(12),
+      observed(false).at(13),
+    )
     expect(entries.map(({ life, afterDestroy, changes }) => [life, afterDestroy, changes])).toMatchObject([
       [1, false, [change('owner', null, 'ann')]],
       [1, false, []],
@@ -128,24 +134,24 @@ describe('facts that come late', () => {
   })
 })
 
-describe('times in the history', () => {
-  it('given a create known to the second that goes behind a destroy of that second, then it has the time of that destroy', () => {
+describe('times in the room history', () => {
+  it('gives a second-precision create the time of the destroy that it moves after', () => {
     const again = created('bob').at(5000, { timeSource: 'createTime' })
     const [, , entry] = historyOf(created('ann').at(0), destroyed().at(5300), again)
     expect(entry).toMatchObject({ life: 2, occurredAt: at(5300) })
   })
 
-  it('given two such creates, then each goes behind a destroy of its own, or both behind the one there is', () => {
+  it('moves two second-precision creates after one destroy each, or both after a single destroy', () => {
     const creates = ['bob', 'cid'].map((owner) => created(owner).at(5000, { timeSource: 'createTime' }))
-    const shown = (...facts: RecordedFact[]) => historyOf(...facts).map(({ life, occurredAt }) => [life, occurredAt])
+    const getLivesAndTimes = (...facts: RecordedFact[]) => historyOf(...facts).map(({ life, occurredAt }) => [life, occurredAt])
     const [first, second] = [destroyed().at(5300), destroyed().at(5600)]
-    expect(shown(created('ann').at(0), first, ...creates)).toEqual([
+    expect(getLivesAndTimes(created('ann').at(0), first, ...creates)).toEqual([
       [1, at(0)],
       [1, at(5300)],
       [2, at(5300)],
       [3, at(5300)],
     ])
-    expect(shown(created('ann').at(0), first, second, ...creates)).toEqual([
+    expect(getLivesAndTimes(created('ann').at(0), first, second, ...creates)).toEqual([
       [1, at(0)],
       [1, at(5300)],
       [2, at(5600)],
@@ -154,8 +160,8 @@ describe('times in the history', () => {
     ])
   })
 
-  it('given a time that cannot be, then the fact counts from its recording, and what was claimed is shown', () => {
-    const wrong = fact(given('ann', 'bob', 0), 7, { occurredAt: '1970-01-21T18:51:46.202Z', recordedAt: at(7) })
+  it('uses the recording time for an implausible timestamp and shows the original as claimedAt', () => {
+    const wrong = fact(ownerChange('ann', 'bob', 0), 7, { occurredAt: '1970-01-21T18:51:46.202Z', recordedAt: at(7) })
     expect(historyOf(created('ann').at(0), wrong)[1]).toMatchObject({
       occurredAt: at(7),
       timeSource: 'received',

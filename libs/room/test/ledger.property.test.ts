@@ -8,10 +8,10 @@ import { referenceOwned, referenceTrail } from './reference/owners.js'
 import { referenceRoom } from './reference/room.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** Planted mistakes in what only many facts together show (ties, creates known to the second) took up to 1,900 runs. */
+/** Deliberately injected bugs that need many facts, such as ties and second-precision creates, took up to 1,900 runs to find. */
 const runs = { numRuns: casesOf(2500) }
 
-/** A ledger, its facts read in another order and some of them twice; and from where it is seen. */
+/** Generates a ledger, a shuffled copy of its facts with duplicates, and the `at` and `knownAt` of a query. */
 const cases = arbitraryLedgers.chain((all) =>
   fc.record({
     all: fc.constant(all),
@@ -31,8 +31,8 @@ const keysSorted = (_key: string, value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
     : value
 
-describe('any ledger, seen from any time', () => {
-  it('given its facts, when the room is asked for, then it is what the contract says, and what is uncertain is named', () => {
+describe('historical queries on any ledger', () => {
+  it('returns the same room and uncertain fields as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
         const { state, uncertain } = getRoomStateAsOf(foldRoom(read), { at, knownAt })
@@ -54,7 +54,7 @@ describe('any ledger, seen from any time', () => {
           destroyedAt: room.destroyedAt,
           cause: room.cause,
         })
-        // Of what is not known, the state has the last value that was told.
+        // For an uncertain field, the state keeps the last reported value.
         const certain = (view: object): object => Object.fromEntries(Object.entries(view).filter(([field]) => !unknown.has(field)))
         expect(certain({ status, ...info })).toEqual(certain({ status: room.status, ...room.info }))
         expect(Object.keys(info).toSorted()).toEqual(Object.keys(room.info).toSorted())
@@ -64,7 +64,7 @@ describe('any ledger, seen from any time', () => {
     )
   })
 
-  it('given its facts, when the owners are asked for, then trail, gaps and bounds are what the contract says', () => {
+  it('returns the same owner trail, gaps, and bounds as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
         const trail = readOwnerTrail(new Set(read.map(trailEntry)).values().toArray().filter(onceById()), { at, knownAt })
@@ -88,7 +88,7 @@ describe('any ledger, seen from any time', () => {
     )
   })
 
-  it('given its facts, when it is asked what an account owned, then it is certain only where the contract says so', () => {
+  it('reports an ownership as certain only if the reference implementation does', () => {
     fc.assert(
       fc.property(cases, fc.constantFrom('anna', 'ben', 'carla', 'dora'), ({ all, at: moment, knownAt }, account) => {
         const at = moment ?? all[0]!.metadata.occurredAt
@@ -103,7 +103,7 @@ describe('any ledger, seen from any time', () => {
     )
   })
 
-  it('given its facts, when the history is asked for, then each entry stands among the others as the contract says', () => {
+  it('returns the same history as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
         const entries = readHistory(all.map(historyFact), { at, knownAt })
@@ -126,17 +126,17 @@ describe('any ledger, seen from any time', () => {
     )
   })
 
-  it('given its facts, then history and owner trail agree on every change of owners', () => {
+  it('shows the same owner changes in the history and the owner trail', () => {
     fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
         const entries = new Map(readHistory(all.map(historyFact), { at, knownAt }).map((entry) => [entry.eventId, entry]))
         for (const item of readOwnerTrail(all.map(trailEntry), { at, knownAt }).items.filter(({ link }) => link !== 'inferred')) {
           const entry = entries.get(item.eventId)
-          // With a time, the trail also names owners whom only a later look shows.
+          // With `at`, the trail also includes possible owners that only a later check reveals.
           if (!entry) {
             continue
           }
-          // A change to what was there already is none in the history.
+          // The history lists no change if the owner stays the same.
           const { after = item.to } = entry.changes.find(({ field }) => field === 'owner') ?? {}
           expect([entry.life, entry.afterDestroy, entry.occurredAt, after]).toEqual([
             item.life,

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import type { Fact, RecordedFact, RoomEventMetadata } from '../src/index.js'
 import { adminsChanged, at, created, fact, metadataDeleted, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
 
-/** Names of accounts that often follow from each other, and now and then do not. */
+/** There are only a few accounts, so owner changes often form a chain by chance and sometimes leave a gap. */
 const account = fc.constantFrom('anna', 'ben', 'carla', 'dora')
 const info = fc.record(
   { roomName: fc.constantFrom('a', 'b'), category: fc.constantFrom([1], [1, 2]), isPublicVisible: fc.boolean() },
@@ -10,18 +10,18 @@ const info = fc.record(
 )
 const key = fc.constantFrom('k1', 'k2', '__proto__')
 
-type Drawn = readonly [Fact, Partial<RoomEventMetadata>]
-const looked: Partial<RoomEventMetadata> = {
+type GeneratedFact = readonly [Fact, Partial<RoomEventMetadata>]
+const checkMetadata: Partial<RoomEventMetadata> = {
   source: 'reconciliation',
   timeSource: 'observed',
   actor: { kind: 'system', id: 'room-ledger' },
 }
 
-const told: fc.Arbitrary<Drawn> = fc
+const callbackFact: fc.Arbitrary<GeneratedFact> = fc
   .oneof(
-    { weight: 3, arbitrary: fc.tuple(account, info).map(([owner, said]) => created(owner, said)) },
-    info.map((said): Fact => ({ type: 'RoomCreated', data: { roomId: 'r', info: said } })),
-    { weight: 3, arbitrary: info.map((said) => updated(said)) },
+    { weight: 3, arbitrary: fc.tuple(account, info).map(([owner, attributes]) => created(owner, attributes)) },
+    info.map((attributes): Fact => ({ type: 'RoomCreated', data: { roomId: 'r', info: attributes } })),
+    { weight: 3, arbitrary: info.map((attributes) => updated(attributes)) },
     {
       weight: 6,
       arbitrary: fc.tuple(fc.option(account, { freq: 8, nil: undefined }), account).map(([from, to]) => ownerChanged(from, to)),
@@ -35,9 +35,13 @@ const told: fc.Arbitrary<Drawn> = fc
           fc.option(account, { nil: undefined }),
           fc.option(info, { nil: undefined }),
         )
-        .map(([cause, owner, said]): Fact => ({
+        .map(([cause, owner, attributes]): Fact => ({
           type: 'RoomDestroyed',
-          data: { roomId: 'r', cause, ...((owner || said) && { lastInfo: { ...said, ...(owner && { owner }), viewCount: 3 } }) },
+          data: {
+            roomId: 'r',
+            cause,
+            ...((owner || attributes) && { lastInfo: { ...attributes, ...(owner && { owner }), viewCount: 3 } }),
+          },
         })),
     },
     fc.dictionary(key, fc.constantFrom('1', '2'), { maxKeys: 2 }).map((entries) => metadataSet(entries)),
@@ -48,27 +52,27 @@ const told: fc.Arbitrary<Drawn> = fc
   )
   .map((event) => [event, {}] as const)
 
-/** What looks at the vendor record: what they found changed, and what they saw. */
-const found: fc.Arbitrary<Drawn> = fc
+/** The facts that a reconciliation check records: the changes it found, and what it observed. */
+const checkFact: fc.Arbitrary<GeneratedFact> = fc
   .oneof(
-    fc.tuple(account, info).map(([owner, said]) => observed(true, owner, said)),
+    fc.tuple(account, info).map(([owner, attributes]) => observed(true, owner, attributes)),
     fc.constant(observed(false)),
     fc.tuple(fc.option(account, { freq: 8, nil: undefined }), account).map(([from, to]) => ownerChanged(from, to)),
-    info.map((said) => updated(said)),
+    info.map((attributes) => updated(attributes)),
     fc.constant<Fact>({ type: 'RoomDestroyed', data: { roomId: 'r', cause: null } }),
   )
-  .map((event) => [event, looked] as const)
+  .map((event) => [event, checkMetadata] as const)
 
-/** A few seconds with many facts, and some long after: ties in one millisecond, many lives, creates known only to the second. */
-const moment = fc.oneof(
+/** Event times that are mostly packed into a few seconds, which produces ties, many lives, and second-precision creates. */
+const eventTimeMs = fc.oneof(
   fc.integer({ min: 0, max: 4 }).map((s) => s * 1000),
   fc.integer({ min: 0, max: 4500 }),
   fc.constantFrom(300, 301, 1300, 62_000, 180_000),
 )
-/** So many milliseconds after its first second a ledger begins to be recorded. */
+/** Recording starts this many milliseconds after the earliest event time. */
 const recordedFrom = 200_000
-/** Times that cannot be: seconds taken for milliseconds, the last moment before 2015, an hour ahead, the year 9999; and one that only just can, or no more. */
-const wrong = fc.constantFrom(
+/** Implausible times: seconds read as milliseconds, just before 2015, an hour ahead, and the year 9999. The last one is borderline. */
+const implausibleTime = fc.constantFrom(
   '1970-01-21T18:51:46.202Z',
   '2014-12-31T23:59:59.999Z',
   at(3_600_000),
@@ -76,27 +80,30 @@ const wrong = fc.constantFrom(
   at(recordedFrom + 60_100),
 )
 
-/** Times around the 60 s after which a second destroy proves a life whose create was lost. */
-const spreadMoment = fc.oneof(
+/** Times around the 60 s threshold after which a second destroy proves that a create was lost. */
+const spreadEventTimeMs = fc.oneof(
   fc.constantFrom(0, 1000, 60_000, 60_001, 61_000, 61_001, 120_001, 121_002, 182_000),
   fc.integer({ min: 0, max: 190_000 }),
 )
-const anyFact = fc.oneof({ weight: 4, arbitrary: told }, { weight: 1, arbitrary: found })
+const anyFact = fc.oneof({ weight: 4, arbitrary: callbackFact }, { weight: 1, arbitrary: checkFact })
 const mostlyWithoutCreates = fc.oneof(
   { weight: 6, arbitrary: anyFact.filter(([{ type }]) => type !== 'RoomCreated') },
-  { weight: 2, arbitrary: told.filter(([{ type }]) => type === 'RoomDestroyed') },
+  { weight: 2, arbitrary: callbackFact.filter(([{ type }]) => type === 'RoomDestroyed') },
   { weight: 1, arbitrary: anyFact },
 )
-const drawFacts = (facts: fc.Arbitrary<Drawn>, times: fc.Arbitrary<number>) =>
-  fc.array(fc.tuple(facts, times, fc.nat(19), fc.nat(9), wrong), { minLength: 1, maxLength: 20 })
+const drawFacts = (facts: fc.Arbitrary<GeneratedFact>, times: fc.Arbitrary<number>) =>
+  fc.array(fc.tuple(facts, times, fc.nat(19), fc.nat(9), implausibleTime), { minLength: 1, maxLength: 20 })
 
-/** A ledger of up to eight lives, its facts recorded in the order in which they stand: lost (creates too), late, tied, from the future, and looks. */
+/** Generates up to eight lives of facts in recording order, with checks and with lost, late, simultaneous, and future-dated callbacks. */
 export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
-  .oneof({ weight: 2, arbitrary: drawFacts(anyFact, moment) }, { weight: 1, arbitrary: drawFacts(mostlyWithoutCreates, spreadMoment) })
-  .map((drawn) =>
-    drawn.map(([[event, metadata], ms, kind, tie, impossible], revision) => {
+  .oneof(
+    { weight: 2, arbitrary: drawFacts(anyFact, eventTimeMs) },
+    { weight: 1, arbitrary: drawFacts(mostlyWithoutCreates, spreadEventTimeMs) },
+  )
+  .map((generated) =>
+    generated.map(([[event, metadata], ms, kind, tie, impossible], revision) => {
       const byCreateTime = kind < 10 && event.type === 'RoomCreated'
-      // The vendor's pages say seconds; milliseconds are read too.
+      // The vendor documents the creation time in seconds, but milliseconds are accepted too.
       const toTheSecond = byCreateTime && kind < 8
       const timed: Partial<RoomEventMetadata> = {
         recordedAt: at(recordedFrom + 10 * revision),
@@ -113,12 +120,12 @@ export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
     }),
   )
 
-/** Most destroys that the vendor reports come with its totals: no two with the same. */
-export const withTotals = (one: RecordedFact): RecordedFact => {
-  if (one.type !== 'RoomDestroyed' || one.data.cause === null || one.revision % 4 === 0) {
-    return one
+/** Adds unique statistics to most destroy callbacks. */
+export const withTotals = (original: RecordedFact): RecordedFact => {
+  if (original.type !== 'RoomDestroyed' || original.data.cause === null || original.revision % 4 === 0) {
+    return original
   }
-  const n = one.revision + 1
+  const n = original.revision + 1
   const statistics = {
     totalViewers: n,
     totalGiftsSent: 2 ** n,
@@ -126,10 +133,10 @@ export const withTotals = (one: RecordedFact): RecordedFact => {
     totalUniqueGiftSenders: 5 * n,
     totalLikesReceived: 7 * n,
   }
-  return { ...one, data: { ...one.data, statistics } }
+  return { ...original, data: { ...original.data, statistics } }
 }
 
-/** Moments worth asking about: those of the facts, and beside them. */
+/** Returns the interesting times to query: the time of each fact, and one millisecond before and after it. */
 export const getQueryTimes = (facts: readonly RecordedFact[]): string[] =>
   facts.flatMap(({ metadata }) => {
     const ms = Date.parse(metadata.occurredAt)

@@ -12,7 +12,7 @@ import {
 import { arbitraryFacts } from './arbitraries.js'
 import { created, destroyed, summarizeFact, observed, requestedBy } from './fixtures.js'
 
-/** Planted mistakes took up to 230 runs. */
+/** Deliberately injected bugs took up to 230 runs to find. */
 const runs = { numRuns: 1000 }
 
 const decided = ({ id, metadata, type, data }: RecordedFact): DecidedEvent => {
@@ -20,7 +20,7 @@ const decided = ({ id, metadata, type, data }: RecordedFact): DecidedEvent => {
   return { id, event: { type, data } as RecordedFact, metadata: { occurredAt, timeSource, source, actor } }
 }
 
-/** Facts in the order of their recording, cut into what single decisions called for. */
+/** Generates facts in recording order, split into batches that are each appended together. */
 const decisions = fc
   .tuple(arbitraryFacts(), fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 14, maxLength: 14 }))
   .chain(([all, sizes]) => fc.tuple(fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }), fc.constant(sizes)))
@@ -32,8 +32,8 @@ const decisions = fc
     return batches
   })
 
-describe('the life that a fact is stamped with', () => {
-  it('given any facts in any order, singly or several at once, then it is the one that all recorded by then place it in', () => {
+describe('assignLifeNumbers', () => {
+  it('assigns each fact the life that follows from all facts recorded so far, in any order and batch size', () => {
     fc.assert(
       fc.property(decisions, (batches) => {
         let state: RoomState = initialRoom
@@ -51,16 +51,16 @@ describe('the life that a fact is stamped with', () => {
     )
   })
 
-  it('given a room that never was there, when a look finds nothing, then it is life 0', () => {
+  it('assigns life 0 to a check of a room that never existed', () => {
     expect(assignLifeNumbers(initialRoom, [decided(observed(false).at(0))])).toEqual([0])
   })
 
-  it('given a room found gone, when the destroy and the look are recorded at once, then both belong to the life that ended', () => {
+  it('assigns a check and the destroy that it found to the life that ended', () => {
     const state = evolveRoom(initialRoom, [created('anna').at(0), destroyed().at(10), created('ben').at(20)])
     expect(assignLifeNumbers(state, [decided(destroyed(null).at(30)), decided(observed(false).at(30))])).toEqual([2, 2])
   })
 
-  it('given a request and its outcome, then they belong to none', () => {
+  it('assigns no life to requests and outcomes', () => {
     const metadata = { timeSource: 'received', source: 'command', actor: { kind: 'apiClient', id: 'dashboard' } } as const
     const state = evolveRoom(initialRoom, [created('anna').at(0)])
     const events: DecidedEvent[] = [

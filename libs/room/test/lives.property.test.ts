@@ -5,15 +5,15 @@ import { arbitraryFacts } from './arbitraries.js'
 import { at, created, destroyed, fact, metadataSet, summarizeFact, observed, ownerChanged, trailEntry, updated } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** Planted mistakes took up to 25 runs, or were found by the comparison with the reference. */
+/** Deliberately injected bugs took up to 25 runs to find, or were caught by the reference comparison. */
 const runs = { numRuns: casesOf(300) }
-/** After all that `facts()` draws. */
+/** A time later than every fact that `arbitraryFacts` generates. */
 const late = 10_000
 const withRevision = (revision: number) => ({ revision, id: `~${revision}` })
 
 const destroyedAt = (ms: number, revision = 500) => destroyed().at(ms, {}, withRevision(revision))
-/** Facts that cannot begin a life of a room that is known. */
-const idle = fc.oneof(
+/** Facts that cannot begin a new life of a known room. */
+const factsThatBeginNoLife = fc.oneof(
   fc.constantFrom('x', 'y').map((roomName) => updated({ roomName })),
   fc.constant(ownerChanged('x', 'y')),
   fc.constant(metadataSet({ late: '1' })),
@@ -22,14 +22,14 @@ const idle = fc.oneof(
 )
 
 describe('lives', () => {
-  it('given any facts, then each life begins once, lives do not mix, and only what is placed in one counts', () => {
+  it('numbers lives consecutively, begins each once, and never interleaves them', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         const placed = placeFacts(all, summarizeFact)
         expect(placed).toHaveLength(all.length)
         const lives = placed.map(({ life }) => life)
         expect(lives).toEqual(lives.toSorted((a, b) => a - b))
-        const begun = placed.filter(({ beginsLife: begins }) => begins).map(({ life }) => life)
+        const begun = placed.filter(({ beginsLife }) => beginsLife).map(({ life }) => life)
         expect(begun).toEqual(begun.map((_, i) => i + 1))
         expect(foldRoom(all).life?.life ?? 0).toBe(lives.at(-1) ?? 0)
       }),
@@ -37,9 +37,9 @@ describe('lives', () => {
     )
   })
 
-  it('given any facts and a destroyed room, when other facts come after it, then nothing of the room changes', () => {
+  it('ignores changes to a destroyed room', () => {
     fc.assert(
-      fc.property(arbitraryFacts(), fc.array(idle, { minLength: 1, maxLength: 4 }), (all, after) => {
+      fc.property(arbitraryFacts(), fc.array(factsThatBeginNoLife, { minLength: 1, maxLength: 4 }), (all, after) => {
         const gone = [...all, updated({}).at(late - 2, {}, withRevision(499)), destroyedAt(late)]
         const before = foldRoom(gone).life!
         const { destroyedBy: _, ...now } = foldRoom([
@@ -54,7 +54,7 @@ describe('lives', () => {
     )
   })
 
-  it('given any facts and a destroyed room, when a look finds it existing, then the next life begins with what was seen', () => {
+  it('begins a new life with the observed values when a check finds a destroyed room', () => {
     fc.assert(
       fc.property(arbitraryFacts(), fc.boolean(), (all, sameMoment) => {
         const gone = [...all, updated({}).at(late - 2, {}, withRevision(499)), destroyedAt(late)]
@@ -67,7 +67,7 @@ describe('lives', () => {
     )
   })
 
-  it('given any facts and a create after them, then it begins a life of its own, whether or not a destroy was seen', () => {
+  it('begins a new life with each create, whether or not a destroy was recorded', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         const again = foldRoom([...all, created('new', { roomName: 'n' }).at(late, {}, withRevision(500))]).life!
@@ -85,7 +85,7 @@ describe('lives', () => {
     )
   })
 
-  it('given a create over an open life, when the destroy of that life comes at last, then it ends that life and leaves the next alone', () => {
+  it('ends the earlier life with a late destroy and leaves the next life unchanged', () => {
     fc.assert(
       fc.property(arbitraryFacts(), fc.integer({ min: 1, max: 999 }), (all, ms) => {
         const first = created('first').at(late, {}, withRevision(500))
@@ -101,27 +101,27 @@ describe('lives', () => {
     )
   })
 
-  it('given any facts, then the newest value of each field since its life began holds, and an absent field is unchanged', () => {
+  it('keeps the newest value of each field in the current life, and leaves omitted fields unchanged', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         const { life } = foldRoom(all)
         fc.pre(life !== undefined)
-        const own = placeFacts(all, summarizeFact).filter((placed) => placed.life === life!.life && !placed.afterDestroy)
+        const lifeFacts = placeFacts(all, summarizeFact).filter((placed) => placed.life === life!.life && !placed.afterDestroy)
         for (const field of ['roomName', 'category', 'activityStatus', 'isPublicVisible'] as const) {
-          const values = own.flatMap(({ fact: { data } }) => {
+          const values = lifeFacts.flatMap(({ fact: { data } }) => {
             const info = 'info' in data ? data.info : 'lastInfo' in data ? data.lastInfo : undefined
             return info?.[field] === undefined ? [] : [info[field]]
           })
           expect(life!.info[field]).toEqual(values.at(-1))
         }
-        const owners = own.flatMap(({ fact: one }) => getReportedOwners(one).to ?? [])
+        const owners = lifeFacts.flatMap(({ fact: one }) => getReportedOwners(one).to ?? [])
         expect(life!.owner).toBe(owners.at(-1) ?? null)
       }),
       runs,
     )
   })
 
-  it('given a room id used again within the second of its destruction, any number of times, then every use is a life', () => {
+  it('counts a life for each reuse of a room ID within the same second', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 150 }), fc.infiniteStream(fc.nat()), (uses, step, order) => {
         const again = Array.from({ length: uses }, (_, i) => [

@@ -25,7 +25,7 @@ const permute = <T>(items: readonly T[]): T[][] =>
   items.length < 2 ? [[...items]] : items.flatMap((item, index) => permute(items.toSpliced(index, 1)).map((rest) => [item, ...rest]))
 
 describe('a destroy that follows a destroy', () => {
-  it('proves a second life with its own totals', () => {
+  it('proves a second life with its own statistics', () => {
     const room = foldRoom([...firstLife(), destroyedWithCoins(3 * hour, 50_000)])
     expect(room.life).toMatchObject({ life: 2, origin: 'observed', status: 'destroyed', createdAt: null, owner: null })
     expect(buildBroadcasts('r', room)).toMatchObject([
@@ -37,10 +37,10 @@ describe('a destroy that follows a destroy', () => {
   it.each([
     ['exactly 60 s after the end', hour + minute, {}, 1],
     ['just over 60 s after the end', hour + minute + 1, {}, 2],
-    ['without an EventTime', 3 * hour, { timeSource: 'received' }, 1],
-    ['with an implausible EventTime', 9 * hour, { recordedAt: at(3 * hour) }, 1],
+    ['missing an EventTime', 3 * hour, { timeSource: 'received' }, 1],
+    ['dated with an implausible EventTime', 9 * hour, { recordedAt: at(3 * hour) }, 1],
     ['found by a reconciliation check', 3 * hour, byCheck, 1],
-  ] as const)('counts the lives when it is %s', (_, ms, metadata, lives) => {
+  ] as const)('counts the lives when the second destroy is %s', (_, ms, metadata, lives) => {
     expect(foldRoom([...firstLife(), destroyed().at(ms, metadata)]).life?.life).toBe(lives)
   })
 
@@ -50,7 +50,7 @@ describe('a destroy that follows a destroy', () => {
     expect(listLives([...first, ...destroys])).toEqual([1, 1, 1, 2, 2, 3])
   })
 
-  it('takes the facts between the two destroys into the new life, in any arrival order', () => {
+  it('assigns the facts between the two destroys to the new life, in any arrival order', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour), destroyed().at(3 * hour), created('cid').at(4 * hour)]
     for (const order of permute(facts)) {
       const room = order.reduce((state, next) => evolveRoom(state, [next]), initialRoom)
@@ -59,7 +59,7 @@ describe('a destroy that follows a destroy', () => {
     }
   })
 
-  it('withdraws the changed-after-destroy anomaly of those facts', () => {
+  it('no longer reports the facts of the new life as changed-after-destroy anomalies', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour)]
     const listKinds = (all: readonly RecordedFact[]): string[] =>
       findRoomAnomalies('r', foldRoom(all), { lateMs: minute })

@@ -15,32 +15,32 @@ import {
 import { append, at, created, fact, observed, getOperation, ownerChanged, updated } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-describe('operations of any kind, whatever is reported and seen', () => {
+describe('operations of any kind, with any facts and checks', () => {
   const info = fc.record({ roomName: fc.constantFrom('a', 'b'), category: fc.constantFrom([1], [2]) }, { requiredKeys: [] })
   const owner = fc.constantFrom('anna', 'ben', 'eva')
-  const told: fc.Arbitrary<Fact> = fc.oneof(
-    fc.tuple(owner, info).map(([by, said]) => created(by, said)),
-    info.map((said) => updated(said)),
+  const callbackFact: fc.Arbitrary<Fact> = fc.oneof(
+    fc.tuple(owner, info).map(([by, attributes]) => created(by, attributes)),
+    info.map((attributes) => updated(attributes)),
     fc.tuple(owner, owner).map(([from, to]) => ownerChanged(from, to)),
-    fc.tuple(owner, info).map(([last, said]) => destroyedWithLastInfo({ owner: last, ...said })),
+    fc.tuple(owner, info).map(([last, attributes]) => destroyedWithLastInfo({ owner: last, ...attributes })),
   )
-  const seen: fc.Arbitrary<Fact> = fc.oneof(
+  const checkResult: fc.Arbitrary<Fact> = fc.oneof(
     fc.constant(observedMissing),
-    fc.tuple(owner, info).map(([by, said]) => observed(true, by, said)),
+    fc.tuple(owner, info).map(([by, attributes]) => observed(true, by, attributes)),
   )
   const kinds = fc.constantFrom(...(Object.keys(defaultParameters) as RequestType[]))
-  const facts = fc.array(fc.tuple(told, fc.integer({ min: 0, max: 50_000 })), { maxLength: 4 })
+  const facts = fc.array(fc.tuple(callbackFact, fc.integer({ min: 0, max: 50_000 })), { maxLength: 4 })
 
-  it('then no look confirms what it contradicts, unless a fact since the request is there to show it; and looking back says the same', () => {
+  it('confirms a contradicted operation only with evidence from a later fact, and gives the same result in historical queries', () => {
     fc.assert(
-      fc.property(kinds, facts, seen, (kind, others, shown) => {
+      fc.property(kinds, facts, checkResult, (kind, others, observation) => {
         const events = [
           ...acceptedOperationEvents(kind),
-          ...others.map(([one, ms]) => fact(one, ms, { recordedAt: at(ms + 20_000) })),
-          recordedCheck(shown),
+          ...others.map(([reported, ms]) => fact(reported, ms, { recordedAt: at(ms + 20_000) })),
+          recordedCheck(observation),
         ]
         const operation = foldOperation(events)
-        const bare = foldOperation([...acceptedOperationEvents(kind), recordedCheck(shown)])
+        const bare = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
         const mayBeProven = bare.status === 'rejected' && others.some(([, ms]) => ms > 10_000)
         const namesWhatIsUnverified = (operation.confirmation?.unverified ?? []).length > 0
         expect(operation.status === bare.status || (mayBeProven && namesWhatIsUnverified)).toBe(true)
@@ -54,18 +54,18 @@ describe('operations of any kind, whatever is reported and seen', () => {
     )
   })
 
-  it('then the order in which facts are told makes no difference', () => {
+  it('resolves an operation the same way regardless of the order in which facts arrive', () => {
     fc.assert(
       fc.property(
         kinds,
         facts.chain((drawn) => fc.tuple(fc.constant(drawn), fc.shuffledSubarray(drawn, { minLength: drawn.length }))),
-        seen,
-        (kind, [others, again], shown) => {
+        checkResult,
+        (kind, [others, again], observation) => {
           const end = (order: typeof others) => {
             const { status, confirmation } = foldOperation([
               ...acceptedOperationEvents(kind),
-              ...order.map(([one, ms]) => fact(one, ms)),
-              recordedCheck(shown),
+              ...order.map(([reported, ms]) => fact(reported, ms)),
+              recordedCheck(observation),
             ])
             return [status, confirmation?.unverified]
           }
@@ -76,11 +76,11 @@ describe('operations of any kind, whatever is reported and seen', () => {
     )
   })
 
-  it('then what is decided on a look that contradicts nothing is read as confirmed', () => {
+  it('confirms an operation after a check that does not contradict it', () => {
     fc.assert(
-      fc.property(kinds, seen, (kind, shown) => {
+      fc.property(kinds, checkResult, (kind, checkFact) => {
         const state = foldRoom(acceptedOperationEvents(kind))
-        const observation = { ...toObservation(shown), operationId: 'op' }
+        const observation = { ...toObservation(checkFact), operationId: 'op' }
         fc.pre(!isContradicted(getOperation(state, 'op'), observation, state.operations))
         const after = append(state, decideObservation(state, observation), 61_000)
         expect(getOperation(after, 'op').status).toBe('confirmed')

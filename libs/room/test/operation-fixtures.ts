@@ -10,7 +10,7 @@ export const defaultParameters: Record<RequestType, object> = {
 }
 export const statistics = { totalViewers: 7 }
 const life = fact(created('anna', { roomName: 'old', category: [] }), 0)
-/** Accepted a second after it was requested, at 10 s. */
+/** Builds the events of an operation that is requested at 10 s and accepted one second later. */
 export const acceptedOperationEvents = (kind: RequestType, parameters = defaultParameters[kind]): RoomEvent[] => [
   ...(kind === 'RoomCreationRequested' ? [] : [life]),
   requested(kind, 'op', parameters, 10_000),
@@ -19,7 +19,7 @@ export const acceptedOperationEvents = (kind: RequestType, parameters = defaultP
 export const rejectedBy = (vendor: object = { errorCode: 0 }): RoomEvent =>
   recorded({ type: 'RequestRejected', data: { operationId: 'op', vendor, cause: 'accepted-but-not-done' } }, { source: 'command' })
 
-/** As the version before wrote down whatever a look showed. */
+/** Builds a check that is attributed to the operation whatever it observed, as earlier releases did. */
 export const recordedCheck = (seen: Fact): RoomEvent =>
   fact(seen, 60_000, { source: 'reconciliation', timeSource: 'observed', operationId: 'op' })
 export const foldOperation = (events: readonly RoomEvent[]): Operation => getOperation(foldRoom(events), 'op')

@@ -5,15 +5,15 @@ import { arbitraryFacts } from './arbitraries.js'
 import { at, created, fact, ownerChanged, trailEntry } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** Planted mistakes took up to 170 runs, or were found by the comparison with the reference. */
+/** Deliberately injected bugs took up to 170 runs to find, or were caught by the reference comparison. */
 const runs = { numRuns: casesOf(500) }
 const trailOf = (all: readonly RecordedFact[]): OwnerTrail => readOwnerTrail(all.map(trailEntry))
 
-/** As the service records them: looks are reconciliation's, and so are some of the changes. */
+/** Generates facts as the service records them: every observation and some owner changes come from reconciliation. */
 const trailFacts = fc.tuple(arbitraryFacts(), fc.infiniteStream(fc.boolean())).map(([all, found]) =>
   all.map((one): RecordedFact => {
-    const byLook = one.type === 'RoomObserved' || (one.type === 'OwnerChanged' && found.next().value)
-    return byLook ? { ...one, metadata: { ...one.metadata, source: 'reconciliation', timeSource: 'observed' } } : one
+    const isFromCheck = one.type === 'RoomObserved' || (one.type === 'OwnerChanged' && found.next().value)
+    return isFromCheck ? { ...one, metadata: { ...one.metadata, source: 'reconciliation', timeSource: 'observed' } } : one
   }),
 )
 const inAnyOrder = trailFacts.chain((all) =>
@@ -23,7 +23,7 @@ const inAnyOrder = trailFacts.chain((all) =>
   })),
 )
 
-/** A chain of changes without a gap, one every ten milliseconds. */
+/** Generates a chain of owner changes without gaps, ten milliseconds apart. */
 const chain = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { minLength: 2, maxLength: 9 }).map((owners) =>
   owners.map((owner, i) => {
     const before = owners[i - 1]
@@ -31,8 +31,8 @@ const chain = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { minLength: 2, 
   }),
 )
 
-describe('the owner trail of any facts', () => {
-  it('given any order of recording, then the items are the same, apart from what tells of the recording', () => {
+describe('the owner trail for any facts', () => {
+  it('has the same items in any recording order, except for revision and late', () => {
     fc.assert(
       fc.property(inAnyOrder, ({ all, again }) => {
         const bare = ({ items, ...rest }: OwnerTrail) => ({
@@ -45,7 +45,7 @@ describe('the owner trail of any facts', () => {
     )
   })
 
-  it('given any facts, then the last owner is that of the room, and still is exactly while the room is there', () => {
+  it("ends with the room's current owner, whose period is open exactly while the room exists", () => {
     fc.assert(
       fc.property(trailFacts, (all) => {
         const { life } = foldRoom(all)
@@ -58,7 +58,7 @@ describe('the owner trail of any facts', () => {
     )
   })
 
-  it('given any facts, then within a life each owner ends where the next one begins, or both within the same bounds', () => {
+  it('ends each period where the next one in that life begins, or within the same bounds', () => {
     fc.assert(
       fc.property(trailFacts, (all) => {
         const { items } = trailOf(all)
@@ -76,7 +76,7 @@ describe('the owner trail of any facts', () => {
     )
   })
 
-  it('given any facts, then there is a gap before each owner whom nobody reported to follow from the one before', () => {
+  it('has a gap before each owner whose succession was not reported', () => {
     fc.assert(
       fc.property(trailFacts, (all) => {
         const { items, gaps, continuous } = trailOf(all)
@@ -97,7 +97,7 @@ describe('the owner trail of any facts', () => {
     )
   })
 
-  it('given a whole chain, when any of its changes but the last is lost, then there is one gap; when it comes late, there is none', () => {
+  it('has one gap if any change but the last is lost, and none once that change arrives', () => {
     fc.assert(
       fc.property(chain, fc.nat(), (all, pick) => {
         fc.pre(all.length > 2)
@@ -112,7 +112,7 @@ describe('the owner trail of any facts', () => {
     )
   })
 
-  it('given a whole chain recorded in any order, then exactly those are late that came after a newer one', () => {
+  it('marks a change as late exactly if it was recorded after a newer one', () => {
     fc.assert(
       fc.property(
         chain.chain((all) => fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length })),

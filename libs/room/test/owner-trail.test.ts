@@ -12,12 +12,12 @@ const annaAt = (ms: number) => created('anna').at(ms)
 const annaToBenAt = (ms: number) => ownerChanged('anna', 'ben').at(ms)
 const benToCarlaAt = (ms: number) => ownerChanged('ben', 'carla').at(ms)
 
-describe('the chain of owners', () => {
-  it('given nothing, then it is empty and without a gap', () => {
+describe('the owner trail', () => {
+  it('is empty and continuous if there are no facts', () => {
     expect(trailOf()).toEqual({ items: [], continuous: true, gaps: [] })
   })
 
-  it('given changes that follow from each other, then it is continuous, each owner until the next', () => {
+  it('is continuous if each change starts from the previous owner', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), updated({ roomName: 'x' }).at(15), benToCarlaAt(20))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(10), 'first', false],
@@ -27,7 +27,7 @@ describe('the chain of owners', () => {
     expect(trail).toMatchObject({ continuous: true, gaps: [] })
   })
 
-  it('given a change whose original owner is not the one before, then there is a gap, and it names both', () => {
+  it('has a gap that names both owners if a change reports a different previous owner', () => {
     const [first, change] = [annaAt(0), benToCarlaAt(20)]
     const trail = trailOf(first, change)
     expect(rows(trail)).toEqual([
@@ -40,7 +40,7 @@ describe('the chain of owners', () => {
     expect(trail).toMatchObject({ continuous: false, gaps: [{ life: 1, expected: 'anna', found: 'ben', eventId: change.id }] })
   })
 
-  it('given a gap, when the missing change comes late, then it is closed and the late one says so', () => {
+  it('closes a gap when the missing change arrives, and marks that change as late', () => {
     const trail = trailOf(annaAt(0), benToCarlaAt(20), annaToBenAt(10))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(10), 'first', false],
@@ -50,7 +50,7 @@ describe('the chain of owners', () => {
     expect(trail.continuous).toBe(true)
   })
 
-  it('given a chain, when a late change does not fit into it, then it opens gaps before and behind it', () => {
+  it('has gaps before and after a late change that does not fit the chain', () => {
     const next = benToCarlaAt(20)
     const late = ownerChanged('dora', 'eva').at(15)
     const { gaps, continuous } = trailOf(annaAt(0), annaToBenAt(10), next, late)
@@ -61,7 +61,7 @@ describe('the chain of owners', () => {
     ])
   })
 
-  it('given a change as the first that is heard of a room, then it begins the chain', () => {
+  it('infers the previous owner if the first fact is an owner change', () => {
     const trail = trailOf(annaToBenAt(10))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', null, at(10), 'inferred', false],
@@ -70,12 +70,12 @@ describe('the chain of owners', () => {
     expect(trail).toMatchObject({ continuous: true, gaps: [], items: [{ sinceWithin: { after: null, by: at(10) } }, {}] })
   })
 
-  it('given a change without an original owner, then nothing speaks against the one before', () => {
+  it('stays continuous if a change does not report the previous owner', () => {
     const bare = fact({ type: 'OwnerChanged', data: { roomId: 'r', to: 'ben' } }, 10)
     expect(rows(trailOf(annaAt(0), bare))[1]).toEqual([1, 'anna', 'ben', at(10), null, 'continuous', false])
   })
 
-  it('given what came with a change, then its item carries it', () => {
+  it('includes the actor, operation, and other metadata of each change', () => {
     const change = ownerChanged('anna', 'ben').at(10, {
       operationId: 'op',
       attribution: 'ambiguous',
@@ -104,8 +104,8 @@ describe('the chain of owners', () => {
   })
 })
 
-describe('owners and lives', () => {
-  it('given a destroyed room, then its last owner ends with it, and what comes later changes nothing', () => {
+describe('the owner trail across lives', () => {
+  it('ends the last period at the destroy and ignores later changes', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), destroyed().at(30), benToCarlaAt(40), destroyed().at(50))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(10), 'first', false],
@@ -114,20 +114,20 @@ describe('owners and lives', () => {
     expect(trail.continuous).toBe(true)
   })
 
-  it('given a room id used again, then the chain begins anew', () => {
+  it('starts a new chain when the room ID is reused', () => {
     expect(rows(trailOf(annaAt(0), destroyed().at(30), created('eva').at(40)))).toEqual([
       [1, null, 'anna', at(0), at(30), 'first', false],
       [2, null, 'eva', at(40), null, 'first', false],
     ])
   })
 
-  it('given a life whose destroy was lost, then it ended at a time before the next begins, until the destroy comes', () => {
+  it('bounds the end of a life by the next create until its lost destroy arrives', () => {
     const facts = [annaAt(0), created('eva').at(40)]
     expect(trailOf(...facts).items[0]).toMatchObject({ to: 'anna', since: at(0), until: null, untilWithin: { after: at(0), by: at(40) } })
     expect(rows(trailOf(...facts, destroyed().at(30)))[0]).toEqual([1, null, 'anna', at(0), at(30), 'first', false])
   })
 
-  it('given a change of an earlier life that comes late, then it is late there and leaves the next life alone', () => {
+  it('adds a late change to its own life and leaves the next life unchanged', () => {
     expect(rows(trailOf(annaAt(0), benToCarlaAt(20), destroyed().at(30), created('eva').at(40), annaToBenAt(10)))).toEqual([
       [1, null, 'anna', at(0), at(10), 'first', false],
       [1, 'anna', 'ben', at(10), at(20), 'continuous', true],
@@ -136,38 +136,38 @@ describe('owners and lives', () => {
     ])
   })
 
-  it('given a destroy between two changes that comes late, then what was a change no longer counts', () => {
+  it('drops a change when a late destroy turns out to precede it', () => {
     expect(rows(trailOf(annaAt(0), annaToBenAt(20), destroyed().at(10)))).toEqual([[1, null, 'anna', at(0), at(10), 'first', false]])
   })
 
-  it('given only facts that tell of no owner, or looks that found no room, then there is no item', () => {
+  it('is empty if no fact reports an owner', () => {
     expect(trailOf(metadataSet({ k: 'v' }).at(0), destroyed().at(10), reconciled(observed(false), 20)).items).toEqual([])
     expect(trailOf(reconciled(observed(false), 0)).items).toEqual([])
   })
 })
 
-describe('owners that were seen by asking the vendor', () => {
-  it('given a room that was adopted, then nobody knows since when its owner is', () => {
+describe('owners found by reconciliation checks', () => {
+  it('leaves the start unknown for the first owner of an adopted room', () => {
     expect(rows(trailOf(reconciled(observed(true, 'anna'), 10), annaToBenAt(20)))).toEqual([
       [1, null, 'anna', null, at(20), 'first', false],
       [1, 'anna', 'ben', at(20), null, 'continuous', false],
     ])
   })
 
-  it('given an adopted room, when its create comes late, then the beginning is known, and the look is no change', () => {
+  it('sets the start when the create of an adopted room arrives late', () => {
     expect(rows(trailOf(reconciled(observed(true, 'anna'), 10), annaAt(0)))).toEqual([[1, null, 'anna', at(0), null, 'first', false]])
   })
 
-  it('given a room whose owner nobody told of, when one is found, then nobody knows since when', () => {
+  it('leaves the start unknown for an owner found in a room with no known owner', () => {
     const found = reconciled({ type: 'OwnerChanged', data: { roomId: 'r', to: 'ben' } }, 20)
     expect(rows(trailOf(updated({ roomName: 'x' }).at(0), found))).toEqual([[1, null, 'ben', null, null, 'first', false]])
   })
 
-  it('given a look that shows the owner already known, then it is no change', () => {
+  it('adds no item if a check finds the known owner', () => {
     expect(trailOf(annaAt(0), reconciled(observed(true, 'anna'), 10)).items).toHaveLength(1)
   })
 
-  it('given a change that only the look showed, then it tells between which moments it happened', () => {
+  it('gives time bounds for a change that only a check found', () => {
     const { items, gaps, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20, { occurredAfter: at(5) }))
     const within = { after: at(5), by: at(20) }
     expect(items[0]).toMatchObject({ to: 'anna', until: null, untilWithin: within })
@@ -184,7 +184,7 @@ describe('owners that were seen by asking the vendor', () => {
     expect(gaps).toMatchObject([{ expected: 'anna', found: 'ben' }])
   })
 
-  it('given such a change, when its callback comes after all, then the callback tells it, late, and nothing stands twice', () => {
+  it('replaces a change that a check found with its late callback', () => {
     const { items, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20), annaToBenAt(10))
     expect(items.map(({ to, since, source, late }) => [to, since, source, late])).toEqual([
       ['anna', at(0), 'callback', false],
@@ -193,7 +193,7 @@ describe('owners that were seen by asking the vendor', () => {
     expect(continuous).toBe(true)
   })
 
-  it("given such a change, when the callback has a later time, as the vendor's clock is ahead, then it still stands once", () => {
+  it('lists a change once if its callback is dated after the check because of clock skew', () => {
     const trail = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20), annaToBenAt(21), benToCarlaAt(30))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(21), 'first', false],
@@ -202,7 +202,7 @@ describe('owners that were seen by asking the vendor', () => {
     ])
   })
 
-  it('given a change that the look showed, when one before it comes late, then nobody has reported yet what came between', () => {
+  it('keeps the gap if a late callback reports only an earlier change', () => {
     const { items, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'carla'), 20), annaToBenAt(10))
     expect(items.map(({ from, to, link }) => [from, to, link])).toEqual([
       [null, 'anna', 'first'],
@@ -212,7 +212,7 @@ describe('owners that were seen by asking the vendor', () => {
     expect(continuous).toBe(false)
   })
 
-  it('given a change back that was missed, when the look shows it, then it is one', () => {
+  it('adds an item if a check finds that a previous owner has returned', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), reconciled(observed(true, 'anna'), 20))
     expect(rows(trail)[2]).toEqual([1, null, 'anna', null, null, 'gap', false])
     expect(trail.items[2]).toMatchObject({ sinceWithin: { after: at(10), by: at(20) } })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { isPlausibleTime } from '../src/index.js'
 
-describe('whether the time that the vendor gives for a fact can be true', () => {
+describe('isPlausibleTime', () => {
   const receivedAt = '2026-03-26T17:00:00.000Z'
   it.each([
     [receivedAt, true],
@@ -11,7 +11,7 @@ describe('whether the time that the vendor gives for a fact can be true', () => 
     ['2015-01-01T00:00:00.000Z', true],
     ['2014-12-31T23:59:59.999Z', false],
     ['1970-01-01T00:00:00.001Z', false],
-  ])('given %s, received at 17:00 of a day in 2026, then it is %s', (claimed, expected) => {
+  ])('evaluates %s, received at 2026-03-26T17:00Z, as %s', (claimed, expected) => {
     expect(isPlausibleTime(claimed, receivedAt)).toBe(expected)
   })
 })

@@ -13,10 +13,10 @@ const actors = fc.oneof(
 )
 const operation = fc.constantFrom(...operationIds)
 
-/** Requests and outcomes, each operation asked for once. */
+/** Generates requests and outcomes. Each operation is requested at most once. */
 const calls = fc.array(fc.tuple(operation, clients, fc.constantFrom('asked', 'accepted', 'rejected', 'not-done')), { maxLength: 6 })
 
-/** A room as it is recorded: half of them in the order in which it happened, as most are. */
+/** Generates a room's recorded events. Half of the rooms are recorded in event-time order, as most real rooms are. */
 export const recordedRooms = fc
   .record({
     facts: arbitraryLedgers,
@@ -29,7 +29,7 @@ export const recordedRooms = fc
     const ordered = isInOrder ? facts.toSorted((a, b) => (a.metadata.occurredAt < b.metadata.occurredAt ? -1 : 1)) : facts
     const events: RoomEvent[] = ordered.map((fact, index) => {
       const [actor, operationId, delayMs] = by[index]!
-      // After the year 9999, times no longer compare as text; nothing is recorded then.
+      // Timestamps after the year 9999 do not compare correctly as strings, so recording times are capped.
       const since = Math.min(latestMs, Math.max(0, Date.parse(fact.metadata.occurredAt) - Date.parse(at(0))) + delayMs)
       const recordedAt = isInOrder ? at(since) : fact.metadata.recordedAt
       return { ...fact, metadata: { ...fact.metadata, recordedAt, actor, ...(operationId && { operationId }) } }
@@ -58,7 +58,7 @@ export const recordedRooms = fc
               )
       events.splice(place, 0, event)
     }
-    // A fact names an operation only once that is known.
+    // A fact can refer to an operation only after that operation's request was recorded.
     const requested = (operationId: string | undefined, before: number): boolean =>
       events.slice(0, before).some(({ type, data }) => type === 'OwnerChangeRequested' && data.operationId === operationId)
     return events.map((event, revision) => {
@@ -67,8 +67,8 @@ export const recordedRooms = fc
     })
   })
 
-/** The same room hours later, with its own events and operations. */
-const later = (events: readonly RoomEvent[], part: number, from: number): readonly RoomEvent[] => {
+/** Shifts a room's events by several hours and gives them new event and operation IDs. */
+const shiftEvents = (events: readonly RoomEvent[], part: number, from: number): readonly RoomEvent[] => {
   const shifted = (time: string): string => (time > '2100' ? time : new Date(Date.parse(time) + part * 10_000_000).toISOString())
   return events.map((event) => {
     const { occurredAt, recordedAt, operationId, ...metadata } = event.metadata
@@ -88,8 +88,8 @@ const later = (events: readonly RoomEvent[], part: number, from: number): readon
   })
 }
 
-/** The clock that events are recorded with never falls, and is right. */
-const inTheirOrder = (events: readonly RoomEvent[]): readonly RoomEvent[] => {
+/** Adjusts recording times so that they are realistic and never decrease. */
+const withMonotonicRecordingTimes = (events: readonly RoomEvent[]): readonly RoomEvent[] => {
   let newest = at(0)
   return events.map((event) => {
     const { recordedAt, source } = event.metadata
@@ -98,8 +98,8 @@ const inTheirOrder = (events: readonly RoomEvent[]): readonly RoomEvent[] => {
   })
 }
 
-/** A look is dated by that clock, and finds what no callback before it has reported: one that does comes after it. */
-const asFound = (event: RoomEvent, index: number, events: readonly RoomEvent[]): RoomEvent => {
+/** Dates a check by its recording time, with a lower bound after every earlier fact, so that no earlier callback reports its change. */
+const withCheckTimes = (event: RoomEvent, index: number, events: readonly RoomEvent[]): RoomEvent => {
   const { source, recordedAt } = event.metadata
   if (source !== 'reconciliation') {
     return event
@@ -109,7 +109,7 @@ const asFound = (event: RoomEvent, index: number, events: readonly RoomEvent[]):
   return { ...event, metadata: { ...event.metadata, occurredAt: recordedAt, occurredAfter: new Date(last + 1).toISOString() } }
 }
 
-/** An outcome follows its request, and nothing follows a refusal. */
+/** An outcome must follow its request, and no outcome may follow a rejection. */
 const isPossible = ({ type, data }: RoomEvent, index: number, events: readonly RoomEvent[]): boolean => {
   if (!type.startsWith('Request')) {
     return true
@@ -119,8 +119,12 @@ const isPossible = ({ type, data }: RoomEvent, index: number, events: readonly R
   return before.some((event) => event.type === 'OwnerChangeRequested') && !before.some((event) => event.type === 'RequestRejected')
 }
 
-/** A room with up to five busy times, hours apart. */
+/** Generates a room with up to five bursts of activity, hours apart. */
 export const longRooms: fc.Arbitrary<readonly RoomEvent[]> = fc
   .array(recordedRooms, { minLength: 1, maxLength: 5 })
-  .map((parts) => parts.reduce<readonly RoomEvent[]>((before, events, part) => [...before, ...later(events, part, before.length)], []))
-  .map((events) => inTheirOrder(events.filter(isPossible).map((event, revision) => ({ ...event, revision }))).map(asFound))
+  .map((parts) =>
+    parts.reduce<readonly RoomEvent[]>((before, events, part) => [...before, ...shiftEvents(events, part, before.length)], []),
+  )
+  .map((events) =>
+    withMonotonicRecordingTimes(events.filter(isPossible).map((event, revision) => ({ ...event, revision }))).map(withCheckTimes),
+  )

@@ -5,8 +5,8 @@ import { created, destroyed, fact, ownerChanged, trailEntry } from './fixtures.j
 const permutations = <T>(items: readonly T[]): T[][] =>
   items.length < 2 ? [[...items]] : items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]))
 
-/** The trail of each order that their ids can give to changes of one millisecond. */
-const trailsOf = ({ before = [], tied, after = [] }: Record<'before' | 'after', Fact[]> & { tied: Fact[] }) =>
+/** Builds the owner trail for every possible ID order of the simultaneous changes. */
+const buildTrails = ({ before = [], tied, after = [] }: Record<'before' | 'after', Fact[]> & { tied: Fact[] }) =>
   permutations(tied.map((_, index) => index)).map((places) => {
     const facts = [
       ...before.map((event) => fact(event, 0)),
@@ -18,48 +18,54 @@ const trailsOf = ({ before = [], tied, after = [] }: Record<'before' | 'after', 
   })
 
 const [none, ann]: [Fact[], Fact[]] = [[], [created('ann')]]
-const goodbye = (owner: string): Fact => ({ type: 'RoomDestroyed', data: { ...destroyed().data, lastInfo: { owner } } }) as Fact
+const destroyWithLastOwner = (owner: string): Fact =>
+  ({ type: 'RoomDestroyed', data: { ...destroyed().data, lastInfo: { owner } } }) as Fact
 
-describe('owner changes of one millisecond', () => {
+describe('owner changes in the same millisecond', () => {
   it.each<[string, { before: Fact[]; tied: Fact[]; after: Fact[] }, string, number]>([
-    ['two that follow', { before: ann, tied: [ownerChanged('ann', 'bob'), ownerChanged('bob', 'cid')], after: none }, 'ann bob cid', 0],
     [
-      'one without the owner before',
+      'two consecutive changes',
+      { before: ann, tied: [ownerChanged('ann', 'bob'), ownerChanged('bob', 'cid')], after: none },
+      'ann bob cid',
+      0,
+    ],
+    [
+      'a change without a previous owner',
       { before: ann, tied: [ownerChanged(undefined, 'bob'), ownerChanged('bob', 'cid')], after: none },
       'ann bob cid',
       0,
     ],
     [
-      'there and back, and on',
+      'a change, its reversal, and another change',
       { before: ann, tied: [ownerChanged('ann', 'bob'), ownerChanged('bob', 'ann'), ownerChanged('ann', 'cid')], after: none },
       'ann bob ann cid',
       0,
     ],
     [
-      'a beginning that only the next change tells',
+      'changes whose order only the next change reveals',
       { before: none, tied: [ownerChanged('ann', 'bob'), ownerChanged('bob', 'ann')], after: [ownerChanged('bob', 'cid')] },
       'bob ann bob cid',
       0,
     ],
     [
-      'an end that only the last words tell',
-      { before: ann, tied: [ownerChanged('ann', 'bob'), ownerChanged('ann', 'cid')], after: [goodbye('bob')] },
+      'changes whose order only the destroy reveals',
+      { before: ann, tied: [ownerChanged('ann', 'bob'), ownerChanged('ann', 'cid')], after: [destroyWithLastOwner('bob')] },
       'ann cid ann bob',
       1,
     ],
-  ])('given %s, then they stand as they follow from each other, whatever their ids', (_, ledger, owners, gaps) => {
-    expect(new Set(trailsOf(ledger).map((trail) => JSON.stringify(trail)))).toEqual(new Set([JSON.stringify({ owners, gaps })]))
+  ])('chains %s regardless of event IDs', (_, ledger, owners, gaps) => {
+    expect(new Set(buildTrails(ledger).map((trail) => JSON.stringify(trail)))).toEqual(new Set([JSON.stringify({ owners, gaps })]))
   })
 
-  it('given a create that names no owner, then changes after it do not follow from an owner of the life before', () => {
+  it("does not continue from the previous life's owner after a create that has no owner", () => {
     const unnamed = { type: 'RoomCreated', data: { roomId: 'r', info: {} } } as const
     const tied = [ownerChanged('dan', 'eve').at(10, {}, { id: 'a' }), ownerChanged('ann', 'bob').at(10, {}, { id: 'b' })]
     const { items } = readOwnerTrail([created('ann').at(0), fact(unnamed, 5), ...tied].map(trailEntry))
     expect(items.filter(({ life }) => life === 2).map(({ to }) => to)).toEqual(['dan', 'eve', 'ann', 'bob'])
   })
 
-  it('given a create that waits for the end of the life, then the last words of that life still tell who came last', () => {
-    const ended = fact(goodbye('ann'), 1500)
+  it("orders changes by the destroy's last owner, even if a second-precision create sorts before the destroy", () => {
+    const ended = fact(destroyWithLastOwner('ann'), 1500)
     const waiting = created('zoe').at(1000, { timeSource: 'createTime' })
     for (const ids of [
       ['a', 'b'],

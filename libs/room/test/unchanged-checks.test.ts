@@ -26,7 +26,7 @@ describe('a change found after a check that saw no change', () => {
     expect(lowerBoundOf(check(createRoom(), response), type)).toBe(at(50_000))
   })
 
-  it('ignores the check for a field that its response did not have', () => {
+  it('ignores the check for a field that its response did not include', () => {
     expect(lowerBoundOf(check(createRoom(), { info: { notice: 'Bye' } }), 'RoomUpdated')).toBe(at(0))
   })
 
@@ -35,13 +35,13 @@ describe('a change found after a check that saw no change', () => {
     expect(lowerBoundOf(check(room, { owner: 'ben' }), 'OwnerChanged')).toBe(at(40_000))
   })
 
-  it('does not extend the time of an owner whom a late callback puts before the change', () => {
+  it('does not extend the period of an owner that a late callback inserts before the change', () => {
     const found = check(createRoom(), { owner: 'ben' })
     const { facts: sorted } = evolveRoom(found, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
     expect(readOwnerTrail(sorted.map(toOwnerTrailEntry)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
   })
 
-  it('counts as reported when the callback is dated just before that check by the clock of the vendor', () => {
+  it('counts as reported if clock skew dates the callback just before that check', () => {
     const found = check(createRoom(), { exists: false })
     expect(findUnreportedChanges(found)).toHaveLength(1)
     expect(findUnreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])

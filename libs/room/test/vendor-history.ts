@@ -2,47 +2,47 @@ import fc from 'fast-check'
 import { decideFact, decideObservation, foldRoom, getReportedOwners, type Fact, type RoomState } from '../src/index.js'
 import { append, at, buildObservation } from './fixtures.js'
 
-/** What really happened to a room at the vendor, and what the ledger came to know of it. */
+/** What really happened to a room at the vendor, and what the ledger recorded about it. */
 export interface VendorHistory {
-  /** `owner: null`: the room was gone from then on. */
+  /** The true owner changes. An `owner` of `null` means that the room was destroyed. */
   readonly truth: readonly { readonly ms: number; readonly owner: string | null }[]
   readonly ledger: RoomState
-  /** Milliseconds: when the last look was made. */
+  /** The time of the last check, in milliseconds. */
   readonly end: number
 }
 
 type Fate = 'arrives' | 'late' | 'twice' | 'lost'
 const fate = fc.constantFrom<Fate>('arrives', 'arrives', 'arrives', 'late', 'twice', 'lost')
-const action = fc.constantFrom('give', 'give', 'give', 'rename', 'rename', 'destroy', 'look')
-/** Up to three changes in a row are lost in an outage, beside those that are lost one by one. */
+const action = fc.constantFrom('give', 'give', 'give', 'rename', 'rename', 'destroy', 'check')
+/** In addition to individually lost callbacks, an outage loses up to three in a row. */
 const steps = fc.array(fc.tuple(action, fate, fc.nat(12), fc.integer({ min: 1, max: 400 })), { minLength: 2, maxLength: 16 })
 
-/** A vendor that gives the room to somebody new each time, with callbacks that are lost, late or sent twice, and looks in between. */
+/** Simulates a vendor whose callbacks may be lost, late, or duplicated, with occasional checks. Each owner is a new account. */
 export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) => {
   const truth: { ms: number; owner: string | null }[] = []
   const late: { fact: Fact; ms: number; id: string; due: number }[] = []
   let ledger = foldRoom([])
   let [now, accounts, outage, name] = [0, 0, 0, 'First']
   const roomId = 'r'
-  const tell = (fact: Fact, ms: number, id: string): void => {
+  const deliverCallback = (fact: Fact, ms: number, id: string): void => {
     const incoming = { id, fact, occurredAt: at(ms), timeSource: 'eventTime', source: 'callback', ours: false } as const
     ledger = append(ledger, decideFact(ledger, { ...incoming, actor: { kind: 'account', id: 'somebody' } }), now)
   }
-  const seen = (): void => {
+  const runCheck = (): void => {
     const owner = truth.at(-1)?.owner ?? null
-    const answer = owner === null ? { exists: false } : { exists: true, owner, info: { roomName: name } }
+    const response = owner === null ? { exists: false } : { exists: true, owner, info: { roomName: name } }
     now += 1
-    ledger = append(ledger, decideObservation(ledger, buildObservation(answer, now)), now)
+    ledger = append(ledger, decideObservation(ledger, buildObservation(response, now)), now)
     now += 1
   }
   for (const [index, [kind, drawnFate, length, ms]] of drawn.entries()) {
     now += ms
-    for (const one of late.filter(({ due }) => due <= index)) {
-      tell(one.fact, one.ms, one.id)
-      late.splice(late.indexOf(one), 1)
+    for (const callback of late.filter(({ due }) => due <= index)) {
+      deliverCallback(callback.fact, callback.ms, callback.id)
+      late.splice(late.indexOf(callback), 1)
     }
-    if (kind === 'look') {
-      seen()
+    if (kind === 'check') {
+      runCheck()
       continue
     }
     const before = truth.at(-1)?.owner ?? null
@@ -73,24 +73,24 @@ export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) =>
     if (drawnFate === 'late') {
       late.push({ fact, ms: now, id, due: index + 3 })
     } else {
-      tell(fact, now, id)
+      deliverCallback(fact, now, id)
     }
     if (drawnFate === 'twice') {
-      tell(fact, now, id)
+      deliverCallback(fact, now, id)
     }
   }
   now += 1
-  seen()
+  runCheck()
   return { truth, ledger, end: now }
 })
 
-/** `null`: nobody. */
+/** Returns the true owner at `ms`, or `null` if the room did not exist. */
 export const getTrueOwnerAt = ({ truth }: VendorHistory, ms: number): string | null =>
   truth.findLast((change) => change.ms <= ms)?.owner ?? null
 
 /**
- * Whether anything that the ledger has was said of a room, or of its owner, between a moment and the end of that life. A change that was lost, and
- * after which nobody ever named an owner, leaves no trace; nor does a life of which everything was lost.
+ * True if the ledger has a fact about the room (or, with `isOwnerNamed`, about its owner) between `ms` and the end of that life. Without
+ * such a fact, the ledger cannot detect a lost owner change or an entirely lost life.
  */
 export const hasEvidenceOfOwner = ({ truth, ledger }: VendorHistory, ms: number, isOwnerNamed: boolean): boolean => {
   const gone = truth.find((change) => change.ms > ms && change.owner === null)?.ms ?? Infinity
@@ -100,5 +100,5 @@ export const hasEvidenceOfOwner = ({ truth, ledger }: VendorHistory, ms: number,
   })
 }
 
-/** Right before, at and after each change of owner: there a wrong answer shows. */
+/** Returns the times just before, at, and just after each owner change, where errors are most likely to show. */
 export const getTimesAroundOwnerChanges = ({ truth }: VendorHistory): readonly number[] => truth.flatMap(({ ms }) => [ms - 1, ms, ms + 1])

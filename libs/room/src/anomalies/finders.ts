@@ -81,7 +81,9 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
   })
 }
 
-/** Finds operations that a check confirmed because no callback had arrived. `unverified` lists the fields that the check could not confirm. */
+/**
+ * Finds operations that a check confirmed because no callback had arrived. `unverified` lists the fields that the check could not confirm.
+ */
 const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, confirmation }) => {
     if (confirmation?.source !== 'reconciliation') {

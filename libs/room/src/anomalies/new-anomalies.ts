@@ -77,7 +77,9 @@ const hasActedBefore = (
 
 const typesWithoutOwner = new Set<RecordedFact['type']>(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
 
-/** True if a fact leaves the owner trail unchanged or only extends it. A change in the same millisecond as the last fact may be reordered. */
+/**
+ * True if a fact leaves the owner trail unchanged or only extends it. A change in the same millisecond as the last fact may be reordered.
+ */
 const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadata: { occurredAt } }: RecordedFact): boolean => {
   if (fact.type !== 'OwnerChanged') {
     return typesWithoutOwner.has(fact.type)

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { anomalyKinds } from '../../src/index.js'
 
-describe('the reference of anomalies', () => {
-  it('given any kind, then the page explains it, and the call links to that', async () => {
+describe('the anomaly documentation', () => {
+  it('explains every kind, and links to each from the API reference', async () => {
     const page = await readFile('docs/reference/anomalies.md', 'utf8')
     const call = await readFile('docs/reference/audit-http.md', 'utf8')
     const sections = page.split(/^## /m).slice(1)

@@ -22,8 +22,8 @@ const reordered = arbitraryFactsWithActors.chain((facts) =>
     .map(([order, twice]) => ({ facts, order, twice })),
 )
 
-describe('anomalies of any room', () => {
-  it('given the events in any order and some of them twice, then they are the same', () => {
+describe('anomalies for any room', () => {
+  it('finds the same anomalies regardless of input order and duplicates', () => {
     fc.assert(
       fc.property(reordered, ({ facts, order, twice }) => {
         expect(anomalies([...twice, ...order])).toEqual(anomalies(facts))
@@ -32,7 +32,7 @@ describe('anomalies of any room', () => {
     )
   })
 
-  it('given facts that were recorded in another order, then they are the same, but for when they were recorded', () => {
+  it('finds the same anomalies regardless of recording order', () => {
     fc.assert(
       fc.property(reordered, ({ facts, order }) => {
         const arrived = order.map((fact, revision) => ({ ...fact, revision }))
@@ -42,7 +42,7 @@ describe('anomalies of any room', () => {
     )
   })
 
-  it('then each stands in its order, is one of a kind, and names events of the room', () => {
+  it('returns sorted, unique anomalies that refer to events of the room', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const found = anomalies(facts)
@@ -60,7 +60,7 @@ describe('anomalies of any room', () => {
     )
   })
 
-  it('then new operators are all who acted but the first, each once', () => {
+  it('reports every actor except the first as a new operator, exactly once', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const acted = placeFacts(facts, summarizeFact)
@@ -74,7 +74,7 @@ describe('anomalies of any room', () => {
     )
   })
 
-  it('then late callbacks are those that took longer than the bound, whatever the bound', () => {
+  it('reports exactly the callbacks whose delay exceeds the threshold', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, fc.constantFrom(0, 59_999, 60_000, 89_999, 90_000), (facts, bound) => {
         const late = placeFacts(facts, summarizeFact).flatMap(({ fact: { id, metadata }, at }) =>
@@ -88,7 +88,7 @@ describe('anomalies of any room', () => {
     )
   })
 
-  it('then nothing that changed after an end left a trace in that life', () => {
+  it('reports changes after a destroy, none of which affects that life', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const changes = findAnomaliesOfKind('changed-after-destroy', facts)
@@ -97,7 +97,7 @@ describe('anomalies of any room', () => {
         for (const { fact } of told) {
           expect(odd).toContain(fact.id)
         }
-        // What is left out of the room's life is all that these are, but for looks that began another life.
+        // Removing these facts does not change the life. Observations stay, because they began a new life.
         const without = facts.filter(({ id, type }) => !odd.has(id) || type === 'RoomObserved')
         expect(foldFacts(without).life).toEqual(foldFacts(facts).life)
         for (const { occurredAt, destroyedAt } of changes) {

@@ -3,14 +3,14 @@ import { accepted, adminsChanged, at, created, destroyed, fact, observed, ownerC
 import { findRoomAnomalies, foldRoom, type RoomEvent } from '../../src/index.js'
 import { account, apiClient, findAnomaliesOfKind, addMilliseconds, system } from './fixtures.js'
 
-describe('gaps in the chain of owners', () => {
+describe('owner-gap', () => {
   const chain = [
     fact(created('anna'), 0, {}, { id: 'create' }),
     fact(ownerChanged('anna', 'ben'), 1000, {}, { id: 'to-ben' }),
     fact(ownerChanged('carla', 'dora'), 3000, { recordedAt: at(3100) }, { id: 'to-dora' }),
   ]
 
-  it('given a change whose owner before is another, then it is one, shown by that change and the one before', () => {
+  it('reports a change with an unexpected previous owner, citing that change and the one before', () => {
     expect(findAnomaliesOfKind('owner-gap', chain)).toEqual([
       {
         kind: 'owner-gap',
@@ -26,17 +26,17 @@ describe('gaps in the chain of owners', () => {
     ])
   })
 
-  it('given the missing change, however late it came, then there is none', () => {
+  it('reports nothing once the missing change has arrived', () => {
     expect(findAnomaliesOfKind('owner-gap', [...chain, fact(ownerChanged('ben', 'carla'), 2000)])).toEqual([])
   })
 
-  it('given another life, then its first owner is compared with nobody', () => {
+  it('does not compare the first owner of a new life with the previous life', () => {
     expect(findAnomaliesOfKind('owner-gap', [...chain.slice(0, 2), fact(destroyed(), 4000), fact(created('eve'), 5000)])).toEqual([])
   })
 })
 
-describe('late callbacks', () => {
-  const told = (delayMs: number, more: object = {}) =>
+describe('late-callback', () => {
+  const delayedUpdate = (delayMs: number, more: object = {}) =>
     fact(updated({ roomName: 'x' }), 0, { recordedAt: addMilliseconds(at(0), delayMs), ...more })
 
   it.each([
@@ -44,8 +44,8 @@ describe('late callbacks', () => {
     [60_001, 60_000, 1],
     [1, 0, 1],
     [-2000, 0, 0],
-  ])('given one recorded %i ms after it happened and a bound of %i ms, then there are %i', (delayMs, bound, count) => {
-    expect(findAnomaliesOfKind('late-callback', [told(delayMs)], bound)).toMatchObject(
+  ])('compares a delay of %i ms with a threshold of %i ms and finds %i anomalies', (delayMs, bound, count) => {
+    expect(findAnomaliesOfKind('late-callback', [delayedUpdate(delayMs)], bound)).toMatchObject(
       count === 0 ? [] : [{ delayMs, type: 'RoomUpdated' }],
     )
   })
@@ -55,22 +55,22 @@ describe('late callbacks', () => {
     callback: { command: 'c', receivedFrom: 'import', bodySha256: '', contentSha256: '', body: '', ...(receivedAt && { receivedAt }) },
   })
   it.each([
-    ['a second after it happened', addMilliseconds(at(0), 1000), []],
-    ['two minutes after it happened', addMilliseconds(at(0), 120_000), [{ delayMs: 120_000 }]],
-    ['nobody knows when', undefined, []],
-  ])('given one that was received %s and imported a month later, then the import makes it no later', (_when, receivedAt, expected) => {
-    expect(findAnomaliesOfKind('late-callback', [told(month, imported(receivedAt))])).toMatchObject(expected)
+    ['one second after the event', addMilliseconds(at(0), 1000), []],
+    ['two minutes after the event', addMilliseconds(at(0), 120_000), [{ delayMs: 120_000 }]],
+    ['at an unknown time', undefined, []],
+  ])('ignores the import delay for a callback that was received %s', (_when, receivedAt, expected) => {
+    expect(findAnomaliesOfKind('late-callback', [delayedUpdate(month, imported(receivedAt))])).toMatchObject(expected)
   })
 
-  it('given what reconciliation recorded long after, then it is none', () => {
-    expect(findAnomaliesOfKind('late-callback', [told(90_000, { source: 'reconciliation' })])).toEqual([])
+  it('ignores facts that reconciliation recorded', () => {
+    expect(findAnomaliesOfKind('late-callback', [delayedUpdate(90_000, { source: 'reconciliation' })])).toEqual([])
   })
 })
 
-describe('changes after the end of a room', () => {
+describe('changed-after-destroy', () => {
   const ended = [fact(created('anna'), 0), fact(destroyed(), 1000, {}, { id: 'end' })]
 
-  it('given an update that is younger than the end, then it is one, shown by both', () => {
+  it('reports an update after the destroy, citing both events', () => {
     const events = [...ended, fact(updated({ roomName: 'x' }), 2000, { actor: account('ben') }, { id: 'odd' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toEqual([
       {
@@ -88,7 +88,7 @@ describe('changes after the end of a room', () => {
     ])
   })
 
-  it('given a look at the vendor that shows it there again, then it is one', () => {
+  it('reports a check that finds a destroyed room', () => {
     const events = [...ended, fact(observed(true, 'anna'), 2000, { actor: system, source: 'reconciliation' }, { id: 'seen' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toMatchObject([
       { life: 1, type: 'RoomObserved', eventIds: ['end', 'seen'] },
@@ -96,16 +96,16 @@ describe('changes after the end of a room', () => {
   })
 
   it.each([
-    ['the end told again', [fact(destroyed('DestroyBySystem'), 2000)]],
-    ['a look that shows that it is gone', [fact(observed(false), 2000)]],
-    ['another life', [fact(created('anna'), 2000), fact(updated({ roomName: 'y' }), 3000)]],
-    ['what had happened before the end and came after it', [fact(updated({ roomName: 'y' }), 500)]],
-  ])('given %s, then there is none', (_, more) => {
+    ['a repeated destroy', [fact(destroyed('DestroyBySystem'), 2000)]],
+    ['a check that finds no room', [fact(observed(false), 2000)]],
+    ['changes in a new life', [fact(created('anna'), 2000), fact(updated({ roomName: 'y' }), 3000)]],
+    ['a late change that occurred before the destroy', [fact(updated({ roomName: 'y' }), 500)]],
+  ])('ignores %s', (_, more) => {
     expect(findAnomaliesOfKind('changed-after-destroy', [...ended, ...more])).toEqual([])
   })
 })
 
-describe('operations that only reconciliation confirmed', () => {
+describe('confirmed-by-reconciliation', () => {
   const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1000)
   const ended = (source: 'callback' | 'reconciliation'): RoomEvent[] => [
     fact(created('anna'), 0),
@@ -114,7 +114,7 @@ describe('operations that only reconciliation confirmed', () => {
     fact(ownerChanged('anna', 'ben'), 9000, { source, operationId: 'op' }, { id: 'confirms' }),
   ]
 
-  it('given one, then it is shown by what was asked and what was found', () => {
+  it('cites the request and the fact that the check recorded', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation'))).toEqual([
       {
         kind: 'confirmed-by-reconciliation',
@@ -130,24 +130,24 @@ describe('operations that only reconciliation confirmed', () => {
     ])
   })
 
-  it('given fields that not even the look showed, then they are named', () => {
+  it('lists the fields that the check could not verify', () => {
     const asked = requested('RoomUpdateRequested', 'op', { notice: 'n', roomName: 'x' }, 1000)
-    const look = fact(observed(true, 'anna', { roomName: 'x' }), 9000, { source: 'reconciliation', operationId: 'op' })
-    expect(findAnomaliesOfKind('confirmed-by-reconciliation', [fact(created('anna'), 0), asked, accepted('op', 1100), look])).toMatchObject(
-      [{ operation: 'update-room', unverified: ['notice'] }],
-    )
+    const check = fact(observed(true, 'anna', { roomName: 'x' }), 9000, { source: 'reconciliation', operationId: 'op' })
+    expect(
+      findAnomaliesOfKind('confirmed-by-reconciliation', [fact(created('anna'), 0), asked, accepted('op', 1100), check]),
+    ).toMatchObject([{ operation: 'update-room', unverified: ['notice'] }])
   })
 
-  it('given one that a callback confirmed, or that is open, then there is none', () => {
+  it('ignores operations that are open or were confirmed by a callback', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('callback'))).toEqual([])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation').slice(0, 3))).toEqual([])
   })
 })
 
-describe('operators never seen before', () => {
+describe('operator-new-to-room', () => {
   const by = (who: string, ms: number, id = who) => fact(updated({ roomName: id }), ms, { actor: account(who) }, { id })
 
-  it('given the first one of the room, then it is none; given another, then it is one, once', () => {
+  it('reports each actor after the first one once', () => {
     const events = [fact(created('anna'), 0), by('ben', 1000), by('anna', 2000, 'again'), by('ben', 3000, 'ben-again')]
     expect(findAnomaliesOfKind('operator-new-to-room', events)).toEqual([
       {
@@ -165,7 +165,7 @@ describe('operators never seen before', () => {
     ])
   })
 
-  it('given the first of another life who had never acted, then it is one', () => {
+  it('reports the creator of a later life who has not acted before', () => {
     const events = [
       fact(created('anna'), 0),
       fact(destroyed(), 1000),
@@ -175,32 +175,32 @@ describe('operators never seen before', () => {
   })
 
   it.each([
-    ['became owner', ownerChanged('anna', 'ben')],
-    ['became administrator', adminsChanged('add', 'ben')],
-    ['was seen as owner', observed(true, 'ben')],
-  ])('given one who %s before, then that is said', (_, naming) => {
+    ['became the owner', ownerChanged('anna', 'ben')],
+    ['became an administrator', adminsChanged('add', 'ben')],
+    ['was observed as the owner', observed(true, 'ben')],
+  ])('sets namedBefore for an account that previously %s', (_, naming) => {
     const events = [fact(created('anna'), 0), fact(naming, 1000), by('ben', 2000)]
     expect(findAnomaliesOfKind('operator-new-to-room', events)).toMatchObject([{ actor: account('ben'), namedBefore: true }])
   })
 
-  it('given what the platform or the ledger did, then that is none', () => {
+  it('ignores system actors', () => {
     expect(findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), fact(destroyed(), 1000, { actor: system })])).toEqual([])
   })
 
-  it('given a room made through the ledger, then the fact that answers is the deed of whoever asked, and not another operator', () => {
+  it("counts a fact that confirms our request as the requester's action", () => {
     const asked = requested('RoomCreationRequested', 'op', { owner: 'anna' }, 1000)
     const who = { actor: apiClient('dashboard') }
     const request = { ...asked, metadata: { ...asked.metadata, ...who } } as RoomEvent
-    const answer = fact(created('anna'), 1100, { actor: apiClient('administrator'), operationId: 'op' })
-    expect(findAnomaliesOfKind('operator-new-to-room', [request, answer])).toEqual([])
-    // Somebody else uses the account that is only ours.
+    const confirmingFact = fact(created('anna'), 1100, { actor: apiClient('administrator'), operationId: 'op' })
+    expect(findAnomaliesOfKind('operator-new-to-room', [request, confirmingFact])).toEqual([])
+    // Someone else uses the admin account that is reserved for this service.
     const other = fact(updated({ roomName: 'x' }), 2000, { actor: apiClient('administrator') }, { id: 'other' })
-    expect(findAnomaliesOfKind('operator-new-to-room', [request, answer, other])).toMatchObject([
+    expect(findAnomaliesOfKind('operator-new-to-room', [request, confirmingFact, other])).toMatchObject([
       { actor: apiClient('administrator'), eventIds: ['other'] },
     ])
   })
 
-  it('given a request on behalf of a person, then it is named', () => {
+  it('includes the person on whose behalf a request was made', () => {
     const request = recorded(
       {
         type: 'RoomDestructionRequested',
@@ -214,21 +214,21 @@ describe('operators never seen before', () => {
   })
 })
 
-describe('anomalies of a room', () => {
+describe('findRoomAnomalies', () => {
   const whole = [fact(created('anna'), 0, {}, { revision: 0 }), fact(destroyed(), 10, {}, { revision: 1 })]
   const anomalies = (events: readonly RoomEvent[]) => findRoomAnomalies('r', foldRoom(events), { lateMs: 0 })
 
-  it('given nothing, or nothing odd, then there are none', () => {
+  it('finds nothing in an empty or ordinary room', () => {
     expect(anomalies([])).toEqual([])
     expect(anomalies(whole)).toEqual([])
   })
 
-  it('given events of a type that others wrote into the stream, then they are left out', () => {
+  it('ignores unknown event types in the stream', () => {
     const foreign = { ...fact(updated({}), 9000), type: 'Foreign', data: { requestedBy: 1 } } as unknown as RoomEvent
     expect(anomalies([...whole, foreign])).toEqual([])
   })
 
-  it('given a record whose beginning is gone, then the first event that is left shows it', () => {
+  it('reports deleted events, citing the first remaining event', () => {
     expect(anomalies(whole.slice(1))).toMatchObject([{ kind: 'events-missing', missing: 1, eventIds: [whole[1]!.id] }])
   })
 })

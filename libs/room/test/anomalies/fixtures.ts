@@ -15,7 +15,7 @@ export const account = (id: string): Actor => ({ kind: 'account', id })
 export const apiClient = (id: string): Actor => ({ kind: 'apiClient', id })
 export const system: Actor = { kind: 'system', id: '@TIM#SYSTEM' }
 
-/** Facts as the room's own tests draw them, by several actors, each recorded some time after it happened. */
+/** Generates facts like `arbitraryFacts`, but with varied actors, sources, and recording delays. */
 export const arbitraryFactsWithActors: fc.Arbitrary<RecordedFact[]> = arbitraryFacts({ maxLength: 20 }).chain((drawn) =>
   fc
     .array(
@@ -36,6 +36,6 @@ const withDelay = (fact: RecordedFact, { delayMs, ...more }: { actor: Actor; del
 
 export const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
-/** The anomalies of a kind in one room, as far as the test says what it expects of them. */
+/** Returns the anomalies of one kind in a room. */
 export const findAnomaliesOfKind = <K extends AnomalyKind>(kind: K, events: Iterable<RoomEvent>, lateMs = 60_000) =>
   findRoomAnomalies('r', foldRoom([...events]), { lateMs }).filter((found): found is Extract<Anomaly, { kind: K }> => found.kind === kind)

@@ -5,18 +5,18 @@ import { recordedRooms } from '../recorded-rooms.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
 const lateMs = 60_000
-describe('anomalies of a room that grows', () => {
-  it('given any events that come in, when they are looked at alone, then with those before they are what the whole room shows', () => {
-    let alone = 0
+describe('findNewAnomalies', () => {
+  it('adds up to the same anomalies as a search of the whole room', () => {
+    let incrementalSearches = 0
     fc.assert(
-      fc.property(recordedRooms, fc.integer({ min: 1, max: 3 }), (events, atOnce) => {
+      fc.property(recordedRooms, fc.integer({ min: 1, max: 3 }), (events, batchSize) => {
         let room = initialRoom
-        for (let from = 0; from < events.length; from += atOnce) {
-          const next = evolveRoom(room, events.slice(from, from + atOnce))
+        for (let from = 0; from < events.length; from += batchSize) {
+          const next = evolveRoom(room, events.slice(from, from + batchSize))
           const whole = findRoomAnomalies('r', next, { lateMs })
           const added = findNewAnomalies('r', room, next, { lateMs })
           if (added) {
-            alone += 1
+            incrementalSearches += 1
           }
           const kept = added ? [...added, ...findRoomAnomalies('r', room, { lateMs })] : whole
           expect(kept.toSorted(byText)).toEqual(whole.toSorted(byText))
@@ -25,7 +25,7 @@ describe('anomalies of a room that grows', () => {
       }),
       { numRuns: casesOf(2000) },
     )
-    expect(alone).toBeGreaterThan(casesOf(2000))
+    expect(incrementalSearches).toBeGreaterThan(casesOf(2000))
   })
 })
 

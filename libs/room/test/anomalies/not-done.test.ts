@@ -3,7 +3,7 @@ import type { RoomEvent } from '../../src/index.js'
 import { accepted, at, created, fact, observed, ownerChanged, recorded, requested } from '../fixtures.js'
 import { findAnomaliesOfKind } from './fixtures.js'
 
-describe('operations that the vendor said OK to and did not do', () => {
+describe('accepted-but-not-done', () => {
   const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1000)
   const begin = [fact(created('anna'), 0), request, accepted('op', 1100)]
   const rejection = (cause: string): RoomEvent =>
@@ -12,9 +12,9 @@ describe('operations that the vendor said OK to and did not do', () => {
       { source: 'command', recordedAt: at(9000), occurredAt: at(9000) },
       { id: 'rejection' },
     )
-  /** As the version before wrote it, whatever the look showed. */
-  const look = (owner: string): RoomEvent =>
-    fact(observed(true, owner), 8000, { source: 'reconciliation', operationId: 'op', recordedAt: at(9000) }, { id: 'look' })
+  /** Builds a check that is attributed to the operation whatever it observed, as earlier releases did. */
+  const check = (owner: string): RoomEvent =>
+    fact(observed(true, owner), 8000, { source: 'reconciliation', operationId: 'op', recordedAt: at(9000) }, { id: 'check' })
   const found = {
     kind: 'accepted-but-not-done',
     roomId: 'r',
@@ -27,31 +27,31 @@ describe('operations that the vendor said OK to and did not do', () => {
     eventIds: [request.id, 'rejection'],
   }
 
-  it('given one, then it is shown by what was asked and by its rejection, and confirmed by nothing', () => {
+  it('cites the request and its rejection, and does not report a confirmation', () => {
     const events = [...begin, rejection('accepted-but-not-done')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
-  it('given one that an older version took for confirmed, then it is shown by what was asked and by the look that contradicts it', () => {
-    const events = [...begin, look('anna')]
+  it('cites the contradicting check for an operation that an earlier release treated as confirmed', () => {
+    const events = [...begin, check('anna')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([
-      { ...found, occurredAt: at(8000), eventIds: [request.id, 'look'] },
+      { ...found, occurredAt: at(8000), eventIds: [request.id, 'check'] },
     ])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
-  it('given what came after its end, then it is shown by the same', () => {
-    const events = [...begin, rejection('accepted-but-not-done'), look('ben')]
+  it('is unaffected by a check after the rejection', () => {
+    const events = [...begin, rejection('accepted-but-not-done'), check('ben')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
   })
 
   it.each([
     ['is open', []],
-    ['was confirmed by a look', [look('ben')]],
-    ['was proven by the vendor since', [fact(ownerChanged('ben', 'eva'), 5000), look('eva')]],
-    ['had no clear answer', [rejection('not-as-requested')]],
-  ])('given one that %s, then there is none', (_, more) => {
+    ['was confirmed by a check', [check('ben')]],
+    ['was proven by a later callback', [fact(ownerChanged('ben', 'eva'), 5000), check('eva')]],
+    ['had no clear response', [rejection('not-as-requested')]],
+  ])('ignores an operation that %s', (_, more) => {
     expect(findAnomaliesOfKind('accepted-but-not-done', [...begin, ...more])).toEqual([])
   })
 })

@@ -20,7 +20,7 @@ export interface ReferenceBroadcast {
 const seconds = (since: string | null, until: string | null): number | null =>
   since && until ? (new Date(until).getTime() - new Date(since).getTime()) / 1000 : null
 
-/** Contract §15 once more: each life is a broadcast; what is only known within bounds is nobody's time, and makes no sum. */
+/** An independent implementation of `buildBroadcasts`. Time that is known only within bounds belongs to no owner and is not counted. */
 export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBroadcast[] => {
   const steps = buildSteps(facts)
   const items = buildTrailItems(steps)
@@ -90,7 +90,7 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
 }
 
 const quarter = 900_000
-/** By zone and quarter of an hour: working out a date takes longer than all the rest. */
+/** Caches dates by time zone and quarter hour, because formatting a date takes longer than everything else here. */
 const dates = new Map<string, string>()
 const dateIn = (zone: string) => {
   const format = new Intl.DateTimeFormat('en-CA', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
@@ -104,8 +104,8 @@ const dateIn = (zone: string) => {
 }
 
 /**
- * Contract §15, the summary: time for the account that owned the room then, totals for the one that owned it longest; days are parted at
- * the midnights of a zone, which all lie on a quarter of an hour, and the totals are on the day of the end.
+ * An independent implementation of the broadcast summary. Time is credited to the owner at that time, and statistics to the longest owner
+ * and the day on which the broadcast ended. Days are split at local midnight, which falls on a quarter hour in every time zone.
  */
 export const referenceTotals = (
   rows: readonly (ReferenceBroadcast & { roomId: string })[],
@@ -129,14 +129,14 @@ export const referenceTotals = (
         since: since ? Date.parse(since) : begun,
         until: until ? Date.parse(until) : ended,
       }))
-      // Of no time of nobody, nothing is said.
+      // Drop empty periods that have no known owner.
       .filter(({ account, since, until }) => since < until || (since === until && account !== null))
     const whole = [{ account: null, since: begun, until: ended }]
     for (const { account, since, until } of (by === 'owner' || owner !== undefined) && stretches.length > 0 ? stretches : whole) {
       if (owner !== undefined && account !== owner) {
         continue
       }
-      // A moment counts where it lies; time up to the next quarter of an hour is all of one day.
+      // An empty period counts on its own day. Time up to the next quarter hour never crosses midnight.
       for (let time = Math.max(since, from); time < to && (time < until || time === since);) {
         const next = Math.min(until, to, by === 'day' ? (Math.floor(time / quarter) + 1) * quarter : Infinity)
         const sum = sumOf(by === 'owner' ? account : by === 'room' ? row.roomId : dateOf(time))

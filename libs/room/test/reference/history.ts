@@ -2,7 +2,7 @@ import type { RecordedFact } from '../../src/index.js'
 import { getReportedOwner, buildSteps, type ReferenceStep } from './lives.js'
 import { getInfoFromFact } from './room.js'
 
-/** What a fact says, field by field. */
+/** Returns the values that a fact reports, by field. */
 export const getReportedValues = (fact: RecordedFact): [string, unknown][] => {
   const owner = getReportedOwner(fact)
   const { data } = fact
@@ -19,7 +19,7 @@ const isAdmin = (field: string): boolean => field.startsWith('admin.')
 const admins = (values: readonly [string, unknown][]): string[] =>
   [...new Map(values)].flatMap(([field, is]) => (isAdmin(field) && is === true ? [field.slice(6)] : [])).toSorted()
 
-/** Contract §6: `late`, `applied`, `before` and `life` of each entry, by their definitions. */
+/** Computes `late`, `applied`, `before`, and `life` for each history entry directly from their definitions. */
 export const referenceHistory = (facts: readonly RecordedFact[], at?: string) => {
   const steps = buildSteps(facts)
   return steps

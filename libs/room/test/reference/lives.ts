@@ -1,15 +1,15 @@
 /**
- * The contract's §5 once more, as directly as it can be written: slow, without any of the domain's own code, and only for
- * comparison.
+ * An independent implementation of the rules for ordering facts and assigning lives. It is deliberately simple and slow, and shares no
+ * code with the domain, so that property tests can compare the two.
  */
 import type { RecordedFact } from '../../src/index.js'
 
 export interface ReferenceStep {
   readonly fact: RecordedFact
-  /** When it counts. */
+  /** When the fact takes effect. */
   readonly time: string
   readonly life: number
-  /** Kept, but without effect: its life is over. */
+  /** Whether the life had already ended, so that the fact has no effect. */
   readonly after: boolean
   readonly begins: boolean
 }
@@ -21,7 +21,7 @@ const rankOf = (type: string): number => {
   return rank < 0 ? order.length : rank
 }
 
-/** "One that lies more than 60 s after receipt, or before 2015, is not believed." */
+/** A vendor timestamp that is before 2015, or more than 60 s after receipt, is replaced by the recording time. */
 export const getEffectiveTime = ({ metadata: { occurredAt, recordedAt, timeSource } }: RecordedFact): string => {
   const claimed = timeSource === 'eventTime' || timeSource === 'createTime'
   const wrong = Date.parse(occurredAt) > Date.parse(recordedAt) + minute || new Date(occurredAt).getUTCFullYear() < 2015
@@ -43,7 +43,7 @@ export const getReportedOwner = (fact: RecordedFact): string | undefined =>
         ? fact.data.owner
         : undefined
 
-/** A create that is known to the second waits for the destroy of the life before, where that lies in the same second. */
+/** A second-precision create moves after the previous life's destroy if both are in the same second. */
 const waits = (fact: RecordedFact, after: readonly RecordedFact[]): boolean => {
   const next = after.find((other) => other.type === 'RoomDestroyed' || (other.type === 'RoomCreated' && !isToTheSecond(other)))
   return (
@@ -59,9 +59,9 @@ const permutations = <T>(items: readonly T[]): T[][] =>
 const fromIn = (fact: RecordedFact): string | undefined => (fact.type === 'OwnerChanged' ? fact.data.from : getReportedOwner(fact))
 
 /**
- * Of all orders the one with the fewest gaps, also to what comes after; of several, at each step one that chains before one that
- * does not, then by id.
- * @param open whether a life is open after them
+ * Returns the order with the fewest gaps, including a gap to the following facts. Ties are broken at each step by preferring a change
+ * that continues the chain, and then by ID.
+ * @param open whether a life is open after the changes
  */
 const chained = (
   changes: readonly RecordedFact[],
@@ -69,7 +69,7 @@ const chained = (
   left: readonly RecordedFact[],
   open: boolean,
 ): RecordedFact[] => {
-  // A create that waits belongs to the next life.
+  // A create that moves after the destroy belongs to the next life.
   const after = left.filter((fact, i) => !(open && waits(fact, left.slice(i + 1))))
   const next = after.find((fact) => getReportedOwner(fact) !== undefined || fact.type === 'RoomCreated' || fact.type === 'RoomDestroyed')
   const together = after.filter(
@@ -120,7 +120,7 @@ export const getLowerBound = ({ fact: { metadata }, time }: ReferenceStep, lastR
   return checkedAt > lastReportedAt && checkedAt <= time ? checkedAt : lastReportedAt
 }
 
-/** The facts in the order in which they count, and the life of each. */
+/** Returns the facts in event-time order, each with its life. */
 export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
   const todo = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
     (a, b) => getEffectiveTime(a).localeCompare(getEffectiveTime(b)) || rankOf(a.type) - rankOf(b.type) || (a.id < b.id ? -1 : 1),
@@ -176,7 +176,7 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
     if (first) {
       take(first, getEffectiveTime(fact))
     }
-    // The life that the first of them began may end in that second too: the others then wait for that end.
+    // The life that the first create began may end in the same second. The other creates then move after that destroy.
     for (const other of others) {
       if (waits(other, todo)) {
         parked.push(other)

@@ -24,47 +24,52 @@ export interface ReferenceGap {
 }
 
 const minute = 60_000
-const isEmptyLook = ({ type, data }: RecordedFact): boolean => type === 'RoomObserved' && 'exists' in data && !data.exists
+const foundNoRoom = ({ type, data }: RecordedFact): boolean => type === 'RoomObserved' && 'exists' in data && !data.exists
 
-/** Contract §6, word for word: who owned the room, as far as anybody knows. */
+/** An independent implementation of the owner trail, written directly from its documented rules. */
 export const buildTrailItems = (steps: readonly ReferenceStep[], at?: string): ReferenceTrailItem[] => {
   const lives = [...new Set(steps.map(({ life }) => life))].filter((life) => life > 0)
   return lives.flatMap((life) => itemsIn(steps, life, at))
 }
 
 const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | undefined): ReferenceTrailItem[] => {
-  const own = steps.filter((step) => step.life === life && !step.after && !isEmptyLook(step.fact))
+  const own = steps.filter((step) => step.life === life && !step.after && !foundNoRoom(step.fact))
   const begin = own[0]!
-  const earlier = steps.slice(0, steps.indexOf(begin)).findLast(({ fact }) => fact.type === 'RoomDestroyed' || isEmptyLook(fact))
+  const earlier = steps.slice(0, steps.indexOf(begin)).findLast(({ fact }) => fact.type === 'RoomDestroyed' || foundNoRoom(fact))
   const beginning = begin.fact.type === 'RoomCreated' ? begin.time : life > 1 ? (earlier?.time ?? null) : null
-  const telling = own.filter(({ fact }) => getReportedOwner(fact) !== undefined)
-  // A callback that tells, shortly after by its own clock, of the change whose result a look has shown: the look's word is then no other change.
+  const ownerReports = own.filter(({ fact }) => getReportedOwner(fact) !== undefined)
+  // If a callback reports the change that a check saw shortly before, the check does not count as a separate change.
   const explained = (index: number): boolean => {
-    const { fact, time } = telling[index]!
-    if (!seen(fact) || fact.type === 'RoomDestroyed') {
+    const { fact, time } = ownerReports[index]!
+    if (!isObservationOnly(fact) || fact.type === 'RoomDestroyed') {
       return false
     }
     const owner = getReportedOwner(fact)
-    const before = telling.slice(0, index).findLast((other) => !dropped.has(other))
+    const before = ownerReports.slice(0, index).findLast((other) => !dropped.has(other))
     if (before && getReportedOwner(before.fact) === owner) {
       return false
     }
-    const next = telling.slice(index + 1).find(({ fact: other }) => !(seen(other) && getReportedOwner(other) === owner))
-    if (next?.fact.type !== 'OwnerChanged' || seen(next.fact) || next.fact.data.to !== owner || next.fact.data.from === undefined) {
+    const next = ownerReports.slice(index + 1).find(({ fact: other }) => !(isObservationOnly(other) && getReportedOwner(other) === owner))
+    if (
+      next?.fact.type !== 'OwnerChanged' ||
+      isObservationOnly(next.fact) ||
+      next.fact.data.to !== owner ||
+      next.fact.data.from === undefined
+    ) {
       return false
     }
     const fits = before ? next.fact.data.from === getReportedOwner(before.fact) : true
     return fits && Date.parse(next.time) - Date.parse(time) <= minute
   }
   const dropped = new Set<ReferenceStep>()
-  telling.forEach((step, index) => {
+  ownerReports.forEach((step, index) => {
     if (!explained(index)) {
       return
     }
     dropped.add(step)
-    // Looks that only said it again say nothing more.
-    for (const other of telling.slice(index + 1)) {
-      if (!seen(other.fact) || getReportedOwner(other.fact) !== getReportedOwner(step.fact)) {
+    // Later checks that saw the same owner are dropped too.
+    for (const other of ownerReports.slice(index + 1)) {
+      if (!isObservationOnly(other.fact) || getReportedOwner(other.fact) !== getReportedOwner(step.fact)) {
         break
       }
       dropped.add(other)
@@ -72,7 +77,7 @@ const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | und
   })
   const items: ReferenceTrailItem[] = []
   let known: string | null = beginning
-  for (const step of telling) {
+  for (const step of ownerReports) {
     if (dropped.has(step)) {
       continue
     }
@@ -82,13 +87,13 @@ const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | und
     const replacesLast = last !== undefined && fact.type === 'OwnerChanged' && fact.data.from === last.to
     const bounds = { after: replacesLast ? getLowerBound(step, known!) : known, by: time }
     const base = { life, to, until: null, eventId: fact.id, late: false }
-    if (seen(fact) && last?.to === to) {
+    if (isObservationOnly(fact) && last?.to === to) {
       known = time
       continue
     }
-    const from = fact.type === 'OwnerChanged' && !seen(fact) ? fact.data.from : undefined
+    const from = fact.type === 'OwnerChanged' && !isObservationOnly(fact) ? fact.data.from : undefined
     const named = from !== undefined && from !== last?.to
-    if (last && (named || seen(fact))) {
+    if (last && (named || isObservationOnly(fact))) {
       last.untilWithin = bounds
     } else if (last) {
       last.until = time
@@ -96,13 +101,15 @@ const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | und
     if (named) {
       items.push({ ...base, to: from, since: null, sinceWithin: bounds, until: time, link: 'inferred' })
     }
-    const link = fact.type === 'RoomDestroyed' ? 'inferred' : !last ? 'first' : named || seen(fact) ? 'gap' : 'continuous'
-    items.push(seen(fact) ? { ...base, since: null, sinceWithin: bounds, link } : { ...base, since: time, link })
+    const link = fact.type === 'RoomDestroyed' ? 'inferred' : !last ? 'first' : named || isObservationOnly(fact) ? 'gap' : 'continuous'
+    items.push(isObservationOnly(fact) ? { ...base, since: null, sinceWithin: bounds, link } : { ...base, since: time, link })
     known = time
   }
   end(items.at(-1), steps, own, life)
   for (const item of items) {
-    const changes = telling.filter((step) => step.fact.type === 'OwnerChanged' || items.some(({ eventId }) => eventId === step.fact.id))
+    const changes = ownerReports.filter(
+      (step) => step.fact.type === 'OwnerChanged' || items.some(({ eventId }) => eventId === step.fact.id),
+    )
     const place = changes.findIndex(({ fact }) => fact.id === item.eventId)
     const happened = (step: ReferenceStep): boolean => at === undefined || step.time <= at
     item.late =
@@ -113,7 +120,7 @@ const itemsIn = (steps: readonly ReferenceStep[], life: number, at: string | und
   return items
 }
 
-const seen = ({ type, metadata }: RecordedFact): boolean =>
+const isObservationOnly = ({ type, metadata }: RecordedFact): boolean =>
   type === 'RoomObserved' || type === 'RoomDestroyed' || metadata.source === 'reconciliation'
 
 const end = (last: ReferenceTrailItem | undefined, steps: readonly ReferenceStep[], own: readonly ReferenceStep[], life: number): void => {
@@ -128,13 +135,13 @@ const end = (last: ReferenceTrailItem | undefined, steps: readonly ReferenceStep
   } else if (destroy || !next || own.at(-1)!.time === next.time) {
     last.until = destroy?.time ?? next?.time ?? null
   }
-  // Its destroy was lost.
+  // The life's destroy was lost.
   else {
     last.untilWithin = { after: own.at(-1)!.time, by: next.time }
   }
 }
 
-/** The trail, and where a change is missing in it; with a moment, as it was then. */
+/** Returns the owner trail and its gaps, as of `at` if that is given. */
 export const referenceTrail = (facts: readonly RecordedFact[], at?: string): { items: ReferenceTrailItem[]; gaps: ReferenceGap[] } => {
   const all = buildTrailItems(buildSteps(facts), at)
   const begun = all.filter(
@@ -150,15 +157,15 @@ export const referenceTrail = (facts: readonly RecordedFact[], at?: string): { i
   })
   const gaps = items.flatMap((item, i): ReferenceGap[] => {
     const before = items[i - 1]
-    const untold = item.link === 'gap' && seen(facts.find(({ id }) => id === item.eventId)!)
-    return (item.link === 'inferred' || untold) && before?.life === item.life
+    const isUnreported = item.link === 'gap' && isObservationOnly(facts.find(({ id }) => id === item.eventId)!)
+    return (item.link === 'inferred' || isUnreported) && before?.life === item.life
       ? [{ life: item.life, expected: before.to, found: item.to, eventId: item.eventId }]
       : []
   })
   return { items, gaps }
 }
 
-/** Which of the items an account had at a moment: for certain, or perhaps. */
+/** Returns the periods in which an account certainly or possibly owned the room at `at`. */
 export const referenceOwned = (
   facts: readonly RecordedFact[],
   account: string,

@@ -28,14 +28,14 @@ export const getInfoFromFact = (fact: RecordedFact): Record<string, unknown> => 
   const { owner: _, viewCount: __, ...info } = told as Record<string, unknown>
   return info
 }
-/** It shows how the room was, not when it became so. */
+/** True if a fact reports the room's state but not when that state began. */
 export const reportsStateOnly = ({ type, metadata }: RecordedFact): boolean =>
   type === 'RoomDestroyed' || type === 'RoomObserved' || metadata.source === 'reconciliation'
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
 const inside = (at: string, { after, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean => (after === null || at > after) && at < by
 
-/** The room by these facts; with a moment, as it was then, and what nobody knows of it. */
+/** Returns the room that results from the facts. With `at`, returns the room at that time and its uncertain fields. */
 export const referenceRoom = (
   facts: readonly RecordedFact[],
   at?: string,
@@ -51,9 +51,9 @@ export const referenceRoom = (
   }
   const items = buildTrailItems(steps)
   const lacks = [
-    ...lacksOfStatus(steps),
+    ...findUncertainStatus(steps),
     ...lacksOfOwner(items, steps, room),
-    ...lacksOfUnnamedOwner(items, steps, room),
+    ...findUnnamedOwner(items, steps, room),
     ...lacksOfInfo(steps, room.life),
   ].filter((lack) => inside(at, lack))
   for (const { field } of lacks) {
@@ -65,7 +65,7 @@ export const referenceRoom = (
       room.info[field] = null
     }
   }
-  // Where the vendor's clock is ahead, its callback says later than a look that the owner changed: the callback's word counts.
+  // If the vendor's clock is ahead, a callback may date an owner change after the check that saw it. The callback's time wins.
   const begun = items.findLast(({ life, since, sinceWithin }) => life === room.life && (since ?? sinceWithin!.by) <= at)
   if (!lacks.some(({ field }) => field === 'owner')) {
     room.owner = begun?.to ?? null
@@ -126,12 +126,12 @@ const roomOf = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
 const effective = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
   steps.filter(({ fact, life, after }) => life > 0 && !after && !(fact.type === 'RoomObserved' && !fact.data.exists))
 
-/** Gone by a look: between the last that was told of the life and the look. There again by a look: since it was last known to be gone. */
-const lacksOfStatus = (steps: readonly ReferenceStep[]): ReferenceUncertainty[] =>
+/** A destroy that a check found is bounded by the life's last fact and the check. A reappearance is bounded by the last known absence. */
+const findUncertainStatus = (steps: readonly ReferenceStep[]): ReferenceUncertainty[] =>
   effective(steps).flatMap((step, index, all): ReferenceUncertainty[] => {
     const { fact, time, life, begins } = step
     const last = all[index - 1]
-    // The destroy of the life before was lost.
+    // The previous life's destroy was lost.
     if (begins && last && last.fact.type !== 'RoomDestroyed' && last.time < time) {
       return [{ field: 'status', candidates: ['active', 'destroyed'], after: last.time, by: time }]
     }
@@ -168,8 +168,8 @@ const lacksOfOwner = (items: readonly ReferenceTrailItem[], steps: readonly Refe
       : []
   })
 
-/** The next life has no create, and no fact names its first owner. */
-const lacksOfUnnamedOwner = (
+/** Covers the case where the next life has no create and no fact reports its first owner. */
+const findUnnamedOwner = (
   items: readonly ReferenceTrailItem[],
   steps: readonly ReferenceStep[],
   room: ReferenceRoom,
