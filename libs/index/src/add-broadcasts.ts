@@ -2,7 +2,7 @@ import type { BroadcastColumns } from './broadcast-columns.js'
 
 export type TotalsGrouping = 'owner' | 'room' | 'day'
 
-/** The sums of one key, side by side in memory. `last`: the broadcast counted last, from 1. */
+/** The offset of each field in a row of totals. The rows are stored next to each other in one `Float64Array`, one row per key. */
 export const totalsOffsets = {
   ms: 0,
   broadcasts: 1,
@@ -13,129 +13,137 @@ export const totalsOffsets = {
   likes: 6,
   withoutStatistics: 7,
   uncertain: 8,
+  /** The number of the broadcast that was counted last, plus 1. */
   last: 9,
+  /** 1 if any broadcast has contributed to the row. */
   isNamed: 10,
 } as const
 export const totalsRowWidth = 11
-const totals = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
+const vendorStatistics = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
 
-/** The grouping and the filters of a sum. Texts are given by their numbers. */
+/** The grouping and filters of a totals query. `owner` and `roomId` are the IDs of interned strings (see `BroadcastColumns`). */
 export interface TotalsQuery {
   readonly by: TotalsGrouping
   readonly owner: number | undefined
   readonly roomId: number | undefined
   readonly now: number
-  /** Of the stretches. Numbers in objects are slow to get at. */
+  /** The bounds of the time buckets. They are in typed arrays because reading numbers from objects is slow. */
   readonly starts: Float64Array
   readonly ends: Float64Array
 }
 
 /**
- * Adds up the broadcasts from the first to the one before `behind` that lie in one stretch and have one owner: nearly all. A loop
- * with little in it is compiled to faster code.
- *
- * @returns the others
+ * The fast path, which covers nearly all broadcasts: adds those in `[startIndex, endIndex)` that fall in one bucket and need no split by
+ * owner. Keep the loop small, because a small loop is compiled to faster code.
+ * @returns the broadcasts that need `addSplitBroadcast`
  */
-const addWhole = (columns: BroadcastColumns['columns'], question: TotalsQuery, sums: Float64Array, first: number, behind: number) => {
-  const { by, owner, roomId, starts, ends } = question
+const addSimpleBroadcasts = (
+  columns: BroadcastColumns['columns'],
+  query: TotalsQuery,
+  totals: Float64Array,
+  startIndex: number,
+  endIndex: number,
+) => {
+  const { by, owner, roomId, starts, ends } = query
   const { life, room, leader, isShared, from, to, latest, isUncertain, hasTotals } = columns
   const { viewers, giftsSent, giftCoins, giftSenders, likes } = columns
-  const [begin, end] = [starts[0]!, ends.at(-1)!]
+  const [rangeStart, rangeEnd] = [starts[0]!, ends.at(-1)!]
   const isByOwner = by === 'owner' || owner !== undefined
-  const others: number[] = []
-  let place = 0
-  for (let broadcast = first; broadcast < behind; broadcast += 1) {
-    const last = latest[broadcast]!
-    if (life[broadcast] === 0 || last < begin || from[broadcast]! >= end) {
+  const remaining: number[] = []
+  let bucket = 0
+  for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
+    const latestEnd = latest[broadcast]!
+    if (life[broadcast] === 0 || latestEnd < rangeStart || from[broadcast]! >= rangeEnd) {
       continue
     }
     if (roomId !== undefined && room[broadcast] !== roomId) {
       continue
     }
-    const isParted = isByOwner && isShared[broadcast] === 1
-    if (owner !== undefined && leader[broadcast] !== owner && !isParted) {
+    const splitsByOwner = isByOwner && isShared[broadcast] === 1
+    if (owner !== undefined && leader[broadcast] !== owner && !splitsByOwner) {
       continue
     }
-    // Mostly that of the broadcast before.
-    if (!(last >= starts[place]! && last < ends[place]!)) {
-      place = placeOf(last, starts)
+    // Consecutive broadcasts usually fall in the same bucket, so search only if this one does not.
+    if (!(latestEnd >= starts[bucket]! && latestEnd < ends[bucket]!)) {
+      bucket = findBucket(latestEnd, starts)
     }
-    const isWhole = from[broadcast]! >= starts[place]! && to[broadcast]! <= last && last < ends[place]!
-    if (!isWhole || isParted) {
-      others.push(broadcast)
+    const fitsOneBucket = from[broadcast]! >= starts[bucket]! && to[broadcast]! <= latestEnd && latestEnd < ends[bucket]!
+    if (!fitsOneBucket || splitsByOwner) {
+      remaining.push(broadcast)
       continue
     }
-    const sum = totalsRowWidth * (by === 'day' ? place : by === 'room' ? room[broadcast]! : leader[broadcast]!)
-    sums[sum + totalsOffsets.isNamed] = 1
-    sums[sum + totalsOffsets.ms]! += to[broadcast]! - from[broadcast]!
-    sums[sum + totalsOffsets.broadcasts]! += 1
-    sums[sum + totalsOffsets.uncertain]! += isUncertain[broadcast]!
-    sums[sum + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
-    sums[sum + totalsOffsets.viewers]! += viewers[broadcast]! || 0
-    sums[sum + totalsOffsets.giftsSent]! += giftsSent[broadcast]! || 0
-    sums[sum + totalsOffsets.giftCoins]! += giftCoins[broadcast]! || 0
-    sums[sum + totalsOffsets.giftSenders]! += giftSenders[broadcast]! || 0
-    sums[sum + totalsOffsets.likes]! += likes[broadcast]! || 0
+    const rowStart = totalsRowWidth * (by === 'day' ? bucket : by === 'room' ? room[broadcast]! : leader[broadcast]!)
+    totals[rowStart + totalsOffsets.isNamed] = 1
+    totals[rowStart + totalsOffsets.ms]! += to[broadcast]! - from[broadcast]!
+    totals[rowStart + totalsOffsets.broadcasts]! += 1
+    totals[rowStart + totalsOffsets.uncertain]! += isUncertain[broadcast]!
+    totals[rowStart + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
+    totals[rowStart + totalsOffsets.viewers]! += viewers[broadcast]! || 0
+    totals[rowStart + totalsOffsets.giftsSent]! += giftsSent[broadcast]! || 0
+    totals[rowStart + totalsOffsets.giftCoins]! += giftCoins[broadcast]! || 0
+    totals[rowStart + totalsOffsets.giftSenders]! += giftSenders[broadcast]! || 0
+    totals[rowStart + totalsOffsets.likes]! += likes[broadcast]! || 0
   }
-  return others
+  return remaining
 }
 
-/** Adds up one broadcast, whatever its times and owners are. */
-const addParts = ({ columns, ownersOf }: BroadcastColumns, question: TotalsQuery, sums: Float64Array, broadcast: number): void => {
-  const { by, owner, now, starts, ends } = question
+/** The slow path: adds one broadcast that may span several buckets or have several owners. */
+const addSplitBroadcast = ({ columns, ownersOf }: BroadcastColumns, query: TotalsQuery, totals: Float64Array, broadcast: number): void => {
+  const { by, owner, now, starts, ends } = query
   const { room, leader, isShared, from, to, latest, isUncertain, hasTotals } = columns
-  const [begin, end] = [starts[0]!, ends.at(-1)!]
-  const sumOf = (place: number, account: number): number => {
-    const sum = totalsRowWidth * (by === 'day' ? place : by === 'room' ? room[broadcast]! : account)
-    sums[sum + totalsOffsets.isNamed] = 1
-    return sum
+  const [rangeStart, rangeEnd] = [starts[0]!, ends.at(-1)!]
+  const useRow = (bucket: number, account: number): number => {
+    const rowStart = totalsRowWidth * (by === 'day' ? bucket : by === 'room' ? room[broadcast]! : account)
+    totals[rowStart + totalsOffsets.isNamed] = 1
+    return rowStart
   }
-  const all = { account: leader[broadcast]!, from: from[broadcast]!, to: to[broadcast]! }
-  const isParted = (by === 'owner' || owner !== undefined) && isShared[broadcast] === 1
-  for (const { account, from: since, to: known } of isParted ? ownersOf(broadcast)! : [all]) {
-    const until = Number.isNaN(known) ? Math.max(now, since) : known
-    if (since >= end || (until <= begin && since < begin) || (owner !== undefined && account !== owner)) {
+  const wholeBroadcast = { account: leader[broadcast]!, from: from[broadcast]!, to: to[broadcast]! }
+  const splitsByOwner = (by === 'owner' || owner !== undefined) && isShared[broadcast] === 1
+  for (const { account, from: since, to: knownEnd } of splitsByOwner ? ownersOf(broadcast)! : [wholeBroadcast]) {
+    const until = Number.isNaN(knownEnd) ? Math.max(now, since) : knownEnd
+    if (since >= rangeEnd || (until <= rangeStart && since < rangeStart) || (owner !== undefined && account !== owner)) {
       continue
     }
-    for (let each = placeOf(since, starts); each < starts.length && starts[each]! < Math.max(until, since + 1); each += 1) {
-      const sum = sumOf(each, account)
-      sums[sum + totalsOffsets.ms]! += Math.min(until, ends[each]!) - Math.max(since, starts[each]!)
-      // An owner may have had it twice.
-      if (sums[sum + totalsOffsets.last] === broadcast + 1) {
+    for (let bucket = findBucket(since, starts); bucket < starts.length && starts[bucket]! < Math.max(until, since + 1); bucket += 1) {
+      const rowStart = useRow(bucket, account)
+      totals[rowStart + totalsOffsets.ms]! += Math.min(until, ends[bucket]!) - Math.max(since, starts[bucket]!)
+      // An account can own the same broadcast twice. Count the broadcast only once.
+      if (totals[rowStart + totalsOffsets.last] === broadcast + 1) {
         continue
       }
-      sums[sum + totalsOffsets.last] = broadcast + 1
-      sums[sum + totalsOffsets.broadcasts]! += 1
-      sums[sum + totalsOffsets.uncertain]! += isUncertain[broadcast]!
+      totals[rowStart + totalsOffsets.last] = broadcast + 1
+      totals[rowStart + totalsOffsets.broadcasts]! += 1
+      totals[rowStart + totalsOffsets.uncertain]! += isUncertain[broadcast]!
     }
   }
 
-  const last = latest[broadcast]!
-  if (!(last < end) || (owner !== undefined && all.account !== owner)) {
+  // The vendor's statistics count in the bucket in which the broadcast ended. `latestEnd` is NaN while the broadcast is live.
+  const latestEnd = latest[broadcast]!
+  if (!(latestEnd < rangeEnd) || (owner !== undefined && wholeBroadcast.account !== owner)) {
     return
   }
-  const sum = sumOf(placeOf(last, starts), all.account)
-  sums[sum + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
-  for (const name of totals) {
-    sums[sum + totalsOffsets[name]]! += columns[name][broadcast]! || 0
+  const rowStart = useRow(findBucket(latestEnd, starts), wholeBroadcast.account)
+  totals[rowStart + totalsOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
+  for (const name of vendorStatistics) {
+    totals[rowStart + totalsOffsets[name]]! += columns[name][broadcast]! || 0
   }
 }
 
-/** Adds up the broadcasts from the first to the one before `behind`, each in the sums that its time and its totals belong to. */
+/** Adds the duration and statistics of the broadcasts in `[startIndex, endIndex)` to the matching rows of `totals`. */
 export const addBroadcasts = (
   broadcasts: BroadcastColumns,
-  question: TotalsQuery,
-  sums: Float64Array,
-  first: number,
-  behind: number,
+  query: TotalsQuery,
+  totals: Float64Array,
+  startIndex: number,
+  endIndex: number,
 ): void => {
-  for (const other of addWhole(broadcasts.columns, question, sums, first, behind)) {
-    addParts(broadcasts, question, sums, other)
+  for (const broadcast of addSimpleBroadcasts(broadcasts.columns, query, totals, startIndex, endIndex)) {
+    addSplitBroadcast(broadcasts, query, totals, broadcast)
   }
 }
 
-/** Of the last stretch that begins no later, or of the first one. */
-const placeOf = (time: number, starts: Float64Array): number => {
+/** Returns the index of the last bucket that starts at or before `time`, or 0 if there is none. */
+const findBucket = (time: number, starts: Float64Array): number => {
   let [low, high] = [0, starts.length]
   while (high - low > 1) {
     const middle = (low + high) >> 1

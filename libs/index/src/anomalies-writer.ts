@@ -1,42 +1,47 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { findNewAnomalies, findRoomAnomalies, defaultLateCallbackMs, type Anomaly } from '#room'
-import type { TableWriter } from './room-change.js'
+import type { RoomChange, TableWriter } from './room-change.js'
 
 const options = { lateMs: defaultLateCallbackMs }
 
-/** Writes what an auditor should look at. */
+/** Maintains the `anomalies` table. */
 export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
-  const find = db.prepare('SELECT event_id AS eventId, kind, view FROM anomalies WHERE room_id = ?')
-  const drop = db.prepare('DELETE FROM anomalies WHERE room_id = ? AND event_id = ? AND kind = ?')
-  const put = db.prepare('INSERT INTO anomalies VALUES (?, ?, ?, ?, ?, ?, ?)')
+  const selectByRoom = db.prepare('SELECT event_id AS eventId, kind, view FROM anomalies WHERE room_id = ?')
+  const deleteAnomaly = db.prepare('DELETE FROM anomalies WHERE room_id = ? AND event_id = ? AND kind = ?')
+  const insertAnomaly = db.prepare('INSERT INTO anomalies VALUES (?, ?, ?, ?, ?, ?, ?)')
   const write = (anomaly: Anomaly, view = JSON.stringify(anomaly)): void => {
     const { roomId, eventIds, kind, knownAt, occurredAt, reviews } = anomaly
     const eventId = eventIds.at(-1)!
-    // Not replaced: that would not be counted.
-    drop.run(roomId, eventId, kind)
-    put.run(roomId, eventId, kind, knownAt, occurredAt, Number(reviews !== undefined), view)
+    // `INSERT OR REPLACE` would not fire the delete trigger that maintains `anomaly_counts`.
+    deleteAnomaly.run(roomId, eventId, kind)
+    insertAnomaly.run(roomId, eventId, kind, knownAt, occurredAt, Number(reviews !== undefined), view)
   }
-  return ({ roomId, state, previous }) => {
+  const findExistingRows = ({ roomId, state, previous }: RoomChange): readonly Row[] => {
+    if (!previous) {
+      return []
+    }
+    // In a compacted room, only the anomalies of the facts that are still in memory can have changed.
+    if (state.snapshot) {
+      return findRoomAnomalies(roomId, previous, options).map(toRow)
+    }
+    return selectByRoom.all(roomId) as unknown as Row[]
+  }
+  return (change) => {
+    const { roomId, state, previous } = change
     const added = previous && findNewAnomalies(roomId, previous, state, options)
     if (added) {
       return added.forEach((anomaly) => write(anomaly))
     }
-    // Of a long room, only what is held can have changed.
-    const rows = !previous
-      ? []
-      : state.snapshot
-        ? findRoomAnomalies(roomId, previous, options).map(toRow)
-        : (find.all(roomId) as unknown as Row[])
-    const written = new Map(rows.map((row) => [keyOf(row), row]))
+    const staleRows = new Map(findExistingRows(change).map((row) => [keyOf(row), row]))
     for (const anomaly of findRoomAnomalies(roomId, state, options)) {
       const row = toRow(anomaly)
-      if (written.get(keyOf(row))?.view !== row.view) {
+      if (staleRows.get(keyOf(row))?.view !== row.view) {
         write(anomaly, row.view)
       }
-      written.delete(keyOf(row))
+      staleRows.delete(keyOf(row))
     }
-    for (const { eventId, kind } of written.values()) {
-      drop.run(roomId, eventId, kind)
+    for (const { eventId, kind } of staleRows.values()) {
+      deleteAnomaly.run(roomId, eventId, kind)
     }
   }
 }

@@ -3,40 +3,40 @@ import type { Anomaly, AnomalyKind } from '#room'
 import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest } from './paging.js'
 
 export interface AnomalyFilter {
-  /** One of these. */
+  /** Matches anomalies of any of these kinds. */
   readonly kinds?: readonly string[] | undefined
   readonly roomId?: string | undefined
-  /** Whether somebody has written down a look at it. */
+  /** Matches anomalies that have (true) or do not have (false) a review. */
   readonly reviewed?: boolean | undefined
-  /** Known then or later: see `knownAt`. RFC 3339 UTC with milliseconds. */
+  /** Matches anomalies whose `knownAt` is at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string | undefined
 }
 
 export interface AnomaliesPage extends Page<Anomaly> {
-  /** How many there are of each kind, on all pages together. */
+  /** The number of anomalies of each kind, across all pages. */
   readonly total: { readonly [Kind in AnomalyKind]?: number }
 }
 
 export const anomalyConditions = ({ kinds, roomId, reviewed, since }: AnomalyFilter): readonly SqlCondition[] => [
   ...(kinds ? [[`kind IN (${kinds.map(() => '?').join()})`, ...kinds] as const] : []),
   ...optionalCondition(roomId, 'room_id = ?'),
-  // Written out, not bound: only so does SQLite see that the index of reviewed ones will do.
+  // The value is inlined because SQLite does not use the partial index of reviewed anomalies for a bound parameter.
   ...(reviewed === undefined ? [] : [[`is_reviewed = ${Number(reviewed)}`] as const]),
   ...optionalCondition(since, 'known_at >= ?'),
 ]
 
-/** The newest first. */
+/** Newest first. */
 export const anomalyOrder = { order: ['known_at', 'occurred_at', 'room_id', 'event_id', 'kind'], descending: true } as const
 
-/** There may be a million: unless a room or a time is given, they were counted as they were written. */
+/** Counts anomalies by kind. There can be a million, so the precomputed counts are used unless the filter has a room or a time. */
 export const anomalyTotalsSql = (filter: AnomalyFilter): string => {
-  const isCounted = filter.roomId === undefined && filter.since === undefined
+  const usesCountsTable = filter.roomId === undefined && filter.since === undefined
   const where = anomalyConditions(filter).map(([sql]) => `AND ${sql}`)
-  return `SELECT kind, ${isCounted ? 'sum(count)' : 'count(*)'} AS total FROM ${isCounted ? 'anomaly_counts' : 'anomalies'}
+  return `SELECT kind, ${usesCountsTable ? 'sum(count)' : 'count(*)'} AS total FROM ${usesCountsTable ? 'anomaly_counts' : 'anomalies'}
     WHERE true ${where.join(' ')} GROUP BY +kind HAVING total > 0`
 }
 
-/** Lists what an auditor should look at. */
+/** Creates the query that lists anomalies. */
 export const createAnomalyReader = (db: DatabaseSync) => ({
   listAnomalies: (filter: AnomalyFilter & PageRequest): AnomaliesPage | { readonly refused: 'bad-cursor' } => {
     const where = anomalyConditions(filter)

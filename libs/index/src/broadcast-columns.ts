@@ -1,18 +1,18 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { KnownOwnerPeriod } from '#room'
 
-/** How long an account, named by its number, had a broadcast. `to` is NaN while it has it. */
-interface Owned {
+/** A period in which an account owned a broadcast. `account` is the ID of an interned string. `to` is NaN until the period ends. */
+interface OwnerPeriod {
   readonly account: number
   readonly from: number
   readonly to: number
 }
 
 /**
- * As in the table `broadcast_figures`, each as short as its values allow: to look at all takes as long as to read them. Texts are
- * numbered, and times are Unix milliseconds; NaN: not known, or not yet.
+ * The columns of the `broadcast_figures` table, in the same order. Each uses the smallest type that fits, because a scan is limited by
+ * how fast memory can be read. Strings are interned. Times are Unix milliseconds, or NaN if they are unknown or have not occurred yet.
  */
-const types = {
+const columnTypes = {
   room: Uint32Array,
   life: Uint32Array,
   from: Float64Array,
@@ -21,6 +21,7 @@ const types = {
   latest: Float64Array,
   seconds: Float64Array,
   cause: Uint32Array,
+  /** The account that owned the broadcast the longest. */
   leader: Uint32Array,
   viewers: Float64Array,
   giftsSent: Float64Array,
@@ -30,66 +31,66 @@ const types = {
   hasTotals: Uint8Array,
   isUncertain: Uint8Array,
   recorded: Float64Array,
-  /** Not in the table: see `ownersOf`. */
+  /** 1 if `ownersOf` has owner periods for the broadcast. This column is not in the table. */
   isShared: Uint8Array,
 } as const
-type Name = keyof typeof types
-type Columns = { [Of in Name]: InstanceType<(typeof types)[Of]> }
-const names = Object.keys(types) as readonly Name[]
-const namesInTable = names.slice(0, -1)
-const isText = names.map((name) => ['room', 'cause', 'leader'].includes(name))
-const columnsFor = (length: number) => Object.fromEntries(names.map((name) => [name, new types[name](length)])) as Columns
+type ColumnName = keyof typeof columnTypes
+type Columns = { [Name in ColumnName]: InstanceType<(typeof columnTypes)[Name]> }
+const columnNames = Object.keys(columnTypes) as readonly ColumnName[]
+const storedColumnNames = columnNames.slice(0, -1)
+const isStringColumn = columnNames.map((name) => ['room', 'cause', 'leader'].includes(name))
+const allocateColumns = (length: number) => Object.fromEntries(columnNames.map((name) => [name, new columnTypes[name](length)])) as Columns
 
-/** Changes that are read in some milliseconds. */
-const loadedAtOnce = 2_000
+/** The number of changed rows to load at a time. One batch takes a few milliseconds. */
+const loadBatchSize = 2_000
 
 /**
- * The figures of all broadcasts in memory, a column each: to look at every one of a million takes some milliseconds, in any order and for
- * any filter, and callbacks keep no index for them. A broadcast takes 110 bytes.
+ * Holds the figures of all broadcasts in memory, in one typed array per column. Scanning a million broadcasts takes a few milliseconds
+ * for any filter and sort order, so no SQL index has to be updated when a callback arrives. A broadcast takes 110 bytes.
  */
 export const createBroadcastColumns = (db: DatabaseSync) => {
-  const columns = columnsFor(1024)
-  const texts: (string | null)[] = []
-  const numbers = new Map<string | null, number>()
-  const owners = new Map<number, readonly Owned[]>()
-  const changes = db.prepare('SELECT * FROM broadcast_figures WHERE change > ? ORDER BY change LIMIT ?')
-  changes.setReturnArrays(true)
+  const columns = allocateColumns(1024)
+  const strings: (string | null)[] = []
+  const stringIds = new Map<string | null, number>()
+  const owners = new Map<number, readonly OwnerPeriod[]>()
+  const selectChanges = db.prepare('SELECT * FROM broadcast_figures WHERE change > ? ORDER BY change LIMIT ?')
+  selectChanges.setReturnArrays(true)
   let lastChange = 0
   let size = 0
 
-  const numberOf = (text: string | null): number => {
-    const known = numbers.get(text)
-    if (known !== undefined) {
-      return known
+  const intern = (text: string | null): number => {
+    const existingId = stringIds.get(text)
+    if (existingId !== undefined) {
+      return existingId
     }
-    numbers.set(text, texts.length)
-    return texts.push(text) - 1
+    stringIds.set(text, strings.length)
+    return strings.push(text) - 1
   }
   const grow = (): void => {
-    const longer = columnsFor(2 * columns.life.length)
-    for (const name of names) {
-      longer[name].set(columns[name])
+    const larger = allocateColumns(2 * columns.life.length)
+    for (const name of columnNames) {
+      larger[name].set(columns[name])
     }
-    Object.assign(columns, longer)
+    Object.assign(columns, larger)
   }
-  const put = ([change, id, shared, ...values]: readonly unknown[]): void => {
+  const applyRow = ([change, id, ownersJson, ...values]: readonly unknown[]): void => {
     const broadcast = Number(id)
     while (broadcast >= columns.life.length) {
       grow()
     }
-    for (let index = 0; index < namesInTable.length; index += 1) {
-      const name = namesInTable[index]!
+    for (let index = 0; index < storedColumnNames.length; index += 1) {
+      const name = storedColumnNames[index]!
       const value = values[index]
-      columns[name][broadcast] = isText[index] ? numberOf(value as string | null) : ((value as number | null) ?? NaN)
+      columns[name][broadcast] = isStringColumn[index] ? intern(value as string | null) : ((value as number | null) ?? NaN)
     }
-    columns.isShared[broadcast] = Number(shared !== null)
-    if (shared === null) {
+    columns.isShared[broadcast] = Number(ownersJson !== null)
+    if (ownersJson === null) {
       owners.delete(broadcast)
     } else {
-      const times = JSON.parse(String(shared)) as readonly KnownOwnerPeriod[]
+      const periods = JSON.parse(String(ownersJson)) as readonly KnownOwnerPeriod[]
       owners.set(
         broadcast,
-        times.map(({ account, from, to }) => ({ account: numberOf(account), from, to: to ?? NaN })),
+        periods.map(({ account, from, to }) => ({ account: intern(account), from, to: to ?? NaN })),
       )
     }
     lastChange = Number(change)
@@ -98,24 +99,24 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
 
   return {
     /**
-     * By the number of the broadcast. Where `life` is 0, there is none; where `isShared` is 1, see `ownersOf`. They are others after each
-     * `loadSome`.
+     * The columns, indexed by broadcast number. A `life` of 0 marks an unused entry. Do not keep a reference to an array across a call of
+     * `loadNextBatch`, which may replace it.
      */
     columns: columns as Readonly<Columns>,
-    /** By their numbers. */
-    texts: texts as readonly (string | null)[],
-    numberOf: (text: string): number | undefined => numbers.get(text),
-    /** Numbers of broadcasts are lower. */
+    /** The interned strings, indexed by ID. */
+    strings: strings as readonly (string | null)[],
+    findStringId: (text: string): number | undefined => stringIds.get(text),
+    /** Returns the highest broadcast number plus 1. */
     size: (): number => size,
-    /** Where one owner had the whole of it, that is the leader. */
-    ownersOf: (broadcast: number): readonly Owned[] | undefined => owners.get(broadcast),
-    /** Reads the next changes. @returns whether there may be more */
+    /** Returns the owner periods of a broadcast, or undefined if its `leader` owned it from start to end. */
+    ownersOf: (broadcast: number): readonly OwnerPeriod[] | undefined => owners.get(broadcast),
+    /** Loads the next batch of changed rows. Returns true if there may be more. */
     loadNextBatch: (): boolean => {
-      const rows = changes.all(lastChange, loadedAtOnce) as unknown as readonly (readonly unknown[])[]
+      const rows = selectChanges.all(lastChange, loadBatchSize) as unknown as readonly (readonly unknown[])[]
       for (const row of rows) {
-        put(row)
+        applyRow(row)
       }
-      return rows.length === loadedAtOnce
+      return rows.length === loadBatchSize
     },
   }
 }

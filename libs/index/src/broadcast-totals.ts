@@ -2,7 +2,7 @@ import { addBroadcasts, totalsOffsets, totalsRowWidth, type TotalsGrouping } fro
 import type { BroadcastColumns } from './broadcast-columns.js'
 import { createTopK } from './top-k.js'
 
-/** A stretch of time that figures are summed for, in Unix milliseconds: `[from, to)`. */
+/** A time range to compute totals for: `[from, to)` in Unix milliseconds. */
 export interface TimeBucket {
   readonly key: string
   readonly from: number
@@ -10,117 +10,120 @@ export interface TimeBucket {
 }
 
 /**
- * The totals of some broadcasts.
+ * The totals of a group of broadcasts.
  * @schemaName BroadcastSum
  */
 export interface BroadcastTotals {
-  /** The account, the room id or the day; `null`: time of which nobody knows the owner. */
+  /** The account, room ID, or day. It is `null` for time whose owner is unknown. */
   readonly key: string | null
   readonly broadcasts: number
-  /** The certain part of their time. @fraction */
+  /** The total duration in seconds, counting only time that is known for certain. @fraction */
   readonly seconds: number
   readonly viewers: number
   readonly giftsSent: number
   readonly giftCoins: number
   readonly giftSenders: number
   readonly likes: number
-  /** Of those that ended: so many without totals of the vendor. */
+  /** The number of ended broadcasts for which the vendor reported no statistics. */
   readonly withoutStatistics: number
-  /** So many of which a time or an owner is only known within bounds. */
+  /** The number of broadcasts with a time or an owner that is known only within bounds. */
   readonly uncertain: number
 }
 
 export interface TotalsFilter {
   readonly owner?: string | undefined
   readonly roomId?: string | undefined
-  /** Sums at the beginning that are left out. */
+  /** The number of leading rows to skip. */
   readonly skip?: number
-  /** Default: all. */
+  /** Default: no limit. */
   readonly limit?: number
 }
 
-const counts = Object.keys(totalsOffsets).slice(1, totalsOffsets.last) as readonly Exclude<keyof BroadcastTotals, 'key' | 'seconds'>[]
+const countFields = Object.keys(totalsOffsets).slice(1, totalsOffsets.last) as readonly Exclude<keyof BroadcastTotals, 'key' | 'seconds'>[]
 
-/** Broadcasts that are added up in about 20 ms. */
-const addedAtOnce = 250_000
+/** The number of broadcasts to add at a time. One batch takes about 20 ms. */
+const batchSize = 250_000
 
-/** Rooms and accounts that may be heard of for the first time meanwhile. */
-const newNames = 10_000
+/** Extra rows for the rooms and accounts that first appear while a calculation is running. */
+const spareRows = 10_000
 
-/** A sum that grows bit by bit, since all else waits meanwhile. What changes before its end counts as it is when its turn comes. */
+/**
+ * Computes totals in batches, because each batch blocks the event loop. If a broadcast changes during the calculation, the values that it
+ * has when its batch runs are used.
+ */
 export interface TotalsAccumulator {
-  /** @returns whether there is more */
+  /** Returns true if more batches remain. */
   addNextBatch(): boolean
-  /** The sums, once all is added. */
+  /** Returns the totals. Call this after the last batch. */
   finish(): readonly BroadcastTotals[]
 }
 
-/** See `sumBroadcasts`. */
+/** Creates the calculation behind `sumBroadcasts`. */
 export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
-  const { texts, numberOf, size } = broadcasts
-  // Kept for the next one: the garbage collector stops everything for memory of this size.
-  let kept: Float64Array = new Float64Array()
-  const takeEmpty = (keys: number): Float64Array => {
-    const length = totalsRowWidth * (keys + newNames)
-    const taken = kept.length < length ? new Float64Array(2 * length) : kept.fill(0, 0, length)
-    kept = new Float64Array()
-    return taken
+  const { strings, findStringId, size } = broadcasts
+  // The buffer is reused by the next calculation, because allocations of this size cause long garbage collection pauses.
+  let reusableBuffer: Float64Array = new Float64Array()
+  const takeZeroedBuffer = (keyCount: number): Float64Array => {
+    const length = totalsRowWidth * (keyCount + spareRows)
+    const buffer = reusableBuffer.length < length ? new Float64Array(2 * length) : reusableBuffer.fill(0, 0, length)
+    reusableBuffer = new Float64Array()
+    return buffer
   }
 
   return (
     by: TotalsGrouping,
-    over: readonly TimeBucket[],
+    buckets: readonly TimeBucket[],
     now: number,
     { skip = 0, limit = Infinity, ...filter }: TotalsFilter,
   ): TotalsAccumulator => {
-    const [owner, roomId] = [filter.owner, filter.roomId].map((text) => (text === undefined ? undefined : (numberOf(text) ?? -1)))
-    // By the number of the owner or the room, or the place of the day.
-    const lengthNow = (): number => (by === 'day' ? over.length : texts.length)
-    const sums = takeEmpty(lengthNow())
-    const [starts, ends] = [Float64Array.from(over, (one) => one.from), Float64Array.from(over, (one) => one.to)]
-    const question = { by, owner, roomId, now, starts, ends }
+    const [owner, roomId] = [filter.owner, filter.roomId].map((text) => (text === undefined ? undefined : (findStringId(text) ?? -1)))
+    // A key is the index of a day's bucket, or the string ID of an owner or a room.
+    const countKeys = (): number => (by === 'day' ? buckets.length : strings.length)
+    const totals = takeZeroedBuffer(countKeys())
+    const [starts, ends] = [Float64Array.from(buckets, (bucket) => bucket.from), Float64Array.from(buckets, (bucket) => bucket.to)]
+    const query = { by, owner, roomId, now, starts, ends }
     const count = size()
-    const nameOf = (key: number): string | null => (by === 'day' ? over[key]!.key : texts[key]!)
-    const timeOf = (key: number): number => sums[totalsRowWidth * key + totalsOffsets.ms]!
+    const nameOf = (key: number): string | null => (by === 'day' ? buckets[key]!.key : strings[key]!)
+    const durationOf = (key: number): number => totals[totalsRowWidth * key + totalsOffsets.ms]!
     const compare = (a: number, b: number): number =>
-      by === 'day' ? a - b : timeOf(b) - timeOf(a) || (String(nameOf(a)) < String(nameOf(b)) ? -1 : 1)
-    /** The keys of the sums that are asked for. */
-    const rank = (): readonly number[] => {
-      const first = createTopK(skip + limit, compare)
-      let least = -1
-      const length = lengthNow()
+      by === 'day' ? a - b : durationOf(b) - durationOf(a) || (String(nameOf(a)) < String(nameOf(b)) ? -1 : 1)
+    /** Returns the keys of the requested page, in result order. */
+    const selectKeys = (): readonly number[] => {
+      const topKeys = createTopK(skip + limit, compare)
+      let minDuration = -1
+      const length = countKeys()
       for (let key = 0; key < length; key += 1) {
-        if (sums[totalsRowWidth * key + totalsOffsets.isNamed] === 0 || sums[totalsRowWidth * key + totalsOffsets.ms]! < least) {
+        if (totals[totalsRowWidth * key + totalsOffsets.isNamed] === 0 || totals[totalsRowWidth * key + totalsOffsets.ms]! < minDuration) {
           continue
         }
-        const last = first.add(key)
-        if (last !== undefined && by !== 'day') {
-          least = timeOf(last)
+        const cutoffKey = topKeys.add(key)
+        if (cutoffKey !== undefined && by !== 'day') {
+          minDuration = durationOf(cutoffKey)
         }
       }
-      return first.end().slice(skip)
+      return topKeys.finish().slice(skip)
     }
-    const itemOf = (key: number): BroadcastTotals => ({
+    const toTotals = (key: number): BroadcastTotals => ({
       key: nameOf(key),
-      seconds: timeOf(key) / 1000,
-      ...(Object.fromEntries(counts.map((name) => [name, sums[totalsRowWidth * key + totalsOffsets[name]]!])) as Record<
-        (typeof counts)[number],
+      seconds: durationOf(key) / 1000,
+      ...(Object.fromEntries(countFields.map((name) => [name, totals[totalsRowWidth * key + totalsOffsets[name]]!])) as Record<
+        (typeof countFields)[number],
         number
       >),
     })
 
-    let added = 0
+    let nextIndex = 0
     return {
       addNextBatch: () => {
-        const first = added
-        added = Math.min(count, added + addedAtOnce)
-        addBroadcasts(broadcasts, question, sums, first, added)
-        return added < count
+        const first = nextIndex
+        nextIndex = Math.min(count, nextIndex + batchSize)
+        addBroadcasts(broadcasts, query, totals, first, nextIndex)
+        return nextIndex < count
       },
       finish: () => {
-        const ended = rank().map(itemOf)
-        kept = sums
-        return ended
+        const result = selectKeys().map(toTotals)
+        reusableBuffer = totals
+        return result
       },
     }
   }

@@ -11,43 +11,43 @@ import {
 import type { RoomChange } from './room-change.js'
 
 /**
- * Writes what each life of a room came to. Its figures are a new row after each change: so a reader finds what has changed since it
- * last looked.
+ * Maintains one broadcast for each life of a room. Each change writes the figures as a new row, so that a reader can load only the rows
+ * that have changed since its last read.
  */
 export const createBroadcastsWriter = (db: DatabaseSync) => {
-  const putView = db.prepare(
+  const upsertView = db.prepare(
     'INSERT INTO broadcasts VALUES (NULL, ?, ?, ?) ON CONFLICT DO UPDATE SET view = excluded.view WHERE view != excluded.view',
   )
-  const putFigures = db.prepare(
+  const replaceFigures = db.prepare(
     `INSERT OR REPLACE INTO broadcast_figures
      VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   )
-  const putNothing = db.prepare(
+  const markFiguresDeleted = db.prepare(
     'INSERT OR REPLACE INTO broadcast_figures (broadcast, life) SELECT id, 0 FROM broadcasts WHERE room_id = ? AND life > ?',
   )
-  const drop = db.prepare('DELETE FROM broadcasts WHERE room_id = ? AND life > ?')
+  const deleteBroadcasts = db.prepare('DELETE FROM broadcasts WHERE room_id = ? AND life > ?')
 
   const write = (broadcast: StoredBroadcast): void => {
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
-    if (putView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) {
+    if (upsertView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) {
       return
     }
     const from = Date.parse(startedAt ?? startedWithin!.by)
     const to = getEarliestBroadcastEnd(broadcast)
-    const times = getKnownOwnerPeriods(broadcast)
-    const isOneOwners = times.length === 1 && times[0]!.from === from && times[0]!.to === to
-    // In the order of the columns: to bind them by name takes four times as long.
+    const periods = getKnownOwnerPeriods(broadcast)
+    const hasSingleOwner = periods.length === 1 && periods[0]!.from === from && periods[0]!.to === to
+    // The keys must be in column order. The values are bound by position, because binding by name takes four times as long.
     const figures = {
-      owners: isOneOwners ? null : JSON.stringify(times),
+      owners: hasSingleOwner ? null : JSON.stringify(periods),
       roomId,
       life,
       from,
       to,
-      earliest: startedAt === null ? timeOf(startedWithin!.after) : from,
-      latest: timeOf(endedAt ?? endedWithin?.by),
+      earliest: startedAt === null ? parseTime(startedWithin!.after) : from,
+      latest: parseTime(endedAt ?? endedWithin?.by),
       seconds,
       cause,
-      leader: findLongestOwner(times),
+      leader: findLongestOwner(periods),
       viewers: statistics?.totalViewers ?? null,
       giftsSent: statistics?.totalGiftsSent ?? null,
       giftCoins: statistics?.totalGiftCoins ?? null,
@@ -55,15 +55,15 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       likes: statistics?.totalLikesReceived ?? null,
       hasTotals: Number(Object.keys(statistics ?? {}).length > 0),
       isUncertain: Number(uncertain),
-      recorded: timeOf(recordedAt),
+      recorded: parseTime(recordedAt),
     }
-    putFigures.run(roomId, life, ...Object.values(figures))
+    replaceFigures.run(roomId, life, ...Object.values(figures))
   }
 
-  /** Drops the rows of all lives after one. */
+  /** Removes the broadcasts of all lives after `life`. By default, removes every broadcast of the room. */
   const remove = (roomId: string, life = 0): void => {
-    putNothing.run(roomId, life)
-    drop.run(roomId, life)
+    markFiguresDeleted.run(roomId, life)
+    deleteBroadcasts.run(roomId, life)
   }
 
   return {
@@ -76,26 +76,26 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       for (const row of rows) {
         write(row)
       }
-      const lives = rows.at(-1)?.life ?? 0
-      if (lives < (previous?.life?.life ?? 0)) {
-        remove(roomId, lives)
+      const lastLife = rows.at(-1)?.life ?? 0
+      if (lastLife < (previous?.life?.life ?? 0)) {
+        remove(roomId, lastLife)
       }
     },
   }
 }
 
-const timeOf = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
+const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
-/** Not where facts of another kind came in their order, into a life that has a row: they are on none. */
+/** Returns false if the new facts arrived in order, belong to the current life, and are of types that do not affect a broadcast. */
 const mayChangeBroadcasts = (
-  { facts: before, life: lifeBefore, operations }: RoomState,
-  { facts: sorted, life, operations: now }: RoomState,
+  { facts: previousFacts, life: previousLife, operations: previousOperations }: RoomState,
+  { facts, life, operations }: RoomState,
 ): boolean => {
-  const added = sorted.slice(before.length)
+  const added = facts.slice(previousFacts.length)
   return (
-    life?.life !== lifeBefore?.life ||
-    sorted[before.length - 1] !== before.at(-1) ||
+    life?.life !== previousLife?.life ||
+    facts[previousFacts.length - 1] !== previousFacts.at(-1) ||
     added.some((fact, index) => affectsBroadcasts(fact) || fact.revision < (added[index - 1]?.revision ?? 0)) ||
-    (life?.status === 'destroyed' && operations !== now)
+    (life?.status === 'destroyed' && previousOperations !== operations)
   )
 }

@@ -8,94 +8,96 @@ import { encodePageCursor, parseViewColumn, decodePageCursor, type PageResult, t
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
-/** Times are RFC 3339 UTC with milliseconds. */
+/** Times are RFC 3339, in UTC, with milliseconds. */
 export interface BroadcastFilter {
-  /** Broadcasts that lasted then or later, as far as it may be. */
+  /** Matches broadcasts that were, or may have been, live at or after this time. */
   readonly from?: string | undefined
-  /** Broadcasts that had begun before. */
+  /** Matches broadcasts that started before this time. */
   readonly to?: string | undefined
-  /** The account owned the room for a part of it. */
+  /** Matches broadcasts that this account owned at any point. */
   readonly owner?: string | undefined
   readonly roomId?: string | undefined
   readonly status?: 'live' | 'ended' | undefined
   readonly cause?: string | undefined
   /** The smallest `secondsAtLeast` to include. */
   readonly minSeconds?: number | undefined
-  /** Something was recorded since that a row may depend on. */
+  /** Matches broadcasts that may have been changed by an event recorded at or after this time. */
   readonly recordedSince?: string | undefined
-  /** Default `-startedAt`. */
+  /** Default: `-startedAt`. */
   readonly sort?: BroadcastSort | undefined
 }
 
-/** The column of each order. */
-const orders = { startedAt: 'from', seconds: 'seconds', viewers: 'viewers', coins: 'giftCoins' } as const
+/** The column that each sort order uses. */
+const sortColumns = { startedAt: 'from', seconds: 'seconds', viewers: 'viewers', coins: 'giftCoins' } as const
 
-/** Lists and sums what the lives of rooms came to. */
+/** Creates the queries that list broadcasts and compute their totals. */
 export const createBroadcastReader = (db: DatabaseSync) => {
   const figures = createBroadcastColumns(db)
-  const beginSums = createTotalsCalculator(figures)
-  const view = db.prepare('SELECT view FROM broadcasts WHERE id = ?')
-  const load = (): void => {
+  const startTotals = createTotalsCalculator(figures)
+  const selectView = db.prepare('SELECT view FROM broadcasts WHERE id = ?')
+  const loadChanges = (): void => {
     while (figures.loadNextBatch()) {}
   }
 
   /** @param now Unix milliseconds; a live broadcast counts up to this time */
   const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): PageResult<Broadcast> => {
     const { limit, cursor, sort = '-startedAt', ...filter } = request
-    const list = `broadcasts:${sort}`
-    const after = cursor === undefined ? undefined : decodePageCursor(cursor, list, 3)
+    const listName = `broadcasts:${sort}`
+    const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, 3)
     if (cursor !== undefined && !after) {
       return { refused: 'bad-cursor' }
     }
-    load()
-    const { room, life, [orders[sort.replace('-', '') as keyof typeof orders]]: column } = figures.columns
+    loadChanges()
+    const { room, life, [sortColumns[sort.replace('-', '') as keyof typeof sortColumns]]: column } = figures.columns
     const isDescending = sort.startsWith('-')
-    // Unknown values come after all known ones, the highest first.
+    // Unknown values sort as -1, so they come last in descending order.
     const valueOf = (broadcast: number): number => (Number.isNaN(column[broadcast]) ? -1 : column[broadcast]!)
-    const roomIdOf = (broadcast: number): string => figures.texts[room[broadcast]!]!
-    const inOrder = (difference: number): number => (isDescending ? -difference : difference)
+    const roomIdOf = (broadcast: number): string => figures.strings[room[broadcast]!]!
+    const applyDirection = (difference: number): number => (isDescending ? -difference : difference)
     const compare = (a: number, b: number): number =>
-      inOrder(valueOf(a) - valueOf(b) || compareTexts(roomIdOf(a), roomIdOf(b)) || life[a]! - life[b]!)
-    const isBeyond = ([value, roomId, number]: readonly string[], broadcast: number): boolean =>
-      inOrder(valueOf(broadcast) - Number(value) || compareTexts(roomIdOf(broadcast), roomId!) || life[broadcast]! - Number(number)) > 0
+      applyDirection(valueOf(a) - valueOf(b) || compareStrings(roomIdOf(a), roomIdOf(b)) || life[a]! - life[b]!)
+    const isAfterCursor = ([value, roomId, lifeNumber]: readonly string[], broadcast: number): boolean =>
+      applyDirection(
+        valueOf(broadcast) - Number(value) || compareStrings(roomIdOf(broadcast), roomId!) || life[broadcast]! - Number(lifeNumber),
+      ) > 0
 
-    const matches = matcherOf(figures, filter, now)
+    const matches = createMatcher(figures, filter, now)
     const size = figures.size()
-    // One more than asked for shows whether there is another page.
-    const first = createTopK(limit + 1, compare)
-    let last: number | undefined
-    /** The value of the last one. */
-    let least = NaN
+    // One extra item shows whether there is another page.
+    const topItems = createTopK(limit + 1, compare)
+    let cutoff: number | undefined
+    /** The sort value of `cutoff`, the last broadcast that can still make the page. */
+    let cutoffValue = NaN
     for (let step = 0; step < size; step += 1) {
-      // Mostly numbered as they began: those that come first are found first.
+      // Broadcasts are numbered roughly by start time, so scanning in sort direction finds the best candidates early.
       const broadcast = isDescending ? size - 1 - step : step
-      // Most of them, and the value alone tells.
-      if (isDescending ? column[broadcast]! < least : column[broadcast]! > least) {
+      // The sort value alone rules out most broadcasts.
+      if (isDescending ? column[broadcast]! < cutoffValue : column[broadcast]! > cutoffValue) {
         continue
       }
-      if (!matches(broadcast) || (last !== undefined && compare(broadcast, last) > 0) || (after && !isBeyond(after, broadcast))) {
+      if (!matches(broadcast) || (cutoff !== undefined && compare(broadcast, cutoff) > 0) || (after && !isAfterCursor(after, broadcast))) {
         continue
       }
-      last = first.add(broadcast)
-      if (last !== undefined) {
-        least = column[last]!
+      cutoff = topItems.add(broadcast)
+      if (cutoff !== undefined) {
+        cutoffValue = column[cutoff]!
       }
     }
-    const found = first.end()
-    const page = found.slice(0, limit)
+    const results = topItems.finish()
+    const page = results.slice(0, limit)
     const end = page.at(-1)
     return {
-      items: page.map((broadcast) => withSecondsAtLeast(parseViewColumn<StoredBroadcast>(view.get(broadcast)!), now)),
-      nextCursor: end !== undefined && found.length > limit ? encodePageCursor(list, [valueOf(end), roomIdOf(end), life[end]]) : null,
+      items: page.map((broadcast) => withSecondsAtLeast(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now)),
+      nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
     }
   }
   return {
     listBroadcasts,
-    /** Reads a part of what has changed, which lists and sums do too. @returns whether there may be more */
+    /** Loads one batch of changes into memory. Lists and totals also do this on demand. Returns true if there may be more. */
     loadBroadcasts: figures.loadNextBatch,
-    /** When the first broadcast began, in Unix milliseconds; undefined while there is none. */
+    /** Returns the start of the earliest broadcast in Unix milliseconds, or undefined if there are no broadcasts. */
     firstBroadcastStart: (): number | undefined => {
-      load()
+      loadChanges()
       const { from, life } = figures.columns
       let first = Infinity
       for (let broadcast = 0; broadcast < figures.size(); broadcast += 1) {
@@ -106,25 +108,25 @@ export const createBroadcastReader = (db: DatabaseSync) => {
       return first === Infinity ? undefined : first
     },
     /**
-     * Time is counted where it passed, the vendor's totals where a broadcast ended; those of a broadcast go to the account that
-     * owned it longest.
-     * @param over in their order
-     * @param now Unix milliseconds: until then, a live broadcast has lasted
-     * @param filter one owner, whose time alone is counted; one room
-     * @returns grows to days in their order, else to the longest time first
+     * Computes the totals of broadcasts. Duration counts in the buckets in which the time passed. The vendor's statistics count in the
+     * bucket in which the broadcast ended, and go to the account that owned it the longest.
+     * @param buckets in chronological order
+     * @param now Unix milliseconds; a live broadcast counts up to this time
+     * @param filter selects one room or one owner. With an owner, only that owner's time is counted.
+     * @returns an accumulator whose result is in chronological order for days, and otherwise by descending duration
      */
-    sumBroadcasts: (by: TotalsGrouping, over: readonly TimeBucket[], now: number, filter: TotalsFilter = {}): TotalsAccumulator => {
-      load()
-      return beginSums(by, over, now, filter)
+    sumBroadcasts: (by: TotalsGrouping, buckets: readonly TimeBucket[], now: number, filter: TotalsFilter = {}): TotalsAccumulator => {
+      loadChanges()
+      return startTotals(by, buckets, now, filter)
     },
   }
 }
 
-const compareTexts = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
-/** Whether a broadcast fits a filter. */
-const matcherOf = (
-  { columns, numberOf, ownersOf }: BroadcastColumns,
+/** Creates a predicate that tests a broadcast against the filter. */
+const createMatcher = (
+  { columns, findStringId, ownersOf }: BroadcastColumns,
   filter: BroadcastFilter,
   now: number,
 ): ((broadcast: number) => boolean) => {
@@ -134,11 +136,11 @@ const matcherOf = (
     return Math.max(0, end - columns.from[broadcast]!) / 1000
   }
   const { status, minSeconds } = filter
-  // Nothing is lower or higher than NaN.
+  // A missing time becomes NaN. Every comparison with NaN is false, so the negated comparisons below then pass.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
-  // A text that no broadcast has fits none.
-  const [roomId, owner, reason] = [filter.roomId, filter.owner, filter.cause].map((text) =>
-    text === undefined ? undefined : (numberOf(text) ?? -1),
+  // A string that no broadcast uses becomes -1, which matches nothing.
+  const [roomId, owner, causeId] = [filter.roomId, filter.owner, filter.cause].map((text) =>
+    text === undefined ? undefined : (findStringId(text) ?? -1),
   )
   return (broadcast) =>
     life[broadcast] !== 0 &&
@@ -148,7 +150,7 @@ const matcherOf = (
     (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&
     (status === undefined || Number.isNaN(latest[broadcast]) === (status === 'live')) &&
     (roomId === undefined || room[broadcast] === roomId) &&
-    (reason === undefined || cause[broadcast] === reason) &&
+    (causeId === undefined || cause[broadcast] === causeId) &&
     (owner === undefined ||
       leader[broadcast] === owner ||
       (isShared[broadcast] === 1 && ownersOf(broadcast)!.some(({ account }) => account === owner)))

@@ -2,25 +2,29 @@ import { isOperationOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './query-types.js'
 import { optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
 
-const columns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
-/** SQLite's name of the primary key. */
-const byId = 'sqlite_autoindex_rooms_1'
+const sortColumns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
+/** The name that SQLite gives to the primary key index. */
+const primaryKeyIndex = 'sqlite_autoindex_rooms_1'
 const indexes = {
-  ofAll: { updatedAt: 'rooms_by_update', createdAt: 'rooms_by_creation', roomId: byId },
+  ofAll: { updatedAt: 'rooms_by_update', createdAt: 'rooms_by_creation', roomId: primaryKeyIndex },
   ofOwner: { updatedAt: 'rooms_of_owner_by_update', createdAt: 'rooms_of_owner_by_creation', roomId: 'rooms_of_owner' },
 }
 
-/** The index is named: SQLite expects ten rooms of a status, and would walk all of them where another index finds the few. */
+/**
+ * Builds the query for a page of rooms. It names the index explicitly, because SQLite assumes that a status matches about ten rooms and
+ * would scan all rooms of that status instead of using a more selective index.
+ */
 export const buildRoomsQuery = ({ status, sort = '-updatedAt', ...filter }: RoomFilter): PagedQuery => {
-  const by = sort.replace('-', '') as keyof typeof columns
+  const sortField = sort.replace('-', '') as keyof typeof sortColumns
+  const indexWithoutOwner = filter.recordedSince === undefined ? indexes.ofAll[sortField] : primaryKeyIndex
   return {
     table: 'rooms',
-    index: filter.owner !== undefined ? indexes.ofOwner[by] : filter.recordedSince !== undefined ? byId : indexes.ofAll[by],
-    oneOf: (status ? [status] : ['active', 'destroyed']).map((one) => ['status = ?', one]),
+    index: filter.owner === undefined ? indexWithoutOwner : indexes.ofOwner[sortField],
+    oneOf: (status ? [status] : ['active', 'destroyed']).map((value) => ['status = ?', value]),
     where: roomConditions(filter),
-    order: by === 'roomId' ? [columns.roomId] : [columns[by], columns.roomId],
+    order: sortField === 'roomId' ? [sortColumns.roomId] : [sortColumns[sortField], sortColumns.roomId],
     descending: sort.startsWith('-'),
-    // Within the statement: one for each room would take and give back SQLite's locks each time.
+    // A subquery is used because a separate statement for each room would acquire and release SQLite's locks every time.
     view: '(SELECT view FROM room_views WHERE room_views.room_id = rooms.room_id) AS view',
   }
 }
@@ -38,10 +42,16 @@ const roomConditions = (filter: RoomFilter): readonly SqlCondition[] => {
   ]
 }
 
-/** In a room's id, its name or its owner. `instr` compares characters, not patterns: what is looked for may hold `%` and `_`. */
+/** Matches rooms whose ID, name, or owner contains the text. It uses `instr` instead of `LIKE`, so `%` and `_` are literal. */
 export const textSearchCondition = (text: string): SqlCondition => {
-  const folded = normalizeForSearch(text)
-  return ['(instr(folded_id, ?) OR instr(folded_name, ?) OR instr(owner, ?) OR instr(upper(owner), ?))', folded, folded, text, folded]
+  const normalized = normalizeForSearch(text)
+  return [
+    '(instr(folded_id, ?) OR instr(folded_name, ?) OR instr(owner, ?) OR instr(upper(owner), ?))',
+    normalized,
+    normalized,
+    text,
+    normalized,
+  ]
 }
 
 export const operationConditions = ({ status, roomId, requestedBy, since }: OperationFilter): readonly SqlCondition[] => [
@@ -51,18 +61,20 @@ export const operationConditions = ({ status, roomId, requestedBy, since }: Oper
   ...optionalCondition(since, 'requested_at >= ?'),
 ]
 
-/** Several: each index but that of the status keeps the order. Open operations are few and have one of their own; of the others there are many. */
+/**
+ * With several statuses, the status index cannot return rows in order, so the `+` prevents SQLite from using it. Open operations are rare
+ * and have their own partial index. The other statuses are common, so scanning another index finds them quickly.
+ */
 const statusConditions = (status: readonly OperationStatus[]): readonly SqlCondition[] => {
   if (status.length === 1) {
     return [['status = ?', status[0]!]]
   }
   const isOneOf: SqlCondition = [`+status IN (${status.map(() => '?').join()})`, ...status]
-  return status.every((one) => isOperationOpen({ status: one })) ? [['is_open = 1'], isOneOf] : [isOneOf]
+  return status.every((value) => isOperationOpen({ status: value })) ? [['is_open = 1'], isOneOf] : [isOneOf]
 }
 
 /**
- * Text as it is compared in a search: without regard to case, and to how accents are composed. Upper case, since its
- * rules look at one character at a time (lower case writes the Greek sigma by its place in the word): a part of a text
- * stays a part of it.
+ * Normalizes text so that a search ignores case and how accents are composed. It converts to uppercase because that maps each character
+ * independently, so a substring remains a substring. Lowercase does not: the Greek sigma depends on its position in the word.
  */
 export const normalizeForSearch = (text: string): string => text.normalize('NFC').toUpperCase()

@@ -1,3 +1,9 @@
+/**
+ * The room index: a SQLite read model that lists and searches rooms, operations, ownerships, broadcasts, and anomalies. It is derived
+ * from the event log and can be rebuilt at any time.
+ *
+ * Start with `open-room-index.ts`. `indexer.ts` writes the index, `queries.ts` reads it, and `schema.ts` defines its tables.
+ */
 export type * from './anomalies.js'
 export type * from './broadcasts.js'
 export type { BroadcastTotals, TimeBucket } from './broadcast-totals.js'

@@ -8,74 +8,81 @@ import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createRowWriter } from './row-writer.js'
 
-/** Facts of the rooms that one transaction writes while the index is built: all of them are in memory. */
-const factsAtOnce = 5_000
+/** Roughly how many facts one transaction covers during a build. All of them are in memory at the same time. */
+const factsPerTransaction = 5_000
 
-/** Writes what events of the log make of their rooms. */
+/** Applies room events to the tables of the index. */
 export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions & ProjectorOptions): DerivedFileWriter => {
   const { store, logger } = options
   const writer = createRowWriter(db)
-  const states = createRoomSnapshotStore(db)
-  const folder = createRoomStateBuilder(store, options, states.read)
+  const snapshots = createRoomSnapshotStore(db)
+  const builder = createRoomStateBuilder(store, options, snapshots.read)
   const writeCheckpoint = createLogCheckpointWriter(db)
-  const raise = db.prepare('UPDATE room_views SET recorded_at = :recordedAt WHERE room_id = :roomId AND recorded_at < :recordedAt')
-  const findAbsent = db.prepare('SELECT value FROM json_each(?) WHERE NOT EXISTS (SELECT 1 FROM room_views WHERE room_id = value)')
-  /** An index without a checkpoint is built up to here first. */
-  let builtTo = readLogCheckpoint(db) && -1n
-  let newest = String(db.prepare(newestRecordedAtSql).get()?.['recorded_at'] ?? '')
+  const raiseRecordedAt = db.prepare(
+    'UPDATE room_views SET recorded_at = :recordedAt WHERE room_id = :roomId AND recorded_at < :recordedAt',
+  )
+  const selectUnindexedRooms = db.prepare(
+    'SELECT value FROM json_each(?) WHERE NOT EXISTS (SELECT 1 FROM room_views WHERE room_id = value)',
+  )
+  /** An index without a checkpoint is first built in bulk up to this position. It is -1n if the index needs no build. */
+  let initialBuildEnd = readLogCheckpoint(db) && -1n
+  let newestRecordedAt = String(db.prepare(newestRecordedAtSql).get()?.['recorded_at'] ?? '')
 
   /**
-   * Events whose time is older than that of one before them in the log: instances have clocks of their own. They count as recorded
-   * at that time, so that a client that has seen the one before, and asks what came since, gets them.
+   * Instances have their own clocks, so an event can have an earlier `recordedAt` than one before it in the log. Such an event is indexed
+   * with the later time. Otherwise, a client that polls with `recordedSince` would miss it.
+   * @returns the corrected times by stream
    */
-  const behindOthers = (events: readonly RecordedEvent[]): ReadonlyMap<string, string> => {
-    const behind = new Map<string, string>()
+  const correctClockSkew = (events: readonly RecordedEvent[]): ReadonlyMap<string, string> => {
+    const corrections = new Map<string, string>()
     for (const event of events) {
       const recordedAt = recordedAtOf(event)
-      if (recordedAt < newest) {
-        behind.set(event.stream, newest)
+      if (recordedAt < newestRecordedAt) {
+        corrections.set(event.stream, newestRecordedAt)
       } else {
-        newest = recordedAt
+        newestRecordedAt = recordedAt
       }
     }
-    return behind
+    return corrections
   }
 
-  const write = (folded: readonly FoldedRoom[], behind: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
-    const reduced = folded.map((room) => ({ ...room, state: folder.reduce(room.state) }))
+  const write = (folded: readonly FoldedRoom[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
+    const compacted = folded.map((room) => ({ ...room, state: builder.compact(room.state) }))
     inTransaction(db, () => {
       writer.write(folded)
-      for (const room of reduced) {
+      for (const room of compacted) {
         if (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot) {
-          states.write(room.roomId, room)
+          snapshots.write(room.roomId, room)
         }
       }
-      for (const [stream, recordedAt] of behind) {
-        raise.run({ roomId: parseRoomStreamName(stream), recordedAt })
+      for (const [stream, recordedAt] of corrections) {
+        raiseRecordedAt.run({ roomId: parseRoomStreamName(stream), recordedAt })
       }
       if (checkpoint) {
         writeCheckpoint(checkpoint)
       }
     })
-    // Rooms that are written whole, as in a rebuild, are mostly old: they would only fill the memory.
+    // Rooms that are written in full, as in a rebuild, are mostly old. Caching them would only waste memory.
     if (checkpoint) {
-      folder.keep(reduced)
+      builder.cache(compacted)
     }
   }
   /**
-   * Writes each room whole when its first event comes: in the order of the log it would be read and written again for most of its
-   * events. The checkpoint comes last, and a file without one is not trusted.
+   * Builds the index by writing each room in full when its first event appears. Applying events in log order would read and write a room
+   * again for most of its events. The checkpoint is written last, so an unfinished build is discarded on the next start.
    */
   const build = async (events: readonly RecordedEvent[], end: bigint): Promise<void> => {
-    const first = new Map(events.toReversed().map(({ stream, revision }) => [stream, revision]))
-    // Of a stream that was truncated at the store, the first event is gone.
-    const absent = new Set(findAbsent.all(JSON.stringify([...first.keys()].map(parseRoomStreamName))).map(({ value }) => value))
-    const streams = [...first]
-      .filter(([stream, revision]) => revision === 0 || absent.has(parseRoomStreamName(stream)))
+    const firstRevisions = new Map(events.toReversed().map(({ stream, revision }) => [stream, revision]))
+    // A stream that was truncated in the store has no revision 0, so also include rooms that are not in the index yet.
+    const unindexedRoomIds = new Set(
+      selectUnindexedRooms.all(JSON.stringify([...firstRevisions.keys()].map(parseRoomStreamName))).map(({ value }) => value),
+    )
+    const streams = [...firstRevisions]
+      .filter(([stream, revision]) => revision === 0 || unindexedRoomIds.has(parseRoomStreamName(stream)))
       .map(([stream]) => stream)
-    await writeWhole(streams, end)
+    await writeFullRooms(streams, end)
     const last = events.at(-1)!
-    write([], behindOthers(events), last.position === end ? last : undefined)
+    write([], correctClockSkew(events), last.position === end ? last : undefined)
   }
 
   const remove = (streams: readonly string[]): void => {
@@ -85,25 +92,25 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       }
     })
     for (const stream of streams) {
-      folder.forget(stream)
+      builder.evict(stream)
     }
   }
-  /** Writes rooms as they are up to a position. */
-  const writeWhole = async (streams: readonly string[], end: bigint): Promise<void> => {
+  /** Reads each room from its stream, up to the log position `end`, and writes its rows. */
+  const writeFullRooms = async (streams: readonly string[], end: bigint): Promise<void> => {
     let folded: FoldedRoom[] = []
-    let facts = 0
+    let factCount = 0
     for (const stream of streams) {
-      const room = await folder.foldWhole(stream, end)
+      const room = await builder.foldUpTo(stream, end)
       if (room) {
         folded.push(room)
       }
-      facts += room?.state.facts.length ?? 0
-      if (facts < factsAtOnce) {
+      factCount += room?.state.facts.length ?? 0
+      if (factCount < factsPerTransaction) {
         continue
       }
       write(folded, new Map())
       folded = []
-      facts = 0
+      factCount = 0
     }
     write(folded, new Map())
   }
@@ -113,21 +120,21 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       remove(streams)
       logger?.warn({ streams }, `Removing the rooms of streams that were deleted from the store: ${streams.join(', ')}`)
     },
-    /** Forgets rooms whose events are others now, and writes anew those that are still there. */
+    /** Removes the rooms whose events were rewritten, and indexes those that still exist again. */
     rewrite: async ({ streams }) => {
       const rooms = streams.filter((stream) => stream.startsWith(roomStreamPrefix))
       remove(rooms)
-      await writeWhole(rooms, readLogCheckpoint(db)!.position)
+      await writeFullRooms(rooms, readLogCheckpoint(db)!.position)
     },
     writeBatch: async (events) => {
-      const end = (builtTo ??= (await store.last([roomStreamPrefix]))!.position)
-      const old = events.filter(({ position }) => position <= end)
-      const recent = events.slice(old.length)
-      if (old.length > 0) {
-        await build(old, end)
+      const end = (initialBuildEnd ??= (await store.last([roomStreamPrefix]))!.position)
+      const initialEvents = events.filter(({ position }) => position <= end)
+      const newEvents = events.slice(initialEvents.length)
+      if (initialEvents.length > 0) {
+        await build(initialEvents, end)
       }
-      if (recent.length > 0) {
-        write(await folder.fold(recent), behindOthers(recent), recent.at(-1))
+      if (newEvents.length > 0) {
+        write(await builder.fold(newEvents), correctClockSkew(newEvents), newEvents.at(-1))
       }
     },
   }

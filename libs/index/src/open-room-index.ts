@@ -1,4 +1,4 @@
-import { setImmediate as turn } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { openProjector, openDerivedFileReader, type DerivedFileOptions, type Projector, type ProjectorOptions } from '#index/derived'
 import { roomStreamPrefix, toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
@@ -10,33 +10,35 @@ import { markPersonalData } from '#store'
 
 export type RoomIndexOptions = ProjectorOptions & RoomStateBuilderOptions
 
-/** The search index over rooms, operations and ownerships: follows the log, can be rebuilt from it, is never the truth. */
+/** The read model of rooms, operations, and ownerships. It follows the event log, which remains the source of truth. */
 export type RoomIndex = ReturnType<typeof openIndexReader>
 
 /**
- * Opens the search index; `start` makes it follow the log from where it stands. A file that cannot be trusted (missing,
- * damaged, of another version, computed from another log) is rebuilt, and `log` gets the reason.
+ * Opens the room index. Call `start` to make it follow the log from its checkpoint. An unusable file is rebuilt (see `openDerivedFile`).
  * @throws StoreUnavailable
- * @throws Error when another process has the file open, or nothing can be written there
+ * @throws Error if another process has the file open, or its directory is not writable
  */
 export const openRoomIndex = async (options: RoomIndexOptions): Promise<RoomIndex> =>
   openIndexReader(await openIndexWriter(options), options)
 
-/** The half that follows the log and writes; it may run in a thread of its own. @throws as `openDirectory` */
+/** Opens the write side of the index, which can run in a worker thread. Throws the same errors as `openRoomIndex`. */
 export const openIndexWriter = (options: RoomIndexOptions): Promise<Projector> =>
   openProjector(options, roomIndexSchema, [roomStreamPrefix], (db) => createIndexer(db, options))
 
-/** The half that answers. @param keeper the other half, which ends with this one */
-export const openIndexReader = (keeper: Projector, options: DerivedFileOptions) => {
+/**
+ * Opens the read side of the index.
+ * @param projector is the write side. Stopping the reader also stops it.
+ */
+export const openIndexReader = (projector: Projector, options: DerivedFileOptions) => {
   const { logger } = options
-  const { read: ask, ...following } = openDerivedFileReader(keeper, options, createIndexQueries)
-  /** A query of whichever file is there when it is asked. */
+  const { read, ...lifecycle } = openDerivedFileReader(projector, options, createIndexQueries)
+  /** Wraps a query so that it always runs against the current file, even after a rebuild. */
   const query = <Name extends keyof IndexQueries>(name: Name) =>
-    ((...given: unknown[]) => ask((reader) => Reflect.apply(reader[name], reader, given))) as IndexQueries[Name]
-  /** Rooms can be read without the index, and callbacks must not wait for it. */
-  const ifReady = <Answer>(read: (reader: IndexQueries) => Answer): Answer | undefined => {
+    ((...args: unknown[]) => read((reader) => Reflect.apply(reader[name], reader, args))) as IndexQueries[Name]
+  /** Returns undefined if the index is unavailable. Rooms can be loaded without the index, and callbacks must not depend on it. */
+  const tryRead = <Result>(run: (reader: IndexQueries) => Result): Result | undefined => {
     try {
-      return ask(read)
+      return read(run)
     } catch {
       return undefined
     }
@@ -48,14 +50,14 @@ export const openIndexReader = (keeper: Projector, options: DerivedFileOptions) 
     }
     repairing.add(roomId)
     // The room ID is not logged: an erasure can cause the mismatch, and the ID may contain the erased account.
-    logger?.warn('The summary of a room does not match its events. Rebuilding it from the event log')
-    void keeper
+    logger?.warn('The snapshot of a room does not match its events. Rebuilding it from the event log')
+    void projector
       .rewrite({ streams: [toRoomStreamName(roomId)], ids: [] })
-      .catch((error: unknown) => logger?.warn({ err: markPersonalData(error) }, 'Could not rebuild the summary of a room'))
+      .catch((error: unknown) => logger?.warn({ err: markPersonalData(error) }, 'Could not rebuild the snapshot of a room'))
       .finally(() => repairing.delete(roomId))
   }
   return {
-    ...following,
+    ...lifecycle,
     listAnomalies: query('listAnomalies'),
     listBroadcasts: query('listBroadcasts'),
     firstBroadcastStart: query('firstBroadcastStart'),
@@ -75,26 +77,26 @@ export const openIndexReader = (keeper: Projector, options: DerivedFileOptions) 
     randomActiveRoom: query('randomActiveRoom'),
     ownerships: query('ownerships'),
     roomsPossiblyOwnedBy: query('roomsPossiblyOwnedBy'),
-    /** Brings the figures of all broadcasts into memory, bit by bit: otherwise the first list or sum does it at once, and all else waits. */
+    /** Loads the figures of all broadcasts in batches. Otherwise, the first query loads them all at once and blocks the event loop. */
     loadBroadcasts: async (): Promise<void> => {
-      while (ask((reader) => reader.loadBroadcasts())) {
-        await turn()
+      while (read((reader) => reader.loadBroadcasts())) {
+        await yieldToEventLoop()
       }
     },
-    sumBroadcasts: async (...given: Parameters<IndexQueries['sumBroadcasts']>) => {
-      const sums = query('sumBroadcasts')(...given)
-      while (sums.addNextBatch()) {
-        await turn()
+    sumBroadcasts: async (...args: Parameters<IndexQueries['sumBroadcasts']>) => {
+      const accumulator = query('sumBroadcasts')(...args)
+      while (accumulator.addNextBatch()) {
+        await yieldToEventLoop()
       }
-      return sums.finish()
+      return accumulator.finish()
     },
-    /** Has all rows of a room computed again from its events, in the background. */
+    /** Recomputes all rows of a room from its events, in the background. */
     repairRoom,
-    /** A long room without its past, as it was at a revision: the events after it make it the room of today. */
-    loadSnapshot: (roomId: string) => ifReady((reader) => reader.loadSnapshot(roomId, () => repairRoom(roomId))),
-    /** The shortest part of a room that holds what is asked for. */
-    findSegment: (roomId: string, request: SegmentRequest): RoomSegment => ifReady((reader) => reader.findSegment(roomId, request)) ?? {},
-    /** Revision of the newest fact that the index has of a room; -1: none. */
-    lastFactRevisionOf: (roomId: string): number => ifReady((reader) => reader.lastFactRevisionOf(roomId)) ?? -1,
+    /** Returns the stored snapshot of a long room. Applying the events after its revision gives the current state. */
+    loadSnapshot: (roomId: string) => tryRead((reader) => reader.loadSnapshot(roomId, () => repairRoom(roomId))),
+    /** Returns the smallest segment of a room that covers the requested range. */
+    findSegment: (roomId: string, request: SegmentRequest): RoomSegment => tryRead((reader) => reader.findSegment(roomId, request)) ?? {},
+    /** Returns the revision of the room's newest indexed fact, or -1 if there is none. */
+    lastFactRevisionOf: (roomId: string): number => tryRead((reader) => reader.lastFactRevisionOf(roomId)) ?? -1,
   }
 }

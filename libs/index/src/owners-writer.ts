@@ -2,48 +2,55 @@ import type { DatabaseSync } from 'node:sqlite'
 import { getRoomOwnerships, getReportedOwners, type RecordedFact, type RoomState } from '#room'
 import type { TableWriter } from './room-change.js'
 
-/** An account that facts of a room name as an owner, whatever came of it: seen from another time it may have owned the room. */
+/**
+ * An account that any fact of a room names as an owner, even if the account is not in the final owner trail. A query with an earlier
+ * `knownAt` may still show it as the owner.
+ */
 interface NamedOwner {
-  /** When it was first recorded that it is named. */
+  /** When the first fact that names the account was recorded. */
   knownAt: string
-  /** By all that is known it did not own the room before (`''`: nobody knows since when; `null`: it never did). */
+  /** The earliest time at which the account may have owned the room: `''` if the start is unknown, `null` if it never did. */
   since: string | null
-  /** Nor from then on (`null`: it still does, or never did). */
+  /** The latest time at which its ownership may have ended: `null` if it still owns the room, or never did. */
   until: string | null
 }
 
-/** Writes whose a room was. With each fact one or two intervals of a hundred change: only those are written. */
+/**
+ * Maintains the `ownerships` and `named_owners` tables. A fact typically changes one or two of a room's many ownerships, so only the
+ * changed rows are written.
+ */
 export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
-  const dropOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
-  const putOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?)')
-  const putNamed = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
-  // A long room is held without its past, in which the account may have owned it too. Its last time ends last.
-  const widenNamed = db.prepare(
+  const deleteOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
+  const upsertOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?)')
+  const replaceNamedOwner = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
+  // A compacted room lacks its older facts, in which the account may also have been the owner, so the stored range is extended instead of
+  // replaced. The newest ownership always has the latest end.
+  const extendNamedOwner = db.prepare(
     `INSERT INTO named_owners VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),
        until = CASE WHEN excluded.since IS NULL THEN until ELSE excluded.until END`,
   )
   return ({ roomId, state, previous }) => {
-    if (previous && !mayMoveOwnerships(previous, state)) {
+    if (previous && !mayChangeOwnerships(previous, state)) {
       return
     }
     const before = previous && toRows(roomId, previous)
-    const { ownerships, named } = toRows(roomId, state)
+    const { ownerships, named: namedOwners } = toRows(roomId, state)
     for (const [key, { account, since, eventId }] of before?.ownerships ?? []) {
       if (!ownerships.has(key)) {
-        dropOwnership.run(account, since, roomId, eventId)
+        deleteOwnership.run(account, since, roomId, eventId)
       }
     }
     for (const [key, { account, since, eventId, view }] of ownerships) {
       if (before?.ownerships.get(key)?.view !== view) {
-        putOwnership.run(account, since, roomId, eventId, view)
+        upsertOwnership.run(account, since, roomId, eventId, view)
       }
     }
-    // An account that was once named stays so.
-    for (const [account, { knownAt, since, until }] of named) {
+    // Named owners are never deleted, because the facts that name them remain.
+    for (const [account, { knownAt, since, until }] of namedOwners) {
       const row = before?.named.get(account)
       if (row?.knownAt !== knownAt || row.since !== since || row.until !== until) {
-        ;(state.snapshot ? widenNamed : putNamed).run(account, roomId, knownAt, since, until)
+        ;(state.snapshot ? extendNamedOwner : replaceNamedOwner).run(account, roomId, knownAt, since, until)
       }
     }
   }
@@ -51,39 +58,39 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
 
 const toRows = (roomId: string, state: RoomState) => {
   const ownerships = new Map<string, Readonly<Record<'account' | 'since' | 'eventId' | 'view', string>>>()
-  const named = new Map<string, NamedOwner>()
+  const namedOwners = new Map<string, NamedOwner>()
   for (const fact of state.facts) {
     const { from, to } = getReportedOwners(fact)
     const { recordedAt: knownAt } = fact.metadata
-    // The facts stand in the order in which they happened, not in that in which they were recorded.
+    // Facts are sorted by `occurredAt`, not `recordedAt`, so compare the times to find the earliest mention.
     for (const account of [from, to]) {
-      if (account !== undefined && knownAt <= (named.get(account)?.knownAt ?? knownAt)) {
-        named.set(account, { knownAt, since: null, until: null })
+      if (account !== undefined && knownAt <= (namedOwners.get(account)?.knownAt ?? knownAt)) {
+        namedOwners.set(account, { knownAt, since: null, until: null })
       }
     }
   }
   for (const { account, ...ownership } of getRoomOwnerships(roomId, state)) {
     const { eventId, since, sinceWithin, until, untilWithin } = ownership
     ownerships.set(`${since} ${eventId} ${account}`, { account, since: since ?? '', eventId, view: JSON.stringify(ownership) })
-    const owner = named.get(account)!
-    const [first, last] = [since ?? sinceWithin?.after ?? '', until ?? untilWithin?.by ?? null]
-    if (owner.since === null || last === null || (owner.until !== null && owner.until < last)) {
-      owner.until = last
+    const owner = namedOwners.get(account)!
+    const [earliestStart, latestEnd] = [since ?? sinceWithin?.after ?? '', until ?? untilWithin?.by ?? null]
+    if (owner.since === null || latestEnd === null || (owner.until !== null && owner.until < latestEnd)) {
+      owner.until = latestEnd
     }
-    if (owner.since === null || first < owner.since) {
-      owner.since = first
+    if (owner.since === null || earliestStart < owner.since) {
+      owner.since = earliestStart
     }
   }
-  return { ownerships, named }
+  return { ownerships, named: namedOwners }
 }
 
-const tellOfOwners = new Set<RecordedFact['type']>(['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
+const ownerFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
 
-/** Whether the facts that came in since can have moved an interval: those of another kind, at the end, cannot. */
-const mayMoveOwnerships = ({ facts: before }: RoomState, { facts: sorted }: RoomState): boolean => {
-  if (sorted.length === before.length) {
+/** Returns false if there are no new facts, or if they all come after the existing facts and cannot affect the owner. */
+const mayChangeOwnerships = ({ facts: before }: RoomState, { facts }: RoomState): boolean => {
+  if (facts.length === before.length) {
     return false
   }
-  const onlyAtTheEnd = before.length > 0 && sorted[before.length - 1] === before.at(-1)
-  return !onlyAtTheEnd || sorted.slice(before.length).some(({ type }) => tellOfOwners.has(type))
+  const wereAppendedInOrder = before.length > 0 && facts[before.length - 1] === before.at(-1)
+  return !wereAppendedInOrder || facts.slice(before.length).some(({ type }) => ownerFactTypes.has(type))
 }

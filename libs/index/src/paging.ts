@@ -5,76 +5,78 @@ export interface PageRequest {
   readonly limit: number
   readonly cursor?: string | undefined
 }
-/** A part of a list. `nextCursor`: where the next part begins; null at the end. */
+/** One page of a list. Pass `nextCursor` to get the next page. It is null on the last page. */
 export interface Page<Item> {
   readonly items: readonly Item[]
   readonly nextCursor: string | null
 }
-/** `bad-cursor`: it is not valid for this list in this order. */
+/** A page, or `bad-cursor` if the cursor is not valid for this list and sort order. */
 export type PageResult<Item> = Page<Item> | { readonly refused: 'bad-cursor' }
 
-/** A condition of a WHERE, with the values of its question marks. */
+/** A condition of a WHERE clause, followed by the values of its placeholders. */
 export type SqlCondition = readonly [sql: string, ...values: SQLInputValue[]]
 
-/** A condition where a value is asked for. */
+/** Returns the condition, or no conditions if the value is undefined. */
 export const optionalCondition = (value: SQLInputValue | undefined, sql: string): SqlCondition[] =>
   value === undefined ? [] : [[sql, value]]
 
 export interface PagedQuery {
   readonly table: string
-  /** Default: SQLite chooses. */
+  /** The index to use. By default, SQLite chooses. */
   readonly index?: string
   readonly where: readonly SqlCondition[]
-  /** Each row fits one of these. The rows of each are read in their order, and merged. */
+  /** Each row must match one of these conditions. The rows for each condition are read in order and then merged. */
   readonly oneOf?: readonly SqlCondition[]
-  /** The columns that order the rows, together unique among those that `where` leaves. */
+  /** The columns to sort by. Together, they must be unique among the rows that match `where`. */
   readonly order: readonly string[]
   readonly descending: boolean
-  /** Where the item is, as JSON. */
+  /** The SQL expression that selects the item's JSON. */
   readonly view?: string
 }
 
-/** The item that a row holds as JSON. */
+/** Parses the JSON in a row's `view` column. */
 export const parseViewColumn = <Item>({ view }: Record<string, SQLOutputValue>): Item => JSON.parse(String(view)) as Item
 
 /**
- * Pages by key, not by offset: rows that come or go meanwhile neither repeat nor hide others. A row whose own key
- * changes (a room that is updated, in the order of updates) stands at its new place.
+ * Reads a page with keyset pagination, so concurrent inserts and deletes never cause other rows to be repeated or skipped. A row whose
+ * sort key changes, such as an updated room in a list sorted by `updatedAt`, appears at its new position.
  */
 export const readPage = <Item>(db: DatabaseSync, { limit, cursor }: PageRequest, query: PagedQuery): PageResult<Item> => {
   const { table, order, descending } = query
-  const list = `${table}:${descending ? '-' : ''}${order.join()}`
-  const after = cursor === undefined ? undefined : decodePageCursor(cursor, list, order.length)
+  const listName = `${table}:${descending ? '-' : ''}${order.join()}`
+  const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, order.length)
   if (cursor !== undefined && !after) {
     return { refused: 'bad-cursor' }
   }
   const { sql, values } = buildPageSql({ view: 'view', ...query }, after)
-  // One more than asked for shows whether there is another page.
-  const found = db.prepare(sql).all(...values, limit + 1)
-  const rows = found.slice(0, limit)
+  // One extra row shows whether there is another page.
+  const rowsWithExtra = db.prepare(sql).all(...values, limit + 1)
+  const rows = rowsWithExtra.slice(0, limit)
   const last = rows.at(-1)
-  const key = last && found.length > limit && order.map((column) => last[column])
-  return { items: rows.map(parseViewColumn<Item>), nextCursor: key ? encodePageCursor(list, key) : null }
+  const key = last && rowsWithExtra.length > limit && order.map((column) => last[column])
+  return { items: rows.map(parseViewColumn<Item>), nextCursor: key ? encodePageCursor(listName, key) : null }
 }
 
-/** The values are those of all question marks but the last, the limit. */
+/** Builds the SQL for a page. The returned values bind every placeholder except the last one, which is the limit. */
 export const buildPageSql = (query: PagedQuery, after: readonly string[] = []) => {
   const { table, index, where, oneOf = [['true']], order, descending, view } = query
-  const beyond: SqlCondition[] =
+  const afterCursor: SqlCondition[] =
     after.length === 0 ? [] : [[`(${order.join()}) ${descending ? '<' : '>'} (${order.map(() => '?').join()})`, ...after]]
-  const parts = oneOf.map((one) => [one, ...where, ...beyond])
+  const branches = oneOf.map((alternative) => [alternative, ...where, ...afterCursor])
   const columns = view === undefined ? order : [...order, view]
   const source = index === undefined ? table : `${table} INDEXED BY ${index}`
-  const selects = parts.map((conditions) => `SELECT ${columns.join()} FROM ${source} WHERE ${conditions.map(([sql]) => sql).join(' AND ')}`)
+  const selects = branches.map(
+    (conditions) => `SELECT ${columns.join()} FROM ${source} WHERE ${conditions.map(([sql]) => sql).join(' AND ')}`,
+  )
   const sql = `${selects.join(' UNION ALL ')} ORDER BY ${order.map((column) => `${column} ${descending ? 'DESC' : 'ASC'}`).join()} LIMIT ?`
-  return { sql, values: parts.flat().flatMap(([, ...values]) => values) }
+  return { sql, values: branches.flat().flatMap(([, ...values]) => values) }
 }
 
-/** The cursor behind a row: the name of the list and its order, and the row's key. */
-export const encodePageCursor = (list: string, key: readonly unknown[]): string => encodeListCursor(list, ...key.map(String))
+/** Encodes the cursor that points after a row. `listName` identifies both the list and its sort order. */
+export const encodePageCursor = (listName: string, key: readonly unknown[]): string => encodeListCursor(listName, ...key.map(String))
 
-/** @returns the key to go on from; undefined for what is no cursor of this list in this order. */
-export const decodePageCursor = (cursor: string, list: string, length: number): readonly string[] | undefined => {
+/** Returns the key to continue after, or undefined if the cursor is not valid for this list and sort order. */
+export const decodePageCursor = (cursor: string, listName: string, length: number): readonly string[] | undefined => {
   const [name, ...key] = decodeListCursor(cursor, Array<'text'>(1 + length).fill('text')) ?? []
-  return name === list ? key : undefined
+  return name === listName ? key : undefined
 }

@@ -6,45 +6,45 @@ export interface RoomFilter {
   readonly category?: number
   readonly activityStatus?: number
   readonly isPublicVisible?: boolean
-  /** RFC 3339 UTC with milliseconds. */
+  /** RFC 3339, in UTC, with milliseconds. */
   readonly updatedSince?: string
-  /** Something was recorded of the room then or later, whenever it happened. RFC 3339 UTC with milliseconds. */
+  /** Matches rooms with an event that was recorded at or after this time, whenever it occurred. RFC 3339, in UTC, with milliseconds. */
   readonly recordedSince?: string
-  /** Part of the id, the name or the owner, in any case. */
+  /** A case-insensitive substring of the room's ID, name, or owner. */
   readonly q?: string
-  /** Default `-updatedAt`. */
+  /** Default: `-updatedAt`. */
   readonly sort?: RoomSort
 }
 export type RoomSort = 'updatedAt' | 'createdAt' | 'roomId' | '-updatedAt' | '-createdAt' | '-roomId'
 
 export interface OperationFilter {
-  /** One of these. */
+  /** Matches operations with any of these statuses. */
   readonly status?: readonly OperationStatus[]
   readonly roomId?: string
   readonly requestedBy?: string
-  /** RFC 3339 UTC with milliseconds. */
+  /** RFC 3339, in UTC, with milliseconds. */
   readonly since?: string
 }
 
-/** A room as the index has it. */
+/** A room as it appears in lists. */
 export interface IndexedRoom extends RoomView {
   /**
-   * What to look at. `gap`: a change of its owners is missing. `late`: a fact was recorded after a newer one of its life. `uncertain`:
-   * what it is now is in doubt, since a fact came after its end or the outcome of an operation is not known. `anomaly`: a change of
-   * owner that nobody reported, a change after its end, an operation that no callback confirmed or that was not done, or a time that
-   * cannot be true.
+   * Conditions that may need attention. `gap`: an owner change is missing. `late`: a fact was recorded after a newer fact of the same
+   * life. `uncertain`: the current state is in doubt, because a fact came after the room was destroyed or an operation has an unknown
+   * outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an operation that no callback confirmed
+   * or that was not carried out, or an implausible timestamp.
    */
   readonly flags: readonly RoomFlag[]
 }
 
-/** Changes that looks at the vendor found, and no callback has reported. Times are RFC 3339; null: none. */
+/** Summarizes the changes that reconciliation checks found and that no callback reported. Times are RFC 3339, or null if there is none. */
 export interface UnreportedChangeSummary {
   readonly changes: number
-  /** The changes among them that gave a room another owner, and that no command explains. */
+  /** How many of these changes are owner changes that no command explains. */
   readonly unexplainedOwners: number
-  /** When the last one was found, however long ago. */
+  /** When the most recent unreported change was found, even if that was before the period that is counted. */
   readonly foundAt: string | null
-  /** When the last callback that reports a change came. */
+  /** When the most recent callback that reported a change arrived. */
   readonly callbackAt: string | null
 }
 
@@ -54,12 +54,12 @@ export interface RoomSearchResult extends Pick<RoomView, 'roomId' | 'owner' | 's
 }
 
 /**
- * An account that owns a room, or owned one.
+ * An account that owns or has owned a room.
  * @schemaName FoundAccount
  */
 export interface AccountSearchResult {
   readonly account: string
-  /** Rooms that it owns now. */
+  /** The number of active rooms that the account owns. */
   readonly activeRooms: number
 }
 
@@ -71,7 +71,7 @@ export interface SearchResults {
 /** A change that no callback has reported. */
 export interface UnreportedChange {
   readonly roomId: string
-  /** The event that says what the look found. */
+  /** The event that records what the reconciliation check found. */
   readonly eventId: string
   readonly foundAt: string
 }

@@ -3,11 +3,11 @@ import type { RoomState } from '#room'
 export interface RoomChange {
   readonly roomId: string
   readonly state: RoomState
-  /** The room as the rows show it so far; undefined when there are none. */
+  /** The state that the existing rows reflect, or undefined if the room has no rows yet. */
   readonly previous: RoomState | undefined
-  /** When something was last recorded of it. */
+  /** When the room's latest event was recorded. */
   readonly recordedAt: string
 }
 
-/** Brings some tables up to date with a room. */
+/** Updates one or more tables after a room has changed. */
 export type TableWriter = (change: RoomChange) => void

@@ -4,30 +4,30 @@ import type { VersionedState } from '#store'
 import type { RoomState } from '#room'
 
 /**
- * Long rooms without their past, as they were at a revision: reading on from there spares reading the room from its start. They
- * are never the truth: one that is not as it was written is as good as none.
+ * Stores the compacted state of long rooms, so that loading a room does not have to replay its whole stream. A snapshot is only a cache.
+ * If its checksum does not match, it is treated as missing.
  */
 export const createRoomSnapshotStore = (db: DatabaseSync) => {
-  const put = db.prepare('INSERT OR REPLACE INTO room_states VALUES (?, ?, ?, ?, ?)')
-  const find = db.prepare('SELECT revision, position, state, sha256 FROM room_states WHERE room_id = ?')
+  const upsertSnapshot = db.prepare('INSERT OR REPLACE INTO room_states VALUES (?, ?, ?, ?, ?)')
+  const selectSnapshot = db.prepare('SELECT revision, position, state, sha256 FROM room_states WHERE room_id = ?')
   return {
     write: (roomId: string, { state, revision, position }: VersionedState<RoomState>): void => {
-      const text = JSON.stringify(state)
-      put.run(roomId, revision, position, text, checksumOf(roomId, revision, text))
+      const json = JSON.stringify(state)
+      upsertSnapshot.run(roomId, revision, position, json, checksumOf(roomId, revision, json))
     },
-    /** @param onDamaged called for one that is not as it was written */
+    /** @param onDamaged is called if the snapshot's checksum does not match */
     read: (roomId: string, onDamaged?: () => void): VersionedState<RoomState> | undefined => {
-      const row = find.get(roomId)
+      const row = selectSnapshot.get(roomId)
       if (!row) {
         return undefined
       }
-      const [revision, text] = [Number(row['revision']), String(row['state'])]
-      if (checksumOf(roomId, revision, text) !== row['sha256']) {
+      const [revision, json] = [Number(row['revision']), String(row['state'])]
+      if (checksumOf(roomId, revision, json) !== row['sha256']) {
         return void onDamaged?.()
       }
-      return { state: JSON.parse(text) as RoomState, revision, position: BigInt(Number(row['position'])) }
+      return { state: JSON.parse(json) as RoomState, revision, position: BigInt(Number(row['position'])) }
     },
   }
 }
 
-const checksumOf = (roomId: string, revision: number, text: string): string => hash('sha256', JSON.stringify([roomId, revision, text]))
+const checksumOf = (roomId: string, revision: number, json: string): string => hash('sha256', JSON.stringify([roomId, revision, json]))

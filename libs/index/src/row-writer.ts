@@ -8,55 +8,55 @@ import type { RoomChange, TableWriter } from './room-change.js'
 import { createSplitPointWriter } from './split-points.js'
 import { perRoomTables } from './schema.js'
 
-/** Writes the rows of rooms; to be called in a transaction. */
+/** Writes and removes all rows of a room. Call its methods inside a transaction. */
 export const createRowWriter = (db: DatabaseSync) => {
   const broadcasts = createBroadcastsWriter(db)
   const writers = [
     createRoomsWriter,
     createOperationsWriter,
     createOwnersWriter,
-    createLooksWriter,
+    createReconciliationWriter,
     createAnomaliesWriter,
     createSplitPointWriter,
   ]
     .map((create) => create(db))
     .concat(broadcasts.write)
-  const heard = db.prepare('INSERT INTO callbacks_heard VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)')
-  const drops = perRoomTables
+  const upsertLastCallback = db.prepare('INSERT INTO callbacks_heard VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)')
+  const deleteStatements = perRoomTables
     .map((table) => db.prepare(`DELETE FROM ${table} WHERE room_id = ?`))
     .concat(db.prepare(`DELETE FROM rooms WHERE status IN ('active', 'destroyed') AND room_id = ?`))
   return {
     write: (changes: readonly RoomChange[]): void => {
-      // Table by table: code and pages stay in the processor's cache, which saves a tenth of the time.
+      // Writing table by table keeps code and pages in the CPU cache, which saves about 10% of the time.
       for (const write of writers) {
         for (const change of changes) {
           write(change)
         }
       }
-      const heardAt = changes.map(lastCallbackAt).reduce(maxTimestamp, '')
-      if (heardAt !== '') {
-        heard.run(heardAt)
+      const lastCallbackTime = changes.map(findLastCallbackTime).reduce(maxTimestamp, '')
+      if (lastCallbackTime !== '') {
+        upsertLastCallback.run(lastCallbackTime)
       }
     },
     remove: (roomId: string): void => {
-      for (const drop of drops) {
-        drop.run(roomId)
+      for (const deleteRows of deleteStatements) {
+        deleteRows.run(roomId)
       }
       broadcasts.remove(roomId)
     },
   }
 }
 
-const lastCallbackAt = ({ state }: RoomChange): string =>
+const findLastCallbackTime = ({ state }: RoomChange): string =>
   state.facts.reduce(
     (last, { metadata, backfilled }) => (metadata.source === 'callback' && !backfilled ? maxTimestamp(last, metadata.recordedAt) : last),
     '',
   )
 
 const createRoomsWriter = (db: DatabaseSync): TableWriter => {
-  const dropRoom = db.prepare('DELETE FROM rooms WHERE status = ? AND room_id = ?')
-  const putRoom = db.prepare('INSERT OR REPLACE INTO rooms VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
-  const putView = db.prepare(
+  const deleteRoom = db.prepare('DELETE FROM rooms WHERE status = ? AND room_id = ?')
+  const upsertRoom = db.prepare('INSERT OR REPLACE INTO rooms VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const upsertView = db.prepare(
     'INSERT INTO room_views VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET recorded_at = excluded.recorded_at, view = excluded.view',
   )
   return ({ roomId, state, previous, recordedAt }) => {
@@ -64,19 +64,19 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
     if (!room) {
       return
     }
-    putView.run(roomId, recordedAt, JSON.stringify({ ...room, flags: computeRoomFlags(state) }))
+    upsertView.run(roomId, recordedAt, JSON.stringify({ ...room, flags: computeRoomFlags(state) }))
     if (previous?.life === state.life) {
       return
     }
-    // The status is part of the key.
+    // The status is part of the primary key, so the upsert would not replace the row with the old status.
     if (previous?.life?.status !== room.status) {
-      dropRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
+      deleteRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
     }
     const { roomName = '', category = [], activityStatus = null, isPublicVisible } = room.info
-    putRoom.run(
+    upsertRoom.run(
       roomId,
       room.status,
-      // A room whose beginning was not seen is older than what the ledger knows: it stands before all others.
+      // A room with an unknown creation time predates what the ledger knows, so it sorts before all others.
       room.createdAt ?? '',
       room.updatedAt,
       room.owner,
@@ -90,35 +90,35 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
 }
 
 const createOperationsWriter = (db: DatabaseSync): TableWriter => {
-  const put = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?)')
+  const insertRow = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?)')
   return ({ state, previous }) => {
     for (const [index, operation] of state.operations.entries()) {
       if (previous?.operations[index] === operation) {
         continue
       }
       const { operationId, roomId, status, requestedBy, requestedAt } = operation
-      put.run(operationId, roomId, status, Number(isOperationOpen(operation)), requestedBy.id, requestedAt, JSON.stringify(operation))
+      insertRow.run(operationId, roomId, status, Number(isOperationOpen(operation)), requestedBy.id, requestedAt, JSON.stringify(operation))
     }
   }
 }
 
-/** Writes which rooms need a look at the vendor, and which changes only a look has found. */
-const createLooksWriter = (db: DatabaseSync): TableWriter => {
-  const putToAskAbout = db.prepare('INSERT OR IGNORE INTO rooms_to_ask_about VALUES (?)')
-  const dropToAskAbout = db.prepare('DELETE FROM rooms_to_ask_about WHERE room_id = ?')
-  const put = db.prepare('INSERT INTO unreported_changes VALUES (?, ?, ?, ?)')
-  const drop = db.prepare('DELETE FROM unreported_changes WHERE room_id = ? AND event_id = ?')
+/** Maintains the rooms that need a reconciliation check, and the changes that only such a check has found. */
+const createReconciliationWriter = (db: DatabaseSync): TableWriter => {
+  const markForReconciliation = db.prepare('INSERT OR IGNORE INTO rooms_to_ask_about VALUES (?)')
+  const unmarkForReconciliation = db.prepare('DELETE FROM rooms_to_ask_about WHERE room_id = ?')
+  const insertRow = db.prepare('INSERT INTO unreported_changes VALUES (?, ?, ?, ?)')
+  const deleteRows = db.prepare('DELETE FROM unreported_changes WHERE room_id = ? AND event_id = ?')
   return ({ roomId, state, previous }) => {
     if (needsReconciliation(state)) {
-      putToAskAbout.run(roomId)
+      markForReconciliation.run(roomId)
     } else if (previous && needsReconciliation(previous)) {
-      dropToAskAbout.run(roomId)
+      unmarkForReconciliation.run(roomId)
     }
     for (const { eventId } of previous ? findUnreportedChanges(previous) : []) {
-      drop.run(roomId, eventId)
+      deleteRows.run(roomId, eventId)
     }
     for (const { eventId, recordedAt, isUnexplainedOwner } of findUnreportedChanges(state)) {
-      put.run(roomId, eventId, recordedAt, Number(isUnexplainedOwner))
+      insertRow.run(roomId, eventId, recordedAt, Number(isUnexplainedOwner))
     }
   }
 }

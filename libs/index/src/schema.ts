@@ -1,25 +1,25 @@
 import type { DerivedFileSchema } from '#index/derived'
 
 /**
- * What rooms are looked for by stands apart from what is shown of them: a search that finds little walks all rooms, and
- * the narrow rows, repeated in the indexes, make that walk of 100,000 rooms some ten milliseconds instead of seconds.
+ * The columns that rooms are filtered by. They are stored apart from the JSON views and repeated in the indexes, because a search with
+ * few matches scans all rooms. With these narrow rows, scanning 100,000 rooms takes tens of milliseconds instead of seconds.
  */
-const searched = 'owner, activity_status, is_public_visible, categories, folded_id, folded_name'
+const filterColumns = 'owner, activity_status, is_public_visible, categories, folded_id, folded_name'
 
-/** Of the row of an ownership: a bound of it stands in place of a moment. */
+/** Matches ownerships whose start or end is known only within bounds. */
 export const isUncertainOwnershipSql = `instr(view, 'Within":{') > 0`
 
 /**
- * Every index of `rooms` begins with the status, so that one serves both statuses; a list of all rooms merges the two.
- * The columns that hold numbers say no type: what the vendor once sent must not stop the index.
+ * Every index of `rooms` starts with the status, so the same index serves both statuses. A list of all rooms merges the two ranges. The
+ * numeric columns have no declared type, so that an unexpected value from the vendor cannot stop the indexer.
  */
 const tables = `
   CREATE TABLE rooms (
     room_id TEXT, status TEXT, created_at TEXT NOT NULL, updated_at TEXT NOT NULL, owner TEXT, activity_status, is_public_visible,
     categories TEXT NOT NULL, folded_id TEXT NOT NULL, folded_name TEXT NOT NULL, PRIMARY KEY (status, room_id)
   ) WITHOUT ROWID;
-  CREATE INDEX rooms_by_update ON rooms (status, updated_at, room_id, ${searched});
-  CREATE INDEX rooms_by_creation ON rooms (status, created_at, room_id, updated_at, ${searched});
+  CREATE INDEX rooms_by_update ON rooms (status, updated_at, room_id, ${filterColumns});
+  CREATE INDEX rooms_by_creation ON rooms (status, created_at, room_id, updated_at, ${filterColumns});
   CREATE INDEX rooms_of_owner_by_update ON rooms (status, owner, updated_at, room_id);
   CREATE INDEX rooms_of_owner_by_creation ON rooms (status, owner, created_at, room_id);
   CREATE INDEX rooms_of_owner ON rooms (status, owner, room_id);
@@ -88,7 +88,7 @@ const tables = `
   ) STRICT, WITHOUT ROWID;
 `
 
-/** Where a room has rows, beside `rooms` and the broadcasts. */
+/** The tables that have rows for each room, other than `rooms` and the broadcast tables. */
 export const perRoomTables = [
   'room_views',
   'room_states',
@@ -101,8 +101,8 @@ export const perRoomTables = [
   'anomalies',
 ]
 
-/** The version grows with every change of the tables above, or of what belongs into them. */
+/** Increment `formatVersion` whenever the tables above or their contents change. */
 export const roomIndexSchema: DerivedFileSchema = { formatVersion: 19, tables }
 
-/** Whatever is recorded later counts as recorded then or later. */
+/** Selects the newest `recorded_at`. The indexer gives every later event at least this time. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -4,31 +4,31 @@ import { findSplitPoints, type SplitPoint } from '#room'
 import { isUncertainOwnershipSql } from './schema.js'
 import type { TableWriter } from './room-change.js'
 
-/** Events between two cuts that are kept, at the least. */
-const spacing = 25
+/** The minimum number of events between two stored split points. */
+const minEventsBetweenSplits = 25
 
-/** Whole lives of a room, which can be read without the rest of its stream: what stands between two cuts. */
+/** The events between two split points. A segment contains only complete lives, so it can be read without the rest of the stream. */
 export interface RoomSegment {
-  /** Undefined: from the stream's beginning. */
+  /** Undefined if the segment starts at the beginning of the stream. */
   readonly from?: SplitPoint | undefined
-  /** Undefined: to its end. */
+  /** Undefined if the segment extends to the end of the stream. */
   readonly to?: SplitPoint | undefined
 }
 
 export interface SegmentRequest {
-  /** The events or lives that the part must hold, by the number of those before them. */
+  /** Whether `first` and `last`, the range that the segment must cover, are revisions or zero-based life numbers. */
   readonly by: 'revision' | 'life'
   readonly first: number
   readonly last: number
-  /** RFC 3339: cuts from then on do not count. */
+  /** Split points at or after this time (RFC 3339) are ignored. */
   readonly before: string
 }
 
-/** Keeps where the streams of rooms can be cut. */
+/** Maintains the split points of each room: the revisions between two lives at which its stream can be split. */
 export const createSplitPointWriter = (db: DatabaseSync): TableWriter => {
-  const put = db.prepare('INSERT OR REPLACE INTO room_cuts VALUES (?, ?, ?, ?, ?)')
-  const findLast = db.prepare('SELECT max(revision) AS revision FROM room_cuts WHERE room_id = ?')
-  const drop = db.prepare('DELETE FROM room_cuts WHERE room_id = ? AND created_at >= ?')
+  const upsertSplitPoint = db.prepare('INSERT OR REPLACE INTO room_cuts VALUES (?, ?, ?, ?, ?)')
+  const selectLastRevision = db.prepare('SELECT max(revision) AS revision FROM room_cuts WHERE room_id = ?')
+  const deleteSplitPointsFrom = db.prepare('DELETE FROM room_cuts WHERE room_id = ? AND created_at >= ?')
   return ({ roomId, state, previous }) => {
     if (!previous && (state.life?.life ?? 0) < 2) {
       return
@@ -38,19 +38,20 @@ export const createSplitPointWriter = (db: DatabaseSync): TableWriter => {
     if (!earliest) {
       return
     }
+    // A late fact invalidates the split points that come after it in time.
     if (earliest.metadata.occurredAt <= (previous?.facts.at(-1)?.metadata.occurredAt ?? '')) {
-      drop.run(roomId, earliest.metadata.occurredAt)
+      deleteSplitPointsFrom.run(roomId, earliest.metadata.occurredAt)
     }
     if (!added.some(({ type }) => type === 'RoomCreated')) {
       return
     }
-    let last = Number(findLast.get(roomId)?.['revision'] ?? 0)
+    let lastRevision = Number(selectLastRevision.get(roomId)?.['revision'] ?? 0)
     for (const { revision, life, createdAt } of findSplitPoints(state)) {
-      if (revision < last + spacing) {
+      if (revision < lastRevision + minEventsBetweenSplits) {
         continue
       }
-      put.run(roomId, revision, life, createdAt, checksumOf(roomId, revision, life, createdAt))
-      last = revision
+      upsertSplitPoint.run(roomId, revision, life, createdAt, checksumOf(roomId, revision, life, createdAt))
+      lastRevision = revision
     }
   }
 }
@@ -59,7 +60,7 @@ export const uncertainLivesSql = `
   SELECT DISTINCT json_extract(view, '$.life') AS life FROM ownerships WHERE room_id = ? AND ${isUncertainOwnershipSql} ORDER BY life`
 
 export const createSplitPointReader = (db: DatabaseSync) => {
-  const find = (condition: string, order: string) => {
+  const prepareLookups = (condition: string, order: string) => {
     const prepare = (by: 'revision' | 'life') =>
       db.prepare(
         `SELECT revision, life, created_at, sha256 FROM room_cuts
@@ -67,12 +68,12 @@ export const createSplitPointReader = (db: DatabaseSync) => {
       )
     return { revision: prepare('revision'), life: prepare('life') }
   }
-  const before = find('<=', 'DESC')
-  const after = find('>', 'ASC')
-  const doubtful = db.prepare(uncertainLivesSql)
-  const view = db.prepare(`SELECT json_extract(view, '$.revision') AS revision FROM room_views WHERE room_id = ?`)
-  /** One that is not as it was written is as good as none: the part is then longer. */
-  const firstOf = (roomId: string, rows: Iterable<Record<string, SQLOutputValue>>): SplitPoint | undefined => {
+  const atOrBefore = prepareLookups('<=', 'DESC')
+  const after = prepareLookups('>', 'ASC')
+  const selectUncertainLives = db.prepare(uncertainLivesSql)
+  const selectFactRevision = db.prepare(`SELECT json_extract(view, '$.revision') AS revision FROM room_views WHERE room_id = ?`)
+  /** Skips split points whose checksum does not match, which only makes the segment longer. */
+  const findFirstValid = (roomId: string, rows: Iterable<Record<string, SQLOutputValue>>): SplitPoint | undefined => {
     for (const row of rows) {
       const [revision, life, createdAt] = [Number(row['revision']), Number(row['life']), String(row['created_at'])]
       if (checksumOf(roomId, revision, life, createdAt) === row['sha256']) {
@@ -82,13 +83,13 @@ export const createSplitPointReader = (db: DatabaseSync) => {
     return undefined
   }
   return {
-    findSegment: (roomId: string, { by, first, last, before: until }: SegmentRequest): RoomSegment => ({
-      from: firstOf(roomId, before[by].iterate(roomId, first, until)),
-      to: firstOf(roomId, after[by].iterate(roomId, last, until)),
+    findSegment: (roomId: string, { by, first, last: lastRevision, before }: SegmentRequest): RoomSegment => ({
+      from: findFirstValid(roomId, atOrBefore[by].iterate(roomId, first, before)),
+      to: findFirstValid(roomId, after[by].iterate(roomId, lastRevision, before)),
     }),
-    lastFactRevisionOf: (roomId: string): number => Number(view.get(roomId)?.['revision'] ?? -1),
-    /** Lives of a room of which an owner, or the end, is only known within bounds, in their order. */
-    uncertainLives: (roomId: string): readonly number[] => doubtful.all(roomId).map(({ life }) => Number(life)),
+    lastFactRevisionOf: (roomId: string): number => Number(selectFactRevision.get(roomId)?.['revision'] ?? -1),
+    /** Lists the room's lives in which the start or end of an ownership is known only within bounds, in ascending order. */
+    uncertainLives: (roomId: string): readonly number[] => selectUncertainLives.all(roomId).map(({ life }) => Number(life)),
   }
 }
 

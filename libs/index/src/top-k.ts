@@ -1,19 +1,22 @@
-/** Finds those that come first among many. So few are sorted at a time that most need only be compared with the last one that counts. */
-export const createTopK = (max: number, compare: (a: number, b: number) => number) => {
-  const sortedAtOnce = Math.max(2_000, 4 * max)
-  let found: number[] = []
-  let last: number | undefined
+/**
+ * Selects the first `k` items in sort order from a large sequence. Candidates are sorted and trimmed in small batches, so the caller can
+ * rule out most items with a single comparison against the cutoff.
+ */
+export const createTopK = (k: number, compare: (a: number, b: number) => number) => {
+  const sortThreshold = Math.max(2_000, 4 * k)
+  let candidates: number[] = []
+  let cutoff: number | undefined
   return {
-    /** @returns the last one that counts by now: what comes after it can be left out. Undefined while there are not enough */
-    add: (one: number): number | undefined => {
-      found.push(one)
-      if (found.length >= sortedAtOnce) {
-        found = found.toSorted(compare).slice(0, max)
-        last = found.at(-1)
+    /** Returns the current cutoff: any item that sorts after it can be skipped. It is undefined until the first trim. */
+    add: (item: number): number | undefined => {
+      candidates.push(item)
+      if (candidates.length >= sortThreshold) {
+        candidates = candidates.toSorted(compare).slice(0, k)
+        cutoff = candidates.at(-1)
       }
-      return last
+      return cutoff
     },
-    /** In their order. */
-    end: (): readonly number[] => found.toSorted(compare).slice(0, max),
+    /** Returns the first `k` items, sorted. */
+    finish: (): readonly number[] => candidates.toSorted(compare).slice(0, k),
   }
 }

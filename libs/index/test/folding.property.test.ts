@@ -26,7 +26,7 @@ import {
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../src/index.js'
 import { waitUntilCaughtUp, readAllPages, createTempDirectory, itemsOf } from './support/open.js'
-import * as tell from './support/room-events.js'
+import * as fixtures from './support/room-events.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
 
@@ -40,19 +40,22 @@ const maybeAccount = fc.option(account, { nil: undefined })
 const info = fc.record({ roomName: fc.constantFrom('a', 'b'), category: fc.subarray([1, 2]) }, { requiredKeys: [] })
 const operation = fc.constantFrom(...operationIds)
 
-type Told = ReturnType<typeof tell.created> | ReturnType<typeof tell.accepted> | ReturnType<typeof tell.updateRequested>
-const told = fc.oneof<fc.Arbitrary<[string, Told]>[]>(
-  fc.tuple(roomId, maybeAccount, info).map(([id, owner, fields]) => [id, tell.created(id, owner, fields)]),
-  fc.tuple(roomId, info).map(([id, fields]) => [id, tell.updated(id, fields)]),
-  fc.tuple(roomId, maybeAccount, account).map(([id, from, to]) => [id, tell.ownerChanged(id, from, to)]),
-  fc.tuple(roomId, fc.constantFrom('Destroy', null)).map(([id, cause]) => [id, tell.destroyed(id, cause)]),
-  fc.tuple(roomId, account).map(([id, owner]) => [id, tell.observed(id, owner)]),
+type RoomEventInput =
+  | ReturnType<typeof fixtures.created>
+  | ReturnType<typeof fixtures.accepted>
+  | ReturnType<typeof fixtures.updateRequested>
+const told = fc.oneof<fc.Arbitrary<[string, RoomEventInput]>[]>(
+  fc.tuple(roomId, maybeAccount, info).map(([id, owner, fields]) => [id, fixtures.created(id, owner, fields)]),
+  fc.tuple(roomId, info).map(([id, fields]) => [id, fixtures.updated(id, fields)]),
+  fc.tuple(roomId, maybeAccount, account).map(([id, from, to]) => [id, fixtures.ownerChanged(id, from, to)]),
+  fc.tuple(roomId, fc.constantFrom('Destroy', null)).map(([id, cause]) => [id, fixtures.destroyed(id, cause)]),
+  fc.tuple(roomId, account).map(([id, owner]) => [id, fixtures.observed(id, owner)]),
   roomId.map((id) => [id, { type: 'RoomObserved', data: { roomId: id, exists: false } }]),
   roomId.map((id) => [id, { type: 'RoomMetadataSet', data: { roomId: id, entries: { k: 'v' } } }]),
-  // An operation belongs to one room, as its id is given out once.
-  operation.map((id) => [roomOf(id), tell.updateRequested(roomOf(id), `${roomOf(id)}-${id}`, { roomName: 'a' })]),
-  operation.map((id) => [roomOf(id), tell.accepted(`${roomOf(id)}-${id}`)]),
-  operation.map((id) => [roomOf(id), tell.rejected(`${roomOf(id)}-${id}`)]),
+  // Each operation ID belongs to exactly one room.
+  operation.map((id) => [roomOf(id), fixtures.updateRequested(roomOf(id), `${roomOf(id)}-${id}`, { roomName: 'a' })]),
+  operation.map((id) => [roomOf(id), fixtures.accepted(`${roomOf(id)}-${id}`)]),
+  operation.map((id) => [roomOf(id), fixtures.rejected(`${roomOf(id)}-${id}`)]),
 )
 const roomOf = (operationId: string): string => rooms[operationIds.indexOf(operationId)]!
 
@@ -72,30 +75,30 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom('wait', 'restart', 'crash', 'rebuild') }) },
 )
 
-interface Telling {
-  readonly told: [string, Told]
+interface AppendStep {
+  readonly told: [string, RoomEventInput]
   readonly second: number
   readonly loose: boolean
   readonly found: boolean
 }
-const eventOf = ({ told: [, event], second, loose, found }: Telling, n: number, operationId: string | undefined): EventToAppend =>
-  tell.roomEvent(event, second, {
-    id: tell.idOf(String(n)),
-    // Some callbacks are late by more than a minute.
-    recordedAt: tell.at(40 + n),
+const eventOf = ({ told: [, event], second, loose, found }: AppendStep, n: number, operationId: string | undefined): EventToAppend =>
+  fixtures.roomEvent(event, second, {
+    id: fixtures.idOf(String(n)),
+    // This makes some callbacks more than a minute late.
+    recordedAt: fixtures.at(40 + n),
     source: found || event.type === 'RoomObserved' ? 'reconciliation' : 'callback',
     timeSource: loose && event.type === 'RoomCreated' ? 'createTime' : 'eventTime',
     ...(operationId !== undefined && { operationId }),
   })
 
-/** A look at an event that may be odd. */
+/** Builds a review of an event, which may or may not have an anomaly. */
 const reviewOf = (eventId: string, n: number): EventToAppend => {
   const data = { eventId, kinds: ['late-callback', 'owner-gap'], note: `${n}`, requestedBy: { kind: 'apiKey', id: 'auditor' } }
-  return { ...tell.roomEvent(tell.updated('', {}), 40 + n, { id: tell.idOf(String(n)) }), type: reviewEventType, data }
+  return { ...fixtures.roomEvent(fixtures.updated('', {}), 40 + n, { id: fixtures.idOf(String(n)) }), type: reviewEventType, data }
 }
 
-/** What the index must show of a room, worked out from the whole stream at once. */
-const byHand = async (store: EventStore): Promise<Map<string, RoomState>> => {
+/** Computes the expected state of each room by folding its whole stream at once. */
+const foldAllRooms = async (store: EventStore): Promise<Map<string, RoomState>> => {
   const states = new Map<string, RoomState>()
   for (const id of rooms) {
     const events = []
@@ -135,49 +138,49 @@ const intervalsOf = (owner: string, id: string, { facts: sorted }: RoomState): u
     to === owner ? [[id, life, since, until]] : [],
   )
 
-const expectAsFolded = async (directory: RoomIndex, store: EventStore): Promise<void> => {
-  const states = await byHand(store)
+const expectAsFolded = async (roomIndex: RoomIndex, store: EventStore): Promise<void> => {
+  const states = await foldAllRooms(store)
   const known = [...states].filter(([, state]) => state.life)
-  expect(readAllPages((cursor) => directory.listRooms({ limit: 2, sort: 'roomId', ...(cursor && { cursor }) }))).toEqual(
+  expect(readAllPages((cursor) => roomIndex.listRooms({ limit: 2, sort: 'roomId', ...(cursor && { cursor }) }))).toEqual(
     known.map(([id, state]) => rowOf(id, state)),
   )
   for (const owner of accounts) {
     const theirs = known.filter(([, { life }]) => life?.owner === owner).map(([id]) => id)
-    expect(itemsOf(directory.listRooms({ limit: 9, sort: 'roomId', owner })).map((room) => room.roomId)).toEqual(theirs)
-    const owned = itemsOf(directory.ownerships(owner, { limit: 500 })).map(({ roomId: id, life, since, until }) => [id, life, since, until])
-    expect(owned.toSorted(byText)).toEqual([...states].flatMap(([id, state]) => intervalsOf(owner, id, state)).toSorted(byText))
+    expect(itemsOf(roomIndex.listRooms({ limit: 9, sort: 'roomId', owner })).map((room) => room.roomId)).toEqual(theirs)
+    const owned = itemsOf(roomIndex.ownerships(owner, { limit: 500 })).map(({ roomId: id, life, since, until }) => [id, life, since, until])
+    expect(owned.toSorted(compareJson)).toEqual([...states].flatMap(([id, state]) => intervalsOf(owner, id, state)).toSorted(compareJson))
   }
   const operations = [...states.values()].flatMap((state) => state.operations).toSorted(newestFirst)
-  expect(itemsOf(directory.listOperations({ limit: 500 }))).toEqual(operations)
-  expect(directory.openOperations({ limit: 500 })).toEqual(operations.filter(isOperationOpen).toReversed())
-  expect(directory.roomsToReconcile({ limit: 500 })).toEqual(
+  expect(itemsOf(roomIndex.listOperations({ limit: 500 }))).toEqual(operations)
+  expect(roomIndex.openOperations({ limit: 500 })).toEqual(operations.filter(isOperationOpen).toReversed())
+  expect(roomIndex.roomsToReconcile({ limit: 500 })).toEqual(
     [...states].flatMap(([id, state]) => (needsReconciliation(state) ? [id] : [])).toSorted(),
   )
   const broadcasts = [...states].flatMap(([id, state]) => buildBroadcasts(id, state))
-  const now = Date.parse(tell.at(10_000))
-  const listed = readAllPages((cursor) => directory.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now))
-  expect(listed.toSorted(byText)).toEqual(broadcasts.map((row) => withSecondsAtLeast(row, now)).toSorted(byText))
-  const whole = { key: 'all', from: 0, to: Date.parse(tell.at(10_000)) }
-  const [sum] = await directory.sumBroadcasts('day', [whole], whole.to)
+  const now = Date.parse(fixtures.at(10_000))
+  const listed = readAllPages((cursor) => roomIndex.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now))
+  expect(listed.toSorted(compareJson)).toEqual(broadcasts.map((row) => withSecondsAtLeast(row, now)).toSorted(compareJson))
+  const whole = { key: 'all', from: 0, to: Date.parse(fixtures.at(10_000)) }
+  const [sum] = await roomIndex.sumBroadcasts('day', [whole], whole.to)
   expect(sum?.broadcasts ?? 0).toBe(broadcasts.length)
   const anomalies = [...states]
     .flatMap(([id, state]) => findRoomAnomalies(id, state, { lateMs: defaultLateCallbackMs }))
     .toSorted(newestKnownFirst)
-  expect(readAllPages((cursor) => directory.listAnomalies({ limit: 2, ...(cursor && { cursor }) }))).toEqual(anomalies)
+  expect(readAllPages((cursor) => roomIndex.listAnomalies({ limit: 2, ...(cursor && { cursor }) }))).toEqual(anomalies)
   const reviewed = anomalies.filter(({ reviews }) => reviews)
   const total = Object.fromEntries(
     Map.groupBy(reviewed, ({ kind }) => kind)
       .entries()
       .map(([kind, all]) => [kind, all.length]),
   )
-  expect(directory.listAnomalies({ limit: 500, reviewed: true })).toEqual({ items: reviewed, nextCursor: null, total })
+  expect(roomIndex.listAnomalies({ limit: 500, reviewed: true })).toEqual({ items: reviewed, nextCursor: null, total })
   const unreported = [...states.values()].flatMap(findUnreportedChanges)
-  const heard = [...states.values()].flatMap(({ facts: sorted }) => sorted.filter(({ metadata }) => metadata.source === 'callback'))
-  expect(directory.summarizeUnreported('')).toEqual({
+  const callbackFacts = [...states.values()].flatMap(({ facts: sorted }) => sorted.filter(({ metadata }) => metadata.source === 'callback'))
+  expect(roomIndex.summarizeUnreported('')).toEqual({
     changes: unreported.length,
     unexplainedOwners: unreported.filter(({ isUnexplainedOwner }) => isUnexplainedOwner).length,
     foundAt: newestOf(unreported),
-    callbackAt: newestOf(heard.map(({ metadata }) => metadata)),
+    callbackAt: newestOf(callbackFacts.map(({ metadata }) => metadata)),
   })
 }
 const newestOf = (all: readonly { readonly recordedAt: string }[]): string | null =>
@@ -185,7 +188,7 @@ const newestOf = (all: readonly { readonly recordedAt: string }[]): string | nul
     .map(({ recordedAt }) => recordedAt)
     .toSorted()
     .at(-1) ?? null
-const byText = (a: unknown, b: unknown): number => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)
+const compareJson = (a: unknown, b: unknown): number => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)
 const newestKnownFirst = (a: Anomaly, b: Anomaly): number => {
   const keyOf = ({ knownAt, occurredAt, roomId: room, eventIds, kind }: Anomaly) =>
     [knownAt, occurredAt, room, eventIds.at(-1), kind].join()
@@ -194,21 +197,24 @@ const newestKnownFirst = (a: Anomaly, b: Anomaly): number => {
 const newestFirst = (a: Operation, b: Operation): number =>
   `${b.requestedAt}${b.operationId}` < `${a.requestedAt}${a.operationId}` ? -1 : 1
 
-const telling = (event: Told, second: number, found = false) =>
-  ({ kind: 'tell', told: ['r1', event] as [string, Told], second, loose: false, mine: false, found }) as const
-/** A callback of the same millisecond as a look names the owner before it: only then is the owner of the look a change. */
-const tiedWithLook = [
-  telling({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 0),
+const appendStep = (event: RoomEventInput, second: number, found = false) =>
+  ({ kind: 'tell', told: ['r1', event] as [string, RoomEventInput], second, loose: false, mine: false, found }) as const
+/**
+ * A callback in the same millisecond as a check names the previous owner. Only then does the owner that the check found count as a
+ * change.
+ */
+const tiedWithCheck = [
+  appendStep({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 0),
   { kind: 'wait' } as const,
-  telling(tell.ownerChanged('r1', undefined, 'berta'), 10, true),
-  telling(tell.accepted('r1-op-1'), 0),
-  telling({ type: 'RoomObserved', data: { roomId: 'r1', exists: false } }, 0),
-  telling(tell.ownerChanged('r1', 'anna', 'anna'), 10),
+  appendStep(fixtures.ownerChanged('r1', undefined, 'berta'), 10, true),
+  appendStep(fixtures.accepted('r1-op-1'), 0),
+  appendStep({ type: 'RoomObserved', data: { roomId: 'r1', exists: false } }, 0),
+  appendStep(fixtures.ownerChanged('r1', 'anna', 'anna'), 10),
 ]
 
-describe('the index of any log', () => {
-  it('given any streams, batches, restarts, crashes and rebuilds, when caught up, then the rows are those folded by hand', async () => {
-    const folder = createTempDirectory()
+describe('the room index', () => {
+  it('matches a full fold of the log after any sequence of events, restarts, crashes, and rebuilds', async () => {
+    const tempDir = createTempDirectory()
     let files = 0
     await fc.assert(
       fc.asyncProperty(
@@ -220,41 +226,41 @@ describe('the index of any log', () => {
           const store = createMemoryStore()
           const problems: string[] = []
           const logger = collectMessages(problems)
-          let file = join(folder, `${(files += 1)}.db`)
+          let file = join(tempDir, `${(files += 1)}.db`)
           const open = async (): Promise<RoomIndex> => {
             const opened = await openRoomIndex({ file, store, batchSize, cacheSize, logger, ...(held && { compactionLimits: held }) })
             await opened.start()
             return opened
           }
-          let directory = await open()
+          let roomIndex = await open()
           try {
-            const asked = new Set<string>()
+            const requestedIds = new Set<string>()
             const told = new Map<number, string>()
             for (const [n, next] of steps.entries()) {
               if (next.kind === 'tell' && 'told' in next) {
                 const [id, event] = next.told
                 const operationId = 'operationId' in event.data ? event.data.operationId : undefined
-                if (event.type === 'RoomUpdateRequested' && asked.has(operationId!)) {
+                if (event.type === 'RoomUpdateRequested' && requestedIds.has(operationId!)) {
                   continue
                 }
                 if (operationId !== undefined) {
-                  asked.add(operationId)
+                  requestedIds.add(operationId)
                 }
                 const confirms = operationId === undefined && next.mine ? `${id}-op-${rooms.indexOf(id) + 1}` : undefined
-                await tell.record(store, id, eventOf(next, n, confirms))
+                await fixtures.record(store, id, eventOf(next, n, confirms))
                 told.set(n, id)
               } else if (next.kind === 'review' && 'of' in next) {
                 const [of, id] = [...told][next.of % told.size] ?? []
                 if (id !== undefined) {
-                  await tell.record(store, id, reviewOf(tell.idOf(String(of)), n))
+                  await fixtures.record(store, id, reviewOf(fixtures.idOf(String(of)), n))
                 }
               } else if (next.kind === 'wait') {
-                await waitUntilCaughtUp(directory)
+                await waitUntilCaughtUp(roomIndex)
               } else if (next.kind === 'rebuild') {
-                await directory.rebuild()
+                await roomIndex.rebuild()
               } else {
-                const crashed = join(folder, `${(files += 1)}.db`)
-                // What a process that was killed now would have left behind.
+                const crashed = join(tempDir, `${(files += 1)}.db`)
+                // Copy the files as a process that is killed now would leave them.
                 if (next.kind === 'crash') {
                   for (const end of ['', '-wal']) {
                     if (existsSync(file + end)) {
@@ -262,23 +268,23 @@ describe('the index of any log', () => {
                     }
                   }
                 }
-                await directory.stop()
+                await roomIndex.stop()
                 if (next.kind === 'crash') {
                   file = crashed
                 }
-                directory = await open()
+                roomIndex = await open()
               }
             }
-            await waitUntilCaughtUp(directory)
-            await expectAsFolded(directory, store)
+            await waitUntilCaughtUp(roomIndex)
+            await expectAsFolded(roomIndex, store)
             expect(problems).toEqual([])
           } finally {
-            await directory.stop()
+            await roomIndex.stop()
             await store.close()
           }
         },
       ),
-      { numRuns: casesOf(400), examples: [[tiedWithLook, 1, 1, undefined]] },
+      { numRuns: casesOf(400), examples: [[tiedWithCheck, 1, 1, undefined]] },
     )
   })
 })

@@ -9,33 +9,33 @@ import { created, record, roomEvent, updated } from './support/room-events.js'
 const recordRoom = (store: EventStore, id: string): Promise<void> => record(store, id, roomEvent(created(id, 'anna'), 0))
 
 describe('following the log', () => {
-  it('given a log that grows, when waited for a position, then true once it is in, and false when it does not come in time', async () => {
+  it('resolves waitFor to true when the position is indexed, and to false on timeout', async () => {
     const store = await openTempStore()
-    const directory = await startTestIndex(store)
+    const roomIndex = await startTestIndex(store)
     await recordRoom(store, 'r1')
-    expect(await directory.waitFor(await store.head(), 10_000)).toBe(true)
-    expect(itemsOf(directory.listRooms({ limit: 9 }))).toHaveLength(1)
-    expect(await directory.waitFor((await store.head()) + 1n, 20)).toBe(false)
-    expect(await directory.waitFor(-1n, 0)).toBe(true)
+    expect(await roomIndex.waitFor(await store.head(), 10_000)).toBe(true)
+    expect(itemsOf(roomIndex.listRooms({ limit: 9 }))).toHaveLength(1)
+    expect(await roomIndex.waitFor((await store.head()) + 1n, 20)).toBe(false)
+    expect(await roomIndex.waitFor(-1n, 0)).toBe(true)
 
-    const early = directory.waitFor((await store.head()) + 2n, 10_000)
+    const early = roomIndex.waitFor((await store.head()) + 2n, 10_000)
     await recordRoom(store, 'r2')
     await recordRoom(store, 'r3')
     expect(await early).toBe(true)
   })
 
-  it('given events of other streams at the end of the log, when caught up, then they count as looked at', async () => {
+  it('advances its position past events of other streams', async () => {
     const store = await openTempStore()
     await recordRoom(store, 'r1')
     await store.append('callbackKept-x', [roomEvent(updated('x', {}), 0)], 'any')
     await store.append('roomHistory-r1', [roomEvent(updated('r1', {}), 0)], 'any')
-    const directory = await startTestIndex(store)
-    await waitUntilCaughtUp(directory)
-    expect(directory.status()).toEqual({ position: 3n, caughtUp: true })
-    expect(itemsOf(directory.listRooms({ limit: 9 }))).toHaveLength(1)
+    const roomIndex = await startTestIndex(store)
+    await waitUntilCaughtUp(roomIndex)
+    expect(roomIndex.status()).toEqual({ position: 3n, caughtUp: true })
+    expect(itemsOf(roomIndex.listRooms({ limit: 9 }))).toHaveLength(1)
   })
 
-  it('given a stream that was deleted at the store, then its room is gone, and the others stay', async () => {
+  it('removes only the room whose stream was deleted from the store', async () => {
     const memory = createMemoryStore()
     const reporting: EventStore = {
       ...memory,
@@ -46,32 +46,32 @@ describe('following the log', () => {
       },
     }
     await recordRoom(memory, 'r1')
-    const directory = await startTestIndex(reporting)
-    await waitUntilCaughtUp(directory)
+    const roomIndex = await startTestIndex(reporting)
+    await waitUntilCaughtUp(roomIndex)
     await recordRoom(memory, 'r2')
-    await waitUntilCaughtUp(directory)
-    expect(itemsOf(directory.listRooms({ limit: 9 })).map(({ roomId }) => roomId)).toEqual(['r2'])
+    await waitUntilCaughtUp(roomIndex)
+    expect(itemsOf(roomIndex.listRooms({ limit: 9 })).map(({ roomId }) => roomId)).toEqual(['r2'])
   })
 
-  it('given an empty log, when caught up, then the lists are empty', async () => {
-    const directory = await startTestIndex(await openTempStore())
-    await waitUntilCaughtUp(directory)
-    await eventually(() => directory.status().caughtUp)
-    expect(directory.listRooms({ limit: 9 })).toEqual({ items: [], nextCursor: null })
-    expect(directory.listOperations({ limit: 9 })).toEqual({ items: [], nextCursor: null })
-    expect(directory.ownerships('anna', { limit: 9 })).toEqual({ items: [], nextCursor: null })
+  it('returns empty lists for an empty log', async () => {
+    const roomIndex = await startTestIndex(await openTempStore())
+    await waitUntilCaughtUp(roomIndex)
+    await eventually(() => roomIndex.status().caughtUp)
+    expect(roomIndex.listRooms({ limit: 9 })).toEqual({ items: [], nextCursor: null })
+    expect(roomIndex.listOperations({ limit: 9 })).toEqual({ items: [], nextCursor: null })
+    expect(roomIndex.ownerships('anna', { limit: 9 })).toEqual({ items: [], nextCursor: null })
   })
 
-  it('given a store that fails now and then, when it answers again, then nothing is missing and the trouble was logged', async () => {
+  it('logs store failures and resumes without missing events', async () => {
     const memory = createMemoryStore()
-    let troubles = 3
-    const shaky: EventStore = {
+    let failuresLeft = 3
+    const flakyStore: EventStore = {
       ...memory,
       async *follow(options) {
         for await (const batch of memory.follow(options)) {
           const [first, second] = batch.events
-          if (troubles > 0 && first && second) {
-            troubles -= 1
+          if (failuresLeft > 0 && first && second) {
+            failuresLeft -= 1
             yield { events: [first, second], position: second.position, caughtUp: false }
             throw new Error('the line broke')
           }
@@ -82,50 +82,50 @@ describe('following the log', () => {
     for (let n = 0; n < 20; n += 1) {
       await recordRoom(memory, `r${n}`)
     }
-    const directory = await startTestIndex(shaky, { batchSize: 2 })
-    await waitUntilCaughtUp(directory)
-    expect(itemsOf(directory.listRooms({ limit: 99 }))).toHaveLength(20)
-    expect(directory.messages.filter((message) => message.includes('the line broke'))).toHaveLength(3)
+    const roomIndex = await startTestIndex(flakyStore, { batchSize: 2 })
+    await waitUntilCaughtUp(roomIndex)
+    expect(itemsOf(roomIndex.listRooms({ limit: 99 }))).toHaveLength(20)
+    expect(roomIndex.messages.filter((message) => message.includes('the line broke'))).toHaveLength(3)
   })
 
-  it('given an event of a newer version, when it is met, then the index stops before it and says why, and others go on', async () => {
+  it('stops before an event with a newer schema version and logs why', async () => {
     const memory = createMemoryStore()
     const signals: (AbortSignal | undefined)[] = []
     const store: EventStore = { ...memory, follow: (options) => (signals.push(options?.signal), memory.follow(options)) }
-    const directory = await startTestIndex(store, { batchSize: 1 })
+    const roomIndex = await startTestIndex(store, { batchSize: 1 })
     await recordRoom(store, 'r1')
     await record(store, 'r2', roomEvent(created('r2', 'anna'), 0, { schema: 2 }))
-    await eventually(() => directory.messages.length > 0)
-    expect(directory.messages[0]).toContain('Upgrade Room Ledger')
-    expect(itemsOf(directory.listRooms({ limit: 9 }))).toMatchObject([{ roomId: 'r1' }])
-    expect(directory.status().caughtUp).toBe(false)
-    // Every try asks anew; none of those that failed goes on reading.
+    await eventually(() => roomIndex.messages.length > 0)
+    expect(roomIndex.messages[0]).toContain('Upgrade Room Ledger')
+    expect(itemsOf(roomIndex.listRooms({ limit: 9 }))).toMatchObject([{ roomId: 'r1' }])
+    expect(roomIndex.status().caughtUp).toBe(false)
+    // Each retry opens a new subscription and aborts the failed one.
     await eventually(() => signals.length === 3)
     expect(signals.slice(0, 2).map((signal) => signal?.aborted)).toEqual([true, true])
   })
 
-  it('given a store that was closed first, when the index is stopped, then it ends at once, and all waits end with false', async () => {
+  it('stops and resolves pending waits to false after the store was closed', async () => {
     const store = createMemoryStore()
-    const directory = await startTestIndex(store)
-    await waitUntilCaughtUp(directory)
+    const roomIndex = await startTestIndex(store)
+    await waitUntilCaughtUp(roomIndex)
     await store.close()
-    await eventually(() => directory.messages.length > 0)
-    const waiting = directory.waitFor(99n, 600_000)
-    await directory.stop()
+    await eventually(() => roomIndex.messages.length > 0)
+    const waiting = roomIndex.waitFor(99n, 600_000)
+    await roomIndex.stop()
     expect(await waiting).toBe(false)
-    await directory.stop()
+    await roomIndex.stop()
   })
 
-  it('given an index that is started twice, when events come, then it follows once', async () => {
+  it('subscribes only once when started twice', async () => {
     const memory = createMemoryStore()
     let subscriptions = 0
     const store: EventStore = { ...memory, follow: (options) => ((subscriptions += 1), memory.follow(options)) }
-    const directory = await openRoomIndex({ file: `${createTempDirectory()}/directory.db`, store })
-    await Promise.all([directory.start(), directory.start()])
-    await waitUntilCaughtUp(directory)
+    const roomIndex = await openRoomIndex({ file: `${createTempDirectory()}/directory.db`, store })
+    await Promise.all([roomIndex.start(), roomIndex.start()])
+    await waitUntilCaughtUp(roomIndex)
     expect(subscriptions).toBe(1)
-    await directory.stop()
-    await directory.start()
+    await roomIndex.stop()
+    await roomIndex.start()
     expect(subscriptions).toBe(1)
   })
 })

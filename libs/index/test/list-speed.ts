@@ -1,4 +1,4 @@
-// How long the index takes to be rebuilt, opened and asked, over 100,000 rooms.
+// Measures how long it takes to build, open, and query an index of 100,000 rooms.
 // node --conditions=source --import ./test/support/run-typescript.mjs libs/index/test/list-speed.ts [rooms]
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,8 +8,8 @@ import { openRoomIndex, type PageRequest, type RoomFilter } from '../src/index.j
 import { created, destroyed, ownerChanged, roomEvent, updateRequested } from './support/room-events.js'
 
 const rooms = Number(process.argv[2] ?? 100_000)
-const folder = mkdtempSync(join(tmpdir(), 'room-ledger-list-speed-'))
-const file = join(folder, 'directory.db')
+const tempDir = mkdtempSync(join(tmpdir(), 'room-ledger-list-speed-'))
+const file = join(tempDir, 'directory.db')
 const seconds = (since: number): string => ((performance.now() - since) / 1000).toFixed(1)
 
 const infoOf = (n: number): object => ({
@@ -23,7 +23,7 @@ const infoOf = (n: number): object => ({
 })
 
 try {
-  const store = await openSqliteEventStore(join(folder, 'store.db'))
+  const store = await openSqliteEventStore(join(tempDir, 'store.db'))
   for (let start = 0; start < rooms; start += 1000) {
     await Promise.all(
       Array.from({ length: 1000 }, (_, i) => {
@@ -37,7 +37,7 @@ try {
             roomEvent(updateRequested(roomId, `operation-${n}`, { roomName: 'x' }), second),
             roomEvent(created(roomId, owner, infoOf(n)), second),
             roomEvent(ownerChanged(roomId, owner, `account-${(n + 1) % 5000}`), second + 60),
-            // One room in a hundred is still there.
+            // One room in a hundred is still active.
             ...(n % 100 === 0 ? [] : [roomEvent(destroyed(roomId), second + 120)]),
           ],
           'noStream',
@@ -52,69 +52,69 @@ try {
   console.log(`${rooms} rooms, 4 events each: built in ${seconds(since)} s, ${Math.round(statSync(file).size / 1e6)} MB`)
   await building.stop()
   since = performance.now()
-  const directory = await openRoomIndex({ file, store })
-  console.log(`opened again in ${seconds(since)} s`)
+  const roomIndex = await openRoomIndex({ file, store })
+  console.log(`reopened in ${seconds(since)} s`)
 
-  const measure = (name: string, ask: () => unknown): void => {
+  const measure = (name: string, query: () => unknown): void => {
     const first = performance.now()
-    ask()
+    query()
     const cold = performance.now() - first
     const times = Array.from({ length: 20 }, () => {
       const begin = performance.now()
-      ask()
+      query()
       return performance.now() - begin
     }).toSorted((a, b) => a - b)
     console.log(`${name.padEnd(52)} median ${times[10]!.toFixed(2)} ms, worst ${times[19]!.toFixed(2)} ms, first ${cold.toFixed(2)} ms`)
   }
   const list = (name: string, query: RoomFilter & Partial<PageRequest>): void =>
-    measure(name, () => directory.listRooms({ limit: 50, ...query }))
+    measure(name, () => roomIndex.listRooms({ limit: 50, ...query }))
   list('newest', {})
   list('newest, 500', { limit: 500 })
   list('by creation', { sort: 'createdAt' })
   list('by id', { sort: 'roomId' })
   let cursor: string | undefined
   for (let page = 0; page < 100; page += 1) {
-    const found = directory.listRooms({ limit: 500, ...(cursor !== undefined && { cursor }) })
+    const found = roomIndex.listRooms({ limit: 500, ...(cursor !== undefined && { cursor }) })
     cursor = ('nextCursor' in found && found.nextCursor) || undefined
   }
   list('page 101 of 500', { limit: 50, ...(cursor !== undefined && { cursor }) })
   list('active', { status: 'active' })
   list('active, by creation', { status: 'active', sort: '-createdAt' })
-  list('of an owner', { owner: 'account-77' })
-  list('of an owner, by id', { owner: 'account-77', sort: 'roomId' })
+  list('by owner', { owner: 'account-77' })
+  list('by owner, by id', { owner: 'account-77', sort: 'roomId' })
   list('category', { category: 7 })
   list('updated since, by creation', {
     updatedSince: new Date(Date.UTC(2026, 2, 26, 17) + (rooms - 1000) * 1000).toISOString(),
     sort: 'createdAt',
   })
-  list('q that many have', { q: 'song' })
-  list('q that one has', { q: 'NUMBER 54321' })
-  list('q that none has', { q: 'nowhere' })
-  list('q that none has, by creation', { q: 'nowhere', sort: 'createdAt' })
-  list('q that none has, by id', { q: 'nowhere', sort: 'roomId' })
-  list('q that no active one has', { q: 'nowhere', status: 'active' })
-  list('a category that none has, destroyed', { category: 77, status: 'destroyed' })
-  measure('ownerships of an account', () => directory.ownerships('account-77', { limit: 50 }))
-  measure('operation by id', () => directory.findOperation('operation-777'))
-  measure('operations of a requester', () => directory.listOperations({ limit: 50, requestedBy: 'dashboard' }))
-  measure('open operations', () => directory.openOperations({ limit: 500 }))
+  list('q with many matches', { q: 'song' })
+  list('q with one match', { q: 'NUMBER 54321' })
+  list('q with no match', { q: 'nowhere' })
+  list('q with no match, by creation', { q: 'nowhere', sort: 'createdAt' })
+  list('q with no match, by id', { q: 'nowhere', sort: 'roomId' })
+  list('q with no match, active', { q: 'nowhere', status: 'active' })
+  list('category with no match, destroyed', { category: 77, status: 'destroyed' })
+  measure('ownerships of an account', () => roomIndex.ownerships('account-77', { limit: 50 }))
+  measure('operation by id', () => roomIndex.findOperation('operation-777'))
+  measure('operations of a requester', () => roomIndex.listOperations({ limit: 50, requestedBy: 'dashboard' }))
+  measure('open operations', () => roomIndex.openOperations({ limit: 500 }))
 
-  await directory.start()
-  await directory.catchUp(10_000)
+  await roomIndex.start()
+  await roomIndex.catchUp(10_000)
   const lags: number[] = []
   for (let n = 0; n < 200; n += 1) {
     const roomId = `live-${n}`
     const appended = await store.append(`room-${roomId}`, [roomEvent(created(roomId, 'anna', infoOf(n)), n)], 'noStream')
     const begin = performance.now()
     if (appended.ok) {
-      await directory.waitFor(appended.position, 10_000)
+      await roomIndex.waitFor(appended.position, 10_000)
     }
     lags.push(performance.now() - begin)
   }
   const sorted = lags.toSorted((a, b) => a - b)
-  console.log(`an acknowledged event shows after: median ${sorted[100]!.toFixed(2)} ms, worst of 200 ${sorted[199]!.toFixed(2)} ms`)
-  await directory.stop()
+  console.log(`indexing lag: median ${sorted[100]!.toFixed(2)} ms, worst of 200 ${sorted[199]!.toFixed(2)} ms`)
+  await roomIndex.stop()
   await store.close()
 } finally {
-  rmSync(folder, { recursive: true, force: true })
+  rmSync(tempDir, { recursive: true, force: true })
 }

@@ -16,7 +16,7 @@ import {
   updateRequested,
 } from './support/room-events.js'
 
-const given = async () => {
+const setUp = async () => {
   const store = await openTempStore()
   await record(
     store,
@@ -33,30 +33,30 @@ const given = async () => {
     roomEvent(destructionRequested('r2', 'op-d'), 5),
     roomEvent(destroyed('r2'), 6, { id: idOf('end'), operationId: 'op-d', attribution: 'unique' }),
   )
-  const directory = await startTestIndex(store)
-  await waitUntilCaughtUp(directory)
-  return { store, directory }
+  const roomIndex = await startTestIndex(store)
+  await waitUntilCaughtUp(roomIndex)
+  return { store, roomIndex }
 }
 
 describe('operations in the index', () => {
-  it('given operations of several rooms, when looked up, then their room is given, and nothing for an unknown id', async () => {
-    const { directory } = await given()
-    expect(directory.findOperation('op-a')).toEqual({ roomId: 'r1' })
-    expect(directory.findOperation('op-d')).toEqual({ roomId: 'r2' })
-    expect(directory.findOperation('op-x')).toBeUndefined()
+  it('finds the room of an operation, and nothing for an unknown ID', async () => {
+    const { roomIndex } = await setUp()
+    expect(roomIndex.findOperation('op-a')).toEqual({ roomId: 'r1' })
+    expect(roomIndex.findOperation('op-d')).toEqual({ roomId: 'r2' })
+    expect(roomIndex.findOperation('op-x')).toBeUndefined()
   })
 
-  it('given operations, when listed, then each is whole, as the room itself has it', async () => {
-    const { store, directory } = await given()
+  it("lists each operation exactly as it appears in the room's state", async () => {
+    const { store, roomIndex } = await setUp()
     const events = []
     for await (const event of store.readStream('room-r2')) {
       events.push(toRoomEvent(event))
     }
-    expect(itemsOf(directory.listOperations({ limit: 10, roomId: 'r2' }))).toEqual(foldRoom(events).operations.toReversed())
+    expect(itemsOf(roomIndex.listOperations({ limit: 10, roomId: 'r2' }))).toEqual(foldRoom(events).operations.toReversed())
   })
 
-  it('given operations, when filtered, then exactly those that fit come, newest first', async () => {
-    const { directory } = await given()
+  it('lists only the operations that match a filter, newest first', async () => {
+    const { roomIndex } = await setUp()
     const cases: [OperationFilter, string[]][] = [
       [{}, ['op-d', 'op-c', 'op-b', 'op-a']],
       [{ status: ['requested'] }, ['op-c']],
@@ -72,21 +72,21 @@ describe('operations in the index', () => {
       [{ since: at(6) }, []],
     ]
     for (const [filter, ids] of cases) {
-      const listed = readAllPages((cursor) => directory.listOperations({ limit: 1, ...filter, ...(cursor && { cursor }) }))
+      const listed = readAllPages((cursor) => roomIndex.listOperations({ limit: 1, ...filter, ...(cursor && { cursor }) }))
       expect([filter, listed.map(({ operationId }) => operationId)]).toEqual([filter, ids])
     }
   })
 
-  it('given operations, when the open ones are asked for, then they come oldest first, page after page, until they end', async () => {
-    const { store, directory } = await given()
-    const open = directory.openOperations({ limit: 10 })
+  it('pages through open operations, oldest first, and drops those that have ended', async () => {
+    const { store, roomIndex } = await setUp()
+    const open = roomIndex.openOperations({ limit: 10 })
     expect(open.map(({ operationId }) => operationId)).toEqual(['op-b', 'op-c'])
-    expect(directory.openOperations({ limit: 1 })).toEqual([open[0]])
-    expect(directory.openOperations({ limit: 10, after: open[0]! })).toEqual([open[1]])
-    expect(directory.openOperations({ limit: 10, after: open[1]! })).toEqual([])
+    expect(roomIndex.openOperations({ limit: 1 })).toEqual([open[0]])
+    expect(roomIndex.openOperations({ limit: 10, after: open[0]! })).toEqual([open[1]])
+    expect(roomIndex.openOperations({ limit: 10, after: open[1]! })).toEqual([])
 
     await record(store, 'r1', roomEvent(rejected('op-b'), 9))
-    await waitUntilCaughtUp(directory)
-    expect(directory.openOperations({ limit: 10 })).toEqual([open[1]])
+    await waitUntilCaughtUp(roomIndex)
+    expect(roomIndex.openOperations({ limit: 10 })).toEqual([open[1]])
   })
 })

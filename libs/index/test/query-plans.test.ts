@@ -22,12 +22,12 @@ const sorts: RoomSort[] = ['updatedAt', '-updatedAt', 'createdAt', '-createdAt',
 const keyOf = (sort: RoomSort): string[] => (sort.endsWith('roomId') ? ['r1'] : ['2026-03-26T17:29:16.000Z', 'r1'])
 const planOfRooms = (filter: RoomFilter, sort: RoomSort, after?: string[]): string =>
   planOf(buildPageSql(buildRoomsQuery({ ...filter, sort }), after))
-/** How the table of rooms is read, for each status. */
-const usedOfRooms = (...page: Parameters<typeof planOfRooms>): string[] =>
+/** Returns the index that the plan uses on the `rooms` table, once for each status. */
+const indexesUsed = (...page: Parameters<typeof planOfRooms>): string[] =>
   planOfRooms(...page).match(/(?<=(SEARCH|SCAN) rooms USING )[^(]*\(.*?\)/g) ?? []
 
-describe('how SQLite finds a page', () => {
-  it('given any order, with or without an owner and a status, when a page is read, then rows come in order, without sorting', () => {
+describe('query plans', () => {
+  it('reads rooms without sorting for every combination of order, owner, and status', () => {
     for (const sort of sorts) {
       for (const owner of [{}, { owner: 'anna' }]) {
         for (const status of [{}, { status: 'active' as const }, { status: 'destroyed' as const }]) {
@@ -39,41 +39,41 @@ describe('how SQLite finds a page', () => {
     }
   })
 
-  it('given filters that few rooms fit, when the rooms are walked, then only the narrow rows of one index are', () => {
+  it('scans only one covering index for selective room filters', () => {
     const filters: RoomFilter[] = [{ q: 'x' }, { category: 1 }, { activityStatus: 1 }, { isPublicVisible: true }]
     for (const filter of filters) {
       for (const sort of sorts.filter((name) => !name.endsWith('roomId'))) {
-        const walk = `COVERING INDEX rooms_by_${sort.endsWith('updatedAt') ? 'update' : 'creation'} (status=?)`
-        expect(usedOfRooms(filter, sort)).toEqual([walk, walk])
-        expect(usedOfRooms({ ...filter, status: 'active' }, sort)).toEqual([walk])
+        const scan = `COVERING INDEX rooms_by_${sort.endsWith('updatedAt') ? 'update' : 'creation'} (status=?)`
+        expect(indexesUsed(filter, sort)).toEqual([scan, scan])
+        expect(indexesUsed({ ...filter, status: 'active' }, sort)).toEqual([scan])
         expect(planOfRooms({ ...filter, updatedSince: 'x' }, sort)).toContain('COVERING INDEX rooms_by_')
       }
     }
   })
 
-  it('given an owner and any other filter, when a page is read, then only the rooms of that owner are looked at', () => {
+  it("reads only the owner's rooms when filtering by owner", () => {
     const filters: RoomFilter[] = [{}, { q: 'x' }, { category: 1 }, { updatedSince: 'x' }, { recordedSince: 'x' }]
     const ofOwner = expect.stringContaining('(status=? AND owner=?')
     for (const filter of filters) {
       for (const sort of sorts) {
         for (const after of [undefined, keyOf(sort)]) {
-          expect(usedOfRooms({ ...filter, owner: 'anna' }, sort, after)).toEqual([ofOwner, ofOwner])
+          expect(indexesUsed({ ...filter, owner: 'anna' }, sort, after)).toEqual([ofOwner, ofOwner])
         }
       }
     }
   })
 
-  it('given what was recorded since, when a page is read, then only rooms of which something was are looked at', () => {
+  it('reads only the recently changed rooms when filtering by recordedSince', () => {
     const byId = 'PRIMARY KEY (status=? AND room_id=?)'
     for (const sort of sorts) {
       expect(planOfRooms({ recordedSince: 'x' }, sort)).toContain('SEARCH room_views USING COVERING INDEX rooms_by_recording')
       for (const after of [undefined, keyOf(sort)]) {
-        expect(usedOfRooms({ recordedSince: 'x' }, sort, after)).toEqual([byId, byId])
+        expect(indexesUsed({ recordedSince: 'x' }, sort, after)).toEqual([byId, byId])
       }
     }
   })
 
-  it('given operations by any one filter, when a page is read, then rows come in order, without sorting', () => {
+  it('reads operations without sorting for any single filter', () => {
     const filters: OperationFilter[] = [{}, { status: ['accepted'] }, { roomId: 'r1' }, { requestedBy: 'dashboard' }, { since: 'x' }]
     for (const filter of filters) {
       const plan = planOf(
@@ -89,7 +89,7 @@ describe('how SQLite finds a page', () => {
     }
   })
 
-  it('given several statuses, when a page is read, then rows come in order, and open operations without a look at the others', () => {
+  it('reads operations of several statuses without sorting, and uses the partial index for open ones', () => {
     const planOfStatus = (...status: OperationStatus[]): string =>
       planOf(
         buildPageSql({
@@ -103,7 +103,7 @@ describe('how SQLite finds a page', () => {
     expect(planOfStatus('rejected', 'unresolved')).toBe('SCAN operations USING INDEX operations_by_time')
   })
 
-  it('given anomalies by any one filter but the room, when a page is read, then rows come in order, without sorting', () => {
+  it('reads anomalies without sorting for any single filter except the room', () => {
     const filters: AnomalyFilter[] = [{}, { kinds: ['owner-gap'] }, { reviewed: false }, { reviewed: true }, { since: 'x' }]
     const plans = filters.map((filter) => planOf(buildPageSql({ table: 'anomalies', where: anomalyConditions(filter), ...anomalyOrder })))
     for (const plan of plans) {
@@ -113,7 +113,7 @@ describe('how SQLite finds a page', () => {
     expect(plans[3]).toContain('reviewed_anomalies')
   })
 
-  it('given a part of a text, when it is searched, then narrow rows are walked in their order, until enough are found', () => {
+  it('searches for a substring in index order, without sorting', () => {
     const plans = [searchRoomsSql('active'), searchRoomsSql('destroyed'), searchAccountsSql].map((sql) =>
       db.prepare(`EXPLAIN QUERY PLAN ${sql}`).all(...Array.from({ length: sql.split('?').length - 1 }, () => 'x')),
     )
@@ -124,13 +124,13 @@ describe('how SQLite finds a page', () => {
     ])
   })
 
-  it('given rooms that name an account, when they are looked for, then they come by their key, without sorting', () => {
-    const given = { account: 'anna', from: '', at: 'x', knownAt: null, limit: 9 }
-    const plan = db.prepare(`EXPLAIN QUERY PLAN ${roomsPossiblyOwnedSql}`).all(given)
+  it("finds an account's candidate rooms by primary key, without sorting", () => {
+    const parameters = { account: 'anna', from: '', at: 'x', knownAt: null, limit: 9 }
+    const plan = db.prepare(`EXPLAIN QUERY PLAN ${roomsPossiblyOwnedSql}`).all(parameters)
     expect(plan.map(({ detail }) => String(detail))).toEqual(['SEARCH named_owners USING PRIMARY KEY (account=? AND room_id>?)'])
   })
 
-  it('given a room, when its doubtful lives are looked for, then its other owners are not looked at', () => {
+  it("finds a room's uncertain lives with the partial index", () => {
     const [search] = db.prepare(`EXPLAIN QUERY PLAN ${uncertainLivesSql}`).all('r1')
     expect(search!['detail']).toBe('SEARCH ownerships USING INDEX doubtful_ownerships (room_id=?)')
   })

@@ -9,7 +9,7 @@ import { waitUntilCaughtUp, createTempDirectory, startTestIndex, itemsOf, openTe
 import { created, record, roomEvent, updated } from './support/room-events.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
 
-const idsOf = (directory: RoomIndex): string[] => itemsOf(directory.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
+const idsOf = (roomIndex: RoomIndex): string[] => itemsOf(roomIndex.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)
 
 const recordRooms = async (store: EventStore, ...ids: string[]): Promise<void> => recordRoomsOf('anna', store, ids)
 const recordRoomsOf = async (owner: string, store: EventStore, ids: readonly string[]): Promise<void> => {
@@ -18,19 +18,19 @@ const recordRoomsOf = async (owner: string, store: EventStore, ids: readonly str
   }
 }
 
-/** A store of three rooms, and an index of them that has stopped. */
-const given = async () => {
+/** Creates a store with three rooms, indexes them, and stops the index. */
+const buildIndex = async () => {
   const store = await openTempStore()
   await recordRooms(store, 'r1', 'r2', 'r3')
   const file = join(createTempDirectory(), 'deep', 'er', 'directory.db')
-  const directory = await startTestIndex(store, { file })
-  await waitUntilCaughtUp(directory)
-  await directory.stop()
+  const roomIndex = await startTestIndex(store, { file })
+  await waitUntilCaughtUp(roomIndex)
+  await roomIndex.stop()
   return { store, file }
 }
 
-describe('an index that is opened again', () => {
-  it('given a long room with events behind its summary, when it goes on, then it reads on from the summary, and misses none', async () => {
+describe('reopening the index', () => {
+  it('resumes a long room from its snapshot without missing later events', async () => {
     const store = await openTempStore()
     const options = { file: join(createTempDirectory(), 'directory.db'), compactionLimits: { min: 2, max: 8 } }
     const first = await startTestIndex(store, options)
@@ -49,23 +49,23 @@ describe('an index that is opened again', () => {
     expect(itemsOf(second.listRooms({ limit: 1 }))).toMatchObject([{ info: Object.assign({ roomName: 'last' }, ...infos) }])
   })
 
-  it('given one that stopped, when opened, then it answers before it follows, and reads on from its checkpoint only', async () => {
-    const { store, file } = await given()
-    const asked: (bigint | undefined)[] = []
-    const watched: EventStore = { ...store, follow: (options) => (asked.push(options?.after), store.follow(options)) }
+  it('serves queries before it is started, and resumes from its checkpoint', async () => {
+    const { store, file } = await buildIndex()
+    const startPositions: (bigint | undefined)[] = []
+    const watched: EventStore = { ...store, follow: (options) => (startPositions.push(options?.after), store.follow(options)) }
     const messages: string[] = []
-    const directory = await openRoomIndex({ file, store: watched, logger: collectMessages(messages) })
-    expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
+    const roomIndex = await openRoomIndex({ file, store: watched, logger: collectMessages(messages) })
+    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
 
     await recordRooms(store, 'r4')
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'new' }), 5))
-    await directory.start()
-    await waitUntilCaughtUp(directory)
-    expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3', 'r4'])
-    expect(itemsOf(directory.listRooms({ limit: 1 }))).toMatchObject([{ roomId: 'r1', owner: 'anna', info: { roomName: 'new' } }])
-    expect(asked).toEqual([3n])
+    await roomIndex.start()
+    await waitUntilCaughtUp(roomIndex)
+    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3', 'r4'])
+    expect(itemsOf(roomIndex.listRooms({ limit: 1 }))).toMatchObject([{ roomId: 'r1', owner: 'anna', info: { roomName: 'new' } }])
+    expect(startPositions).toEqual([3n])
     expect(messages).toEqual([])
-    await directory.stop()
+    await roomIndex.stop()
   })
 
   const otherStore = async (ids: string[]): Promise<EventStore> => {
@@ -76,26 +76,29 @@ describe('an index that is opened again', () => {
   it.each([
     ['shorter', ['q1']],
     ['longer', ['q1', 'q2', 'q3', 'q4', 'q5']],
-    ['of the same rooms in another order', ['r3', 'r2', 'r1', 'r4']],
-    ['of the same rooms in the same order', ['r1', 'r2', 'r3', 'r4']],
-  ])('given another ledger that is %s, when the index is opened over it, then it holds that one alone', async (_, ids) => {
-    const { file } = await given()
-    const directory = await startTestIndex(await otherStore(ids), { file })
-    expect(directory.messages.join()).toContain('another log')
-    await waitUntilCaughtUp(directory)
-    expect(idsOf(directory)).toEqual(ids.toSorted())
-    expect(itemsOf(directory.listRooms({ limit: 9, owner: 'anna' }))).toEqual([])
+    ['made up of the same rooms in a different order', ['r3', 'r2', 'r1', 'r4']],
+    ['made up of the same rooms in the same order', ['r1', 'r2', 'r3', 'r4']],
+  ])('rebuilds the index when it is opened over a different ledger that is %s', async (_, ids) => {
+    const { file } = await buildIndex()
+    const roomIndex = await startTestIndex(await otherStore(ids), { file })
+    expect(roomIndex.messages.join()).toContain('another log')
+    await waitUntilCaughtUp(roomIndex)
+    expect(idsOf(roomIndex)).toEqual(ids.toSorted())
+    expect(itemsOf(roomIndex.listRooms({ limit: 9, owner: 'anna' }))).toEqual([])
   })
 
   const damages: [string, (file: string) => void][] = [
-    ['is gone', (file) => rmSync(file)],
+    ['is missing', (file) => rmSync(file)],
     ['is empty', (file) => truncateSync(file)],
-    ['is text', (file) => writeFileSync(file, 'no database at all, but a text that is long enough to be taken for one\n'.repeat(99))],
-    ['ends in the middle', (file) => truncateSync(file, 4096 * 5)],
+    [
+      'is not a database',
+      (file) => writeFileSync(file, 'no database at all, but a text that is long enough to be taken for one\n'.repeat(99)),
+    ],
+    ['is truncated', (file) => truncateSync(file, 4096 * 5)],
     ['has its middle overwritten', (file) => writeFileSync(file, overwritten(readFileSync(file)))],
-    ['has another format', (file) => alter(file, 'PRAGMA user_version = 99')],
-    ['is a database of something else', (file) => alter(file, 'DROP TABLE rooms; DROP TABLE checkpoint; PRAGMA user_version = 0')],
-    ['has the version but not the tables', (file) => alter(file, 'DROP TABLE checkpoint')],
+    ['has a different format version', (file) => alter(file, 'PRAGMA user_version = 99')],
+    ['is an unrelated database', (file) => alter(file, 'DROP TABLE rooms; DROP TABLE checkpoint; PRAGMA user_version = 0')],
+    ['has the right version but lacks a table', (file) => alter(file, 'DROP TABLE checkpoint')],
   ]
   const overwritten = (bytes: Buffer): Buffer => bytes.fill(0xff, 4096, bytes.length - 4096)
   const alter = (file: string, sql: string): void => {
@@ -103,28 +106,28 @@ describe('an index that is opened again', () => {
     db.exec(sql)
     db.close()
   }
-  it.each(damages)('given a file that %s, when opened, then the index is rebuilt from the log', async (_, damage) => {
-    const { store, file } = await given()
+  it.each(damages)('rebuilds the index when its file %s', async (_, damage) => {
+    const { store, file } = await buildIndex()
     damage(file)
-    const directory = await startTestIndex(store, { file })
-    await waitUntilCaughtUp(directory)
-    expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
+    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
   })
 
-  it('given a file that another has open, when opened, then it is refused and the file is left to the other', async () => {
-    const { store, file } = await given()
-    const directory = await startTestIndex(store, { file })
+  it('rejects a file that is already open, without disturbing its user', async () => {
+    const { store, file } = await buildIndex()
+    const roomIndex = await startTestIndex(store, { file })
     await expect(openRoomIndex({ file, store })).rejects.toThrow('in use')
     await recordRooms(store, 'r4')
-    await waitUntilCaughtUp(directory)
-    await directory.stop()
+    await waitUntilCaughtUp(roomIndex)
+    await roomIndex.stop()
     const again = await openRoomIndex({ file, store })
     expect(idsOf(again)).toEqual(['r1', 'r2', 'r3', 'r4'])
     await again.stop()
   })
 
-  it('given a store that is unavailable, when opened, then that is reported, and the file can be opened once the store is back', async () => {
-    const { store, file } = await given()
+  it('fails to open while the store is unavailable, and opens once it is back', async () => {
+    const { store, file } = await buildIndex()
     const failing: EventStore = {
       ...store,
       readStream: () => {
@@ -132,62 +135,62 @@ describe('an index that is opened again', () => {
       },
     }
     await expect(openRoomIndex({ file, store: failing })).rejects.toThrow('away')
-    const directory = await openRoomIndex({ file, store })
-    expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
-    await directory.stop()
+    const roomIndex = await openRoomIndex({ file, store })
+    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    await roomIndex.stop()
   })
 })
 
-describe('a rebuild', () => {
-  it('given rows that the log does not bear out, when rebuilt while it follows, then they are gone and what is new still comes', async () => {
-    const { store, file } = await given()
+describe('rebuilding the index', () => {
+  it('repairs rows that do not match the log, and keeps following new events', async () => {
+    const { store, file } = await buildIndex()
     const db = new DatabaseSync(file)
     db.exec(`UPDATE room_views SET view = replace(view, 'anna', 'mallory'); DELETE FROM rooms WHERE room_id = 'r2'`)
     db.close()
-    // As after a kill: else it would show that somebody has been at it.
+    // Simulate a crash. Otherwise, the shutdown marker would reveal that the file was modified.
     rmSync(`${file}-seal`)
-    const directory = await startTestIndex(store, { file })
-    await waitUntilCaughtUp(directory)
-    expect(idsOf(directory)).toEqual(['r1', 'r3'])
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
+    expect(idsOf(roomIndex)).toEqual(['r1', 'r3'])
 
-    await Promise.all([directory.rebuild(), directory.rebuild()])
-    await waitUntilCaughtUp(directory)
-    expect(itemsOf(directory.listRooms({ limit: 9, sort: 'roomId' }))).toMatchObject([
+    await Promise.all([roomIndex.rebuild(), roomIndex.rebuild()])
+    await waitUntilCaughtUp(roomIndex)
+    expect(itemsOf(roomIndex.listRooms({ limit: 9, sort: 'roomId' }))).toMatchObject([
       { roomId: 'r1', owner: 'anna' },
       { roomId: 'r2', owner: 'anna' },
       { roomId: 'r3', owner: 'anna' },
     ])
     await recordRooms(store, 'r4')
-    await waitUntilCaughtUp(directory)
-    expect(idsOf(directory)).toHaveLength(4)
+    await waitUntilCaughtUp(roomIndex)
+    expect(idsOf(roomIndex)).toHaveLength(4)
   })
 
-  it('given an index that does not follow, when rebuilt, then it is empty until it is started', async () => {
-    const { store, file } = await given()
-    const directory = await openRoomIndex({ file, store })
-    await directory.rebuild()
-    expect([idsOf(directory), directory.status()]).toEqual([[], { position: -1n, caughtUp: false }])
-    await directory.start()
-    await waitUntilCaughtUp(directory)
-    expect(idsOf(directory)).toEqual(['r1', 'r2', 'r3'])
-    await directory.stop()
+  it('leaves an index that is not running empty until it is started', async () => {
+    const { store, file } = await buildIndex()
+    const roomIndex = await openRoomIndex({ file, store })
+    await roomIndex.rebuild()
+    expect([idsOf(roomIndex), roomIndex.status()]).toEqual([[], { position: -1n, caughtUp: false }])
+    await roomIndex.start()
+    await waitUntilCaughtUp(roomIndex)
+    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    await roomIndex.stop()
   })
 
-  it('given a file that is damaged while it is in use, when that shows, then the index is rebuilt', async () => {
+  it('starts automatically when a query finds that the file is corrupt', async () => {
     const store = createMemoryStore()
-    // More than is held in memory, so that the file is read again.
+    // Write more than SQLite caches, so that the query has to read the file.
     const entries = { k: 'v'.repeat(250_000) }
     for (let n = 0; n < 400; n += 1) {
       await record(store, `r${n}`, roomEvent({ type: 'RoomMetadataSet', data: { roomId: `r${n}`, entries } }, 0))
     }
     const file = join(createTempDirectory(), 'directory.db')
-    const directory = await startTestIndex(store, { file })
-    await waitUntilCaughtUp(directory)
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
     writeFileSync(file, readFileSync(file).fill(0xff, 4096))
-    expect(() => idsOf(directory)).toThrow('malformed')
+    expect(() => idsOf(roomIndex)).toThrow('malformed')
 
-    // Busy machines take long over the hundred megabytes.
-    await expect.poll(() => directory.status().caughtUp && idsOf(directory).length).toBe(400)
-    expect(directory.messages.join()).toContain('damaged')
+    // Rebuilding 100 MB can take a long time on a busy machine.
+    await expect.poll(() => roomIndex.status().caughtUp && idsOf(roomIndex).length).toBe(400)
+    expect(roomIndex.messages.join()).toContain('damaged')
   })
 })

@@ -7,11 +7,11 @@ import { created, observed, ownerChangeRequested, record, roomEvent, updated } f
 const gone = (roomId: string) => ({ type: 'RoomDestroyed', data: { roomId, cause: 'DestroyByUser' } }) as const
 const nothingFound = (roomId: string) => ({ type: 'RoomObserved', data: { roomId, exists: false } }) as const
 
-describe('rooms to ask the vendor about', () => {
-  it('given facts after the end of rooms, when they are asked for, then page by page, also after a restart, until a look explains them', async () => {
+describe('rooms that need a reconciliation check', () => {
+  it('lists rooms with a fact after their destruction, across restarts, until a later fact explains it', async () => {
     const store = await openTempStore()
     const file = join(createTempDirectory(), 'directory.db')
-    const directory = await startTestIndex(store, { file })
+    const roomIndex = await startTestIndex(store, { file })
     for (const id of ['a', 'b', 'c']) {
       await record(
         store,
@@ -21,33 +21,33 @@ describe('rooms to ask the vendor about', () => {
         ...(id === 'b' ? [] : [roomEvent(updated(id, {}), 9)]),
       )
     }
-    await waitUntilCaughtUp(directory)
-    expect(directory.roomsToReconcile({ limit: 1 })).toEqual(['a'])
-    expect(directory.roomsToReconcile({ limit: 10, after: 'a' })).toEqual(['c'])
-    expect(directory.roomsToReconcile({ limit: 10, after: 'c' })).toEqual([])
-    await directory.stop()
+    await waitUntilCaughtUp(roomIndex)
+    expect(roomIndex.roomsToReconcile({ limit: 1 })).toEqual(['a'])
+    expect(roomIndex.roomsToReconcile({ limit: 10, after: 'a' })).toEqual(['c'])
+    expect(roomIndex.roomsToReconcile({ limit: 10, after: 'c' })).toEqual([])
+    await roomIndex.stop()
 
-    const again = await openRoomIndex({ store, file })
-    expect(again.roomsToReconcile({ limit: 10 })).toEqual(['a', 'c'])
-    await again.start()
+    const reopened = await openRoomIndex({ store, file })
+    expect(reopened.roomsToReconcile({ limit: 10 })).toEqual(['a', 'c'])
+    await reopened.start()
     await record(store, 'a', roomEvent(nothingFound('a'), 12))
     await record(store, 'c', roomEvent(created('c', 'ben'), 7))
-    await waitUntilCaughtUp(again)
-    expect(again.roomsToReconcile({ limit: 10 })).toEqual([])
-    await again.stop()
+    await waitUntilCaughtUp(reopened)
+    expect(reopened.roomsToReconcile({ limit: 10 })).toEqual([])
+    await reopened.stop()
   })
 
-  it('given a request that the vendor refused for want of the room, then the room is among them until a look explains it', async () => {
+  it('lists a room that the vendor reported as not found, until a check explains it', async () => {
     const store = await openTempStore()
-    const directory = await startTestIndex(store, { deniesRoom: ({ errorCode }) => errorCode === 100004 })
+    const roomIndex = await startTestIndex(store, { deniesRoom: ({ errorCode }) => errorCode === 100004 })
     const refused = { type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 100004 } } } as const
     await record(store, 'a', roomEvent(created('a', 'anna'), 0))
     await record(store, 'a', roomEvent(ownerChangeRequested('a', 'op', { newOwner: 'ben' }), 5), roomEvent(refused, 6))
-    await waitUntilCaughtUp(directory)
-    expect(directory.roomsToReconcile({ limit: 10 })).toEqual(['a'])
+    await waitUntilCaughtUp(roomIndex)
+    expect(roomIndex.roomsToReconcile({ limit: 10 })).toEqual(['a'])
     await record(store, 'a', roomEvent(observed('a', 'anna'), 9))
-    await waitUntilCaughtUp(directory)
-    expect(directory.roomsToReconcile({ limit: 10 })).toEqual([])
-    await directory.stop()
+    await waitUntilCaughtUp(roomIndex)
+    expect(roomIndex.roomsToReconcile({ limit: 10 })).toEqual([])
+    await roomIndex.stop()
   })
 })

@@ -17,31 +17,31 @@ import {
   updateRequested,
 } from './support/room-events.js'
 
-const allOf = (directory: RoomIndex, filter: RoomFilter = {}): readonly IndexedRoom[] =>
-  itemsOf(directory.listRooms({ limit: 500, ...filter }))
+const allOf = (roomIndex: RoomIndex, filter: RoomFilter = {}): readonly IndexedRoom[] =>
+  itemsOf(roomIndex.listRooms({ limit: 500, ...filter }))
 const idsOf = (rooms: readonly IndexedRoom[]): string[] => rooms.map(({ roomId }) => roomId)
 
-const given = async (tell: (store: EventStore) => Promise<void>): Promise<RoomIndex & { store: EventStore }> => {
+const setUp = async (tell: (store: EventStore) => Promise<void>): Promise<RoomIndex & { store: EventStore }> => {
   const store = await openTempStore()
   await tell(store)
-  const directory = await startTestIndex(store)
-  await waitUntilCaughtUp(directory)
-  return { ...directory, store }
+  const roomIndex = await startTestIndex(store)
+  await waitUntilCaughtUp(roomIndex)
+  return { ...roomIndex, store }
 }
 
-it('given two facts of one moment that are indexed together, when the later one comes first, then their broadcast is as new as that', async () => {
-  const directory = await given((store) => record(store, 'r1', roomEvent(ownerChanged('r1', undefined, 'anna'), 0)))
+it('gives a broadcast the latest recordedAt when two simultaneous facts sort against their recording order', async () => {
+  const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(ownerChanged('r1', undefined, 'anna'), 0)))
   const metadataSet = (name: string, recorded: number) =>
     roomEvent({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 1, { id: idOf(name), recordedAt: at(recorded) })
-  // Their ids order them.
-  await record(directory.store, 'r1', metadataSet('5', 5), metadataSet('6', 6))
-  await waitUntilCaughtUp(directory)
-  expect(itemsOf(directory.listBroadcasts({ limit: 1 }))).toMatchObject([{ recordedAt: at(6) }])
+  // Simultaneous facts are ordered by ID.
+  await record(roomIndex.store, 'r1', metadataSet('5', 5), metadataSet('6', 6))
+  await waitUntilCaughtUp(roomIndex)
+  expect(itemsOf(roomIndex.listBroadcasts({ limit: 1 }))).toMatchObject([{ recordedAt: at(6) }])
 })
 
-describe('a room in the list', () => {
-  it('given a room that was used and destroyed on request, when listed, then its row tells all of it', async () => {
-    const directory = await given((store) =>
+describe('listed rooms', () => {
+  it('includes the full state of a room that was used and then destroyed on request', async () => {
+    const roomIndex = await setUp((store) =>
       record(
         store,
         'r1',
@@ -54,7 +54,7 @@ describe('a room in the list', () => {
         roomEvent(destroyed('r1'), 5, { id: idOf('end'), operationId: 'op-1' }),
       ),
     )
-    const [row] = allOf(directory)
+    const [row] = allOf(roomIndex)
     expect(row).toEqual({
       roomId: 'r1',
       life: 1,
@@ -77,8 +77,8 @@ describe('a room in the list', () => {
     })
   })
 
-  it('given rooms of which something is odd, when listed, then each is marked with it, whether it came at once or later', async () => {
-    const directory = await given(async (store) => {
+  it('flags rooms that need attention, whether the cause was indexed in the first batch or later', async () => {
+    const roomIndex = await setUp(async (store) => {
       for (const id of ['plain', 'gap', 'late', 'future']) {
         await record(store, id, roomEvent(created(id, 'anna'), 0), roomEvent(updated(id, { roomName: 'b' }), 9))
       }
@@ -90,16 +90,16 @@ describe('a room in the list', () => {
         roomEvent(updated('ended', {}), 6),
       )
     })
-    await record(directory.store, 'plain', roomEvent(ownerChanged('plain', 'anna', 'berta'), 10))
-    await record(directory.store, 'gap', roomEvent(ownerChanged('gap', 'carla', 'berta'), 10))
-    await record(directory.store, 'late', roomEvent(updated('late', { roomName: 'a' }), 4))
-    await record(directory.store, 'future', roomEvent(updated('future', { roomName: 'c' }), 10, { claimedAt: at(99_999) }))
-    await waitUntilCaughtUp(directory)
+    await record(roomIndex.store, 'plain', roomEvent(ownerChanged('plain', 'anna', 'berta'), 10))
+    await record(roomIndex.store, 'gap', roomEvent(ownerChanged('gap', 'carla', 'berta'), 10))
+    await record(roomIndex.store, 'late', roomEvent(updated('late', { roomName: 'a' }), 4))
+    await record(roomIndex.store, 'future', roomEvent(updated('future', { roomName: 'c' }), 10, { claimedAt: at(99_999) }))
+    await waitUntilCaughtUp(roomIndex)
     for (const id of ['plain', 'gap', 'late', 'future']) {
-      await record(directory.store, id, roomEvent(updated(id, { roomName: 'd' }), 11), roomEvent(updated(id, { roomName: 'e' }), 12))
+      await record(roomIndex.store, id, roomEvent(updated(id, { roomName: 'd' }), 11), roomEvent(updated(id, { roomName: 'e' }), 12))
     }
-    await waitUntilCaughtUp(directory)
-    expect(Object.fromEntries(allOf(directory).map(({ roomId, flags }) => [roomId, flags]))).toEqual({
+    await waitUntilCaughtUp(roomIndex)
+    expect(Object.fromEntries(allOf(roomIndex).map(({ roomId, flags }) => [roomId, flags]))).toEqual({
       plain: [],
       gap: ['gap'],
       late: ['late'],
@@ -108,33 +108,33 @@ describe('a room in the list', () => {
     })
   })
 
-  it('given a room that is only asked for, when listed, then it is not there before its first fact', async () => {
-    const directory = await given((store) => record(store, 'r1', roomEvent(updateRequested('r1', 'op'), 0)))
-    expect(allOf(directory)).toEqual([])
-    expect(directory.findOperation('op')).toEqual({ roomId: 'r1' })
+  it('omits a requested room until its first fact arrives', async () => {
+    const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(updateRequested('r1', 'op'), 0)))
+    expect(allOf(roomIndex)).toEqual([])
+    expect(roomIndex.findOperation('op')).toEqual({ roomId: 'r1' })
 
-    await record(directory.store, 'r1', roomEvent(created('r1', 'anna'), 1))
-    await waitUntilCaughtUp(directory)
-    expect(allOf(directory)).toMatchObject([{ roomId: 'r1', pendingOperations: [{ operationId: 'op' }] }])
+    await record(roomIndex.store, 'r1', roomEvent(created('r1', 'anna'), 1))
+    await waitUntilCaughtUp(roomIndex)
+    expect(allOf(roomIndex)).toMatchObject([{ roomId: 'r1', pendingOperations: [{ operationId: 'op' }] }])
   })
 
-  it('given room ids with every sort of character, when found by them, then each is itself', async () => {
+  it('finds rooms whose IDs contain special characters', async () => {
     const ids = ['a/b', 'a%2Fb', 'a b', 'a-b', `it's "q"`, '房间', 'a_b', 'a%b', 'x'.repeat(48)]
-    const directory = await given(async (store) => {
+    const roomIndex = await setUp(async (store) => {
       for (const id of ids) {
         await record(store, id, roomEvent(created(id, 'anna'), 0))
       }
     })
-    expect(idsOf(allOf(directory, { sort: 'roomId' }))).toEqual(ids.toSorted())
+    expect(idsOf(allOf(roomIndex, { sort: 'roomId' }))).toEqual(ids.toSorted())
     for (const id of ids) {
-      expect(idsOf(allOf(directory, { q: id }))).toContain(id)
+      expect(idsOf(allOf(roomIndex, { q: id }))).toContain(id)
     }
   })
 })
 
-describe('what rooms are looked for by', () => {
+describe('filtering and searching rooms', () => {
   const rooms = (): Promise<RoomIndex & { store: EventStore }> =>
-    given(async (store) => {
+    setUp(async (store) => {
       const first = { roomName: 'Évening 100%_real', category: [1, 12], activityStatus: 0, isPublicVisible: true }
       await record(store, 'r1', roomEvent(created('r1', 'anna', first), 10))
       const second = { roomName: 'Morning ΟΔΟΣ', category: [2], activityStatus: 7, isPublicVisible: false }
@@ -179,17 +179,17 @@ describe('what rooms are looked for by', () => {
     [{ sort: 'createdAt', owner: 'anna' }, ['R3', 'r1']],
   ]
 
-  it('given three rooms, when filtered and sorted, then exactly those that fit come, in order', async () => {
-    const directory = await rooms()
+  it('returns only the rooms that match a filter, in the requested order', async () => {
+    const roomIndex = await rooms()
     for (const [filter, ids] of cases) {
-      expect([filter, idsOf(allOf(directory, filter))]).toEqual([filter, ids])
+      expect([filter, idsOf(allOf(roomIndex, filter))]).toEqual([filter, ids])
     }
   })
 
-  it('given a part of an id, a name or an owner, when it is searched, then what it names exactly comes first, then active rooms', async () => {
-    const directory = await rooms()
+  it('searches IDs, names, and owners, and ranks exact matches first and active rooms next', async () => {
+    const roomIndex = await rooms()
     const found = (text: string, limit = 8) => {
-      const { rooms, accounts } = directory.search(text, limit)
+      const { rooms, accounts } = roomIndex.search(text, limit)
       return [rooms.map(({ roomId }) => roomId), accounts]
     }
     const [anna, berta] = [
@@ -204,7 +204,7 @@ describe('what rooms are looked for by', () => {
     expect(found('nobody')).toEqual([[], []])
   })
 
-  it('given a late callback, an operation, and a clock that is behind, when asked what was recorded since, then no room is missed', async () => {
+  it('misses no room with recordedSince, despite late callbacks and clock skew', async () => {
     const recorded = (second: number) => ({ recordedAt: at(second) })
     const tell = [
       ['a', roomEvent(created('a', 'anna'), 1, recorded(100))],
@@ -213,13 +213,13 @@ describe('what rooms are looked for by', () => {
       ['same', roomEvent(created('same', 'anna'), 2, recorded(101))],
       ['a', roomEvent(updateRequested('a', 'op', { roomName: 'b' }), 3, recorded(102))],
     ] as const
-    const directory = await given(async () => undefined)
+    const roomIndex = await setUp(async () => undefined)
     const seen: (readonly [since: string, rooms: string[]])[] = []
     for (const [roomId, event] of tell) {
-      const since = directory.recordedUntil() ?? at(0)
-      await record(directory.store, roomId, event)
-      await waitUntilCaughtUp(directory)
-      seen.push([since, idsOf(allOf(directory, { recordedSince: since, sort: 'roomId' }))])
+      const since = roomIndex.recordedUntil() ?? at(0)
+      await record(roomIndex.store, roomId, event)
+      await waitUntilCaughtUp(roomIndex)
+      seen.push([since, idsOf(allOf(roomIndex, { recordedSince: since, sort: 'roomId' }))])
     }
     expect(seen).toEqual([
       [at(0), ['a']],
@@ -228,64 +228,64 @@ describe('what rooms are looked for by', () => {
       [at(101), ['behind', 'late', 'same']],
       [at(101), ['a', 'behind', 'late', 'same']],
     ])
-    const rebuilt = await startTestIndex(directory.store)
+    const rebuilt = await startTestIndex(roomIndex.store)
     await waitUntilCaughtUp(rebuilt)
     for (const [since] of seen) {
-      expect(allOf(rebuilt, { recordedSince: since })).toEqual(allOf(directory, { recordedSince: since }))
+      expect(allOf(rebuilt, { recordedSince: since })).toEqual(allOf(roomIndex, { recordedSince: since }))
     }
     expect(idsOf(allOf(rebuilt, { recordedSince: at(102) }))).toEqual(['a'])
     expect(idsOf(allOf(rebuilt, { recordedSince: at(103) }))).toEqual([])
   })
 
-  it('given a room that changes, when filtered by what it was, then it is no longer found', async () => {
-    const directory = await rooms()
-    await record(directory.store, 'r1', roomEvent(updated('r1', { roomName: 'Night', category: [], isPublicVisible: false }), 50))
-    await waitUntilCaughtUp(directory)
-    expect(idsOf(allOf(directory, { q: 'vening' }))).toEqual([])
-    expect(idsOf(allOf(directory, { category: 12 }))).toEqual([])
-    expect(idsOf(allOf(directory, { q: 'nIGHT', isPublicVisible: false }))).toEqual(['r1'])
+  it("stops matching a room's old values after it changes", async () => {
+    const roomIndex = await rooms()
+    await record(roomIndex.store, 'r1', roomEvent(updated('r1', { roomName: 'Night', category: [], isPublicVisible: false }), 50))
+    await waitUntilCaughtUp(roomIndex)
+    expect(idsOf(allOf(roomIndex, { q: 'vening' }))).toEqual([])
+    expect(idsOf(allOf(roomIndex, { category: 12 }))).toEqual([])
+    expect(idsOf(allOf(roomIndex, { q: 'nIGHT', isPublicVisible: false }))).toEqual(['r1'])
   })
 })
 
-describe('pages of rooms', () => {
+describe('paging through rooms', () => {
   const sorts: RoomSort[] = ['updatedAt', '-updatedAt', 'createdAt', '-createdAt', 'roomId', '-roomId']
-  const many = (): Promise<RoomIndex & { store: EventStore }> =>
-    given(async (store) => {
+  const setUpManyRooms = (): Promise<RoomIndex & { store: EventStore }> =>
+    setUp(async (store) => {
       for (let n = 0; n < 25; n += 1) {
         const roomId = `r${String((n * 7) % 25).padStart(2, '0')}`
-        // Few times, so that many rooms share one and a page ends among equals.
+        // Use only a few timestamps, so that page boundaries fall between rooms with the same time.
         await record(store, roomId, roomEvent(n % 5 === 0 ? observed(roomId, 'anna') : created(roomId, 'anna'), n % 4))
       }
     })
 
-  it('given rooms that share their times, when paged in whatever order and size, then all come once, as in one list', async () => {
-    const directory = await many()
+  it('returns each room once for every order and page size, even with equal timestamps', async () => {
+    const roomIndex = await setUpManyRooms()
     for (const sort of sorts) {
-      const whole = idsOf(allOf(directory, { sort }))
-      expect(new Set(whole).size).toBe(25)
+      const allIds = idsOf(allOf(roomIndex, { sort }))
+      expect(new Set(allIds).size).toBe(25)
       for (const limit of [1, 4, 5, 25]) {
-        expect(idsOf(readAllPages((cursor) => directory.listRooms({ sort, limit, ...(cursor && { cursor }) })))).toEqual(whole)
+        expect(idsOf(readAllPages((cursor) => roomIndex.listRooms({ sort, limit, ...(cursor && { cursor }) })))).toEqual(allIds)
       }
     }
   })
 
-  it('given a cursor, when rooms come and change before it is used, then no room that stayed as it was is missed or repeated', async () => {
-    const directory = await many()
-    const whole = idsOf(allOf(directory, { sort: 'updatedAt' }))
-    const first = directory.listRooms({ sort: 'updatedAt', limit: 10 })
-    await record(directory.store, 'r-new', roomEvent(created('r-new', 'anna'), 0))
-    await record(directory.store, whole[0]!, roomEvent(destroyed(whole[0]!), 90))
-    await record(directory.store, whole[9]!, roomEvent(destroyed(whole[9]!), 90))
-    await waitUntilCaughtUp(directory)
+  it('does not skip or repeat unchanged rooms when other rooms change between pages', async () => {
+    const roomIndex = await setUpManyRooms()
+    const allIds = idsOf(allOf(roomIndex, { sort: 'updatedAt' }))
+    const first = roomIndex.listRooms({ sort: 'updatedAt', limit: 10 })
+    await record(roomIndex.store, 'r-new', roomEvent(created('r-new', 'anna'), 0))
+    await record(roomIndex.store, allIds[0]!, roomEvent(destroyed(allIds[0]!), 90))
+    await record(roomIndex.store, allIds[9]!, roomEvent(destroyed(allIds[9]!), 90))
+    await waitUntilCaughtUp(roomIndex)
 
     const cursor = 'nextCursor' in first ? first.nextCursor! : ''
-    const rest = idsOf(itemsOf(directory.listRooms({ sort: 'updatedAt', limit: 500, cursor })))
-    expect(rest.filter((id) => id !== 'r-new')).toEqual([...whole.slice(10), ...[whole[0]!, whole[9]!].toSorted()])
+    const rest = idsOf(itemsOf(roomIndex.listRooms({ sort: 'updatedAt', limit: 500, cursor })))
+    expect(rest.filter((id) => id !== 'r-new')).toEqual([...allIds.slice(10), ...[allIds[0]!, allIds[9]!].toSorted()])
   })
 
-  it('given cursors of another order, another list, or none at all, when used, then they are refused', async () => {
-    const directory = await many()
-    const page = directory.listRooms({ sort: 'updatedAt', limit: 3 })
+  it('rejects malformed cursors and cursors from another list or sort order', async () => {
+    const roomIndex = await setUpManyRooms()
+    const page = roomIndex.listRooms({ sort: 'updatedAt', limit: 3 })
     const cursor = 'nextCursor' in page ? page.nextCursor! : ''
     const garbage = [
       '',
@@ -297,14 +297,14 @@ describe('pages of rooms', () => {
       Buffer.from('null').toString('base64url'),
     ]
     for (const text of garbage) {
-      expect(directory.listRooms({ sort: 'updatedAt', limit: 3, cursor: text })).toEqual(badCursor)
+      expect(roomIndex.listRooms({ sort: 'updatedAt', limit: 3, cursor: text })).toEqual(badCursor)
     }
     for (const sort of sorts.slice(1)) {
-      expect(directory.listRooms({ sort, limit: 3, cursor })).toEqual(badCursor)
+      expect(roomIndex.listRooms({ sort, limit: 3, cursor })).toEqual(badCursor)
     }
-    expect(directory.listOperations({ limit: 3, cursor })).toEqual(badCursor)
-    expect(directory.ownerships('anna', { limit: 3, cursor })).toEqual(badCursor)
-    expect(itemsOf(directory.listRooms({ sort: 'updatedAt', limit: 3, cursor }))).toHaveLength(3)
+    expect(roomIndex.listOperations({ limit: 3, cursor })).toEqual(badCursor)
+    expect(roomIndex.ownerships('anna', { limit: 3, cursor })).toEqual(badCursor)
+    expect(itemsOf(roomIndex.listRooms({ sort: 'updatedAt', limit: 3, cursor }))).toHaveLength(3)
   })
 })
 const badCursor = { refused: 'bad-cursor' }

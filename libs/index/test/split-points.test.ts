@@ -6,16 +6,16 @@ import { createSplitPointReader, createSplitPointWriter } from '../src/split-poi
 import { roomIndexSchema } from '../src/schema.js'
 
 const second = 1_000
-/** Lives of ten facts, a second apart. */
+/** Ten lives of ten facts each, one second apart. */
 const facts: readonly RecordedFact[] = Array.from({ length: 100 }, (_, revision) => {
   const event = revision % 10 === 0 ? created('anna') : revision % 10 === 9 ? destroyed() : updated({ roomName: `${revision}` })
   return event.at(revision * second, {}, { revision })
 })
 const middle = { by: 'revision', first: 45, last: 45, before: '~' } as const
 
-describe('where a room can be cut', () => {
+describe('split points', () => {
   let db: ReturnType<typeof createDerivedFile>
-  const partAround = (request: Parameters<ReturnType<typeof createSplitPointReader>['findSegment']>[1] = middle) => {
+  const segmentAround = (request: Parameters<ReturnType<typeof createSplitPointReader>['findSegment']>[1] = middle) => {
     const { from, to } = createSplitPointReader(db).findSegment('r', request)
     return [from?.revision, to?.revision]
   }
@@ -24,21 +24,21 @@ describe('where a room can be cut', () => {
     createSplitPointWriter(db)({ roomId: 'r', state: foldRoom(facts), previous: undefined, recordedAt: '' })
   })
 
-  it('given lives, when some events are asked for, then the part around them begins and ends between two lives', () => {
-    expect(partAround()).toEqual([30, 60])
-    expect(partAround({ ...middle, first: 0, last: 99 })).toEqual([undefined, undefined])
-    expect(partAround({ ...middle, by: 'life', first: 4, last: 4 })).toEqual([30, 60])
-    expect(partAround({ ...middle, before: facts[60]!.metadata.occurredAt })).toEqual([30, undefined])
+  it('returns a segment that covers the requested range and contains only complete lives', () => {
+    expect(segmentAround()).toEqual([30, 60])
+    expect(segmentAround({ ...middle, first: 0, last: 99 })).toEqual([undefined, undefined])
+    expect(segmentAround({ ...middle, by: 'life', first: 4, last: 4 })).toEqual([30, 60])
+    expect(segmentAround({ ...middle, before: facts[60]!.metadata.occurredAt })).toEqual([30, undefined])
   })
 
-  it('given a cut that was altered in the file, then it does not count', () => {
+  it('ignores a split point that was modified in the file', () => {
     db.exec('UPDATE room_cuts SET life = life + 1 WHERE revision = 30')
-    expect(partAround()).toEqual([undefined, 60])
+    expect(segmentAround()).toEqual([undefined, 60])
   })
 
-  it('given a fact that comes late, then there is no cut behind it any more', () => {
+  it('removes the split points after a late fact', () => {
     const late = updated({ roomName: 'late' }).at(44_500, {}, { revision: 100 })
     createSplitPointWriter(db)({ roomId: 'r', state: foldRoom([...facts, late]), previous: foldRoom(facts), recordedAt: '' })
-    expect(partAround()).toEqual([30, undefined])
+    expect(segmentAround()).toEqual([30, undefined])
   })
 })

@@ -7,51 +7,51 @@ import { createTempDirectory, startTestIndex, openTempStore } from './support/op
 
 const anHour = 3_600_000
 
-describe('stopping', () => {
-  it('given somebody who waits for what will not come, when the index stops, then the wait is over at once', async () => {
+describe('stopping the index', () => {
+  it('resolves pending waits to false immediately', async () => {
     const store = await openTempStore()
-    const directory = await startTestIndex(store)
-    const waiting = directory.waitFor((await store.head()) + 9n, anHour)
-    await directory.stop()
+    const roomIndex = await startTestIndex(store)
+    const waiting = roomIndex.waitFor((await store.head()) + 9n, anHour)
+    await roomIndex.stop()
     expect(await waiting).toBe(false)
   })
 
-  it('given a stopped index, when it is waited for, then the answer comes at once', async () => {
+  it('resolves new waits to false immediately once stopped', async () => {
     const store = await openTempStore()
-    const directory = await startTestIndex(store)
-    await directory.stop()
-    expect(await directory.waitFor((await store.head()) + 9n, anHour)).toBe(false)
+    const roomIndex = await startTestIndex(store)
+    await roomIndex.stop()
+    expect(await roomIndex.waitFor((await store.head()) + 9n, anHour)).toBe(false)
   })
 
-  it('given a batch that hangs at the store, when the index stops, then those who wait are free before it ends', async () => {
+  it('releases waiters without waiting for a hanging read from the store', async () => {
     const store = await openTempStore()
-    let letGo = (): void => {}
-    const hanging = new Promise<readonly never[]>((resolve) => (letGo = () => resolve([])))
-    const directory = await startTestIndex({
+    let release = (): void => {}
+    const hanging = new Promise<readonly never[]>((resolve) => (release = () => resolve([])))
+    const roomIndex = await startTestIndex({
       ...store,
       async *follow() {
         yield* await hanging
       },
     })
-    const waiting = directory.waitFor(9n, anHour)
-    const stopped = directory.stop()
+    const waiting = roomIndex.waitFor(9n, anHour)
+    const stopped = roomIndex.stop()
     expect(await waiting).toBe(false)
-    letGo()
+    release()
     await stopped
   })
 
-  it('given a rebuild that could not make the file, when the index stops, then it stops', async () => {
+  it('stops after a rebuild that could not create the file', async () => {
     const store = await openTempStore()
     const file = join(createTempDirectory(), 'directory.db')
-    const directory = await openRoomIndex({ store, file })
+    const roomIndex = await openRoomIndex({ store, file })
     rmSync(file)
     mkdirSync(file)
-    await expect(directory.rebuild()).rejects.toThrow()
-    await directory.stop()
-    await expect(directory.stop()).resolves.toBeUndefined()
+    await expect(roomIndex.rebuild()).rejects.toThrow()
+    await roomIndex.stop()
+    await expect(roomIndex.stop()).resolves.toBeUndefined()
   })
 
-  it('given tables that cannot be made, when the index is opened, then it fails and leaves no file open', async () => {
+  it('leaves no database open when the tables cannot be created', async () => {
     const store = await openTempStore()
     const opened: DatabaseSync[] = []
     const exec = vi.spyOn(DatabaseSync.prototype, 'exec').mockImplementation(function (this: DatabaseSync, sql: string) {

@@ -8,8 +8,8 @@ import { createTempDirectory, openTempStore } from './support/open.js'
 import { created, record, roomEvent } from './support/room-events.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
 
-/** A log whose followers hear of nothing new until they are hurried. */
-const gatheringForEver = (store: EventLog): EventLog => {
+/** Wraps a log so that its subscribers see new events only after they are woken. */
+const withManualWakeUp = (store: EventLog): EventLog => {
   const growth = createLogGrowthSignal()
   const read = async (after: bigint) => {
     const events = await Array.fromAsync(store.readAll({ after, prefixes: ['room-'] }))
@@ -18,10 +18,10 @@ const gatheringForEver = (store: EventLog): EventLog => {
   return { ...store, wakeFollowers: growth.notify, follow: ({ after, signal } = {}) => followLog({ read, growth, signal: signal! }, after) }
 }
 
-const inThisThread = (store: EventLog, changed?: () => void) =>
-  openIndexWriter({ store, file: join(createTempDirectory(), 'index.db'), changed })
+const inThisThread = (store: EventLog, onStatusChange?: () => void) =>
+  openIndexWriter({ store, file: join(createTempDirectory(), 'index.db'), onStatusChange })
 
-const behindAPort = async (store: EventLog) => {
+const overMessagePort = async (store: EventLog) => {
   const { port1, port2 } = new MessageChannel()
   serveProjectors(port2, async (_log, changed) => ({ store, projectors: { index: await inThisThread(store, () => changed('index')) } }))
   const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
@@ -31,10 +31,10 @@ const behindAPort = async (store: EventLog) => {
 
 it.each([
   ['in this thread', inThisThread],
-  ['in another thread', behindAPort],
-])('given a follower %s that lets events gather, when somebody waits for one, then it reads on', async (_, open) => {
+  ['in another thread', overMessagePort],
+])('wakes a projector %s when a caller waits for a position', async (_, open) => {
   const store = await openTempStore()
-  const follower = await open(gatheringForEver(store))
+  const follower = await open(withManualWakeUp(store))
   onTestFinished(() => follower.stop())
   await follower.start()
   for (const roomId of ['a', 'b']) {

@@ -16,95 +16,98 @@ import type { Refusal } from './refusal.js'
 import { accessStream, accessEventType } from './streams.js'
 
 /**
- * A call that needed a scope of the audit or of administrators.
+ * An API request that required an audit or admin scope.
  * @schemaName Access
  */
 export interface AccessRecord extends JsonObject {
   readonly method: string
-  /** The address as documented, e.g. `/v1/rooms/{roomId}/reconcile`. */
+  /** The route template, such as `/v1/rooms/{roomId}/reconcile`. */
   readonly route: string
-  /** As sent, percent-encoded, without the query. */
+  /** The path as it was sent: percent-encoded and without the query string. */
   readonly path: string
   readonly query: { readonly [name: string]: string }
-  /** As in the answer's `X-Request-Id` and in the log. */
+  /** Matches the response's `X-Request-Id` header and the service's log. */
   readonly requestId: string
   readonly requestedBy: Requester & JsonObject
 }
 
-/** The data of its event. */
+/** The data of an `AuditAccessed` event. */
 type RecordedAccess = AccessRecord & {
   readonly status?: number
   readonly cut?: boolean
-  /** A page of the console read it by itself when it was opened. */
+  /** True if a console page made the request automatically when it was opened. */
   readonly automatic?: boolean
 }
 
-/** An access must match every given field. */
+/** An entry must match every field that is set. */
 export interface AccessFilter {
-  /** Id of the credential. */
+  /** The ID of the credential. */
   readonly by?: string | undefined
   readonly onBehalfOf?: string | undefined
-  /** Calls about this room: it stands in their path or in their filter. */
+  /** Matches requests that have this room ID in their path or query. */
   readonly roomId?: string | undefined
-  /** RFC 3339 in UTC with milliseconds; recorded then or later. */
+  /** Matches entries recorded at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly from?: string | undefined
-  /** Recorded before. */
+  /** Matches entries recorded before this time. */
   readonly to?: string | undefined
-  /** Includes the calls that pages of the console make by themselves. Default: no. */
+  /** Includes the requests that console pages make automatically. Default: false. */
   readonly automatic?: boolean | undefined
 }
 
 /**
- * An access as it is shown; also by the names that release 9db1f1e gave to what it holds.
+ * An entry of the access log. Some values appear under two field names for backward compatibility.
  * @schemaName Access
  */
 export interface AccessLogEntry extends Pick<AccessRecord, 'method' | 'route' | 'query' | 'requestedBy'> {
   readonly recordedAt: string
   readonly at: string
   readonly by: Requester
-  /** Method and address as documented, e.g. `GET /v1/audit/events/{eventId}`. */
+  /** The method and route template, such as `GET /v1/audit/events/{eventId}`. */
   readonly call: string
-  /** As sent, percent-encoded, without the query. */
+  /** The path as it was sent: percent-encoded and without the query string. */
   readonly path: string
-  /** The query: names and values. */
+  /** The query parameters. */
   readonly filter: { readonly [name: string]: string }
-  /** Of the answer: 403 where the credential lacked the scope. Null where the call could change something: it was recorded before it was carried out. */
+  /**
+   * The HTTP status of the response, such as 403 if the credential lacked the scope. It is null for a request that can make changes,
+   * because such a request is recorded before it runs.
+   */
   readonly status: number | null
-  /** As in the answer's `X-Request-Id` and in the log. */
+  /** Matches the response's `X-Request-Id` header and the service's log. */
   readonly requestId: string
   readonly eventId: string
-  /** The call said more than is kept. */
+  /** True if the request was too long and this entry was truncated. */
   readonly cut: boolean
 }
 
-/** Milliseconds by which times in the stream may be out of order: clocks differ, and are set. */
+/** How far timestamps in the stream may be out of order, because clocks differ between instances and get adjusted. */
 const maxClockSkewMs = 3_600_000
 
 /**
- * Reads the newest first, and only as far as `from` and `to` need it.
- * @param before revision; default: from the end on
- * @returns every event that it looks at, with the access if it matches the filter
+ * Reads the access log from newest to oldest, limited to the range that `from` and `to` require.
+ * @param before starts below this revision. By default, reading starts at the end of the stream.
+ * @returns the revision of every scanned event, with its entry if it matches the filter
  */
 async function* readAccesses(store: EventStore, filter: AccessFilter, before?: number) {
   const { from, to } = filter
   const earliest = from === undefined ? -Infinity : Date.parse(from) - maxClockSkewMs
   const latest = to === undefined ? undefined : Date.parse(to) + maxClockSkewMs
   const end =
-    before ?? (latest === undefined ? undefined : await bisectStream(store, accessStream, (event) => millisecondsOf(event) < latest))
+    before ?? (latest === undefined ? undefined : await bisectStream(store, accessStream, (event) => recordedAtMsOf(event) < latest))
   if (end === 0) {
     return
   }
   for await (const event of store.readStream(accessStream, { direction: 'backwards', ...(end !== undefined && { from: end - 1 }) })) {
-    if (millisecondsOf(event) < earliest) {
+    if (recordedAtMsOf(event) < earliest) {
       return
     }
-    const isWanted = event.type === accessEventType && matches(event, filter)
-    yield { revision: event.revision, access: isWanted ? present(event) : undefined }
+    const isMatch = event.type === accessEventType && matches(event, filter)
+    yield { revision: event.revision, access: isMatch ? toEntry(event) : undefined }
   }
 }
 
 const recordedAt = ({ metadata }: RecordedEvent): string => String(metadata['recordedAt'])
-const millisecondsOf = (event: RecordedEvent): number => Date.parse(recordedAt(event))
+const recordedAtMsOf = (event: RecordedEvent): number => Date.parse(recordedAt(event))
 
 const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, automatic = false }: AccessFilter): boolean => {
   const access = event.data as RecordedAccess
@@ -113,18 +116,18 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
     (automatic || !access.automatic) &&
     (by === undefined || access.requestedBy.id === by) &&
     (onBehalfOf === undefined || access.requestedBy.onBehalfOf === onBehalfOf) &&
-    (roomId === undefined || access.query['roomId'] === roomId || roomInPath(access) === roomId) &&
+    (roomId === undefined || access.query['roomId'] === roomId || findRoomIdInPath(access) === roomId) &&
     (from === undefined || at >= from) &&
     (to === undefined || at < to)
   )
 }
 
-const roomInPath = ({ route, path }: AccessRecord): string | undefined => {
-  const part = path.split('/')[route.split('/').indexOf('{roomId}')]
-  return part === undefined ? undefined : unescape(part)
+const findRoomIdInPath = ({ route, path }: AccessRecord): string | undefined => {
+  const segment = path.split('/')[route.split('/').indexOf('{roomId}')]
+  return segment === undefined ? undefined : unescape(segment)
 }
 
-const present = (event: RecordedEvent): AccessLogEntry => {
+const toEntry = (event: RecordedEvent): AccessLogEntry => {
   const { method, route, path, query, requestId, requestedBy, status = null, cut = false } = event.data as RecordedAccess
   return {
     at: recordedAt(event),
@@ -146,47 +149,48 @@ const present = (event: RecordedEvent): AccessLogEntry => {
 
 export type AccessPage = Page<AccessLogEntry>
 
-/** Accesses that one answer looks at, at the most. */
-const maxLookedAt = 20_000
+/** The maximum number of events that are scanned for one page. */
+const maxScannedPerPage = 20_000
 
-/** Records reads of the audit and actions of administrators, in a stream of their own. */
+/** Records audit reads and administrator actions in a dedicated stream. */
 export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
   const append = createAppendOnce(store, { repeats: false })
   return {
     /**
-     * Resolves when it is durable.
-     * @param status of the answer, where it is known already
+     * Resolves when the entry is durable.
+     * @param status is the HTTP status of the response, if it is already known
      * @throws StoreUnavailable
      */
     record: async (access: AccessRecord, status?: number): Promise<void> => {
       const metadata = { ...createActionMetadata(access.requestedBy.id, now), sdkAppId }
-      // A random id: the same call again is another access.
+      // The event ID is random, because a repeated request is a separate access.
       const data = status === undefined ? access : { ...access, status }
       await append(accessStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])
     },
 
-    /** The newest first. A filter that leaves much out gives few items, or none, and still a `nextCursor`. */
+    /** Lists entries, newest first. With a selective filter, a page can be short or empty and still have a `nextCursor`. */
     list: async ({ limit, cursor, ...filter }: AccessFilter & PageRequest): Promise<AccessPage | Refusal> => {
       const [before] = cursor === undefined ? [undefined] : (decodeListCursor(cursor, ['count']) ?? [-1])
       if (before === -1) {
         return { refused: 'bad-cursor' }
       }
       const items: AccessLogEntry[] = []
-      let [looked, last] = [0, 0]
+      let scanned = 0
+      let lastRevision = 0
       for await (const { revision, access } of readAccesses(store, filter, before)) {
-        if (looked === maxLookedAt || (access && items.length === limit)) {
-          return { items, nextCursor: encodeListCursor(last) }
+        if (scanned === maxScannedPerPage || (access && items.length === limit)) {
+          return { items, nextCursor: encodeListCursor(lastRevision) }
         }
         if (access) {
           items.push(access)
         }
-        looked += 1
-        last = revision
+        scanned += 1
+        lastRevision = revision
       }
       return { items, nextCursor: null }
     },
 
-    /** All matching accesses, the newest first. */
+    /** Yields all matching entries, newest first. */
     async *listAll(filter: AccessFilter): AsyncGenerator<AccessLogEntry> {
       for await (const { access } of readAccesses(store, filter)) {
         if (access) {

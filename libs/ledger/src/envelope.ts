@@ -3,21 +3,21 @@ import { v5 as uuidV5 } from 'uuid'
 import { decryptCursor, encryptCursor, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
 import { currentSchemaVersion, toRoomStreamName, type DecidedEvent } from '#room'
 
-/** Namespace of the event ids that this service derives. Fixed for good: ids must repeat across versions. */
-const namespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
+/** The UUID namespace of derived event IDs. Never change it: every release must derive the same IDs. */
+const eventIdNamespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
 
-/** The same parts always give the same id, so what is tried again is recognised. */
-export const deriveId = (...parts: readonly (string | number)[]): string => uuidV5(JSON.stringify(parts), namespace)
+/** Derives a deterministic ID. The same parts always give the same ID, so a retry is recognized as a duplicate. */
+export const deriveId = (...parts: readonly (string | number)[]): string => uuidV5(JSON.stringify(parts), eventIdNamespace)
 
 export interface EnvelopeContext {
   readonly sdkAppId: number
-  /** RFC 3339; never falls within one process. */
+  /** Returns the current time in RFC 3339 format. It never goes backward within a process. */
   readonly now: () => string
 }
 
 /**
- * Adds to a decided event what every event of ours carries from the first day on.
- * @param life the life that a fact belongs to as known now
+ * Adds the standard metadata to a decided event.
+ * @param life is the life that a fact belongs to, as far as is known now
  */
 export const toEventToAppend = (
   { id, event, metadata }: DecidedEvent,
@@ -25,7 +25,7 @@ export const toEventToAppend = (
   life?: number,
 ): EventToAppend => {
   const recordedAt = now()
-  const made = {
+  const envelope = {
     id,
     type: event.type,
     data: event.data as unknown as JsonObject,
@@ -39,13 +39,13 @@ export const toEventToAppend = (
       ...(life !== undefined && { life }),
     } as unknown as JsonObject,
   }
-  // Metadata of a callback is JSON already. That of code or a client may hold `undefined`, which is not stored.
-  return metadata.callback ? made : (JSON.parse(JSON.stringify(made)) as EventToAppend)
+  // A callback's metadata is already plain JSON. Metadata from code or a client may contain `undefined`, which the round trip removes.
+  return metadata.callback ? envelope : (JSON.parse(JSON.stringify(envelope)) as EventToAppend)
 }
 
 /**
- * The metadata of an event that belongs to no room: something that a client of the API did just now.
- * @param by id of its credential
+ * Builds the metadata of an event that records an API client's action at the current time.
+ * @param by is the ID of the client's credential
  */
 export const createActionMetadata = (by: string, now: () => string) => {
   const recordedAt = now()
@@ -61,29 +61,29 @@ export const createActionMetadata = (by: string, now: () => string) => {
 }
 
 const saltBytes = 32
-let pool = Buffer.alloc(0)
+let randomPool = Buffer.alloc(0)
 
-/** 32 random bytes, base64: content can be erased later together with its salt, and every proof still holds. */
+/** Returns 32 random bytes in base64. The salt lets an event's content be erased later, along with the salt, while proofs stay valid. */
 export const createSalt = (): string => {
-  // A call for each would take longer than all else that an event needs beside its JSON.
-  if (pool.length === 0) {
-    pool = randomBytes(saltBytes * 256)
+  // Random bytes are generated in bulk. One call per event would cost more than everything else except serializing the event.
+  if (randomPool.length === 0) {
+    randomPool = randomBytes(saltBytes * 256)
   }
-  const salt = pool.toString('base64', 0, saltBytes)
-  pool = pool.subarray(saltBytes)
+  const salt = randomPool.toString('base64', 0, saltBytes)
+  randomPool = randomPool.subarray(saltBytes)
   return salt
 }
 
-/** Where an event stands, as clients see it: opaque, and the same whichever store holds the ledger. */
+/** Encodes an event's position for clients. The position is opaque and does not depend on which store holds the ledger. */
 export const encodePosition = ({ stream, revision }: Pick<RecordedEvent, 'stream' | 'revision'>): string =>
   encryptCursor(`${revision}@${stream}`)
 
-/** The same of an event of a room. */
+/** Encodes the position of an event in a room's stream. */
 export const encodeRoomPosition = (roomId: string, revision: number): string =>
   encodePosition({ stream: toRoomStreamName(roomId), revision })
 
-/** @returns undefined for anything that `positionOf` did not make */
+/** Returns undefined if the string did not come from `encodePosition`. */
 export const decodePosition = (position: string): { readonly stream: string; readonly revision: number } | undefined => {
-  const found = /^(\d{1,15})@(.+)$/s.exec(decryptCursor(position) ?? '')
-  return found ? { stream: found[2]!, revision: Number(found[1]) } : undefined
+  const match = /^(\d{1,15})@(.+)$/s.exec(decryptCursor(position) ?? '')
+  return match ? { stream: match[2]!, revision: Number(match[1]) } : undefined
 }

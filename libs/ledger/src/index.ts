@@ -1,4 +1,9 @@
-/** The application: what is done with rooms. Returns values, and knows no HTTP. */
+/**
+ * The application layer. It records callbacks, runs operations, reconciles rooms with the vendor, reads histories, and erases accounts.
+ * It knows nothing about HTTP, and returns expected failures as `Refusal` values.
+ *
+ * Start with `room-ledger.ts`, then read `callbacks/receive-callbacks.ts` and `operations/run-operation.ts`.
+ */
 export {
   createAccessLog,
   type AccessRecord,

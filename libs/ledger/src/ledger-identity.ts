@@ -1,14 +1,17 @@
 import { createNonRoomEvent, ledgerStream, type EventLog, type EventStore } from '#store'
 import { evidenceStreams } from './streams.js'
 
-interface Beginning {
+interface LedgerIdentity {
   readonly sdkAppId: number
-  /** The rooms are those of a stand-in of the vendor. Undefined in a ledger of an earlier release, which did not say. */
+  /** True if the rooms come from the sandbox. Undefined for a ledger from an earlier release, which did not record this. */
   readonly isSandbox: boolean | undefined
 }
 
-/** Reads one event, two at the most. @returns undefined when nothing was recorded yet. @throws StoreUnavailable */
-export const readLedgerIdentity = async (store: EventLog): Promise<Beginning | undefined> => {
+/**
+ * Returns the application that the ledger belongs to, or undefined if the ledger is empty. Reads at most two events.
+ * @throws StoreUnavailable
+ */
+export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentity | undefined> => {
   for await (const { data } of store.readStream(ledgerStream, { limit: 1 })) {
     return { sdkAppId: Number(data['sdkAppId']), isSandbox: data['isSandbox'] === true }
   }
@@ -19,19 +22,19 @@ export const readLedgerIdentity = async (store: EventLog): Promise<Beginning | u
 }
 
 /**
- * Records the application that the ledger belongs to, unless it is recorded already. Instances may do so at the same time.
- * @param now RFC 3339
- * @returns the recorded application, for the caller to compare with the wanted one
+ * Records the application that the ledger belongs to, unless that is already recorded. Several instances can call this concurrently.
+ * @param now returns the current time in RFC 3339 format
+ * @returns the recorded identity, which the caller must compare with the expected one
  * @throws StoreUnavailable
  */
-export const initializeLedger = async (store: EventStore, wanted: Beginning, now: () => string): Promise<Beginning> => {
-  const found = await readLedgerIdentity(store)
-  if (found && (found.isSandbox !== undefined || found.sdkAppId !== wanted.sdkAppId)) {
-    return found
+export const initializeLedger = async (store: EventStore, identity: LedgerIdentity, now: () => string): Promise<LedgerIdentity> => {
+  const existing = await readLedgerIdentity(store)
+  if (existing && (existing.isSandbox !== undefined || existing.sdkAppId !== identity.sdkAppId)) {
+    return existing
   }
-  const { sdkAppId, isSandbox = false } = wanted
-  // Its id is random, not derived: it distinguishes ledgers of the same application.
+  const { sdkAppId, isSandbox = false } = identity
+  // The event ID is random, so that it distinguishes ledgers of the same application.
   const { ok } = await store.append(ledgerStream, [createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())], 'noStream')
-  // Another instance was faster: its event counts.
-  return ok ? wanted : ((await readLedgerIdentity(store)) ?? wanted)
+  // If another instance appended first, its identity applies.
+  return ok ? identity : ((await readLedgerIdentity(store)) ?? identity)
 }

@@ -2,11 +2,11 @@ import type { VendorFailure } from '#live-engine'
 import type { AsOf } from '#room'
 
 interface Refusals {
-  /** `isDeleted`: somebody deleted its record at the store. */
+  /** `isDeleted` is true if the room's stream was deleted from the store. */
   'unknown-room': { readonly roomId: string; readonly isDeleted?: boolean }
   'room-not-known-at': { readonly roomId: string; readonly standpoint: AsOf }
   'unknown-operation': { readonly operationId: string }
-  /** No anomaly, or none of that kind, has this as its odd event. */
+  /** The event has no anomaly, or none of the requested kinds. */
   'no-anomaly': { readonly eventId: string }
   'bad-cursor': object
   'bad-position': object
@@ -15,18 +15,18 @@ interface Refusals {
   'idempotency-key-reused': object
   'not-in-quarantine': { readonly eventId: string }
   'still-not-recognised': { readonly why: string }
-  /** Rooms that would bring the account back at once. */
+  /** `roomIds` are the rooms that would immediately record the account again. */
   'account-in-use': { readonly roomIds: readonly string[] }
   'reason-names-account': object
   'unknown-erasure': { readonly erasureId: string }
-  /** -1: the room is not known. */
+  /** `revision` is -1 if the room is unknown. */
   'precondition-failed': { readonly revision: number }
-  /** The vendor did not do it, did not answer, or was not asked. */
+  /** The vendor rejected the call or did not respond, or the call was never sent. */
   'by-vendor': { readonly failure: VendorFailure }
 }
 
-/** Why something is not done, or not shown. It is expected, so it is a value and no error; what a client reads of it is up to the app. */
+/** An expected failure. It is returned as a value instead of thrown, and each app decides how to present it to its clients. */
 export type Refusal = { readonly [Kind in keyof Refusals]: { readonly refused: Kind } & Refusals[Kind] }[keyof Refusals]
 
-export const isRefusal = <Answer>(answer: Answer): answer is Extract<Answer, { readonly refused: string }> =>
-  typeof answer === 'object' && answer !== null && 'refused' in answer
+export const isRefusal = <Result>(result: Result): result is Extract<Result, { readonly refused: string }> =>
+  typeof result === 'object' && result !== null && 'refused' in result

@@ -63,7 +63,7 @@ export const createRoomLedger = (
   let newestPosition = -1n
 
   const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(toRoomStreamName(roomId))).state
-  const loadNewest = async (roomId: string): Promise<RoomState> => (await rooms.load(toRoomStreamName(roomId))).state
+  const loadCurrent = async (roomId: string): Promise<RoomState> => (await rooms.load(toRoomStreamName(roomId))).state
 
   const reportConfirmations = ({ operations }: RoomState, appended: readonly string[]): void => {
     for (const operation of operations) {
@@ -78,7 +78,7 @@ export const createRoomLedger = (
     load,
 
     /** Returns the current room, which may be compacted. Domain functions throw if they need the omitted history. */
-    loadCurrent: loadNewest,
+    loadCurrent: loadCurrent,
 
     unchangedChecks: new UnchangedCheckCache(),
 
@@ -105,7 +105,7 @@ export const createRoomLedger = (
     findOperation: async (roomId: string, operationId: string): Promise<Operation | undefined> => {
       const findIn = ({ operations }: RoomState): Operation | undefined =>
         operations.find((operation) => operation.operationId === operationId)
-      const room = await loadNewest(roomId)
+      const room = await loadCurrent(roomId)
       const operation = findIn(room)
       if (operation || !isCompacted(room)) {
         return operation
@@ -169,7 +169,7 @@ const createRoomAggregates = (
     store,
     initialState: () => initialRoom,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
-    weigh: ({ facts: sorted, operations, calls }) => 1 + sorted.length + operations.length + calls.length,
+    weigh: ({ facts, operations, calls }) => 1 + facts.length + operations.length + calls.length,
     maxWeight: maxCachedItems,
     compaction: {
       compact: compactRoom,

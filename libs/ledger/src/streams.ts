@@ -1,22 +1,22 @@
 import { roomStreamPrefix } from '#room'
 
-/** Callbacks that were not recognised, kept whole, by command. */
+/** Unrecognized callbacks, stored in full, with one stream per command. */
 export const quarantinePrefix = 'callbackQuarantine-'
-/** Callbacks that are no facts of a room and are kept because a setting names their command. */
+/** Callbacks that are not room facts, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
 export const keptCallbackPrefix = 'callbackKept-'
-/** Reads of the audit, and actions of administrators. */
+/** The access log: audit reads and administrator actions. */
 export const accessStream = 'auditAccess'
 export const accessEventType = 'AuditAccessed'
 
-/** Erasures: what, when, why and by whom, but never the account. */
+/** The record of erasures: what was erased, when, why, and by whom. It never contains the account. */
 export const erasuresStream = 'erasures'
-/** Rests of rooms that were emptied because they are old. */
+/** The redacted events of rooms that were emptied by the retention policy. */
 export const emptiedRoomPrefix = 'emptied-'
 
-/** Streams that hold callbacks. */
+/** The streams that contain callbacks. */
 export const callbackStreams = [roomStreamPrefix, quarantinePrefix, keptCallbackPrefix] as const
 
-/** The streams that proofs are made over. A name that ends in `-` stands for all streams that begin so. */
+/** The streams that the Merkle tree covers. A name that ends in `-` is a prefix. */
 export const evidenceStreams = [
   roomStreamPrefix,
   quarantinePrefix,
@@ -26,5 +26,5 @@ export const evidenceStreams = [
   emptiedRoomPrefix,
 ] as const
 
-/** Streams that the projections emit where EventStoreDB runs them. They follow from the rooms' events. */
+/** The streams that the projections emit when they run on EventStoreDB. They are derived from room events. */
 export const emittedPrefixes = ['roomHistory-', 'ownerTrail-'] as const

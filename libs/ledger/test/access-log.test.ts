@@ -15,8 +15,11 @@ describe('the access log', () => {
     log = createAccessLog(store, { sdkAppId: 1, now: () => minute(now) })
   })
 
-  /** One access a minute; the request id is the minute. */
-  const given = async (count: number, of: (n: number) => { id?: string; path?: string; query?: Record<string, string> } = () => ({})) => {
+  /** Records one access per minute, with the minute as its request ID. */
+  const recordAccesses = async (
+    count: number,
+    of: (n: number) => { id?: string; path?: string; query?: Record<string, string> } = () => ({}),
+  ) => {
     for (let n = 0; n < count; n += 1, now += 1) {
       const { id = 'anna', path = '/v1/rooms/r/reconcile', query = {} } = of(now)
       const access = { method: 'POST', route: '/v1/rooms/{roomId}/reconcile', path, query, requestId: String(now) }
@@ -38,29 +41,29 @@ describe('the access log', () => {
     }
   }
 
-  it('given a filter, when it is read page by page, then nothing is missing and nothing comes twice', async () => {
-    await given(12, (n) => ({ id: n % 3 === 0 ? 'ben' : 'anna' }))
+  it('pages through filtered entries without gaps or duplicates', async () => {
+    await recordAccesses(12, (n) => ({ id: n % 3 === 0 ? 'ben' : 'anna' }))
     expect(await pages({ by: 'ben' }, 3)).toEqual([['9', '6', '3'], ['0']])
     expect(await pages({ by: 'ben' }, 4)).toEqual([['9', '6', '3', '0']])
   })
 
-  it('given times, then from is within and to is not', async () => {
-    await given(300)
+  it('treats from as inclusive and to as exclusive', async () => {
+    await recordAccesses(300)
     expect(await pages({ from: minute(100), to: minute(103) }, 2)).toEqual([['102', '101'], ['100']])
     expect(await pages({ to: minute(0) }, 2)).toEqual([[]])
     expect(await pages({ from: minute(299), to: '9999-12-31T23:59:59.999Z' }, 2)).toEqual([['299']])
     expect(await pages({ from: minute(300) }, 2)).toEqual([[]])
   })
 
-  it('given a clock that was set back by less than an hour, then what was recorded in between is found by its time', async () => {
-    await given(200)
+  it('finds entries by time after the clock was set back by less than an hour', async () => {
+    await recordAccesses(200)
     now = 150
-    await given(1)
+    await recordAccesses(1)
     expect(await pages({ from: minute(150), to: minute(151) }, 5)).toEqual([['150', '150']])
   })
 
-  it('given a long log, then one answer looks at a part of it, and a time is found without reading up to it', async () => {
-    await given(1, () => ({ id: 'ben' }))
+  it('limits the events scanned per page, and seeks directly to a time in a long log', async () => {
+    await recordAccesses(1, () => ({ id: 'ben' }))
     const others = Array.from({ length: 20_000 }, (_, n) => ({
       id: `e${n}`,
       type: 'Other',
@@ -72,18 +75,18 @@ describe('the access log', () => {
     expect(await pages({ by: 'ben', to: minute(1) }, 5)).toEqual([['0']])
   })
 
-  it('given a room, then calls are about it that name it in their path or their filter', async () => {
+  it('matches a room ID in either the path or the roomId query parameter', async () => {
     const calls: { path?: string; query?: Record<string, string> }[] = [
       { path: '/v1/rooms/a%2Fb/reconcile' },
       { path: '/v1/rooms/a/reconcile' },
       { query: { roomId: 'a/b' } },
       { query: { q: 'a/b' } },
     ]
-    await given(4, (n) => calls[n]!)
+    await recordAccesses(4, (n) => calls[n]!)
     expect(await pages({ roomId: 'a/b' }, 5)).toEqual([['2', '0']])
   })
 
-  it('given a cursor that none of its pages gave, then it is refused', async () => {
+  it('rejects an invalid cursor', async () => {
     expect(await log.list({ limit: 1, cursor: 'none' })).toEqual({ refused: 'bad-cursor' })
   })
 })

@@ -11,19 +11,19 @@ it('logs a failure in the operation reconciler with its stack and room ID', asyn
   const failInReconciler = (): never => {
     throw new TypeError('room is not iterable')
   }
-  const settlement = createReconciler({
+  const reconciler = createReconciler({
     store: createMemoryStore(),
     roomMutex: { runExclusive: failInReconciler },
     live: { inBackground: () => ({}) },
-    directory: { openOperations: () => [], roomsToAskAbout: () => [] },
+    roomIndex: { openOperations: () => [], roomsToReconcile: () => [] },
     now,
     reconcileRate: 0,
     logger: createTestLogger((entry) => entries.push(entry)),
   } as unknown as ReconcilerDeps)
-  onTestFinished(settlement.stop)
+  onTestFinished(reconciler.stop)
 
-  settlement.start()
-  settlement.scheduleReconcile('live_1')
+  reconciler.start()
+  reconciler.scheduleReconcile('live_1')
 
   await expect
     .poll(() => entries[0])

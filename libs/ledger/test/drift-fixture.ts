@@ -9,25 +9,25 @@ import { createMassDeletionGuard } from '../src/drift/mass-deletion-guard.js'
 import { createDriftHold } from '../src/drift/drift-hold.js'
 import { createDriftScan, type DriftScanDeps } from '../src/drift/drift-scan.js'
 
-type Answer = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
+type RoomInfoResult = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
 export const ownedBy =
   (owner: string) =>
-  (roomId: string): Answer => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {} } })
-export const unreachable = (): Answer => ({ outcome: 'unknown', cause: 'timeout' })
-export const rejectedWith = (errorCode: number) => (): Answer => ({ outcome: 'refused', vendor: { errorCode } })
+  (roomId: string): RoomInfoResult => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {} } })
+export const unreachable = (): RoomInfoResult => ({ outcome: 'unknown', cause: 'timeout' })
+export const rejectedWith = (errorCode: number) => (): RoomInfoResult => ({ outcome: 'refused', vendor: { errorCode } })
 
 export const createRoomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `room-${String(n).padStart(3, '0')}`)
 
-/** A walk over rooms that anna owns, as far as the ledger knows; pages hold two rooms. */
-export const setUpDriftScan = async (roomIds: readonly string[], more: Partial<DriftScanDeps> = {}, store = createMemoryStore()) => {
+/** Sets up a drift scan over rooms that anna owns according to the ledger. The index returns two rooms per page. */
+export const setUpDriftScan = async (roomIds: readonly string[], overrides: Partial<DriftScanDeps> = {}, store = createMemoryStore()) => {
   const now = createClock().timestamp
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   for (const roomId of roomIds) {
     const seen = { roomId, exists: true, owner: 'anna', observedAt: now(), eventId: (name: string) => `${roomId} ${name}` }
     await ledger.record(roomId, (state) => decideObservation(state, seen))
   }
-  const vendor = { says: ownedBy('anna') as (roomId: string) => Answer | Promise<Answer> }
-  const asked: string[] = []
+  const vendor = { respond: ownedBy('anna') as (roomId: string) => RoomInfoResult | Promise<RoomInfoResult> }
+  const checked: string[] = []
   const errors: unknown[] = []
   const found: (readonly [string, readonly RecordedFact[]])[] = []
   const hold = createDriftHold(store, now)
@@ -41,8 +41,8 @@ export const setUpDriftScan = async (roomIds: readonly string[], more: Partial<D
     pauses: { first: 20, max: 40, round: 0, held: 20 },
     live: {
       getRoomInfo: async ({ roomId }: { roomId: string }) => {
-        asked.push(roomId)
-        return vendor.says(roomId)
+        checked.push(roomId)
+        return vendor.respond(roomId)
       },
     } as LiveEngine,
     activeRooms: ({ after }) => roomIds.filter((roomId) => after === undefined || roomId > after).slice(0, 2),
@@ -52,10 +52,10 @@ export const setUpDriftScan = async (roomIds: readonly string[], more: Partial<D
     quietMs: 0,
     onCheck: (_result, roomId, facts) => void (facts.length > 0 && found.push([roomId, facts])),
     onError: (error) => void errors.push(error),
-    ...more,
+    ...overrides,
   })
   onTestFinished(() => drift.stop())
-  return { drift, ledger, vendor, asked, errors, found, hold, held }
+  return { drift, ledger, vendor, checked, errors, found, hold, held }
 }
-export const countChecksPerRoom = (asked: readonly string[]) =>
-  Object.values(Object.groupBy(asked, (roomId) => roomId)).map((looks) => looks!.length)
+export const countChecksPerRoom = (checked: readonly string[]) =>
+  Object.values(Object.groupBy(checked, (roomId) => roomId)).map((looks) => looks!.length)

@@ -6,35 +6,35 @@ import { eventually } from '../../../test/support/eventually.js'
 import type { RoomLedger } from '../src/room-ledger.js'
 import { unreachable, countChecksPerRoom, setUpDriftScan, createRoomIds, ownedBy, rejectedWith } from './drift-fixture.js'
 
-describe('the walk for drift', () => {
-  it('given rooms on several pages, when it walks, then all have their turn before one has a second, round after round', async () => {
-    const { drift, asked } = await setUpDriftScan(createRoomIds(5))
+describe('the drift scan', () => {
+  it('checks every room once per round, across several pages', async () => {
+    const { drift, checked } = await setUpDriftScan(createRoomIds(5))
     drift.start()
-    await eventually(() => asked.length >= 15)
-    expect(asked.slice(0, 15)).toEqual([...createRoomIds(5), ...createRoomIds(5), ...createRoomIds(5)])
+    await eventually(() => checked.length >= 15)
+    expect(checked.slice(0, 15)).toEqual([...createRoomIds(5), ...createRoomIds(5), ...createRoomIds(5)])
     expect(drift.lastRoundMs()).toBeGreaterThan(0)
   })
 
-  it('given a room by chance to begin with, then it goes on behind that one, and comes by the others all the same', async () => {
-    const { drift, asked } = await setUpDriftScan(createRoomIds(5), { randomActiveRoom: () => 'room-002' })
+  it('starts after a random room and still reaches all others', async () => {
+    const { drift, checked } = await setUpDriftScan(createRoomIds(5), { randomActiveRoom: () => 'room-002' })
     drift.start()
-    await eventually(() => asked.length >= 7)
-    expect(asked.slice(0, 7)).toEqual([...createRoomIds(5).slice(3), ...createRoomIds(5)])
+    await eventually(() => checked.length >= 7)
+    expect(checked.slice(0, 7)).toEqual([...createRoomIds(5).slice(3), ...createRoomIds(5)])
   })
 
-  it('given rooms that are as known, when it walks on and on, then nothing is written', async () => {
-    const { drift, asked, ledger, found } = await setUpDriftScan(createRoomIds(3))
+  it('writes nothing for unchanged rooms', async () => {
+    const { drift, checked, ledger, found } = await setUpDriftScan(createRoomIds(3))
     drift.start()
-    await eventually(() => asked.length >= 9)
+    await eventually(() => checked.length >= 9)
     for (const roomId of createRoomIds(3)) {
       expect((await ledger.load(roomId)).facts).toHaveLength(1)
     }
     expect(found).toEqual([])
   })
 
-  it('given rooms that are being imported, then the vendor is asked about them when that has ended', async () => {
+  it('checks imported rooms only after the import has ended', async () => {
     let isImporting = true
-    const { drift, asked, ledger } = await setUpDriftScan(['imported', 'other'], { isImporting: async () => isImporting })
+    const { drift, checked, ledger } = await setUpDriftScan(['imported', 'other'], { isImporting: async () => isImporting })
     const callback = { command: 'c', receivedFrom: 'import', bodySha256: '', contentSha256: '', body: '' }
     const incoming = {
       id: randomUUID(),
@@ -48,15 +48,15 @@ describe('the walk for drift', () => {
       decideFacts(state, [{ ...incoming, fact, actor: { kind: 'account', id: 'anna' }, callback }]).flat(),
     )
     drift.start()
-    await eventually(() => asked.length >= 3)
-    expect(new Set(asked)).toEqual(new Set(['other']))
+    await eventually(() => checked.length >= 3)
+    expect(new Set(checked)).toEqual(new Set(['other']))
     isImporting = false
-    await eventually(() => asked.includes('imported'))
+    await eventually(() => checked.includes('imported'))
   })
 
-  it('given another owner and a room that is gone, then both are facts of reconciliation with the time in which they happened', async () => {
+  it('records a missed owner change and a missed destruction as reconciliation facts with time bounds', async () => {
     const { drift, vendor, ledger, found } = await setUpDriftScan(['given', 'gone', 'same'])
-    vendor.says = (roomId) => (roomId === 'gone' ? rejectedWith(100004)() : ownedBy(roomId === 'given' ? 'ben' : 'anna')(roomId))
+    vendor.respond = (roomId) => (roomId === 'gone' ? rejectedWith(100004)() : ownedBy(roomId === 'given' ? 'ben' : 'anna')(roomId))
     drift.start()
     const gone = await eventually(
       () => ledger.load('gone'),
@@ -76,32 +76,32 @@ describe('the walk for drift', () => {
     expect(found.map(([roomId]) => roomId).toSorted()).toEqual(['given', 'gone'])
   })
 
-  it('given fields that no callback told of, then empty ones are no news, and any other is recorded with all that was seen', async () => {
-    const { drift, vendor, asked, ledger } = await setUpDriftScan(['one'])
-    vendor.says = (roomId) => ({
+  it('ignores empty fields that no callback reported, but records the whole observation once one has a value', async () => {
+    const { drift, vendor, checked, ledger } = await setUpDriftScan(['one'])
+    vendor.respond = (roomId) => ({
       outcome: 'ok',
       vendor: {},
       room: { roomId, owner: 'anna', info: { notice: '', activityStatus: 0, category: [] } },
     })
     drift.start()
-    await eventually(() => asked.length >= 3)
+    await eventually(() => checked.length >= 3)
     expect((await ledger.load('one')).facts).toHaveLength(1)
-    vendor.says = (roomId) => ({
+    vendor.respond = (roomId) => ({
       outcome: 'ok',
       vendor: {},
       room: { roomId, owner: 'anna', info: { notice: 'On air', activityStatus: 0 } },
     })
-    const told = await eventually(
+    const updatedRoom = await eventually(
       () => ledger.load('one'),
       ({ facts: sorted }) => sorted.length > 1,
     )
-    expect(told.facts.at(-1)).toMatchObject({ type: 'RoomObserved', data: { info: { notice: 'On air', activityStatus: 0 } } })
-    // From then on it is known, and that it is taken back is news.
-    vendor.says = (roomId) => ({ outcome: 'ok', vendor: {}, room: { roomId, owner: 'anna', info: { notice: '', activityStatus: 0 } } })
+    expect(updatedRoom.facts.at(-1)).toMatchObject({ type: 'RoomObserved', data: { info: { notice: 'On air', activityStatus: 0 } } })
+    // The field is now known, so clearing it counts as a change.
+    vendor.respond = (roomId) => ({ outcome: 'ok', vendor: {}, room: { roomId, owner: 'anna', info: { notice: '', activityStatus: 0 } } })
     await eventually(async () => (await ledger.load('one')).life?.info.notice === '')
   })
 
-  it('given two instances on one store that find the same, then it stands there once', async () => {
+  it('records a change once when two instances find it', async () => {
     const store = createMemoryStore()
     const one = await setUpDriftScan(createRoomIds(6), {}, store)
     const other = await setUpDriftScan(
@@ -110,13 +110,13 @@ describe('the walk for drift', () => {
       store,
     )
     for (const { vendor, drift } of [one, other]) {
-      vendor.says = async (roomId) => {
+      vendor.respond = async (roomId) => {
         await new Promise((resolve) => setTimeout(resolve, 5))
         return roomId === 'room-003' ? rejectedWith(100004)() : ownedBy('ben')(roomId)
       }
       drift.start()
     }
-    await eventually(() => countChecksPerRoom(one.asked).length === 6 && countChecksPerRoom(other.asked).length === 6)
+    await eventually(() => countChecksPerRoom(one.checked).length === 6 && countChecksPerRoom(other.checked).length === 6)
     await eventually(async () => (await one.ledger.load('room-003')).life?.status === 'destroyed')
     await Promise.all([one.drift.stop(), other.drift.stop()])
     for (const roomId of createRoomIds(6)) {
@@ -125,70 +125,72 @@ describe('the walk for drift', () => {
     }
   })
 
-  it('given a room with an open operation and one that is being looked at, then both are left to others', async () => {
-    const { drift, asked, ledger } = await setUpDriftScan(['busy', 'free', 'taken'], { isBeingReconciled: (roomId) => roomId === 'taken' })
+  it('skips rooms that have an open operation or are already being checked', async () => {
+    const { drift, checked, ledger } = await setUpDriftScan(['busy', 'free', 'taken'], {
+      isBeingReconciled: (roomId) => roomId === 'taken',
+    })
     const command = { operationId: 'op', requestId: 'id', kind: 'change-owner', roomId: 'busy', parameters: { newOwner: 'ben' } } as const
     await ledger.record('busy', (state) => {
       const decision = decideRequest(state, { ...command, requestedBy: { kind: 'apiKey', id: 'k' } })
       return decision.ok ? decision.events : []
     })
     drift.start()
-    await eventually(() => asked.length >= 5)
-    expect(new Set(asked)).toEqual(new Set(['free']))
+    await eventually(() => checked.length >= 5)
+    expect(new Set(checked)).toEqual(new Set(['free']))
   })
 
-  it('given rooms that something was just told of, then they are left to their callbacks', async () => {
+  it('skips rooms that have a recent fact', async () => {
     let pages = 0
     const rooms = createRoomIds(2)
     const activeRooms = ({ after }: { readonly after?: string | undefined }) => ((pages += 1), after === undefined ? rooms : [])
-    const { drift, asked } = await setUpDriftScan(rooms, { quietMs: 60_000, activeRooms })
+    const { drift, checked } = await setUpDriftScan(rooms, { quietMs: 60_000, activeRooms })
     drift.start()
     await eventually(() => pages > 6)
-    expect(asked).toEqual([])
+    expect(checked).toEqual([])
   })
 
-  it('given a vendor that is away, then it asks ever less often, and is back when the vendor is', async () => {
-    const { drift, vendor, asked, ledger } = await setUpDriftScan(createRoomIds(4), {
+  it('backs off while the vendor is unreachable, and recovers when it returns', async () => {
+    const { drift, vendor, checked, ledger } = await setUpDriftScan(createRoomIds(4), {
       rate: 1000,
       pauses: { first: 50, max: 100, round: 0 },
     })
-    vendor.says = unreachable
+    vendor.respond = unreachable
     drift.start()
     const began = performance.now()
-    await eventually(() => asked.length >= 5)
-    // At full pace the fifth look would come after some milliseconds; pauses are 50, then 100 each.
+    await eventually(() => checked.length >= 5)
+    // Without backoff, the fifth check would come within a few milliseconds. The delays are 50 ms and then 100 ms each.
     expect(performance.now() - began).toBeGreaterThan(300)
-    vendor.says = ownedBy('ben')
+    vendor.respond = ownedBy('ben')
     await eventually(async () =>
       (await Promise.all(createRoomIds(4).map((roomId) => ledger.load(roomId)))).every(({ life }) => life?.owner === 'ben'),
     )
   })
 
-  it('given one room that the vendor refuses to show, then the others are looked at at the same pace', async () => {
-    const { drift, vendor, asked } = await setUpDriftScan(createRoomIds(3), { pauses: { first: 60_000, max: 60_000, round: 0 } })
-    vendor.says = (roomId) => (roomId === 'room-001' ? rejectedWith(100006)() : ownedBy('anna')(roomId))
+  it('does not slow down when the vendor rejects the request for one room', async () => {
+    const { drift, vendor, checked } = await setUpDriftScan(createRoomIds(3), { pauses: { first: 60_000, max: 60_000, round: 0 } })
+    vendor.respond = (roomId) => (roomId === 'room-001' ? rejectedWith(100006)() : ownedBy('anna')(roomId))
     drift.start()
-    await eventually(() => asked.length >= 9)
-    expect(countChecksPerRoom(asked.slice(0, 9))).toEqual([3, 3, 3])
+    await eventually(() => checked.length >= 9)
+    expect(countChecksPerRoom(checked.slice(0, 9))).toEqual([3, 3, 3])
   })
 
-  it('given a vendor that is slow, then looks of other rooms do not wait for it, up to a bound', async () => {
-    const { drift, vendor, asked } = await setUpDriftScan(createRoomIds(40), { rate: 2000 })
-    const answers: (() => void)[] = []
-    vendor.says = (roomId) => new Promise((resolve) => void answers.push(() => resolve(ownedBy('anna')(roomId))))
+  it('checks up to 16 rooms concurrently when the vendor is slow', async () => {
+    const { drift, vendor, checked } = await setUpDriftScan(createRoomIds(40), { rate: 2000 })
+    const pendingResponses: (() => void)[] = []
+    vendor.respond = (roomId) => new Promise((resolve) => void pendingResponses.push(() => resolve(ownedBy('anna')(roomId))))
     drift.start()
-    await eventually(() => asked.length >= 16)
+    await eventually(() => checked.length >= 16)
     await new Promise((resolve) => setTimeout(resolve, 50))
-    expect(asked).toHaveLength(16)
-    vendor.says = ownedBy('anna')
-    for (const answer of answers) {
-      answer()
+    expect(checked).toHaveLength(16)
+    vendor.respond = ownedBy('anna')
+    for (const respond of pendingResponses) {
+      respond()
     }
   })
 
-  it('given an index that cannot be read, then it is told, and the walk goes on later', async () => {
+  it('reports an index error and continues later', async () => {
     let broken = true
-    const { drift, asked, errors } = await setUpDriftScan(['one'], {
+    const { drift, checked, errors } = await setUpDriftScan(['one'], {
       activeRooms: () => {
         if (broken) {
           throw new Error('the index is damaged')
@@ -199,122 +201,124 @@ describe('the walk for drift', () => {
     drift.start()
     await eventually(() => errors.length > 0)
     broken = false
-    await eventually(() => asked.length > 0)
+    await eventually(() => checked.length > 0)
   })
 
-  it('given the rate 0, or that it is stopped, then nobody is asked any more', async () => {
+  it('makes no calls at rate 0 or after it is stopped', async () => {
     const off = await setUpDriftScan(createRoomIds(3), { rate: 0 })
     off.drift.start()
-    const { drift, asked } = await setUpDriftScan(createRoomIds(3))
+    const { drift, checked } = await setUpDriftScan(createRoomIds(3))
     drift.start()
-    await eventually(() => asked.length > 2)
+    await eventually(() => checked.length > 2)
     await drift.stop()
-    const before = asked.length
+    const before = checked.length
     await new Promise((resolve) => setTimeout(resolve, 50))
-    expect([asked.length, off.asked]).toEqual([before, []])
+    expect([checked.length, off.checked]).toEqual([before, []])
   })
 
-  const goneAmong = async (ledger: RoomLedger, roomIds: readonly string[]): Promise<number> => {
+  const countDestroyed = async (ledger: RoomLedger, roomIds: readonly string[]): Promise<number> => {
     const rooms = await Promise.all(roomIds.map((roomId) => ledger.load(roomId)))
     return rooms.filter(({ life }) => life?.status === 'destroyed').length
   }
 
-  it('given a vendor that shows no room any more, then nothing is recorded, nobody is asked any more, and it is reported once', async () => {
-    const { drift, vendor, asked, ledger, held, hold } = await setUpDriftScan(createRoomIds(40))
+  it('goes on hold, records nothing, and reports it once when the vendor finds no rooms', async () => {
+    const { drift, vendor, checked, ledger, held, hold } = await setUpDriftScan(createRoomIds(40))
     drift.start()
-    await eventually(() => asked.length >= 80)
-    vendor.says = rejectedWith(100004)
+    await eventually(() => checked.length >= 80)
+    vendor.respond = rejectedWith(100004)
     await eventually(() => held.length > 0)
-    const before = asked.length
+    const before = checked.length
     await new Promise((resolve) => setTimeout(resolve, 100))
-    expect([asked.length, held, await goneAmong(ledger, createRoomIds(40))]).toEqual([before, [40], 0])
+    expect([checked.length, held, await countDestroyed(ledger, createRoomIds(40))]).toEqual([before, [40], 0])
     expect(await hold.read()).toMatchObject({ state: 'held', hold: { missing: 40, looked: 40 }, decision: null })
     expect((await hold.read()).hold!.roomIds.toSorted()).toEqual(createRoomIds(40))
   })
 
-  it.each([10, 11])('given %i rooms that are all missing, then ten are recorded as gone, and eleven are held', async (count) => {
+  it.each([10, 11])('records up to ten missing rooms as gone, and goes on hold for more (%i missing)', async (count) => {
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(count), { randomActiveRoom: () => 'room-005' })
-    vendor.says = rejectedWith(100004)
+    vendor.respond = rejectedWith(100004)
     drift.start()
     const state = await eventually(
-      async () => (await hold.read()).state === 'held' || (await goneAmong(ledger, createRoomIds(count))) === 10,
+      async () => (await hold.read()).state === 'held' || (await countDestroyed(ledger, createRoomIds(count))) === 10,
     )
     expect(state).toBe(true)
-    expect([(await hold.read()).state, await goneAmong(ledger, createRoomIds(count))]).toEqual(count === 10 ? ['running', 10] : ['held', 0])
+    expect([(await hold.read()).state, await countDestroyed(ledger, createRoomIds(count))]).toEqual(
+      count === 10 ? ['running', 10] : ['held', 0],
+    )
   })
 
-  it('given many rooms of which less than a tenth are missing, one behind the other, then they are recorded without a question', async () => {
+  it('records consecutive missing rooms without a hold if they are under a tenth of all rooms', async () => {
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(150), { rate: 1000 })
     const gone = createRoomIds(150).slice(20, 33)
-    let looks = 0
-    vendor.says = (roomId) => ((looks += 1) > 150 && gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
+    let checks = 0
+    vendor.respond = (roomId) => ((checks += 1) > 150 && gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
     drift.start()
-    await eventually(async () => (await goneAmong(ledger, gone)) === gone.length)
+    await eventually(async () => (await countDestroyed(ledger, gone)) === gone.length)
     expect((await hold.read()).state).toBe('running')
   })
 
-  it('given that 252 rooms are accepted, when the others vanish too, then those 252 are recorded, and the others are asked about', async () => {
+  it('records only the accepted rooms, and starts a new hold for rooms that went missing later', async () => {
     const [gone, others] = [createRoomIds(300).slice(0, 252), createRoomIds(300).slice(252)]
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(300), { rate: 2000 })
-    vendor.says = (roomId) => (gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
+    vendor.respond = (roomId) => (gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
     drift.start()
     const first = await eventually(hold.read, ({ state }) => state === 'held')
     expect([first.hold!.missing, first.hold!.roomIds.toSorted()]).toEqual([252, gone])
-    vendor.says = rejectedWith(100004)
+    vendor.respond = rejectedWith(100004)
     await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)
     const second = await eventually(hold.read, ({ state }) => state === 'held')
     expect(second.hold!.roomIds.toSorted()).toEqual(others)
-    expect([await goneAmong(ledger, gone), await goneAmong(ledger, others)]).toEqual([252, 0])
+    expect([await countDestroyed(ledger, gone), await countDestroyed(ledger, others)]).toEqual([252, 0])
     expect(await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)).toBe(false)
   })
 
-  it('given rooms that are accepted, when the vendor does not answer at first, then all are recorded, and nobody is asked again', async () => {
+  it('records all accepted rooms without a new hold when the vendor is unreachable at first', async () => {
     const { drift, vendor, ledger, hold, held } = await setUpDriftScan(createRoomIds(11))
-    vendor.says = rejectedWith(100004)
+    vendor.respond = rejectedWith(100004)
     drift.start()
     const first = await eventually(hold.read, ({ state }) => state === 'held')
-    let looks = 0
-    vendor.says = () => ((looks += 1) <= 11 ? unreachable() : rejectedWith(100004)())
+    let checks = 0
+    vendor.respond = () => ((checks += 1) <= 11 ? unreachable() : rejectedWith(100004)())
     await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)
-    await eventually(async () => held.length > 1 || (await goneAmong(ledger, createRoomIds(11))) === 11)
+    await eventually(async () => held.length > 1 || (await countDestroyed(ledger, createRoomIds(11))) === 11)
     expect(held).toEqual([11])
   })
 
-  it('given rooms that are held, when they are accepted, then those that are missing by then are recorded', async () => {
+  it('records only those accepted rooms that are still missing', async () => {
     const store = createMemoryStore()
     const one = await setUpDriftScan(createRoomIds(40), {}, store)
-    one.vendor.says = rejectedWith(100004)
+    one.vendor.respond = rejectedWith(100004)
     one.drift.start()
     await eventually(() => one.held.length > 0)
     await one.drift.stop()
     expect(await one.hold.decide('accept', { kind: 'apiKey', id: 'admin' })).toBe(true)
 
-    // Another instance, or the same after a restart.
+    // Simulate another instance, or a restart.
     const other = await setUpDriftScan(
       [],
       { activeRooms: ({ after }) => createRoomIds(40).filter((id) => after === undefined || id > after) },
       store,
     )
-    const there = createRoomIds(40).slice(0, 3)
-    other.vendor.says = (roomId) => (there.includes(roomId) ? ownedBy('anna')(roomId) : rejectedWith(100004)())
+    const existingIds = createRoomIds(40).slice(0, 3)
+    other.vendor.respond = (roomId) => (existingIds.includes(roomId) ? ownedBy('anna')(roomId) : rejectedWith(100004)())
     other.drift.start()
-    await eventually(async () => (await goneAmong(other.ledger, createRoomIds(40))) === 37)
+    await eventually(async () => (await countDestroyed(other.ledger, createRoomIds(40))) === 37)
     await eventually(async () => (await other.hold.read()).state === 'running')
-    expect(await goneAmong(other.ledger, there)).toBe(0)
+    expect(await countDestroyed(other.ledger, existingIds)).toBe(0)
   })
 
-  it('given rooms that are held, when that is discarded, then it is held again while they are missing, and goes on when they are back', async () => {
+  it('goes on hold again after a discard while rooms are still missing, and resumes when they are back', async () => {
     const { drift, vendor, ledger, held, hold } = await setUpDriftScan(createRoomIds(20))
-    vendor.says = rejectedWith(100004)
+    vendor.respond = rejectedWith(100004)
     drift.start()
     await eventually(() => held.length === 1)
     await hold.decide('discard', { kind: 'apiKey', id: 'admin' })
     await eventually(() => held.length === 2)
-    vendor.says = ownedBy('ben')
+    vendor.respond = ownedBy('ben')
     await hold.decide('discard', { kind: 'apiKey', id: 'admin' })
     await eventually(async () =>
       (await Promise.all(createRoomIds(20).map((id) => ledger.load(id)))).every(({ life }) => life?.owner === 'ben'),
     )
-    expect([await goneAmong(ledger, createRoomIds(20)), held.length]).toEqual([0, 2])
+    expect([await countDestroyed(ledger, createRoomIds(20)), held.length]).toEqual([0, 2])
   })
 })

@@ -25,7 +25,7 @@ const fact = (revision: number, data: JsonObject, metadata: JsonObject = {}, str
   },
 })
 const eraseIn = (events: readonly RecordedEvent[], account = 'ann') => createEraser({ ...erasure, account }).eraseIn(events)
-const left = (event: RecordedEvent, account?: string) => eraseIn([event], account)[0]?.after
+const eraseEvent = (event: RecordedEvent, account?: string) => eraseIn([event], account)[0]?.after
 
 describe('the stored response of a before-hook', () => {
   const command = 'Live.CallbackBeforeSendGift'
@@ -42,24 +42,24 @@ describe('the stored response of a before-hook', () => {
     ['the response escapes a letter', 'ann', 'ben', String.raw`{"ErrorInfo":"\u0061nn"}`],
     ['the response escapes a Chinese account', '张三', 'ben', String.raw`{"ErrorInfo":"\u5f20\u4e09"}`],
   ])('loses its body when %s', (_, account, sender, responseBody) => {
-    expect(left(storedHook(sender, responseBody), account)?.data).toEqual({ command, response: { status: 200, body: '' } })
+    expect(eraseEvent(storedHook(sender, responseBody), account)?.data).toEqual({ command, response: { status: 200, body: '' } })
   })
 
   it('is unchanged when a numeric account equals its error code', () => {
-    expect(left(storedHook('ben', '{"ErrorCode":102100}'), '102100')).toBeUndefined()
+    expect(eraseEvent(storedHook('ben', '{"ErrorCode":102100}'), '102100')).toBeUndefined()
   })
 })
 
-describe('what names an account', () => {
+describe('finding the account', () => {
   it.each<[string, JsonObject, JsonObject]>([
     ['an owner', { from: 'ann', to: 'ben' }, { from: 'erased:7', to: 'ben' }],
-    ['an account that begins so is another one', { from: 'ann-b', to: 'ann' }, { from: 'ann-b', to: 'erased:7' }],
+    ['an account field, but not in a longer account name', { from: 'ann-b', to: 'ann' }, { from: 'ann-b', to: 'erased:7' }],
     ['a list', { admins: ['carla', 'ann'] }, { admins: ['carla', 'erased:7'] }],
-    ['a room id', { roomId: 'live_ann' }, { roomId: 'live_erased:7' }],
-    ['the cursor that a consumer began from', { from: encryptCursor('7@live_ann') }, { from: encryptCursor('7@live_erased:7') }],
-    ['a text', { info: { roomName: "ann's show, by anna" } }, { info: { roomName: "erased:7's show, by anna" } }],
+    ['a room ID', { roomId: 'live_ann' }, { roomId: 'live_erased:7' }],
+    ['the start cursor of a consumer', { from: encryptCursor('7@live_ann') }, { from: encryptCursor('7@live_erased:7') }],
+    ['free text', { info: { roomName: "ann's show, by anna" } }, { info: { roomName: "erased:7's show, by anna" } }],
     [
-      'names and values of metadata',
+      'metadata keys and values',
       { entries: { 'host-ann': 'ann', owner: 'ann-b' } },
       { entries: { 'host-erased:7': 'erased:7', owner: 'erased:7-b' } },
     ],
@@ -68,20 +68,20 @@ describe('what names an account', () => {
       { requestedBy: { kind: 'oidc', id: 'ann', onBehalfOf: 'ann' } },
       { requestedBy: { kind: 'oidc', id: 'erased:7', onBehalfOf: 'erased:7' } },
     ],
-    ['what people wrote is dropped whole', { to: 'ann', reason: 'Ann moved to Rome', note: 'Her wish' }, { to: 'erased:7', note: '' }],
-    ['an address', { path: '/v1/rooms/live%20ann/x' }, { path: '/v1/rooms/live%20erased%3A7/x' }],
-  ])('given %s, then the alias stands there', (_, data, expected) => {
-    expect(left(fact(0, data))?.data).toEqual(expected)
+    ['an event, and drops its reason and note', { to: 'ann', reason: 'Ann moved to Rome', note: 'Her wish' }, { to: 'erased:7', note: '' }],
+    ['a URL path', { path: '/v1/rooms/live%20ann/x' }, { path: '/v1/rooms/live%20erased%3A7/x' }],
+  ])('replaces the account in %s', (_, data, expected) => {
+    expect(eraseEvent(fact(0, data))?.data).toEqual(expected)
   })
 
-  it.each(['(a+b)', '张三', 'a.b', 'callback', '$&'])('given the account %s, then it alone is replaced', (account) => {
-    const changed = left(fact(0, { to: account, roomId: `live ${account}!`, kind: 'callback' }), account)
+  it.each(['(a+b)', '张三', 'a.b', 'callback', '$&'])('replaces only exact occurrences of the account %s', (account) => {
+    const changed = eraseEvent(fact(0, { to: account, roomId: `live ${account}!`, kind: 'callback' }), account)
     expect(changed?.data).toEqual({ to: 'erased:7', roomId: 'live erased:7!', kind: 'callback' })
     expect(changed?.metadata['source']).toBe('callback')
-    expect(left(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
+    expect(eraseEvent(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
   })
 
-  it('given only the body of the callback names it, then the callback loses its body, its addresses and its hashes', () => {
+  it("removes a callback's body, IP addresses, and hashes if only its body names the account", () => {
     const body = JSON.stringify({ Operator_Account: 'ben', Guests: ['ann'] })
     const callback = {
       command: 'Live.X',
@@ -92,7 +92,7 @@ describe('what names an account', () => {
       body,
       request: { query: 'x', headers: {} },
     }
-    const changed = left(fact(0, { to: 'ben' }, { callback }))!
+    const changed = eraseEvent(fact(0, { to: 'ben' }, { callback }))!
     const hash = expect.stringMatching(/^[\da-f]{64}$/)
     expect(changed.metadata['callback']).toEqual({
       command: 'Live.X',
@@ -102,15 +102,15 @@ describe('what names an account', () => {
       body: '',
     })
     const other = JSON.stringify({ Operator_Account: 'ann-b', Text: 'anna' })
-    expect(left(fact(0, { to: 'ben' }, { callback: { ...callback, body: other } }))).toBeUndefined()
+    expect(eraseEvent(fact(0, { to: 'ben' }, { callback: { ...callback, body: other } }))).toBeUndefined()
   })
 })
 
-describe('what is left of an event', () => {
-  it('given an erased event, then it has its old leaf, no salt, and another id; a second erasure keeps the leaf too', () => {
+describe('an erased event', () => {
+  it('keeps its Merkle leaf across two erasures, but loses its salt and gets a new ID', () => {
     const event = fact(3, { from: 'ann', to: 'ben' })
-    const once = left(event)!
-    const twice = left(once, 'ben')!
+    const once = eraseEvent(event)!
+    const twice = eraseEvent(once, 'ben')!
     expect(toMerkleLeaf(once).leaf).toBe(toMerkleLeaf(event).leaf)
     expect(toMerkleLeaf(twice).leaf).toBe(toMerkleLeaf(event).leaf)
     expect(once.metadata).not.toHaveProperty('salt')
@@ -121,12 +121,12 @@ describe('what is left of an event', () => {
     expect([once.revision, once.position, once.type]).toEqual([event.revision, event.position, event.type])
   })
 
-  it('given a request, then it keeps its id, by which a repetition is recognised', () => {
+  it('keeps its ID if it is a request, so that retries are still recognized', () => {
     const request = fact(0, { operationId: 'o1', parameters: { newOwner: 'ann' }, requestedBy: { kind: 'apiKey', id: 'x' } })
-    expect(left(request)).toMatchObject({ id: request.id, data: { parameters: { newOwner: 'erased:7' } } })
+    expect(eraseEvent(request)).toMatchObject({ id: request.id, data: { parameters: { newOwner: 'erased:7' } } })
   })
 
-  it('given others that refer to it, then they name its new id', () => {
+  it('has its new ID in the events that refer to it', () => {
     const [first, second] = eraseIn([
       fact(0, { to: 'ann' }),
       fact(1, { to: 'ben' }, { $causationId: derivedId(0) }),
@@ -136,14 +136,14 @@ describe('what is left of an event', () => {
     expect(second!.after.id).toBe(second!.before.id)
   })
 
-  it('given what deliveries have kept of an event, then it names the new id', () => {
+  it('has its new ID in delivery records', () => {
     const eraser = createEraser(erasure)
     const [erased] = eraser.eraseIn([fact(0, { to: 'ann' })])
     const attempt = fact(0, { attempts: [{ eventId: derivedId(0) }] }, {}, 'webhook-billing')
     expect(eraser.eraseIn([attempt])[0]?.after.data).toEqual({ attempts: [{ eventId: erased!.after.id }] })
   })
 
-  it('given any events of one moment, then their ids stand in the order in which they stood', () => {
+  it('keeps its ID order relative to simultaneous events', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.uuid({ version: 5 })), { maxLength: 8 }), (facts) => {
         const events = facts.map(([isNamed, id], n) => ({ ...fact(n, { to: isNamed ? 'ann' : 'ben' }), id }))

@@ -15,16 +15,16 @@ const stamp = { sdkAppId: 1, now }
 const by = { kind: 'apiKey', id: 'dpo' } as const
 
 const openStore = async (): Promise<EventStore> => {
-  const folder = mkdtempSync(join(tmpdir(), 'room-ledger-erasures-'))
-  const store = await openSqliteEventStore(join(folder, 'store.db'))
+  const tempDir = mkdtempSync(join(tmpdir(), 'room-ledger-erasures-'))
+  const store = await openSqliteEventStore(join(tempDir, 'store.db'))
   onTestFinished(async () => {
     await store.close()
-    rmSync(folder, { recursive: true })
+    rmSync(tempDir, { recursive: true })
   })
   return store
 }
 
-/** Two rooms of ann's, one of which ben has now, and one of ben's. */
+/** Records three rooms: two created by ann, one of which ben now owns, and one created by ben. */
 const fill = async (store: EventStore): Promise<void> => {
   const ledger = createRoomLedger(store, stamp)
   const at = (minute: number) => `2026-03-26T17:${String(minute).padStart(2, '0')}:00.000Z`
@@ -53,10 +53,10 @@ const erasuresOf = (store: EventStore, derived: Parameters<typeof createErasures
     logger: silentLogger,
   })
 
-/** The store as a process leaves it that ends before the so-manieth change of it. */
-const endingBefore = (store: EventStore, change: number): EventStore => {
+/** Wraps a store so that it fails after the given number of writes, as if the process had crashed. */
+const crashAfter = (store: EventStore, change: number): EventStore => {
   let changes = 0
-  const unlessEnded = () => {
+  const crashIfDue = () => {
     changes += 1
     if (changes > change) {
       throw new Error('ended')
@@ -64,14 +64,14 @@ const endingBefore = (store: EventStore, change: number): EventStore => {
   }
   return {
     ...store,
-    append: async (...given) => (unlessEnded(), store.append(...given)),
-    rewrite: async (events) => (unlessEnded(), store.rewrite!(events)),
+    append: async (...args) => (crashIfDue(), store.append(...args)),
+    rewrite: async (events) => (crashIfDue(), store.rewrite!(events)),
   }
 }
 
 const contentsOf = async (store: EventStore) => (await Array.fromAsync(store.readAll())).map((event) => ({ event, ...toMerkleLeaf(event) }))
 
-it('given an erasure that is not cut off, then derived files work out its rooms anew, and are not rebuilt', async () => {
+it('updates the affected rooms in derived files without a rebuild if the erasure is not interrupted', async () => {
   const store = await openStore()
   await fill(store)
   const derived = { rewrite: vi.fn<() => Promise<void>>(), rebuild: vi.fn<() => Promise<void>>(), compact: async () => undefined }
@@ -82,13 +82,13 @@ it('given an erasure that is not cut off, then derived files work out its rooms 
   expect(derived.rebuild).not.toHaveBeenCalled()
 })
 
-it('given an erasure that ends anywhere on its way, when it goes on, then the account is gone, and a record proves each event', async () => {
-  for (let change = 0, isWhole = false; !isWhole; change += 1) {
+it('resumes an erasure that was interrupted at any write, removes the account, and records each erased event', async () => {
+  for (let change = 0, isComplete = false; !isComplete; change += 1) {
     const store = await openStore()
     await fill(store)
     const leaves = (await contentsOf(store)).map(({ leaf }) => leaf)
-    const first = erasuresOf(endingBefore(store, change))
-    isWhole = await first.erase({ account: 'ann', reason: 'Asked for', by }).then(
+    const first = erasuresOf(crashAfter(store, change))
+    isComplete = await first.erase({ account: 'ann', reason: 'Asked for', by }).then(
       () => true,
       (error: Error) => {
         expect(error.message).toBe('ended')
@@ -96,9 +96,9 @@ it('given an erasure that ends anywhere on its way, when it goes on, then the ac
       },
     )
     await first.waitForCompaction().catch(() => undefined)
-    const again = erasuresOf(store)
-    await again.resume()
-    await again.waitForCompaction()
+    const resumed = erasuresOf(store)
+    await resumed.resume()
+    await resumed.waitForCompaction()
     if (change === 0) {
       continue
     }
@@ -111,7 +111,7 @@ it('given an erasure that ends anywhere on its way, when it goes on, then the ac
     const hashes = erased.map(({ content }) => createHash('sha256').update(content).digest('base64'))
     expect(hashes).toHaveLength(5)
     expect(hashes.filter((hash) => !recorded.includes(hash))).toEqual([])
-    expect(await again.list()).toMatchObject([{ status: 'done', rooms: 3, events: 5 }])
+    expect(await resumed.list()).toMatchObject([{ status: 'done', rooms: 3, events: 5 }])
     const owners = erased.map(({ event }) => (event.data as JsonObject)['owner']).filter((owner) => owner !== undefined)
     expect(new Set(owners)).toEqual(new Set(['erased:1', 'ben']))
   }

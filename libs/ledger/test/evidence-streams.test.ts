@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { isStreamCovered } from '#audit'
 import { evidenceStreams } from '../src/index.js'
 
-describe('the streams that proofs are made over', () => {
+describe('the streams that the Merkle tree covers', () => {
   it.each(['room-r1', 'room-', 'callbackQuarantine-Live.X', 'callbackKept-Live.Y', 'auditAccess', 'erasures'])(
-    'given %s, then it is one, and a store that is asked for the names as prefixes gives it',
+    'include %s, also when they are read as prefixes',
     (stream) => {
       expect(isStreamCovered(evidenceStreams, stream)).toBe(true)
       expect(evidenceStreams.some((name) => stream.startsWith(name))).toBe(true)
@@ -21,7 +21,7 @@ describe('the streams that proofs are made over', () => {
     'Room-r1',
     'consumer-a',
     '$ce-room',
-  ])('given %s, then it is not one', (stream) => {
+  ])('do not include %s', (stream) => {
     expect(isStreamCovered(evidenceStreams, stream)).toBe(false)
   })
 })

@@ -7,7 +7,7 @@ const now = () => '2026-03-26T17:29:16.000Z'
 const sandbox = { sdkAppId: 1, isSandbox: true }
 const real = { sdkAppId: 1, isSandbox: false }
 
-it('given a new ledger, then its first event says whose it is, which no proof is made over, and nobody changes that', async () => {
+it("records a new ledger's identity once, outside the Merkle tree", async () => {
   const store = createMemoryStore()
   expect(await readLedgerIdentity(store)).toBeUndefined()
   expect(await initializeLedger(store, sandbox, now)).toEqual(sandbox)
@@ -19,17 +19,17 @@ it('given a new ledger, then its first event says whose it is, which no proof is
   expect(evidenceStreams.some((name) => event!.stream.startsWith(name))).toBe(false)
 })
 
-it('given instances that begin it at the same time, then they agree', async () => {
+it('returns the same identity to instances that initialize a ledger concurrently', async () => {
   const store = createMemoryStore()
-  const answers = await Promise.all([
+  const identities = await Promise.all([
     initializeLedger(store, real, now),
     initializeLedger(store, sandbox, now),
     initializeLedger(store, real, now),
   ])
-  expect(new Set(answers.map(({ isSandbox }) => isSandbox)).size).toBe(1)
+  expect(new Set(identities.map(({ isSandbox }) => isSandbox)).size).toBe(1)
 })
 
-it('given a ledger of an earlier release, then its rooms tell the application, and who goes on with it says the rest', async () => {
+it('infers the application of a legacy ledger from its events, and records the identity if it matches', async () => {
   const store = createMemoryStore()
   await store.append('room-a', [{ id: randomUUID(), type: 'RoomCreated', data: {}, metadata: { sdkAppId: 1 } }], 'noStream')
   expect(await initializeLedger(store, { sdkAppId: 2, isSandbox: false }, now)).toEqual({ sdkAppId: 1, isSandbox: undefined })

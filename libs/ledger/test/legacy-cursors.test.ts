@@ -5,7 +5,7 @@ import { planLegacyCursorRewrites } from '../src/erasure/legacy-cursors.js'
 
 const plain = (text: string): string => Buffer.from(text).toString('base64url')
 
-it('given places that earlier releases kept for consumers, then they lose their parts of event ids, and nothing else changes', async () => {
+it('masks the event IDs in stored legacy cursors and changes nothing else', async () => {
   const store = createMemoryStore()
   const write = (stream: string, data: JsonObject) => store.append(stream, [createNonRoomEvent('ConsumerPushed', data, '')], 'any')
   const today = encryptCursor('1774546156000.7@a')

@@ -7,19 +7,19 @@ import { foldRoom, isFact, toRoomEvent, toRoomView } from '#room'
 import { createTestReceiver } from './callbacks/receiver.js'
 
 const callbacks = 400
-/** Hours before the callbacks are received; ten in a second. */
+/** The events occur ten per second, hours before their callbacks are received. */
 const series: Series = { run: 'long', shape: 'reused', rooms: 1, startedAt: Date.UTC(2026, 2, 27) }
 const bodyOf = (n: number): string => {
   const callback = callbackAt(series, n)
   return JSON.stringify({ ...callback, EventTime: series.startedAt + n * 100 })
 }
 
-/** The order in which they come: most in their own, some late, some again. */
+/** Generates a delivery order in which most callbacks are on time, some are late, and some are repeated. */
 const deliveries = fc
   .array(fc.record({ n: fc.nat(callbacks - 1), delay: fc.oneof(fc.nat(5), fc.nat(callbacks)), isAgain: fc.boolean() }), { maxLength: 25 })
-  .map((odd) => {
+  .map((deviations) => {
     const order = Array.from({ length: callbacks }, (_, n) => ({ n, at: n }))
-    for (const { n, delay, isAgain } of odd) {
+    for (const { n, delay, isAgain } of deviations) {
       if (isAgain) {
         order.push({ n, at: n + delay + 0.5 })
       } else {
@@ -29,8 +29,8 @@ const deliveries = fc
     return order.toSorted((a, b) => a.at - b.at).map(({ n }) => n)
   })
 
-/** As SQLite does, which finds an event by its id. */
-const withLookUp = (store: EventStore): EventStore => {
+/** Adds lookup by event ID, which the SQLite store supports. */
+const withIdLookup = (store: EventStore): EventStore => {
   const ids = new Set<string>()
   return {
     ...store,
@@ -47,12 +47,12 @@ const withLookUp = (store: EventStore): EventStore => {
   }
 }
 
-describe('a room with a long past', () => {
+describe('a room with a long history', () => {
   it.each([
-    ['finds an event by its id', withLookUp],
-    ['does not', (store: EventStore) => store],
-  ])('given a store that %s and callbacks in any order, then each is recorded once, and the room is that of all facts', async (_, open) => {
-    let reduced = 0
+    ['can look up events by ID', withIdLookup],
+    ['cannot look up events by ID', (store: EventStore) => store],
+  ])('records each callback once and reaches the right state in any delivery order, with a store that %s', async (_, open) => {
+    let compactedRuns = 0
     await fc.assert(
       fc.asyncProperty(deliveries, fc.nat(callbacks), async (order, restartAt) => {
         const store = open(createMemoryStore())
@@ -65,7 +65,7 @@ describe('a room with a long past', () => {
         }
         const room = await ledger.loadCurrent('long-0')
         if (room.snapshot) {
-          reduced += 1
+          compactedRuns += 1
         }
         const events = (await Array.fromAsync(store.readStream('room-long-0'))).map(toRoomEvent)
         expect(events.filter(isFact)).toHaveLength(callbacks)
@@ -74,10 +74,10 @@ describe('a room with a long past', () => {
       }),
       { numRuns: 10 },
     )
-    expect(reduced).toBeGreaterThan(0)
+    expect(compactedRuns).toBeGreaterThan(0)
   })
 
-  it('given a room of hundreds of facts, when one comes in its order, then none of the others is read or held', async () => {
+  it('records in-order facts without reading the stream or keeping old facts in memory', async () => {
     const store = createMemoryStore()
     let read = 0
     const { receive, ledger } = createTestReceiver({

@@ -8,15 +8,15 @@ import { createRoomLedger } from '../src/room-ledger.js'
 import { createOperationReconciler } from '../src/reconciliation/operation-reconciler.js'
 import { eventually } from '../../../test/support/eventually.js'
 
-type Look = LiveEngine['getRoomInfo']
-const noAnswer: Look = async () => ({ outcome: 'unknown', cause: 'timeout' })
-const hanging: Look = () => new Promise(() => {})
-const thereWith =
-  (owner: string): Look =>
+type GetRoomInfo = LiveEngine['getRoomInfo']
+const timingOut: GetRoomInfo = async () => ({ outcome: 'unknown', cause: 'timeout' })
+const hanging: GetRoomInfo = () => new Promise(() => {})
+const ownedBy =
+  (owner: string): GetRoomInfo =>
   async ({ roomId }) => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {} } })
 
-/** A settler beside rooms that each wait for a new owner, in the order of their names; pages are short. */
-const given = async (roomIds: readonly string[], look: (roomId: string) => Look) => {
+/** Starts a reconciler for rooms that each have an open owner change, in the given order. The index returns short pages. */
+const setUp = async (roomIds: readonly string[], vendorFor: (roomId: string) => GetRoomInfo) => {
   const now = createClock().timestamp
   const ledger = createRoomLedger(createMemoryStore(), { sdkAppId: 1, now })
   const open = new Map<string, Operation>()
@@ -28,10 +28,10 @@ const given = async (roomIds: readonly string[], look: (roomId: string) => Look)
     })
     open.set(roomId, state.operations[0]!)
   }
-  const asked: string[] = []
-  const toAskAbout = new Set<string>()
+  const checked: string[] = []
+  const roomsNeedingCheck = new Set<string>()
   const errors: unknown[] = []
-  const settler = createOperationReconciler({
+  const reconciler = createOperationReconciler({
     ledger,
     now,
     roomMutex: new KeyedMutex(),
@@ -43,29 +43,29 @@ const given = async (roomIds: readonly string[], look: (roomId: string) => Look)
     mayRecordAsGone: async () => true,
     live: {
       getRoomInfo: (room: { roomId: string }) => {
-        asked.push(room.roomId)
-        return look(room.roomId)(room)
+        checked.push(room.roomId)
+        return vendorFor(room.roomId)(room)
       },
     } as LiveEngine,
     openOperations: ({ after }) => {
       const all = [...open.values()]
       return all.slice(all.findIndex(({ operationId }) => operationId === after?.operationId) + 1).slice(0, 500)
     },
-    roomsToReconcile: ({ after }) => [...toAskAbout].filter((roomId) => after === undefined || roomId > after).slice(0, 2),
+    roomsToReconcile: ({ after }) => [...roomsNeedingCheck].filter((roomId) => after === undefined || roomId > after).slice(0, 2),
     onError: (error) => void errors.push(error),
   })
-  settler.start()
-  onTestFinished(() => void settler.stop())
+  reconciler.start()
+  onTestFinished(() => void reconciler.stop())
   const ended = async (roomId: string): Promise<boolean> =>
     (await ledger.load(roomId)).operations.every((operation) => !isOperationOpen(operation))
-  return { settler, asked, toAskAbout, errors, ended }
+  return { reconciler, checked, roomsNeedingCheck, errors, ended }
 }
 
 const numbered = (count: number): string[] => Array.from({ length: count }, (_, n) => `old-${String(n).padStart(4, '0')}`)
 
-describe('the settlement', () => {
-  it('given more stuck operations than a page holds, when a younger one is due, then it ends all the same', async () => {
-    const { ended, errors } = await given([...numbered(1100), 'young'], (roomId) => (roomId === 'young' ? thereWith('ben') : noAnswer))
+describe('the operation reconciler', () => {
+  it('resolves a newer operation even if more than a page of older ones is stuck', async () => {
+    const { ended, errors } = await setUp([...numbered(1100), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : timingOut))
     await eventually(
       () => ended('young'),
       (done) => done,
@@ -74,23 +74,23 @@ describe('the settlement', () => {
     expect(errors).toEqual([])
   })
 
-  it('given a vendor that hangs on some rooms, when another one is due, then it does not wait for them', async () => {
-    const { ended } = await given([...numbered(20), 'young'], (roomId) => (roomId === 'young' ? thereWith('ben') : hanging))
+  it('resolves an operation while the vendor hangs on other rooms', async () => {
+    const { ended } = await setUp([...numbered(20), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : hanging))
     await eventually(
       () => ended('young'),
       (done) => done,
     )
   })
 
-  it('given rooms that the log says are to be asked about, when it starts, then each is asked about, on every page', async () => {
-    const { asked, toAskAbout } = await given([], () => thereWith('anna'))
+  it('checks every room that the index lists for reconciliation, across pages', async () => {
+    const { checked, roomsNeedingCheck } = await setUp([], () => ownedBy('anna'))
     for (const roomId of ['a', 'b', 'c', 'd', 'e']) {
-      toAskAbout.add(roomId)
+      roomsNeedingCheck.add(roomId)
     }
     await eventually(
-      async () => asked.toSorted(),
+      async () => checked.toSorted(),
       (rooms) => rooms.length >= 5,
     )
-    expect(asked.toSorted()).toEqual(['a', 'b', 'c', 'd', 'e'])
+    expect(checked.toSorted()).toEqual(['a', 'b', 'c', 'd', 'e'])
   })
 })

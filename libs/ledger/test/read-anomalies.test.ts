@@ -7,8 +7,8 @@ import { isRefusal } from '../src/refusal.js'
 
 const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17) + ms).toISOString()
 
-/** Rooms of so many callbacks each, all of them late. */
-const given = async (rooms: Readonly<Record<string, number>>) => {
+/** Sets up rooms with the given numbers of callbacks, all of which are late. */
+const setUp = async (rooms: Readonly<Record<string, number>>) => {
   const store = createMemoryStore()
   let read = 0
   for (const [roomId, count] of Object.entries(rooms)) {
@@ -62,9 +62,9 @@ const eventsOf = (pages: readonly { items: readonly Anomaly[] }[]) =>
 const named = (count: number, each: number) =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`r${String(i).padStart(5, '0')}`, each]))
 
-describe('a walk for callbacks that the index lacks', () => {
-  it('given more rooms than one answer looks at, then it goes on where it was, and an answer may be empty', async () => {
-    const { walk } = await given(named(450, 1))
+describe('scanning rooms for anomalies with a custom lateness threshold', () => {
+  it('limits the rooms per page and continues from the cursor, even if a page is empty', async () => {
+    const { walk } = await setUp(named(450, 1))
     const pages = await walk(500, ['owner-gap'])
     expect(pages.map(({ items, read }) => [items.length, read])).toEqual([
       [0, 200],
@@ -73,13 +73,13 @@ describe('a walk for callbacks that the index lacks', () => {
     ])
   })
 
-  it('given more events than one answer looks at, then it ends behind the room in which that happens', async () => {
-    const { walk } = await given({ a: 15_000, b: 4_999, c: 2, d: 1 })
+  it('ends a page after the room that exceeds the event limit', async () => {
+    const { walk } = await setUp({ a: 15_000, b: 4_999, c: 2, d: 1 })
     expect((await walk(500, ['owner-gap'])).map(({ read }) => read)).toEqual([20_001, 1])
   })
 
-  it.each([1, 3, 10, 500])('given pages of %i, then each anomaly comes once, in order', async (limit) => {
-    const { walk } = await given({ a: 3, b: 1, c: 0, d: 7, e: 2 })
+  it.each([1, 3, 10, 500])('returns each anomaly once, in order, with a page size of %i', async (limit) => {
+    const { walk } = await setUp({ a: 3, b: 1, c: 0, d: 7, e: 2 })
     const pages = await walk(limit)
     expect(eventsOf(pages)).toEqual(['a-0', 'a-1', 'a-2', 'b-0', 'd-0', 'd-1', 'd-2', 'd-3', 'd-4', 'd-5', 'd-6', 'e-0', 'e-1'])
     for (const { items } of pages) {
@@ -87,22 +87,22 @@ describe('a walk for callbacks that the index lacks', () => {
     }
   })
 
-  it('given no room, then there is nothing', async () => {
-    const { walk } = await given({})
+  it('returns nothing if there are no rooms', async () => {
+    const { walk } = await setUp({})
     expect(eventsOf(await walk(50))).toEqual([])
   })
 })
 
 describe('anomalies of a room without facts', () => {
-  /** The index has one anomaly of the room `asked-for`, and none of the kind that is asked about. */
+  /** The index has one anomaly for the room `asked-for`, but none of the requested kind. */
   const anomalies = createAnomalyLister(createMemoryStore(), {
     roomIds: () => [],
     listAnomalies: ({ roomId, kinds }) => ({ items: roomId === 'asked-for' && !kinds ? [{} as Anomaly] : [], nextCursor: null, total: {} }),
   })
-  const ask = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
+  const listLateCallbacks = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
 
-  it('given that it has an anomaly of another kind, then the list is empty; given none, then the room is not known', async () => {
-    expect(await ask('asked-for')).toMatchObject({ items: [] })
-    expect(await ask('other')).toEqual({ refused: 'unknown-room', roomId: 'other' })
+  it('returns an empty list if the room has an anomaly of another kind, and unknown-room if it has none', async () => {
+    expect(await listLateCallbacks('asked-for')).toMatchObject({ items: [] })
+    expect(await listLateCallbacks('other')).toEqual({ refused: 'unknown-room', roomId: 'other' })
   })
 })

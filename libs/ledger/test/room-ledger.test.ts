@@ -39,7 +39,7 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
   }
 }
 
-describe('the rooms of several instances on one store', () => {
+describe('several instances that share a store', () => {
   it('stores a request once when two instances record it concurrently, and reports one of them as its author', async () => {
     const log = createMemoryStore()
     const store = withBarrier(log, 2)

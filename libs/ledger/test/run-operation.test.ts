@@ -20,11 +20,11 @@ const destroy: Request = {
   waitMs: 0,
 }
 
-/** A runner whose store goes away and comes back on demand, and a vendor that does what it is asked for. */
-const given = () => {
+/** Sets up a runner with a store that can be made unavailable, and a vendor that accepts every command. */
+const setUp = () => {
   const log = createMemoryStore()
   let away = false
-  let goesAway: 'before the outcome' | 'after the outcome' | 'never' = 'never'
+  let failurePoint: 'before the outcome' | 'after the outcome' | 'never' = 'never'
   const fail = () => {
     if (away) {
       throw new StoreUnavailable('away')
@@ -35,7 +35,7 @@ const given = () => {
     append: async (stream, events, expected) => {
       fail()
       const appended = await log.append(stream, events, expected)
-      away = goesAway === 'after the outcome' && events.some(({ type }) => type === 'RequestAccepted')
+      away = failurePoint === 'after the outcome' && events.some(({ type }) => type === 'RequestAccepted')
       return appended
     },
     readStream: async function* (...args) {
@@ -50,7 +50,7 @@ const given = () => {
   const live = { admit: async () => admission } as unknown as LiveEngine
   const callVendor: OperationRequest['callVendor'] = async () => {
     calls.push('destroy-room')
-    away = goesAway === 'before the outcome'
+    away = failurePoint === 'before the outcome'
     return { outcome: 'ok', vendor: { errorCode: 0 } }
   }
   const runner = createOperationRunner({
@@ -71,20 +71,20 @@ const given = () => {
     store,
     refuse: (refused: 'busy' | 'away'): void => void (admission = { refused, retryAfterMs: 2500 }),
     setAway: (is: boolean): void => void (away = is),
-    loseStore: (when: typeof goesAway): void => void (goesAway = when),
+    loseStore: (when: typeof failurePoint): void => void (failurePoint = when),
   }
 }
 
-describe('a command whose store goes away', () => {
-  it('given the vendor was called, when the outcome cannot be written, then the answer is the open operation, never "try again"', async () => {
-    const { run, calls, loseStore } = given()
+describe('running a command while the store is unavailable', () => {
+  it('returns the open operation instead of an error if the outcome cannot be recorded', async () => {
+    const { run, calls, loseStore } = setUp()
     loseStore('before the outcome')
     expect(await run(destroy)).toMatchObject({ kind: 'destroy-room', status: 'requested' })
     expect(calls).toEqual(['destroy-room'])
   })
 
   it('reports a vendor response that could not be recorded', async () => {
-    const { run, unrecorded, loseStore } = given()
+    const { run, unrecorded, loseStore } = setUp()
     await run(destroy)
     expect(unrecorded).toEqual([])
 
@@ -94,43 +94,40 @@ describe('a command whose store goes away', () => {
     expect(unrecorded).toEqual([{ operationId, error: expect.any(StoreUnavailable) }])
   })
 
-  it('given the answer is held back, when the store goes away meanwhile, then the answer is what was known last', async () => {
-    const { run, calls, loseStore } = given()
+  it('returns the last known state if the store fails while waiting for completion', async () => {
+    const { run, calls, loseStore } = setUp()
     loseStore('after the outcome')
     expect(await run({ ...destroy, waitMs: 300 })).toMatchObject({ kind: 'destroy-room' })
     expect(calls).toEqual(['destroy-room'])
   })
 
-  it('given the answer is held back, when the store comes back in time, then the answer is how it stands', async () => {
-    const { run, setAway, loseStore } = given()
+  it('returns the current state if the store recovers while waiting for completion', async () => {
+    const { run, setAway, loseStore } = setUp()
     loseStore('after the outcome')
     setTimeout(() => setAway(false), 300)
     expect(await run({ ...destroy, waitMs: 1500 })).toMatchObject({ status: 'accepted' })
   })
 
-  it('given the request cannot be written, then the vendor is not called, and the caller learns that the store is unavailable', async () => {
-    const { run, calls, setAway } = given()
+  it('throws StoreUnavailable without calling the vendor if the request cannot be recorded', async () => {
+    const { run, calls, setAway } = setUp()
     setAway(true)
     await expect(run(destroy)).rejects.toThrow(StoreUnavailable)
     expect(calls).toEqual([])
   })
 })
 
-describe('a command that the vendor cannot be called for', () => {
-  it.each(['busy', 'away'] as const)(
-    'given it is %s, then it says when to try again, and nothing is written, the key included',
-    async (cause) => {
-      const { run, calls, refuse, store } = given()
-      refuse(cause)
-      const refused = await run({ ...destroy, idempotencyKey: 'k' })
-      expect(refused).toEqual({ refused: 'by-vendor', failure: { outcome: 'held', cause, retryAfterMs: 2500 } })
-      expect(await store.head()).toBe(-1n)
-      expect(calls).toEqual([])
-    },
-  )
+describe('running a command while the vendor cannot be called', () => {
+  it.each(['busy', 'away'] as const)('returns a retry delay and writes nothing, not even the key, if the vendor is %s', async (cause) => {
+    const { run, calls, refuse, store } = setUp()
+    refuse(cause)
+    const refused = await run({ ...destroy, idempotencyKey: 'k' })
+    expect(refused).toEqual({ refused: 'by-vendor', failure: { outcome: 'held', cause, retryAfterMs: 2500 } })
+    expect(await store.head()).toBe(-1n)
+    expect(calls).toEqual([])
+  })
 
-  it('given its key was used before, when it is repeated, then it is answered all the same; with another body it is refused as such', async () => {
-    const { run, calls, refuse } = given()
+  it('still answers a retry with a known key, and rejects the key with a different body', async () => {
+    const { run, calls, refuse } = setUp()
     const first = (await run({ ...destroy, idempotencyKey: 'k' })) as Operation
     refuse('away')
     expect(await run({ ...destroy, idempotencyKey: 'k' })).toMatchObject({ operationId: first.operationId, status: 'accepted' })
@@ -139,17 +136,17 @@ describe('a command that the vendor cannot be called for', () => {
     expect(calls).toEqual(['destroy-room'])
   })
 
-  it('given too many wait for the same room, then the next is refused, and other rooms are not concerned', async () => {
+  it("rejects a command when its room's queue is full, without affecting other rooms", async () => {
     let open = (): void => undefined
-    const turns = createCommandQueue(new KeyedMutex(), 2)
-    const first = turns('r', () => new Promise<void>((resolve) => void (open = resolve)))
-    const second = turns('r', async () => 'second')
-    expect(await turns('r', async () => 'third')).toMatchObject({ refused: 'by-vendor', failure: { cause: 'busy' } })
-    expect(await turns('other', async () => 'other')).toBe('other')
+    const enqueue = createCommandQueue(new KeyedMutex(), 2)
+    const first = enqueue('r', () => new Promise<void>((resolve) => void (open = resolve)))
+    const second = enqueue('r', async () => 'second')
+    expect(await enqueue('r', async () => 'third')).toMatchObject({ refused: 'by-vendor', failure: { cause: 'busy' } })
+    expect(await enqueue('other', async () => 'other')).toBe('other')
     open()
     await first
     expect(await second).toBe('second')
-    expect(await turns('r', async () => 'fourth')).toBe('fourth')
+    expect(await enqueue('r', async () => 'fourth')).toBe('fourth')
   })
 })
 
@@ -163,7 +160,7 @@ describe('an Idempotency-Key that release 9db1f1e recorded', () => {
 
   /** That release stored the header without decoding it, and left the person out of the claim. */
   const recordLegacyOperation = async (header: string) => {
-    const { run, store, calls } = given()
+    const { run, store, calls } = setUp()
     const operationId = deriveOperationId(destroy.requestedBy, 'k')
     const now = new Date().toISOString()
     const { requestedBy } = requestFor(header)
@@ -195,7 +192,7 @@ describe('an Idempotency-Key that release 9db1f1e recorded', () => {
   })
 
   it('does not cause the names in newer operations to be decoded twice', async () => {
-    const { run } = given()
+    const { run } = setUp()
     await run(requestFor('%41nn'))
 
     expect(await run(requestFor('Ann'))).toEqual(reused)

@@ -8,33 +8,33 @@ import { createRoomLedger } from '../src/room-ledger.js'
 import { createOperationReconciler } from '../src/reconciliation/operation-reconciler.js'
 import { eventually } from '../../../test/support/eventually.js'
 
-type Answer = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
+type RoomInfoResult = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
 const roomId = 'r'
-const thereWith = (owner: string, notice?: string): Answer => ({
+const ownedBy = (owner: string, notice?: string): RoomInfoResult => ({
   outcome: 'ok',
   vendor: {},
   room: { roomId, owner, info: { ...(notice !== undefined && { notice }) } },
 })
-const noAnswer: Answer = { outcome: 'unknown', cause: 'timeout' }
-const secondLookMs = 600
-/** The settlement looks for what is due only a few times a second. */
+const timeout: RoomInfoResult = { outcome: 'unknown', cause: 'timeout' }
+const secondCheckMs = 600
+/** The reconciler polls for due operations only a few times a second. */
 const tickMs = 300
 
 /**
- * Settlers beside a room of anna's with one accepted operation.
- * @param look what the vendor says the nth time, from 0
+ * Runs reconcilers for a room that anna owns, until its one accepted operation ends.
+ * @param respond returns the vendor's response to the nth check, counting from 0
  */
-const given = async (
+const runScenario = async (
   kind: OperationKind,
   parameters: OperationParameters,
-  look: (n: number, ledger: ReturnType<typeof createRoomLedger>) => Answer | Promise<Answer>,
+  respond: (n: number, ledger: ReturnType<typeof createRoomLedger>) => RoomInfoResult | Promise<RoomInfoResult>,
   { confirmationMs = 0, instances = 1 } = {},
 ) => {
   const now = createClock().timestamp
   const store = createMemoryStore()
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   const command = { operationId: 'op', requestId: 'request', kind, roomId, parameters, requestedBy: { kind: 'apiKey', id: 'k' } } as const
-  await ledger.record(roomId, (state) => tell(state, { type: 'RoomCreated', data: { roomId, owner: 'anna', info: {} } }, now()))
+  await ledger.record(roomId, (state) => decideCallback(state, { type: 'RoomCreated', data: { roomId, owner: 'anna', info: {} } }, now()))
   await ledger.record(roomId, (state) => {
     const decision = decideRequest(state, command)
     return decision.ok ? decision.events : []
@@ -43,10 +43,10 @@ const given = async (
   await ledger.record(roomId, (state) => decideOutcome(state, 'accepted', accepted))
   const operation = async () => (await ledger.load(roomId)).operations[0]!
   const open = [await operation()]
-  const looks: number[] = []
+  const checks: number[] = []
   const errors: unknown[] = []
   const began = performance.now()
-  const settlers = Array.from({ length: instances }, () =>
+  const reconcilers = Array.from({ length: instances }, () =>
     createOperationReconciler({
       ledger: createRoomLedger(store, { sdkAppId: 1, now }),
       now,
@@ -57,11 +57,11 @@ const given = async (
       callMs: 0,
       isImporting: async () => false,
       mayRecordAsGone: async () => true,
-      secondCheckMs: secondLookMs,
+      secondCheckMs,
       live: {
         getRoomInfo: async () => {
-          looks.push(performance.now())
-          return look(looks.length - 1, ledger)
+          checks.push(performance.now())
+          return respond(checks.length - 1, ledger)
         },
       } as unknown as LiveEngine,
       openOperations: ({ after }) => (after ? [] : open),
@@ -69,18 +69,18 @@ const given = async (
       onError: (error) => void errors.push(error),
     }),
   )
-  for (const settler of settlers) {
-    settler.start()
+  for (const reconciler of reconcilers) {
+    reconciler.start()
   }
-  const stop = () => Promise.all(settlers.map((settler) => settler.stop()))
+  const stop = () => Promise.all(reconcilers.map((reconciler) => reconciler.stop()))
   onTestFinished(() => void stop())
   const ended = await eventually(operation, ({ status }) => status !== 'accepted')
   const tookMs = performance.now() - began
   await stop()
   const { facts: sorted, calls } = await ledger.load(roomId)
-  return { ended, looks, sorted, rejections: calls.filter(({ type }) => type === 'RequestRejected'), errors, tookMs }
+  return { ended, checks, sorted, rejections: calls.filter(({ type }) => type === 'RequestRejected'), errors, tookMs }
 }
-const tell = (state: Parameters<typeof decideFact>[0], fact: Fact, occurredAt: string) =>
+const decideCallback = (state: Parameters<typeof decideFact>[0], fact: Fact, occurredAt: string) =>
   decideFact(state, {
     id: `told at ${occurredAt}`,
     fact,
@@ -94,19 +94,19 @@ const tell = (state: Parameters<typeof decideFact>[0], fact: Fact, occurredAt: s
 const notDone = { status: 'rejected', cause: 'accepted-but-not-done', vendor: { errorCode: 0, requestId: 'v' }, confirmation: null }
 const toBen = ['change-owner', { newOwner: 'ben' }] as const
 
-describe('an accepted operation that a look contradicts', () => {
-  it('given that a second look does too, then it is rejected, after two looks and no more', async () => {
-    const { ended, looks, sorted } = await given(...toBen, () => thereWith('anna'))
+describe('an accepted operation that a check contradicts', () => {
+  it('is rejected after exactly two contradicting checks', async () => {
+    const { ended, checks, sorted } = await runScenario(...toBen, () => ownedBy('anna'))
     expect(ended).toMatchObject(notDone)
-    expect(looks).toHaveLength(2)
-    expect(looks[1]! - looks[0]!).toBeGreaterThanOrEqual(secondLookMs - 1)
-    expect(looks[1]! - looks[0]!).toBeLessThan(secondLookMs + 2 * tickMs)
-    // The room is as the ledger had it: there was nothing to be found.
+    expect(checks).toHaveLength(2)
+    expect(checks[1]! - checks[0]!).toBeGreaterThanOrEqual(secondCheckMs - 1)
+    expect(checks[1]! - checks[0]!).toBeLessThan(secondCheckMs + 2 * tickMs)
+    // The room matches the ledger, so the checks record no facts.
     expect(sorted.map(({ type }) => type)).toEqual(['RoomCreated'])
   })
 
-  it('given that the looks find it otherwise than the ledger has it, then that is recorded once, and not as its doing', async () => {
-    const { ended, sorted } = await given(...toBen, () => thereWith('eva'))
+  it('is not credited with a different change that the checks find, which is recorded once', async () => {
+    const { ended, sorted } = await runScenario(...toBen, () => ownedBy('eva'))
     expect(ended).toMatchObject(notDone)
     const found = sorted.slice(1).map(({ type, metadata: { source, operationId } }) => [type, source, operationId])
     expect(found).toEqual([
@@ -115,8 +115,8 @@ describe('an accepted operation that a look contradicts', () => {
     ])
   })
 
-  it('given several instances side by side, then it is rejected once', async () => {
-    const { ended, rejections, errors } = await given(...toBen, () => thereWith('anna'), { instances: 3 })
+  it('is rejected only once when several instances check it', async () => {
+    const { ended, rejections, errors } = await runScenario(...toBen, () => ownedBy('anna'), { instances: 3 })
     expect(ended).toMatchObject(notDone)
     expect(rejections.map(({ data }) => data)).toEqual([
       { operationId: 'op', vendor: { errorCode: 0, requestId: 'v' }, cause: ended.cause },
@@ -124,36 +124,38 @@ describe('an accepted operation that a look contradicts', () => {
     expect(errors).toEqual([])
   })
 
-  it('given that the second look shows it done, then it is confirmed', async () => {
-    const { ended, looks } = await given(...toBen, (n) => thereWith(n === 0 ? 'anna' : 'ben'))
-    expect([ended.status, ended.confirmation?.unverified, looks.length]).toEqual(['confirmed', undefined, 2])
+  it('is confirmed if the second check shows that it was carried out', async () => {
+    const { ended, checks } = await runScenario(...toBen, (n) => ownedBy(n === 0 ? 'anna' : 'ben'))
+    expect([ended.status, ended.confirmation?.unverified, checks.length]).toEqual(['confirmed', undefined, 2])
   })
 
-  it('given no answer the second time, then another one decides', async () => {
-    const { ended, looks } = await given(...toBen, (n) => (n === 1 ? noAnswer : thereWith('anna')))
-    expect([ended.status, looks.length]).toEqual(['rejected', 3])
+  it('is checked a third time if the second check gets no response', async () => {
+    const { ended, checks } = await runScenario(...toBen, (n) => (n === 1 ? timeout : ownedBy('anna')))
+    expect([ended.status, checks.length]).toEqual(['rejected', 3])
   })
 
-  it('given that something is told while the vendor is asked, then that look counts for nothing', async () => {
-    const { ended, looks } = await given(...toBen, async (n, ledger) => {
+  it('is checked again if a callback arrives during a check', async () => {
+    const { ended, checks } = await runScenario(...toBen, async (n, ledger) => {
       const info = { roomName: `at ${n}` }
       if (n < 2) {
-        await ledger.record(roomId, (state) => tell(state, { type: 'RoomUpdated', data: { roomId, info } }, new Date().toISOString()))
+        await ledger.record(roomId, (state) =>
+          decideCallback(state, { type: 'RoomUpdated', data: { roomId, info } }, new Date().toISOString()),
+        )
       }
-      return thereWith('anna')
+      return ownedBy('anna')
     })
-    expect([ended.status, looks.length]).toEqual(['rejected', 4])
+    expect([ended.status, checks.length]).toEqual(['rejected', 4])
   })
 
-  it('given a look that no callback can replace, then it is not given up before its time for a callback is over', async () => {
-    const { ended, looks, tookMs } = await given('update-room', { notice: 'n' }, () => thereWith('anna', ''), { confirmationMs: 1500 })
-    expect([ended.status, looks.length]).toEqual(['rejected', 2])
-    expect(looks[1]! - looks[0]!).toBeGreaterThan(secondLookMs + tickMs)
+  it('is not rejected before the confirmation timeout, even if no callback can confirm it', async () => {
+    const { ended, checks, tookMs } = await runScenario('update-room', { notice: 'n' }, () => ownedBy('anna', ''), { confirmationMs: 1500 })
+    expect([ended.status, checks.length]).toEqual(['rejected', 2])
+    expect(checks[1]! - checks[0]!).toBeGreaterThan(secondCheckMs + tickMs)
     expect(tookMs).toBeGreaterThanOrEqual(1400)
   })
 
-  it('given a look that says nothing of what was asked, then one is enough, and that is named', async () => {
-    const { ended, looks } = await given('update-room', { notice: 'n' }, () => thereWith('anna'))
-    expect([ended.status, ended.confirmation?.unverified, looks.length]).toEqual(['confirmed', ['notice'], 1])
+  it('is confirmed as unverified after one check if the vendor omits the requested field', async () => {
+    const { ended, checks } = await runScenario('update-room', { notice: 'n' }, () => ownedBy('anna'))
+    expect([ended.status, ended.confirmation?.unverified, checks.length]).toEqual(['confirmed', ['notice'], 1])
   })
 })

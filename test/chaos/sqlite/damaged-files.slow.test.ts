@@ -68,8 +68,8 @@ describe('the program on damaged files', () => {
     }
     const program = start()
     const url = await urlOf(program)
-    expect(program.stdout()).toMatch(/directory\.db was altered since it was closed\. Rebuilding it from the event log/)
-    expect(program.stdout()).toMatch(/audit\.db was altered since it was closed\. Rebuilding it from the event log/)
+    expect(program.stdout()).toMatch(/directory\.db was modified after it was closed\. Rebuilding it from the event log/)
+    expect(program.stdout()).toMatch(/audit\.db was modified after it was closed\. Rebuilding it from the event log/)
     await eventually(
       () => callWith(secret)(`${url}/v1/rooms/${roomId}/history`, 'GET'),
       ({ body }) => body.items?.length === 5,

@@ -88,7 +88,7 @@ describe('POST /v1/callbacks/import', () => {
     )
     expect(results).toEqual([
       { result: 'rejected', why: 'the line is not JSON' },
-      { result: 'rejected', why: 'body must be an object, or its text as it was received' },
+      { result: 'rejected', why: 'body must be an object, or a string with the original request body' },
       { result: 'quarantined', why: 'not a JSON object' },
       { result: 'recorded' },
       { result: 'quarantined', why: expect.any(String) },

@@ -65,7 +65,7 @@ describe('settings that only the file system or network can validate', () => {
     expect(existsSync(join(folder(), 'kept', 'room-ledger.db'))).toBe(false)
     const opened = start({ ...settings, EVENT_STORE_URL: store! })
     await opened.shows(/\/stream\n/)
-    expect(opened.stdout()).not.toMatch(/was altered since it was closed/)
+    expect(opened.stdout()).not.toMatch(/was modified after it was closed/)
   })
 
   it('reports invalid settings before it starts a sandbox', async () => {

@@ -40,7 +40,7 @@ export const createLocalAdopter = async (env: Environment): Promise<Adopter> => 
   return {
     adopt: async (roomId) => {
       const result = await reconcileRoom(parts, roomId)
-      if (result.outcome !== 'looked') {
+      if (result.outcome !== 'checked') {
         return failedHere(result.failure)
       }
       return { outcome: !result.exists ? 'absent' : result.adopted ? 'adopted' : 'known' }

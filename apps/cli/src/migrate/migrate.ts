@@ -73,7 +73,7 @@ const open = async (option: StoreOption, settings: EventStoreSettings): Promise<
     if (settings.kind === 'eventstoredb') {
       await (await openStore(settings, { logger })).store.close()
     }
-    return (await openStore(settings, { logger, patience: patienceUnderWayMs })).store
+    return (await openStore(settings, { logger, retryForMs: patienceUnderWayMs })).store
   } catch (error) {
     throw new UserError(`${option} ${describeEventStore(settings)}: ${(error as Error).message}`, { cause: error })
   }

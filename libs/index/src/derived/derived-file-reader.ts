@@ -5,67 +5,70 @@ import type { DerivedFileOptions } from './derived-file.js'
 import type { Projector } from './projector.js'
 
 /**
- * Reads a derived file over a connection of its own, beside the one that keeps it, perhaps in another thread.
- * @param keeper keeps the file; it ends with the reader
- * @param open prepares what reads the file; called again whenever the file was replaced
+ * Reads a derived file over a separate connection from the projector's, which may be in another thread.
+ * @param projector writes the file. Stopping the reader also stops the projector.
+ * @param createReader prepares the queries. It is called again whenever the file has been replaced.
  */
 export const openDerivedFileReader = <Reader>(
-  keeper: Projector,
+  projector: Projector,
   { file, store, logger }: DerivedFileOptions,
-  open: (db: DatabaseSync) => Reader,
+  createReader: (db: DatabaseSync) => Reader,
 ) => {
-  let opened: { readonly db: DatabaseSync; readonly reader: Reader; readonly fileId: string } | undefined
+  let connection: { readonly db: DatabaseSync; readonly reader: Reader; readonly fileId: string } | undefined
   let isClosed = false
   let isRebuilding = false
 
   const close = (): void => {
-    opened?.db.close()
-    opened = undefined
+    connection?.db.close()
+    connection = undefined
   }
   const currentReader = (): Reader => {
     if (isClosed) {
       throw new StoreUnavailable(`${file} was closed`)
     }
-    const { fileId } = keeper.status()
-    return opened?.fileId === fileId ? opened.reader : reopen(fileId)
+    const { fileId } = projector.status()
+    return connection?.fileId === fileId ? connection.reader : reopen(fileId)
   }
   const reopen = (fileId: string): Reader => {
     close()
     using _ = acquireFileSwapLock()
     const db = new DatabaseSync(file, { readOnly: true, timeout: 2_000 })
-    opened = { db, reader: open(db), fileId }
-    return opened.reader
+    connection = { db, reader: createReader(db), fileId }
+    return connection.reader
   }
-  const rebuild = async (damage: unknown): Promise<void> => {
+  const rebuild = async (cause: unknown): Promise<void> => {
     if (isRebuilding) {
       return
     }
     isRebuilding = true
-    logger?.warn({ file, err: damage }, `${file} is damaged. Rebuilding it from the event log`)
-    await keeper.rebuild().catch((err: unknown) => logger?.warn({ file, err }, `Could not rebuild ${file}`))
+    logger?.warn({ file, err: cause }, `${file} is damaged. Rebuilding it from the event log`)
+    await projector.rebuild().catch((err: unknown) => logger?.warn({ file, err }, `Could not rebuild ${file}`))
     isRebuilding = false
   }
 
   return {
-    ...keeper,
+    ...projector,
     status: () => {
-      const { position, caughtUp } = keeper.status()
+      const { position, caughtUp } = projector.status()
       return { position, caughtUp: caughtUp && !isRebuilding }
     },
-    /** Another one after each time that the file was replaced. */
-    fileId: (): string => keeper.status().fileId,
-    /** Waits for what is in the log at this moment; `false` when it is not in within so many milliseconds. @throws StoreUnavailable */
-    catchUp: async (timeoutMs: number): Promise<boolean> => keeper.waitFor(await store.head(), timeoutMs),
+    /** Returns an ID that changes whenever the file is replaced or its rows are rewritten. */
+    fileId: (): string => projector.status().fileId,
+    /**
+     * Waits until the file has reached the current end of the log. Returns false on timeout.
+     * @throws StoreUnavailable
+     */
+    catchUp: async (timeoutMs: number): Promise<boolean> => projector.waitFor(await store.head(), timeoutMs),
     stop: async (): Promise<void> => {
-      // First, so that the keeper closes the file as the last one and in good order.
+      // Close the reader first, so that the projector holds the last connection and can shut the file down cleanly.
       isClosed = true
       close()
-      await keeper.stop()
+      await projector.stop()
     },
-    /** Reads the content. Where the file turns out to be damaged, the call fails and the file is rebuilt. */
-    read: <Answer>(question: (reader: Reader) => Answer): Answer => {
+    /** Runs a query. If the file turns out to be corrupt, the query throws and a rebuild starts. */
+    read: <Result>(query: (reader: Reader) => Result): Result => {
       try {
-        return question(currentReader())
+        return query(currentReader())
       } catch (error) {
         if (isSqliteCorruptionError(error)) {
           void rebuild(error)

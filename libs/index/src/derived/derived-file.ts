@@ -14,89 +14,87 @@ import {
 } from '#store/sqlite-file'
 import { isBuiltFromStore, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
 
-/** The tables of a derived file, beside its checkpoint. */
+/** The tables of a derived file, not including the checkpoint table. */
 export interface DerivedFileSchema {
-  /** Grows with every change of the tables, or of what belongs into them: a file of another version is rebuilt. */
+  /** Increment this whenever the tables or their contents change. A file with a different version is rebuilt. */
   readonly formatVersion: number
-  /** SQL that makes them. */
+  /** The SQL that creates the tables. */
   readonly tables: string
 }
 
 export interface DerivedFileOptions {
-  /** It and its directory are made when missing. One process alone can have it open. */
+  /** The path of the file. The file and its directory are created if missing. Only one process can have it open. */
   readonly file: string
   readonly store: EventLog
   readonly logger?: Logger
 }
 
 /**
- * Opens a SQLite file that can be computed from the log at any time: it is never the only copy of anything. One that cannot be
- * trusted (missing, damaged, altered, of another version, computed from another log) is replaced by an empty one, and `log` gets
- * the reason.
- *
+ * Opens a SQLite file that can be rebuilt from the event log at any time, so it never holds the only copy of anything. If the file is
+ * missing, corrupt, or modified, has a different version, or was built from a different log, it is replaced with an empty one. The reason
+ * for discarding a file is logged.
  * @throws StoreUnavailable
- * @throws Error when another process has it open, or nothing can be written there
+ * @throws Error if another process has the file open, or its directory is not writable
  */
-export const openDerivedFile = async (options: DerivedFileOptions, tables: DerivedFileSchema) => {
+export const openDerivedFile = async (options: DerivedFileOptions, schema: DerivedFileSchema) => {
   const { file } = options
   mkdirSync(dirname(file), { recursive: true })
-  using opening = new DisposableStack()
-  opening.use(lock(file))
-  let db = (await openTrusted(options, tables)) ?? createDerivedFile(file, tables)
-  const opened = opening.move()
+  using cleanup = new DisposableStack()
+  cleanup.use(lockDerivedFile(file))
+  let db = (await openIfUsable(options, schema)) ?? createDerivedFile(file, schema)
+  const resources = cleanup.move()
   return {
     get db() {
       return db
     },
-    /** Puts an empty file in the place of this one. */
+    /** Replaces the file with an empty one. */
     replace: (): void => {
       if (db.isOpen) {
         db.close()
       }
-      db = createDerivedFile(file, tables)
+      db = createDerivedFile(file, schema)
     },
-    /** @param isTrusted false: the next start must check all of it */
+    /** @param isTrusted if false, the next start runs a full integrity check */
     close: (isTrusted: boolean): void => {
-      // A replacement that failed has left it closed.
+      // The database is already closed if a replacement failed.
       if (db.isOpen) {
         db.close()
         if (isTrusted) {
           writeCleanShutdownMarker(file)
         }
       }
-      opened.dispose()
+      resources.dispose()
     },
   }
 }
 
-const lock = (file: string): Disposable => {
+const lockDerivedFile = (file: string): Disposable => {
   try {
     return lockSqliteFile(file)
   } catch (error) {
     if (!isSqliteBusyError(error)) {
       throw error
     }
-    const remedy = 'each instance of the service needs a data directory of its own'
-    throw new Error(`${file} is in use by another process; ${remedy}`, { cause: error })
+    throw new Error(`${file} is in use by another process. Give each instance of the service its own DATA_DIR.`, { cause: error })
   }
 }
 
-/** @returns undefined where there is none that can be used */
-const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: DerivedFileSchema): Promise<DatabaseSync | undefined> => {
+/** Returns undefined if the file is missing or must be rebuilt. */
+const openIfUsable = async ({ file, store, logger }: DerivedFileOptions, schema: DerivedFileSchema): Promise<DatabaseSync | undefined> => {
   if (!existsSync(file)) {
     return undefined
   }
   let db: DatabaseSync | undefined
   try {
     db = new DatabaseSync(file)
-    const flaw = await findFlaw(db, file, tables, store)
-    // Without a checkpoint it is empty, or was not built to its end.
-    if (flaw === undefined && readLogCheckpoint(db)) {
-      db.exec(settings)
+    const rebuildReason = await findRebuildReason(db, file, schema, store)
+    // A file without a checkpoint is either empty or only partly built.
+    if (rebuildReason === undefined && readLogCheckpoint(db)) {
+      db.exec(connectionPragmas)
       return db
     }
-    if (flaw !== undefined) {
-      logger?.warn({ file }, `${file} ${flaw}. Rebuilding it from the event log`)
+    if (rebuildReason !== undefined) {
+      logger?.warn({ file }, `${file} ${rebuildReason}. Rebuilding it from the event log`)
     }
     db.close()
   } catch (error) {
@@ -111,34 +109,34 @@ const openTrusted = async ({ file, store, logger }: DerivedFileOptions, tables: 
   return undefined
 }
 
-/** Says why a file has to be rebuilt; undefined when it can be used. */
-const findFlaw = async (db: DatabaseSync, file: string, { formatVersion, tables }: DerivedFileSchema, store: EventLog) => {
+/** Returns the reason why the file must be rebuilt, or undefined if it is usable. */
+const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion, tables }: DerivedFileSchema, store: EventLog) => {
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
-  // Locked first: the mark of a file that another process has open belongs to that process.
+  // The caller must hold the lock, because the shutdown marker of an open file belongs to the process that opened it.
   const version = pragma('user_version')
-  const mark = consumeCleanShutdownMarker(file)
-  if (mark === 'altered') {
-    return 'was altered since it was closed'
+  const marker = consumeCleanShutdownMarker(file)
+  if (marker === 'altered') {
+    return 'was modified after it was closed'
   }
   if (version !== formatVersion) {
-    return `has format ${String(version)}, not ${formatVersion}`
+    return `has format version ${String(version)} instead of ${formatVersion}`
   }
-  using intended = new DatabaseSync(':memory:')
-  intended.exec(logCheckpointTable + tables)
-  if (tablesIn(db) !== tablesIn(intended)) {
-    return 'has other tables than it should'
+  using expected = new DatabaseSync(':memory:')
+  expected.exec(logCheckpointTable + tables)
+  if (describeSchema(db) !== describeSchema(expected)) {
+    return 'does not have the expected tables'
   }
-  const check = mark === 'intact' ? 'ok' : pragma('integrity_check(1)')
+  const check = marker === 'intact' ? 'ok' : pragma('integrity_check(1)')
   if (check !== 'ok') {
     return `is damaged (${String(check)})`
   }
-  return (await isBuiltFromStore(store, db)) ? undefined : 'was computed from another log'
+  return (await isBuiltFromStore(store, db)) ? undefined : 'was built from another log'
 }
 
-const tablesIn = (db: DatabaseSync): string =>
+const describeSchema = (db: DatabaseSync): string =>
   JSON.stringify(db.prepare('SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all())
 
-/** Deletes what is there and makes an empty file. */
+/** Creates a derived file with empty tables, deleting any existing file at that path. */
 export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedFileSchema): DatabaseSync => {
   using _ = acquireFileSwapLock()
   for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) {
@@ -146,7 +144,7 @@ export const createDerivedFile = (file: string, { formatVersion, tables }: Deriv
   }
   const db = new DatabaseSync(file)
   try {
-    db.exec(settings)
+    db.exec(connectionPragmas)
     inTransaction(db, () => db.exec(`${logCheckpointTable} ${tables} PRAGMA user_version = ${formatVersion}`))
     return db
   } catch (error) {
@@ -155,7 +153,7 @@ export const createDerivedFile = (file: string, { formatVersion, tables }: Deriv
   }
 }
 
-/** Disposable: a power cut may cost the last rows together with their checkpoint, which are then read from the log again. */
-const settings = `
+/** Durability is relaxed. A power failure may lose the latest rows, but it loses their checkpoint too, so they are rebuilt from the log. */
+const connectionPragmas = `
   PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
   PRAGMA journal_size_limit = ${64 * 1024 * 1024}; PRAGMA cache_size = ${-16 * 1024};`

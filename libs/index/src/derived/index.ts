@@ -1,4 +1,7 @@
-/** Files that are computed from the log: how they are kept, read, and rebuilt; and the thread in which they are kept. */
+/**
+ * Infrastructure for derived files: SQLite read models that a projector builds from the event log, usually in a worker thread. Start with
+ * `open-projector.ts`, which writes a file, and `derived-file-reader.ts`, which reads it.
+ */
 export { createDerivedFile, type DerivedFileOptions, type DerivedFileSchema } from './derived-file.js'
 export { derivedFilePath, moveLegacyDerivedFiles, removeDerivedFile } from './derived-paths.js'
 export type { Projector } from './projector.js'

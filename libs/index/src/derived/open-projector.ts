@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Backoff, KeyedMutex } from '#async'
 import { markPersonalData, LogReplaced, pauseFor, type RecordedEvent, type RewriteSummary } from '#store'
 import { isSqliteCorruptionError } from '#store/sqlite-file'
@@ -9,85 +9,86 @@ import type { ProjectorStatus, Projector } from './projector.js'
 import { readLogCheckpoint } from './log-checkpoint.js'
 import { createPositionTracker } from './position-tracker.js'
 
-/** Milliseconds that the removal of old content waits for the end of the log. */
-const maxWaitMs = 10_000
+/** How long a compaction waits for the projector to reach the end of the log. */
+const compactionCatchUpTimeoutMs = 10_000
 
 /**
- * Pages that go from the write-ahead log into the file together. Reads that wait for the file wait for this too, so the portions are small;
- * in large ones, a page that changes again and again is copied once.
+ * The number of write-ahead log pages that triggers a SQLite checkpoint. It is small in steady state, because reads that wait for the
+ * projector also wait for the checkpoint. It is large while catching up, so that a page that changes repeatedly is copied only once.
  */
-const walPages = { following: 1_000, catchingUp: 15_000 }
+const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 
-/** Writes into a derived file. */
+/** Applies events to the tables of a derived file. */
 export interface DerivedFileWriter {
-  /** Writes what the events bring, together with the last of them as checkpoint, all or nothing. */
+  /** Applies the events and saves the last one as the checkpoint, in one transaction. */
   writeBatch(events: readonly RecordedEvent[]): void | Promise<void>
-  /** See `FollowsLog.rewrite`; rows are there for all events up to the checkpoint. */
+  /** See `Projector.rewrite`. When this is called, every event up to the checkpoint has been applied. */
   rewrite(change: RewriteSummary): void | Promise<void>
-  /** Forgets what streams brought that were deleted at the store. Default: it stays. */
+  /** Removes the rows of streams that were deleted from the store. Without this method, the rows are kept. */
   remove?(streams: readonly string[]): void
 }
 
 export interface ProjectorOptions extends DerivedFileOptions {
-  /** Events taken in by one transaction at the most. Default 2,000: more would take memory, and hardly any time less. */
+  /** The maximum number of events per transaction. Default: 2,000. Larger batches use more memory and are barely faster. */
   readonly batchSize?: number
-  /** Called after each change of the status. */
-  readonly changed?: () => void
+  /** Called after each status change. */
+  readonly onStatusChange?: () => void
 }
 
 /**
- * Keeps a derived file (see `openDerivedFile`) at the end of the log, once it is started. It is read through `readDerivedFile`.
- *
- * @param prefixes of the streams that it is computed from
- * @param open called again whenever the file was replaced
+ * Opens a projector, which keeps a derived file (see `openDerivedFile`) up to date with the event log once it is started. Use
+ * `openDerivedFileReader` to read the file.
+ * @param prefixes selects the streams that the file is built from
+ * @param createWriter is called again whenever the file has been replaced
  * @throws StoreUnavailable
- * @throws Error when another process has the file open, or nothing can be written there
+ * @throws Error if another process has the file open, or its directory is not writable
  */
 export const openProjector = async (
   options: ProjectorOptions,
-  tables: DerivedFileSchema,
+  schema: DerivedFileSchema,
   prefixes: readonly string[],
-  open: (db: DatabaseSync) => DerivedFileWriter,
+  createWriter: (db: DatabaseSync) => DerivedFileWriter,
 ): Promise<Projector> => {
-  const { store, batchSize = 2_000, changed, logger } = options
-  const file = await openDerivedFile(options, tables)
-  let writer = open(file.db)
+  const { store, batchSize = 2_000, onStatusChange, logger } = options
+  const file = await openDerivedFile(options, schema)
+  let writer = createWriter(file.db)
   let status: ProjectorStatus = { position: readLogCheckpoint(file.db)?.position ?? -1n, caughtUp: false, fileId: randomUUID() }
-  const progress = createPositionTracker(status.position, store.wakeFollowers)
+  const tracker = createPositionTracker(status.position, store.wakeFollowers)
   let isClosed = false
-  /** The file has to be replaced before the log is read on; that may fail, and is then tried again. */
-  let isUnusable = false
+  /** True if the file must be replaced before more events are applied. It stays true if the replacement fails, which causes a retry. */
+  let needsReplacement = false
 
-  const report = (change: Partial<ProjectorStatus>): void => {
+  const updateStatus = (change: Partial<ProjectorStatus>): void => {
     status = { ...status, ...change }
-    progress.set(status.position)
-    changed?.()
+    tracker.set(status.position)
+    onStatusChange?.()
   }
   const replace = (): void => {
-    isUnusable = true
+    needsReplacement = true
     file.replace()
-    writer = open(file.db)
-    isUnusable = false
-    report({ position: -1n, caughtUp: false, fileId: randomUUID() })
+    writer = createWriter(file.db)
+    needsReplacement = false
+    updateStatus({ position: -1n, caughtUp: false, fileId: randomUUID() })
   }
   const rewrite = async (change: RewriteSummary): Promise<void> => {
-    // Half of it would be wrong for good, and so would rows without a checkpoint: of those nobody knows what they hold.
-    isUnusable = true
+    // A partial rewrite would leave the file permanently wrong, so the file counts as unusable until the rewrite succeeds. A file without a
+    // checkpoint cannot be rewritten, because it is unknown which events it contains.
+    needsReplacement = true
     if (!readLogCheckpoint(file.db)) {
-      throw new Error('events were rewritten while it was built')
+      throw new Error('Events were rewritten while the file was being built.')
     }
     await writer.rewrite(change)
-    isUnusable = false
-    report({ fileId: randomUUID() })
+    needsReplacement = false
+    updateStatus({ fileId: randomUUID() })
   }
 
-  const takeBatches = async (signal: AbortSignal): Promise<void> => {
-    let gathered: RecordedEvent[] = []
-    const takeFirst = async (count: number): Promise<void> => {
-      const some = gathered.splice(0, count)
-      file.db.exec(`PRAGMA wal_autocheckpoint = ${status.caughtUp ? walPages.following : walPages.catchingUp}`)
-      await writer.writeBatch(some)
-      report({ position: some.at(-1)!.position })
+  const consumeSubscription = async (signal: AbortSignal): Promise<void> => {
+    let buffered: RecordedEvent[] = []
+    const flush = async (count: number): Promise<void> => {
+      const batch = buffered.splice(0, count)
+      file.db.exec(`PRAGMA wal_autocheckpoint = ${status.caughtUp ? walCheckpointPages.following : walCheckpointPages.catchingUp}`)
+      await writer.writeBatch(batch)
+      updateStatus({ position: batch.at(-1)!.position })
     }
     for await (const { events, position, caughtUp, deleted = [], rewritten } of store.follow({
       after: status.position,
@@ -95,8 +96,8 @@ export const openProjector = async (
       canWait: true,
       signal,
     })) {
-      if (rewritten && !signal.aborted && gathered.length > 0) {
-        await takeFirst(gathered.length)
+      if (rewritten && !signal.aborted && buffered.length > 0) {
+        await flush(buffered.length)
       }
       if (signal.aborted) {
         return
@@ -104,75 +105,81 @@ export const openProjector = async (
       if (rewritten) {
         await rewrite(rewritten)
       }
-      gathered = gathered.concat(events)
+      buffered = buffered.concat(events)
       if (writer.remove && deleted.length > 0) {
-        gathered = gathered.filter(({ stream }) => !deleted.includes(stream))
+        buffered = buffered.filter(({ stream }) => !deleted.includes(stream))
         writer.remove(deleted)
       }
-      // While there is more, it is gathered: a large transaction costs less than many small ones.
-      while (gathered.length >= (caughtUp ? 1 : batchSize)) {
-        await takeFirst(batchSize)
+      // While catching up, wait for a full batch, because one large transaction is cheaper than many small ones.
+      while (buffered.length >= (caughtUp ? 1 : batchSize)) {
+        await flush(batchSize)
         if (signal.aborted) {
           return
         }
       }
-      if (gathered.length === 0) {
-        report({ position, caughtUp: status.caughtUp || caughtUp })
+      if (buffered.length === 0) {
+        updateStatus({ position, caughtUp: status.caughtUp || caughtUp })
       }
     }
     if (!signal.aborted) {
-      throw new Error('the store ended the subscription')
+      throw new Error('The store ended the subscription.')
     }
   }
-  /** After a failure it reads on from where it was, with growing pauses. */
-  const follow = async (stopped: AbortSignal): Promise<void> => {
-    const pauses = new Backoff({ initialMs: 200, maxMs: 10_000 })
-    while (!stopped.aborted) {
+  /** Follows the log until stopped. After a failure, resumes from the last position with exponential backoff. */
+  const follow = async (stopSignal: AbortSignal): Promise<void> => {
+    const backoff = new Backoff({ initialMs: 200, maxMs: 10_000 })
+    while (!stopSignal.aborted) {
       const attempt = new AbortController()
-      const before = status.position
+      const startPosition = status.position
       try {
-        if (isUnusable) {
+        if (needsReplacement) {
           replace()
         }
-        await takeBatches(AbortSignal.any([stopped, attempt.signal]))
+        await consumeSubscription(AbortSignal.any([stopSignal, attempt.signal]))
       } catch (error) {
-        // This subscription must not go on reading beside the next one.
+        // End the failed subscription, so that it does not keep running alongside the next one.
         attempt.abort()
-        if (stopped.aborted) {
+        if (stopSignal.aborted) {
           return
         }
-        isUnusable ||= isSqliteCorruptionError(error) || error instanceof LogReplaced
-        report({ caughtUp: false })
-        if (status.position !== before) {
-          pauses.reset()
+        needsReplacement ||= isSqliteCorruptionError(error) || error instanceof LogReplaced
+        updateStatus({ caughtUp: false })
+        if (status.position !== startPosition) {
+          backoff.reset()
         }
-        const waitMs = pauses.next()
+        const waitMs = backoff.next()
         logger?.warn(
           { file: options.file, position: String(status.position), err: error },
           `Could not update ${options.file} from the event log. Retrying in ${waitMs} ms`,
         )
-        await pauseFor(waitMs, stopped)
+        await pauseFor(waitMs, stopSignal)
       }
     }
   }
 
-  let stopping = new AbortController()
+  let stopController = new AbortController()
   let following: Promise<void> | undefined
-  const start = (): void => void (following ??= follow((stopping = new AbortController()).signal))
-  // Never two of these at a time: rows that one forgets must not be written on by what another has begun.
+  const start = (): void => {
+    if (following) {
+      return
+    }
+    stopController = new AbortController()
+    following = follow(stopController.signal)
+  }
+  // Starting, stopping, and maintenance are serialized, so that one task never writes to rows that another is discarding.
   const mutex = new KeyedMutex()
-  /** Does something with the file between two batches of the log. */
-  const between = (work: (wasFollowing: boolean) => void | Promise<void>): Promise<void> =>
+  /** Stops following the log after the current batch, runs the task, and then resumes. */
+  const withFollowingPaused = (task: (wasFollowing: boolean) => void | Promise<void>): Promise<void> =>
     mutex.runExclusive('', async () => {
       if (isClosed) {
         return
       }
       const wasFollowing = following !== undefined
-      stopping.abort()
+      stopController.abort()
       await following
       following = undefined
       try {
-        await work(wasFollowing)
+        await task(wasFollowing)
       } finally {
         if (wasFollowing && !isClosed) {
           start()
@@ -181,23 +188,35 @@ export const openProjector = async (
     })
 
   return {
-    start: () => mutex.runExclusive('', async () => void (isClosed || start())),
+    start: () =>
+      mutex.runExclusive('', async () => {
+        if (!isClosed) {
+          start()
+        }
+      }),
     stop: () => {
-      // First of all: those who wait keep others from ending.
-      progress.endWaits()
-      return between(() => {
+      // Release the waiters first, because they would otherwise hold up the shutdown.
+      tracker.endWaits()
+      return withFollowingPaused(() => {
         isClosed = true
-        progress.endWaits()
-        file.close(!isUnusable)
+        tracker.endWaits()
+        file.close(!needsReplacement)
       })
     },
     status: () => status,
-    waitFor: (position, timeoutMs) => progress.waitFor(position, isClosed ? 0 : timeoutMs),
-    // One that follows the log tries again where the file cannot be replaced now.
-    rebuild: () => between((wasFollowing) => (wasFollowing ? void (isUnusable = true) : replace())),
+    waitFor: (position, timeoutMs) => tracker.waitFor(position, isClosed ? 0 : timeoutMs),
+    rebuild: () =>
+      withFollowingPaused((wasFollowing) => {
+        if (wasFollowing) {
+          // Leave the replacement to the follow loop, which retries if it fails.
+          needsReplacement = true
+        } else {
+          replace()
+        }
+      }),
     rewrite: (change) =>
-      between(async () => {
-        if (isUnusable || !readLogCheckpoint(file.db)) {
+      withFollowingPaused(async () => {
+        if (needsReplacement || !readLogCheckpoint(file.db)) {
           return replace()
         }
         await rewrite(change).catch((error: unknown) => {
@@ -209,13 +228,13 @@ export const openProjector = async (
         })
       }),
     compact: async () => {
-      // The checkpoint may name a stream that was rewritten, until the next event takes its place.
-      await progress.waitFor(await store.head(), maxWaitMs)
-      await between(async () => {
+      // The checkpoint may still contain the old name of a rewritten stream. Catch up, so that a later event replaces it.
+      await tracker.waitFor(await store.head(), compactionCatchUpTimeoutMs)
+      await withFollowingPaused(async () => {
         file.db.exec('VACUUM')
-        // Until nobody reads from the write-ahead log.
+        // The write-ahead log can be truncated only when no reader is using it.
         while (file.db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {
-          await pause(20)
+          await sleep(20)
         }
       })
     },

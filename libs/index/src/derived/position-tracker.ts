@@ -1,41 +1,41 @@
 /**
- * How far a reader of the log has come, and who waits for it.
- * @param position everything in the log up to here has been looked at; -1n before the first event
- * @param hurry called when somebody begins to wait
+ * Tracks how far a projector has read the log, and lets callers wait for a position.
+ * @param position the last position that has been processed, or -1n before the first event
+ * @param onWait is called whenever a caller starts to wait
  */
-export const createPositionTracker = (position: bigint, hurry?: () => void) => {
-  const waits = new Set<{ readonly wanted: bigint; readonly end: (reached: boolean) => void }>()
+export const createPositionTracker = (position: bigint, onWait?: () => void) => {
+  const waiters = new Set<{ readonly target: bigint; readonly resolve: (reached: boolean) => void }>()
   return {
-    /** Resolves the waits for that position. */
+    /** Updates the position and releases the callers that were waiting for it. */
     set: (reached: bigint): void => {
       position = reached
-      for (const { wanted, end } of waits) {
-        if (wanted <= reached) {
-          end(true)
+      for (const { target, resolve } of waiters) {
+        if (target <= reached) {
+          resolve(true)
         }
       }
     },
-    /** Resolves `true` when the position is reached, `false` after the time, or when `endWaits` is called first. Without a time it waits on. */
-    waitFor: async (wanted: bigint, timeoutMs?: number): Promise<boolean> => {
-      if (position >= wanted) {
+    /** Resolves to true when the target is reached, or to false on timeout or `endWaits`. By default, there is no timeout. */
+    waitFor: async (target: bigint, timeoutMs?: number): Promise<boolean> => {
+      if (position >= target) {
         return true
       }
-      hurry?.()
+      onWait?.()
       const { promise, resolve } = Promise.withResolvers<boolean>()
-      const wait = { wanted, end: resolve }
+      const waiter = { target, resolve }
       const timer = timeoutMs === undefined ? undefined : setTimeout(resolve, timeoutMs, false)
-      waits.add(wait)
+      waiters.add(waiter)
       try {
         return await promise
       } finally {
         clearTimeout(timer)
-        waits.delete(wait)
+        waiters.delete(waiter)
       }
     },
-    /** Answers all that wait now: the reader does not go on. */
+    /** Resolves all pending waits to false. Call this when the projector stops. */
     endWaits: (): void => {
-      for (const { end } of waits) {
-        end(false)
+      for (const { resolve } of waiters) {
+        resolve(false)
       }
     },
   }

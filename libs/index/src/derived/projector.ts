@@ -1,27 +1,27 @@
 import type { RewriteSummary } from '#store'
 
 export interface ProjectorStatus {
-  /** Everything in the log up to here has been looked at; -1n before the first event. */
+  /** The last log position that has been processed, or -1n before the first event. */
   readonly position: bigint
-  /** It was at the end of the log when it last read. */
+  /** True once the projector has reached the end of the log. A failure or a rebuild resets it. */
   readonly caughtUp: boolean
-  /** Of the file that it keeps: another one after each time that the file was replaced, or its rows were rewritten. */
+  /** Changes whenever the file is replaced or its rows are rewritten. */
   readonly fileId: string
 }
 
-/** Something that follows the log and keeps what it computes in a file, in this thread or in another one. */
+/** Follows the event log and maintains a derived file, in this thread or in a worker thread. */
 export interface Projector {
-  /** Begins to follow the log, or goes on from where it stopped; a store that is unavailable is asked again until it answers. */
+  /** Starts following the log from the last checkpoint. If the store is unavailable, retries until it responds. */
   start(): Promise<void>
-  /** Ends after the batch in hand; what is done is on disk. All that wait are answered. */
+  /** Finishes the current batch, closes the file, and resolves all pending waits. */
   stop(): Promise<void>
   status(): ProjectorStatus
-  /** Waits until everything up to that log position is in; `false` when it is not in time, or at once when it does not run. */
+  /** Waits until the log is processed up to `position`. Returns false on timeout, or immediately if the projector is stopped. */
   waitFor(position: bigint, timeoutMs?: number): Promise<boolean>
-  /** Works out anew what came from these events: nothing of the old ones is answered when it resolves. */
+  /** Recomputes the rows of rewritten events. After this resolves, no query returns data from the old events. */
   rewrite(change: RewriteSummary): Promise<void>
-  /** Removes from the disk what it held before. */
+  /** Removes deleted and overwritten data from the disk. */
   compact(): Promise<void>
-  /** Forgets everything and reads the log from the beginning; resolves when that has begun. */
+  /** Discards the file and replays the log from the beginning. Resolves when the rebuild has started. */
   rebuild(): Promise<void>
 }

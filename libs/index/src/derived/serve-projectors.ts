@@ -4,28 +4,28 @@ import type { EventLog, RewriteSummary } from '#store'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { errorMessageOf } from './error-message.js'
 
-/** A call of the main thread. `hurry` has all followers read on; `close` ends them, and what they read from. */
+/** A request from the main thread. `hurry` makes all projectors read new events now. `close` stops them and closes their store. */
 export type ProjectorRequest =
   | { readonly name: string; readonly method: 'start' | 'stop' | 'rebuild' | 'compact' | 'rewrite'; readonly change?: RewriteSummary }
   | { readonly method: 'hurry' | 'close' }
 
 export type ProjectorThreadMessage =
-  /** The answer with id 0 says whether the followers could be opened. */
+  /** The response to a request. The response with ID 0 reports whether the projectors were opened. */
   | { readonly id: number; readonly error?: Pick<Error, 'name' | 'message' | 'stack'> }
   | { readonly name: string; readonly status: ProjectorStatus }
   /** A JSON line from the thread's logger. */
   | { readonly logLine: string }
 
 /**
- * Opens the followers in the thread.
- * @param logDestination The destination for the thread's logger. It passes each line to the main thread's logger.
- * @param changed to be called after each change of a follower's status
+ * Opens the projectors in the worker thread.
+ * @param logDestination is the destination for the thread's logger. It passes each line to the main thread's logger.
+ * @param onStatusChange must be called after each change of a projector's status
  */
-export type OpenProjectors = (logDestination: DestinationStream, changed: (name: string) => void) => Promise<Served>
+export type OpenProjectors = (logDestination: DestinationStream, onStatusChange: (name: string) => void) => Promise<ProjectorHost>
 
-interface Served {
+interface ProjectorHost {
   readonly projectors: Readonly<Record<string, Projector>>
-  /** What they read from. */
+  /** The store that the projectors read from. */
   readonly store: Pick<EventLog, 'wakeFollowers' | 'close'>
 }
 
@@ -34,30 +34,30 @@ const toCloneable = (error: unknown): Pick<Error, 'name' | 'message' | 'stack'> 
     ? { name: error.name, message: error.message, stack: error.stack ?? '' }
     : { name: '', message: errorMessageOf(error) }
 
-/** Opens followers of the log and does what the other end of the port asks of them (`startFollowers`). */
+/** The worker side of `startProjectorThread`. Opens the projectors and handles the requests that arrive on the port. */
 export const serveProjectors = (port: MessagePort, open: OpenProjectors): void => {
   const send = (message: ProjectorThreadMessage): void => port.postMessage(message)
-  const answer = (id: number, work: Promise<unknown>) =>
-    work.then(
+  const respond = (id: number, result: Promise<unknown>) =>
+    result.then(
       () => send({ id }),
       (error: unknown) => send({ id, error: toCloneable(error) }),
     )
-  let served: Served
-  const changed = (name: string): void => send({ name, status: served.projectors[name]!.status() })
-  const carryOut = async (call: ProjectorRequest): Promise<void> => {
-    if ('name' in call) {
-      return served.projectors[call.name]![call.method](call.change!)
+  let host: ProjectorHost
+  const onStatusChange = (name: string): void => send({ name, status: host.projectors[name]!.status() })
+  const handleRequest = async (request: ProjectorRequest): Promise<void> => {
+    if ('name' in request) {
+      return host.projectors[request.name]![request.method](request.change!)
     }
-    if (call.method === 'hurry') {
-      return served.store.wakeFollowers?.()
+    if (request.method === 'hurry') {
+      return host.store.wakeFollowers?.()
     }
-    await Promise.all(Object.values(served.projectors).map((follower) => follower.stop()))
-    await served.store.close()
+    await Promise.all(Object.values(host.projectors).map((projector) => projector.stop()))
+    await host.store.close()
   }
-  const begin = async (): Promise<void> => {
-    served = await open({ write: (logLine) => send({ logLine }) }, changed)
-    Object.keys(served.projectors).forEach(changed)
-    port.on('message', ({ id, ...call }: ProjectorRequest & { readonly id: number }) => void answer(id, carryOut(call)))
+  const initialize = async (): Promise<void> => {
+    host = await open({ write: (logLine) => send({ logLine }) }, onStatusChange)
+    Object.keys(host.projectors).forEach(onStatusChange)
+    port.on('message', ({ id, ...request }: ProjectorRequest & { readonly id: number }) => void respond(id, handleRequest(request)))
   }
-  void answer(0, begin())
+  void respond(0, initialize())
 }

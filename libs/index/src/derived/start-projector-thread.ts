@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagePort, Worker } from 'node:worker_threads'
 import type { Level, Logger } from 'pino'
 import { Backoff } from '#async'
@@ -7,13 +7,13 @@ import type { ProjectorStatus, Projector } from './projector.js'
 import { createPositionTracker } from './position-tracker.js'
 import type { ProjectorRequest, ProjectorThreadMessage } from './serve-projectors.js'
 
-/** Milliseconds: however many wait for the followers, their transactions are no smaller than what comes in this time. */
-const hurryEveryMs = 20
+/** Projectors are woken at most this often, however many callers wait. Otherwise, their transactions would become too small. */
+const minWakeIntervalMs = 20
 
-/** A thread that serves followers, or what stands in for one. */
+/** A worker thread that runs `serveProjectors`, or an in-process substitute for one. */
 export interface ProjectorThread {
   readonly port: Worker | MessagePort
-  /** Resolves when it has ended, with what ended it if it was not told to. */
+  /** Resolves when the thread has exited. After a crash, it resolves to the error. */
   readonly ended: Promise<Error | undefined>
   end(): Promise<unknown>
 }
@@ -38,42 +38,41 @@ const restoreError = ({ name, message, stack }: Pick<Error, 'name' | 'message' |
 }
 
 /**
- * Starts the thread that follows the log. When it ends by itself, that is logged, it is started again, and its followers go on from their
- * checkpoints; meanwhile they have not caught up.
- *
- * @throws what the thread could not open at first
+ * Starts the worker thread that runs the projectors. If the thread crashes, it is restarted, and its projectors resume from their
+ * checkpoints. Until then, they report that they are not caught up.
+ * @throws the thread's error if it cannot open the projectors on the first start
  */
 export const startProjectorThread = async (spawn: () => ProjectorThread, logger: Logger) => {
-  const known = new Map<string, { status: ProjectorStatus; readonly progress: ReturnType<typeof createPositionTracker> }>()
+  const projectors = new Map<string, { status: ProjectorStatus; readonly progress: ReturnType<typeof createPositionTracker> }>()
   const started = new Set<string>()
   const pending = new Map<number, PromiseWithResolvers<void>>()
-  let asked = 0
+  let lastRequestId = 0
   let thread: ProjectorThread
   let isOpen = false
   let isStopping = false
 
-  const answerTo = (id: number): Promise<void> => pending.set(id, Promise.withResolvers()).get(id)!.promise
-  const ask = async (call: ProjectorRequest): Promise<void> => {
+  const waitForResponse = (id: number): Promise<void> => pending.set(id, Promise.withResolvers()).get(id)!.promise
+  const sendRequest = async (request: ProjectorRequest): Promise<void> => {
     if (!isOpen) {
-      throw new Error('the thread that reads the log is being started again')
+      throw new Error('The read-side thread is restarting.')
     }
-    asked += 1
-    thread.port.postMessage({ ...call, id: asked })
-    return answerTo(asked)
+    lastRequestId += 1
+    thread.port.postMessage({ ...request, id: lastRequestId })
+    return waitForResponse(lastRequestId)
   }
-  // A thread that is being started again reads on anyway.
-  const hurry = createThrottle(
-    () => void ask({ method: 'hurry' }).catch(() => undefined),
-    new Backoff({ initialMs: hurryEveryMs, maxMs: hurryEveryMs }),
+  // A failure is harmless, because a thread that is restarting catches up anyway.
+  const wakeProjectors = createThrottle(
+    () => void sendRequest({ method: 'hurry' }).catch(() => undefined),
+    new Backoff({ initialMs: minWakeIntervalMs, maxMs: minWakeIntervalMs }),
   )
-  const hear = (message: ProjectorThreadMessage): void => {
+  const handleMessage = (message: ProjectorThreadMessage): void => {
     if ('logLine' in message) {
       return relayLogLine(message.logLine, logger)
     }
     if ('status' in message) {
       const { name, status } = message
-      const progress = known.get(name)?.progress ?? createPositionTracker(-1n, hurry)
-      known.set(name, { status, progress })
+      const progress = projectors.get(name)?.progress ?? createPositionTracker(-1n, wakeProjectors)
+      projectors.set(name, { status, progress })
       return progress.set(status.position)
     }
     const { id, error } = message
@@ -87,78 +86,81 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
 
   const open = async (): Promise<void> => {
     thread = spawn()
-    thread.port.on('message', hear)
+    thread.port.on('message', handleMessage)
     const { ended, end } = thread
     try {
-      await Promise.race([answerTo(0), ended.then((error) => Promise.reject(error ?? new Error('the thread that reads the log ended')))])
+      await Promise.race([
+        waitForResponse(0),
+        ended.then((error) => Promise.reject(error ?? new Error('The read-side thread exited during startup.'))),
+      ])
     } catch (error) {
       await end()
       throw error
     }
     isOpen = true
-    void ended.then((error) => (isStopping ? undefined : openAgain(error)))
+    void ended.then((error) => (isStopping ? undefined : restart(error)))
   }
-  const openAgain = async (cause: Error | undefined): Promise<void> => {
+  const restart = async (cause: Error | undefined): Promise<void> => {
     logger.error({ err: cause }, 'The read-side thread stopped unexpectedly and will restart')
-    const why = `the thread that reads the log ended (${cause?.message ?? 'no reason given'}); it is started again`
+    const message = `The read-side thread stopped (${cause?.message ?? 'no reason given'}) and will restart.`
     isOpen = false
     for (const { reject } of pending.values()) {
-      reject(new Error(why))
+      reject(new Error(message))
     }
     pending.clear()
-    for (const one of known.values()) {
-      one.status = { ...one.status, caughtUp: false }
+    for (const projector of projectors.values()) {
+      projector.status = { ...projector.status, caughtUp: false }
     }
-    const report = (err: unknown) => logger.error({ err }, 'Could not restart the read-side thread')
-    for (const pauses = new Backoff({ initialMs: 200, maxMs: 10_000 }); ;) {
-      await pause(pauses.next())
+    const logFailure = (err: unknown) => logger.error({ err }, 'Could not restart the read-side thread')
+    for (const backoff = new Backoff({ initialMs: 200, maxMs: 10_000 }); ;) {
+      await sleep(backoff.next())
       if (isStopping) {
         return
       }
-      await open().catch(report)
+      await open().catch(logFailure)
       if (isOpen) {
         break
       }
     }
-    // Should it end meanwhile, it is started again from there.
-    await Promise.all([...started].map((name) => ask({ name, method: 'start' }))).catch((err: unknown) =>
+    // If the thread crashes again during this call, `open` has already arranged the next restart.
+    await Promise.all([...started].map((name) => sendRequest({ name, method: 'start' }))).catch((err: unknown) =>
       logger.error({ err }, 'Could not resume the read models after the read-side thread restarted'),
     )
   }
 
   await open()
   return {
-    /** @param name one of those that the thread serves */
+    /** Returns a proxy for one of the thread's projectors. */
     follower: (name: string): Projector => {
-      const { progress } = known.get(name)!
+      const { progress } = projectors.get(name)!
       return {
         start: async () => {
           started.add(name)
-          // A thread that is being started again starts it too.
+          // If the thread is restarting, `restart` starts the projector.
           if (isOpen) {
-            await ask({ name, method: 'start' })
+            await sendRequest({ name, method: 'start' })
           }
         },
         stop: async () => {
           started.delete(name)
           progress.endWaits()
-          // One that has ended with its thread needs no stopping.
+          // If the thread has exited, the projector has already stopped.
           if (isOpen) {
-            await ask({ name, method: 'stop' })
+            await sendRequest({ name, method: 'stop' })
           }
         },
-        status: () => known.get(name)!.status,
+        status: () => projectors.get(name)!.status,
         waitFor: (position, timeoutMs) => progress.waitFor(position, started.has(name) ? timeoutMs : 0),
-        rebuild: () => ask({ name, method: 'rebuild' }),
-        rewrite: (change) => ask({ name, method: 'rewrite', change }),
-        compact: () => ask({ name, method: 'compact' }),
+        rebuild: () => sendRequest({ name, method: 'rebuild' }),
+        rewrite: (change) => sendRequest({ name, method: 'rewrite', change }),
+        compact: () => sendRequest({ name, method: 'compact' }),
       }
     },
-    /** Closes their files in good order and ends the thread. */
+    /** Closes the derived files cleanly and ends the thread. */
     stop: async (): Promise<void> => {
       isStopping = true
       if (isOpen) {
-        await Promise.race([ask({ method: 'close' }), thread.ended])
+        await Promise.race([sendRequest({ method: 'close' }), thread.ended])
       }
       await thread.end()
     },

@@ -8,11 +8,11 @@ import { openRoomIndex, type RoomIndex, type PageResult } from '../../src/index.
 import type { RoomIndexOptions } from '../../src/open-room-index.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
 
-/** A folder that goes when the test is over. */
+/** Creates a directory that is deleted when the test ends. */
 export const createTempDirectory = (): string => {
-  const folder = mkdtempSync(join(tmpdir(), 'room-ledger-directory-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  return folder
+  const tempDir = mkdtempSync(join(tmpdir(), 'room-ledger-directory-'))
+  onTestFinished(() => rmSync(tempDir, { recursive: true, force: true }))
+  return tempDir
 }
 
 export const openTempStore = async (path = join(createTempDirectory(), 'store.db')): Promise<EventStore> => {
@@ -21,21 +21,21 @@ export const openTempStore = async (path = join(createTempDirectory(), 'store.db
   return store
 }
 
-/** An index that follows the store; it stops when the test is over. */
+/** Starts an index that follows the store and is stopped when the test ends. */
 export const startTestIndex = async (
   store: EventStore,
   options: Partial<RoomIndexOptions> = {},
 ): Promise<RoomIndex & { readonly messages: readonly string[] }> => {
   const messages: string[] = []
   const file = options.file ?? join(createTempDirectory(), 'directory.db')
-  const directory = await openRoomIndex({ store, file, logger: collectMessages(messages), ...options })
-  onTestFinished(() => directory.stop())
-  await directory.start()
-  return { ...directory, messages }
+  const roomIndex = await openRoomIndex({ store, file, logger: collectMessages(messages), ...options })
+  onTestFinished(() => roomIndex.stop())
+  await roomIndex.start()
+  return { ...roomIndex, messages }
 }
 
-/** Insists that the index has everything. */
-export const waitUntilCaughtUp = async (directory: RoomIndex): Promise<void> => expect(await directory.catchUp(50_000)).toBe(true)
+/** Waits for the index to catch up, and fails the test if it does not. */
+export const waitUntilCaughtUp = async (roomIndex: RoomIndex): Promise<void> => expect(await roomIndex.catchUp(50_000)).toBe(true)
 
 export const itemsOf = <T>(page: PageResult<T>): readonly T[] => {
   if ('refused' in page) {
@@ -44,12 +44,12 @@ export const itemsOf = <T>(page: PageResult<T>): readonly T[] => {
   return page.items
 }
 
-/** Turns all pages. */
-export const readAllPages = <T>(ask: (cursor: string | undefined) => PageResult<T>): T[] => {
+/** Returns the items of all pages. */
+export const readAllPages = <T>(readPage: (cursor: string | undefined) => PageResult<T>): T[] => {
   const items: T[] = []
   let cursor: string | undefined
   do {
-    const page = ask(cursor)
+    const page = readPage(cursor)
     items.push(...itemsOf(page))
     cursor = ('nextCursor' in page && page.nextCursor) || undefined
   } while (cursor !== undefined)

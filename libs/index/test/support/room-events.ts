@@ -2,23 +2,23 @@ import { createHash } from 'node:crypto'
 import type { EventStore, EventToAppend, JsonObject } from '#store'
 import type { Fact, Outcome, Request, RoomEventMetadata } from '#room'
 
-/** Half a minute after the hour, and so on: `at(30)`. */
+/** Returns the timestamp that is `second` seconds after a fixed start time. */
 export const at = (second: number): string => new Date(Date.UTC(2026, 2, 26, 17) + second * 1000).toISOString()
 
-/** A UUID that depends on nothing but its name. */
+/** Derives a deterministic UUID from a name. */
 export const idOf = (name: string): string =>
   createHash('sha256')
     .update(name)
     .digest('hex')
     .replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, '$1-$2-5$3-8$4-$5')
 
-/** An event as it lies in a room's stream; `second` is when it happened and, unless said otherwise, when it was recorded. */
+/** Builds a stored room event. `second` is when it occurred and, unless overridden, when it was recorded. */
 export const roomEvent = (
   event: Fact | Request | Outcome,
   second: number,
-  more: Partial<RoomEventMetadata> & { readonly id?: string } = {},
+  overrides: Partial<RoomEventMetadata> & { readonly id?: string } = {},
 ): EventToAppend => {
-  const { id = idOf(JSON.stringify([event, second, more])), ...metadata } = more
+  const { id = idOf(JSON.stringify([event, second, overrides])), ...metadata } = overrides
   const full = {
     schema: 1,
     occurredAt: at(second),
@@ -64,10 +64,10 @@ export const rejected = (operationId: string): Outcome => ({
   data: { operationId, vendor: { errorCode: 100006 } },
 })
 
-/** Appends to the stream of the room that the events tell of. */
+/** Appends events to a room's stream. */
 export const record = async (store: EventStore, roomId: string, ...events: EventToAppend[]): Promise<void> => {
   const result = await store.append(`room-${roomId}`, events, 'any')
   if (!result.ok) {
-    throw new Error(`append to room-${roomId} met revision ${result.actual}`)
+    throw new Error(`The append to room-${roomId} failed at revision ${result.actual}`)
   }
 }

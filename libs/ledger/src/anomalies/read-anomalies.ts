@@ -4,21 +4,24 @@ import { decodeListCursor, encodeListCursor, type EventStore } from '#store'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { searchRoomAnomalies, type AnomalySearch } from './search-room.js'
 
-/** Limits of one answer; a room is searched whole, however long it is. On a server each takes some milliseconds. */
-const max = { events: 20_000, rooms: 200 }
+/**
+ * The work limits for one page. A room is always searched in full, however long it is. On EventStoreDB, each room takes a few
+ * milliseconds.
+ */
+const scanLimits = { events: 20_000, rooms: 200 }
 const roomsPerPage = 100
 
-/** Behind a room, or behind an anomaly in it. */
-interface Place {
+/** Where a scan resumes: after a room, or after one of the room's anomalies if `key` is set. */
+interface ScanPosition {
   readonly roomId: string
-  readonly key?: Key
+  readonly key?: ScanKey
 }
-type Key = readonly [occurredAt: string, kind: string, eventId: string]
+type ScanKey = readonly [occurredAt: string, kind: string, eventId: string]
 
-const keyOf = ({ occurredAt, kind, eventIds }: Anomaly): Key => [occurredAt, kind, eventIds.at(-1)!]
+const keyOf = ({ occurredAt, kind, eventIds }: Anomaly): ScanKey => [occurredAt, kind, eventIds.at(-1)!]
 
-/** @returns undefined if it is not a cursor of a walk; earlier releases gave them out for every list */
-const placeIn = (cursor: string): Place | undefined => {
+/** Returns undefined if the cursor does not belong to a scan. Earlier releases issued scan cursors for every list of anomalies. */
+const decodeScanCursor = (cursor: string): ScanPosition | undefined => {
   const [roomId, occurredAt, kind, eventId]: readonly string[] =
     decodeListCursor(cursor, ['text', 'text', 'text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
   if (roomId === undefined) {
@@ -28,43 +31,50 @@ const placeIn = (cursor: string): Place | undefined => {
 }
 
 /**
- * Walks the rooms by id, and in each the anomalies by time, with the work of one answer bounded: it may hold few or none and still
- * say where to go on.
+ * Scans rooms in ID order, and each room's anomalies in time order. The work per page is limited, so a page can be short or empty and
+ * still have a `nextCursor`.
  */
-const walkRooms = async (store: EventStore, rooms: Iterable<string>, query: AnomaliesQuery, from?: Place): Promise<Page<Anomaly>> => {
+const scanRooms = async (
+  store: EventStore,
+  rooms: Iterable<string>,
+  query: AnomaliesQuery,
+  from?: ScanPosition,
+): Promise<Page<Anomaly>> => {
   const { limit } = query
   const items: Anomaly[] = []
-  const page = (behind?: string): Page<Anomaly> => {
-    const last = items.length > limit ? items[limit - 1]! : undefined
-    const next = last ? encodeListCursor(last.roomId, ...keyOf(last)) : behind === undefined ? null : encodeListCursor(behind)
-    return { items: items.slice(0, limit), nextCursor: next }
+  const toPage = (lastRoomId?: string): Page<Anomaly> => {
+    if (items.length > limit) {
+      const last = items[limit - 1]!
+      return { items: items.slice(0, limit), nextCursor: encodeListCursor(last.roomId, ...keyOf(last)) }
+    }
+    return { items, nextCursor: lastRoomId === undefined ? null : encodeListCursor(lastRoomId) }
   }
-  const looked = { rooms: 0, events: 0 }
-  let behind: string | undefined
+  const scanned = { rooms: 0, events: 0 }
+  let lastRoomId: string | undefined
   for (const room of rooms) {
-    if (items.length > limit || looked.rooms >= max.rooms || looked.events >= max.events) {
-      return page(behind)
+    if (items.length > limit || scanned.rooms >= scanLimits.rooms || scanned.events >= scanLimits.events) {
+      return toPage(lastRoomId)
     }
     const { anomalies, events } = await searchRoomAnomalies(store, room, query)
     const key = from?.roomId === room ? from.key : undefined
-    const left = key ? anomalies.filter((anomaly) => compareAnomalyKeys(keyOf(anomaly), key) > 0) : anomalies
-    for (const anomaly of left.toSorted((a, b) => compareAnomalyKeys(keyOf(a), keyOf(b)))) {
+    const remaining = key ? anomalies.filter((anomaly) => compareAnomalyKeys(keyOf(anomaly), key) > 0) : anomalies
+    for (const anomaly of remaining.toSorted((a, b) => compareAnomalyKeys(keyOf(a), keyOf(b)))) {
       items.push(anomaly)
     }
-    looked.rooms += 1
-    looked.events += events
-    behind = room
+    scanned.rooms += 1
+    scanned.events += events
+    lastRoomId = room
   }
-  return page()
+  return toPage()
 }
 
-/** Room by room, beginning with the one that the cursor stands in. */
-function* roomsFrom(directory: Pick<RoomIndex, 'roomIds'>, from: Place | undefined): Generator<string> {
+/** Yields room IDs in order. If the cursor points into a room, that room comes first. */
+function* iterateRoomIds(roomIndex: Pick<RoomIndex, 'roomIds'>, from: ScanPosition | undefined): Generator<string> {
   if (from?.key) {
     yield from.roomId
   }
   for (let after = from?.roomId; ;) {
-    const page = directory.roomIds({ limit: roomsPerPage, after })
+    const page = roomIndex.roomIds({ limit: roomsPerPage, after })
     yield* page
     if (page.length < roomsPerPage) {
       return
@@ -74,17 +84,17 @@ function* roomsFrom(directory: Pick<RoomIndex, 'roomIds'>, from: Place | undefin
 }
 
 type AnomaliesQuery = AnomalyFilter & AnomalySearch & PageRequest
-/** Without `total` where an answer looks at some of the rooms only. */
+/** A page of anomalies. `total` is omitted if only some of the rooms were scanned. */
 export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total'>>
 
 /**
- * Lists anomalies, the newest first, out of the index. With another bound than the usual one for late
- * callbacks, rooms are read.
+ * Lists anomalies from the index, newest first. The index uses the default threshold for late callbacks, so any other threshold requires
+ * reading the rooms' streams.
  */
-export const createAnomalyLister = (store: EventStore, directory: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
-  /** By an anomaly alone: a room that was asked for and never created. */
+export const createAnomalyLister = (store: EventStore, roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
+  /** A room is known if it has a fact or an anomaly. A room that was requested but never created has only an anomaly. */
   const isKnownRoom = async (roomId: string): Promise<boolean> => {
-    const page = directory.listAnomalies({ roomId, limit: 1 })
+    const page = roomIndex.listAnomalies({ roomId, limit: 1 })
     if (!isRefusal(page) && page.items.length > 0) {
       return true
     }
@@ -96,7 +106,7 @@ export const createAnomalyLister = (store: EventStore, directory: Pick<RoomIndex
     return false
   }
 
-  const listRoom = async (roomId: string, query: AnomaliesQuery): Promise<AnomalyListPage | Refusal> => {
+  const listFromRoomStream = async (roomId: string, query: AnomaliesQuery): Promise<AnomalyListPage | Refusal> => {
     const { limit, cursor } = query
     const [room, ...key] = decodeListCursor(cursor ?? '', ['text', 'text', 'text', 'text', 'text']) ?? []
     if (cursor !== undefined && room !== roomId) {
@@ -106,30 +116,30 @@ export const createAnomalyLister = (store: EventStore, directory: Pick<RoomIndex
     if (!isKnown) {
       return { refused: 'unknown-room', roomId }
     }
-    const left = room === undefined ? anomalies : anomalies.filter((anomaly) => compareAnomalyKeys(getAnomalyKey(anomaly), key) < 0)
-    const items = left.slice(0, limit)
+    const remaining = room === undefined ? anomalies : anomalies.filter((anomaly) => compareAnomalyKeys(getAnomalyKey(anomaly), key) < 0)
+    const items = remaining.slice(0, limit)
     const total: Record<string, number> = {}
     for (const { kind } of anomalies) {
       total[kind] = (total[kind] ?? 0) + 1
     }
-    return { items, nextCursor: left.length > limit ? encodeListCursor(roomId, ...getAnomalyKey(items.at(-1)!)) : null, total }
+    return { items, nextCursor: remaining.length > limit ? encodeListCursor(roomId, ...getAnomalyKey(items.at(-1)!)) : null, total }
   }
 
   return async (query: AnomaliesQuery): Promise<AnomalyListPage | Refusal> => {
     const { roomId, lateMs, cursor } = query
-    const from = cursor === undefined ? undefined : placeIn(cursor)
+    const from = cursor === undefined ? undefined : decodeScanCursor(cursor)
     const isIndexed = lateMs === defaultLateCallbackMs
     if (from || (!isIndexed && roomId === undefined)) {
-      const isOfAnother = from ? roomId !== undefined && !(from.roomId === roomId && from.key) : cursor !== undefined
-      if (isOfAnother) {
+      const isValidCursor = from ? roomId === undefined || (from.roomId === roomId && from.key !== undefined) : cursor === undefined
+      if (!isValidCursor) {
         return { refused: 'bad-cursor' }
       }
-      return walkRooms(store, roomId === undefined ? roomsFrom(directory, from) : [roomId], query, from)
+      return scanRooms(store, roomId === undefined ? iterateRoomIds(roomIndex, from) : [roomId], query, from)
     }
     if (!isIndexed) {
-      return listRoom(roomId!, query)
+      return listFromRoomStream(roomId!, query)
     }
-    const page = directory.listAnomalies(query)
+    const page = roomIndex.listAnomalies(query)
     const isEmpty = !isRefusal(page) && page.items.length === 0
     return isEmpty && roomId !== undefined && !(await isKnownRoom(roomId)) ? { refused: 'unknown-room', roomId } : page
   }

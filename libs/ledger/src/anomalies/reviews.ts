@@ -18,41 +18,44 @@ import { loadRoomWithoutBodies } from './search-room.js'
 
 interface NewReview {
   readonly events: readonly { readonly roomId: string; readonly eventId: string }[]
-  /** Default: every anomaly that the events show. */
+  /** Default: all anomalies of the events. */
   readonly kinds?: readonly AnomalyKind[] | undefined
   readonly note: string
   readonly by: Requester
-  /** As for a list of anomalies. */
+  /** The threshold for late callbacks in milliseconds, as when listing anomalies. */
   readonly lateMs: number
 }
 
 /**
- * Records a review of all the given anomalies, or of none if an event shows none. It goes into the stream of each room, which is
- * read for its anomalies anyway, and is under the tree. Folding a room passes over it, and the feed does not show it. A note that is
- * sent again, such as by a second click, is there once.
+ * Records a review of the anomalies of the given events. If any event has no anomaly, nothing is recorded.
+ *
+ * A review is appended to the room's stream, which is read to find anomalies anyway and is covered by the Merkle tree. It does not change
+ * the room's state and does not appear in the feed. A repeated note, for example from a double click, is stored only once.
  */
 export const createReviewRecorder = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
   const mutex = new KeyedMutex()
 
-  const review = async ({ events, kinds: wanted, note, by, lateMs }: NewReview): Promise<readonly Review[] | Refusal> => {
-    const rooms = new Map<string, readonly Anomaly[]>()
+  const review = async ({ events, kinds: selectedKinds, note, by, lateMs }: NewReview): Promise<readonly Review[] | Refusal> => {
+    const anomaliesByRoom = new Map<string, readonly Anomaly[]>()
     for (const roomId of new Set(events.map((event) => event.roomId))) {
-      rooms.set(roomId, findRoomAnomalies(roomId, await loadRoomWithoutBodies(store, roomId), { lateMs }))
+      anomaliesByRoom.set(roomId, findRoomAnomalies(roomId, await loadRoomWithoutBodies(store, roomId), { lateMs }))
     }
-    const looked = events.map(({ roomId, eventId }) => {
-      const anomalies = rooms.get(roomId)!.filter((one) => one.eventIds.at(-1) === eventId && (wanted?.includes(one.kind) ?? true))
+    const targets = events.map(({ roomId, eventId }) => {
+      const anomalies = anomaliesByRoom
+        .get(roomId)!
+        .filter(({ eventIds, kind }) => eventIds.at(-1) === eventId && (selectedKinds?.includes(kind) ?? true))
       return { roomId, eventId, anomalies }
     })
-    const withoutAnomaly = looked.find(({ anomalies }) => anomalies.length === 0)
+    const withoutAnomaly = targets.find(({ anomalies }) => anomalies.length === 0)
     if (withoutAnomaly) {
       return { refused: 'no-anomaly', eventId: withoutAnomaly.eventId }
     }
-    const isSame = (one: Review): boolean => one.note === note && isDeepStrictEqual(one.by, by)
+    const isSameReview = (existingReview: Review): boolean => existingReview.note === note && isDeepStrictEqual(existingReview.by, by)
 
-    const write = async ({ roomId, eventId, anomalies }: (typeof looked)[number]): Promise<Review> => {
-      const known = anomalies.map(({ reviews }) => reviews?.find(isSame))
-      if (known[0] && !known.includes(undefined)) {
-        return known[0]
+    const write = async ({ roomId, eventId, anomalies }: (typeof targets)[number]): Promise<Review> => {
+      const existing = anomalies.map(({ reviews }) => reviews?.find(isSameReview))
+      if (existing[0] && !existing.includes(undefined)) {
+        return existing[0]
       }
       const metadata = { ...createActionMetadata(by.id, now), sdkAppId, $causationId: eventId }
       const data: ReviewData = { eventId, kinds: anomalies.map(({ kind }) => kind), note, requestedBy: by }
@@ -60,8 +63,8 @@ export const createReviewRecorder = (store: EventStore, { sdkAppId, now }: Envel
       await store.append(toRoomStreamName(roomId), [event], 'any')
       return { at: metadata.recordedAt, by, note }
     }
-    return Promise.all(looked.map(write))
+    return Promise.all(targets.map(write))
   }
-  return (given: NewReview) => mutex.runExclusive('reviews', () => review(given))
+  return (request: NewReview) => mutex.runExclusive('reviews', () => review(request))
 }
 export type ReviewRecorder = ReturnType<typeof createReviewRecorder>

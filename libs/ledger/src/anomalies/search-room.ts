@@ -3,22 +3,25 @@ import type { EventStore } from '#store'
 import { findRoomAnomalies, foldRoom, toRoomStreamName, toRoomEvent, type RoomState } from '#room'
 
 export interface AnomalySearch extends Omit<AnomalyFilter, 'roomId'> {
-  /** Milliseconds that a callback may take from the happening to the receipt. */
+  /** A callback is late if it arrives more than this many milliseconds after the event occurred. */
   readonly lateMs: number
 }
 
-/** @returns `anomalies`: those that match, newest first; `events`: how many were looked at; `isKnown`: by a fact, or by an anomaly alone */
+/**
+ * Reads a room's stream and finds the anomalies that match.
+ * @returns the `anomalies` (newest first), the number of `events` that were read, and `isKnown`: whether the room has any fact or anomaly
+ */
 export const searchRoomAnomalies = async (store: EventStore, roomId: string, { kinds, reviewed, since = '', lateMs }: AnomalySearch) => {
   const room = await loadRoomWithoutBodies(store, roomId)
-  const all = findRoomAnomalies(roomId, room, { lateMs })
-  const anomalies = all.filter(
+  const allAnomalies = findRoomAnomalies(roomId, room, { lateMs })
+  const anomalies = allAnomalies.filter(
     ({ kind, reviews, knownAt }) =>
       (!kinds || kinds.includes(kind)) && (reviewed === undefined || reviewed === (reviews !== undefined)) && knownAt >= since,
   )
-  return { anomalies, events: room.facts.length + room.calls.length, isKnown: room.facts.length + all.length > 0 }
+  return { anomalies, events: room.facts.length + room.calls.length, isKnown: room.facts.length + allAnomalies.length > 0 }
 }
 
-/** The callback's request and body are most of the memory, and nothing is found in them. */
+/** Loads a room without its callbacks' requests and bodies. They take up most of the memory and are not needed to find anomalies. */
 export const loadRoomWithoutBodies = async (store: EventStore, roomId: string): Promise<RoomState> =>
   foldRoom(
     await Array.fromAsync(store.readStream(toRoomStreamName(roomId)), (stored) => {
@@ -27,7 +30,7 @@ export const loadRoomWithoutBodies = async (store: EventStore, roomId: string): 
       if (!callback) {
         return event
       }
-      const { request: _, ...kept } = callback
-      return { ...event, metadata: { ...metadata, callback: { ...kept, body: '' } } }
+      const { request: _, ...callbackFields } = callback
+      return { ...event, metadata: { ...metadata, callback: { ...callbackFields, body: '' } } }
     }),
   )

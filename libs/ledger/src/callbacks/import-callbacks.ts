@@ -2,32 +2,32 @@ import { parseImportLine } from './import-line.js'
 import type { ImportTracker } from './import-tracker.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
 
-/** The result of a line. */
+/** The result of importing one line. */
 export type ImportResult =
   | { readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' }
-  /** Why the callback is not recognised, or why the line cannot be imported. */
+  /** `why` explains why the callback was not recognized, or why the line cannot be imported. */
   | { readonly result: 'quarantined' | 'rejected'; readonly why: string }
 
 /**
- * Backfills callbacks, which take the same way as those that come live.
- * @param now RFC 3339
- * @returns takes lines (JSON) and gives the result of each, in their order, when all of them are on disk. `lineNumbers` has
- * the position of each line in its file (default: 1, 2, …), which is all that distinguishes identical before-hooks.
+ * Backfills callbacks through the same pipeline as live ones.
+ * @param now returns the current time in RFC 3339 format
+ * @returns a function that takes JSON lines and resolves to their results, in order, once all are durable. Its `lineNumbers` are the
+ *   lines' positions in their file (default: 1, 2, …), which are the only way to tell identical before-hooks apart.
  */
 export const createCallbackImporter =
-  ({ receiveAll }: CallbackReceiver, { runImport: during }: ImportTracker, now: () => string) =>
+  ({ receiveAll }: CallbackReceiver, { runImport }: ImportTracker, now: () => string) =>
   async (lines: readonly string[], lineNumbers?: readonly number[]): Promise<readonly ImportResult[]> => {
     const time = now()
-    const read = lines.map((line) => parseImportLine(line, time))
-    const sent = read.flatMap((line, index) => {
+    const parsedLines = lines.map((line) => parseImportLine(line, time))
+    const callbacks = parsedLines.flatMap((line, index) => {
       if ('why' in line) {
         return []
       }
       const lineNumber = lineNumbers?.[index] ?? index + 1
       return [{ ...line, occurrence: `line ${lineNumber} ${line.receivedAt ?? ''}` }]
     })
-    const receipts = (await during(() => receiveAll(sent))).values()
-    return read.map((line) => {
+    const receipts = (await runImport(() => receiveAll(callbacks))).values()
+    return parsedLines.map((line) => {
       if ('why' in line) {
         return { result: 'rejected', why: line.why }
       }

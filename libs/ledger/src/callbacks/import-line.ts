@@ -3,108 +3,109 @@ import { importSource, toRfc3339, toUnixMs, type RawCallback } from '#live-engin
 import { earliestPlausibleTime } from '#room'
 import { hasLogFields, extractLoggedCallback, type LoggedCallback } from './log-line.js'
 
-/** Characters of `command`, `clientIp` and `optPlatform`. */
-const maxText = 1_000
-/** Bytes of a body, as of one that comes live. */
+/** The maximum number of characters in `command`, `clientIp`, and `optPlatform`. */
+const maxFieldLength = 1_000
+/** The same limit that applies to the body of a live callback. */
 const maxBodyBytes = 256 * 1024
 
-/** A line that cannot be imported, and why: names the field and the limit, never a value. */
-interface BadLine {
+/** A line that cannot be imported. The reason names the field and the limit, but never the field's value. */
+interface InvalidLine {
   readonly why: string
 }
 
-const bad = (why: string): BadLine => ({ why })
-const texts = ['command', 'clientIp', 'optPlatform'] as const
-const fields = ['body', 'command', 'receivedAt', 'clientIp', 'optPlatform']
+const invalid = (why: string): InvalidLine => ({ why })
+const stringFields = ['command', 'clientIp', 'optPlatform'] as const
+const knownFields = ['body', 'command', 'receivedAt', 'clientIp', 'optPlatform']
 
-/** Answers to a sender that could not prove to be the vendor. */
-const refusals = [401, 403]
+/** The statuses that a server returns when it cannot verify that the sender is the vendor. */
+const authFailureStatuses = [401, 403]
 
 /**
- * Reads one line of a backfill: an object with `body`, a callback itself, or a log line that holds one. The content of
- * `body` is not checked.
- * @param now RFC 3339; a later `receivedAt` is refused
+ * Parses one line of an import: an object with a `body`, a bare callback, or a log line that contains a callback. The content of the body
+ * is not validated here.
+ * @param now is the current time in RFC 3339 format. A later `receivedAt` is rejected.
  */
-export const parseImportLine = (text: string, now: string): RawCallback | BadLine => {
+export const parseImportLine = (text: string, now: string): RawCallback | InvalidLine => {
   const line = tryParseJson(text)
-  const isOwn = isObject(line) && 'body' in line && (Object.keys(line).every((name) => fields.includes(name)) || !hasLogFields(text))
-  const logged = isOwn ? undefined : extractLoggedCallback(text)
-  if (logged?.status !== undefined && refusals.includes(logged.status)) {
-    return bad(`the request was refused with ${logged.status}: it may not have been the vendor's`)
+  const isNativeFormat =
+    isObject(line) && 'body' in line && (Object.keys(line).every((name) => knownFields.includes(name)) || !hasLogFields(text))
+  const logged = isNativeFormat ? undefined : extractLoggedCallback(text)
+  if (logged?.status !== undefined && authFailureStatuses.includes(logged.status)) {
+    return invalid(`the logged request was rejected with ${logged.status}, so it may not have come from the vendor`)
   }
   if (logged) {
-    return checked(logged, now)
+    return validateCallback(logged, now)
   }
   if (line === undefined) {
-    return bad('the line is not JSON')
+    return invalid('the line is not JSON')
   }
   if (!isObject(line)) {
-    return bad('the line must be a JSON object')
+    return invalid('the line must be a JSON object')
   }
   const members = new Map<string, string>()
   for (const [name, value] of readRawJsonMembers(text)) {
-    if (!fields.includes(name) && !('body' in line)) {
-      return bad('the line holds no callback')
+    if (!knownFields.includes(name) && !('body' in line)) {
+      return invalid('the line contains no callback')
     }
-    if (!fields.includes(name)) {
-      return bad(`${shown(name)} is not known; a line has ${fields.join(', ')}`)
+    if (!knownFields.includes(name)) {
+      return invalid(`${quoteFieldName(name)} is not a known field; the allowed fields are ${knownFields.join(', ')}`)
     }
     if (members.has(name)) {
-      return bad(`${name} comes twice`)
+      return invalid(`${name} appears more than once`)
     }
     members.set(name, value)
   }
   const time = toUnixMs(line['receivedAt'])
   if (line['receivedAt'] !== undefined && time === undefined) {
-    return bad('receivedAt must be an RFC 3339 time such as 2026-03-26T17:29:16.000Z')
+    return invalid('receivedAt must be an RFC 3339 time such as 2026-03-26T17:29:16.000Z')
   }
-  // As it is written: parsed, it could lose digits.
-  return checked({ ...line, receivedAt: time, body: isObject(line['body']) ? members.get('body') : line['body'] }, now)
+  // Use the body's original text, because parsing it could lose digits of long numbers.
+  return validateCallback({ ...line, receivedAt: time, body: isObject(line['body']) ? members.get('body') : line['body'] }, now)
 }
 
-/** The callback of these fields, whichever form of line they are from. */
-const checked = (
-  given: Partial<Record<keyof LoggedCallback, unknown>> & Pick<LoggedCallback, 'receivedAt'>,
+/** Validates the fields of a line in any format, and builds the callback. */
+const validateCallback = (
+  fields: Partial<Record<keyof LoggedCallback, unknown>> & Pick<LoggedCallback, 'receivedAt'>,
   now: string,
-): RawCallback | BadLine => {
-  const receivedAt = given.receivedAt === undefined ? undefined : toRfc3339(given.receivedAt)
+): RawCallback | InvalidLine => {
+  const receivedAt = fields.receivedAt === undefined ? undefined : toRfc3339(fields.receivedAt)
   if (receivedAt !== undefined && receivedAt > now) {
-    return bad('receivedAt lies in the future')
+    return invalid('receivedAt is in the future')
   }
   if (receivedAt !== undefined && receivedAt < earliestPlausibleTime) {
-    return bad('receivedAt lies before 2015')
+    return invalid('receivedAt is before 2015')
   }
-  for (const name of texts) {
-    const value = given[name]
+  for (const name of stringFields) {
+    const value = fields[name]
     if (value === undefined) {
       continue
     }
     if (typeof value !== 'string' || !value.isWellFormed()) {
-      return bad(`${name} must be a text`)
+      return invalid(`${name} must be a string of valid Unicode`)
     }
-    if (value.length > maxText) {
-      return bad(`${name} has ${value.length} characters; the limit is ${maxText}`)
+    if (value.length > maxFieldLength) {
+      return invalid(`${name} has ${value.length} characters; the limit is ${maxFieldLength}`)
     }
   }
-  const { body } = given
+  const { body } = fields
   if (body === undefined) {
-    return bad('body is required')
+    return invalid('body is required')
   }
   if (typeof body !== 'string') {
-    return bad('body must be an object, or its text as it was received')
+    return invalid('body must be an object, or a string with the original request body')
   }
   const bytes = Buffer.byteLength(body)
   if (bytes > maxBodyBytes) {
-    return bad(`body has ${bytes} bytes; the limit is ${maxBodyBytes}`)
+    return invalid(`body has ${bytes} bytes; the limit is ${maxBodyBytes}`)
   }
   if (!body.isWellFormed()) {
-    return bad('body holds half a surrogate pair, which no bytes can stand for')
+    return invalid('body contains an unpaired surrogate, which is not valid Unicode')
   }
-  const { command, clientIp, optPlatform } = given as LoggedCallback
+  const { command, clientIp, optPlatform } = fields as LoggedCallback
   return { command, clientIp, optPlatform, receivedFrom: importSource, receivedAt, body }
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-const shown = (name: string): string => JSON.stringify(name.length > 60 ? `${name.slice(0, 60)}…` : name)
+const quoteFieldName = (name: string): string => JSON.stringify(name.length > 60 ? `${name.slice(0, 60)}…` : name)

@@ -2,44 +2,47 @@ import { PeriodicTask } from '#async'
 import { createNonRoomEvent, type EventStore } from '#store'
 
 const importStream = 'imports'
-/** Milliseconds without a line after which an import counts as ended. */
-const quietMs = 10_000
-/** The mark is not written more often. */
-const markEveryMs = 2_000
+/** An import counts as finished after this long without a line. */
+const idleTimeoutMs = 10_000
+/** A marker is written at most this often. */
+const heartbeatIntervalMs = 2_000
 
 /**
- * Says whether callbacks are being imported. A room that is imported by half may look as if it were there still: the vendor would be
- * asked, and the room recorded as gone, though the callback that says so is in one of the next lines. The mark stands in the store,
- * since another instance, or `room-ledger import`, may be the one that imports.
- * @param now RFC 3339
+ * Tracks whether callbacks are being imported. A partly imported room can look active. Reconciliation would then record it as gone, even
+ * though its destroy callback is in a later line. The marker is in the event store, because the import may be running in another instance
+ * or in `room-ledger import`.
+ * @param now returns the current time in RFC 3339 format
  */
 export const createImportTracker = (store: EventStore, now: () => string) => {
-  let markedAt = -Infinity
-  const mark = async (): Promise<void> => {
-    if (performance.now() - markedAt < markEveryMs) {
+  let lastMarkerAt = -Infinity
+  const writeMarker = async (): Promise<void> => {
+    if (performance.now() - lastMarkerAt < heartbeatIntervalMs) {
       return
     }
-    markedAt = performance.now()
+    lastMarkerAt = performance.now()
     await store.append(importStream, [createNonRoomEvent('CallbacksImported', {}, now())], 'any')
   }
   return {
-    /** Marks the time that this work takes as one of an import. @throws StoreUnavailable */
-    runImport: async <Result>(work: () => Promise<Result>): Promise<Result> => {
-      await mark()
-      // A failed mark needs no report: another mark follows, and the work itself fails if the store is unavailable.
-      const heartbeat = new PeriodicTask({ intervalMs: markEveryMs, run: mark, onError: () => undefined })
+    /**
+     * Runs the task, and marks an import as in progress until it ends.
+     * @throws StoreUnavailable
+     */
+    runImport: async <Result>(task: () => Promise<Result>): Promise<Result> => {
+      await writeMarker()
+      // A failed heartbeat can be ignored: another one follows, and the task itself fails if the store is unavailable.
+      const heartbeat = new PeriodicTask({ intervalMs: heartbeatIntervalMs, run: writeMarker, onError: () => undefined })
       heartbeat.start()
       try {
-        return await work()
+        return await task()
       } finally {
         await heartbeat.stop()
-        await mark()
+        await writeMarker()
       }
     },
     /** @throws StoreUnavailable */
     isImporting: async (): Promise<boolean> => {
       for await (const { metadata } of store.readStream(importStream, { direction: 'backwards', limit: 1 })) {
-        return Date.parse(now()) - Date.parse(String(metadata['recordedAt'])) < quietMs + markEveryMs
+        return Date.parse(now()) - Date.parse(String(metadata['recordedAt'])) < idleTimeoutMs + heartbeatIntervalMs
       }
       return false
     },

@@ -2,42 +2,42 @@ import { readRawJsonMembers, tryParseJson } from '#formats'
 import { toUnixMs } from '#live-engine'
 import { earliestPlausibleTime } from '#room'
 
-/** A callback as a line of a log has it. */
+/** A callback that was extracted from a log line. */
 export interface LoggedCallback {
-  /** As it was received. */
+  /** The body exactly as it was received. */
   readonly body: string
   readonly command?: string | undefined
   readonly clientIp?: string | undefined
   readonly optPlatform?: string | undefined
   /** Unix milliseconds. */
   readonly receivedAt?: number | undefined
-  /** The answer to the vendor's request. */
+  /** The HTTP status that the vendor's request received. */
   readonly status?: number | undefined
 }
 
 type Members = readonly (readonly [name: string, value: string])[]
 
-/** A proxy's log in a container's log in a shipper's record, and some to spare. */
+/** The nesting limit. It allows for a proxy's log inside a container's log inside a log shipper's record, with room to spare. */
 const maxDepth = 6
 
 /**
- * Finds the callback in a line of a log, by its content: its body, or an object that holds it at whatever name, as an object or as text.
- * So are nginx (`escape=json`, and its default that writes `\x22`), Docker's json-file, containerd, Fluent Bit, CloudWatch (JSON and CSV) and
- * journald read alike. The names of the fields around it say when it was received and with which query.
- * @returns undefined where there is none
+ * Finds a callback in a log line by its content. The line can be the body itself, or an object that contains the body under any name, as
+ * an object or a string. This covers nginx (with `escape=json` or its default `\x22` escapes), Docker's json-file, containerd, Fluent
+ * Bit, CloudWatch (JSON and CSV), and journald. The receipt time and query string are taken from the surrounding fields, by name.
+ * @returns undefined if the line contains no callback
  */
 export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback | undefined => {
-  const [, before = '', json = ''] = /^([^{]{0,200}?)[",\s]{0,9}(\{[^]*\})[^}]{0,200}$/.exec(line) ?? []
-  // In a cell of a CSV file each quote stands twice.
+  const [, prefix = '', json = ''] = /^([^{]{0,200}?)[",\s]{0,9}(\{[^]*\})[^}]{0,200}$/.exec(line) ?? []
+  // CSV doubles each quote inside a cell.
   const unquoted = json.startsWith('{""') ? json.replaceAll('""', '"') : json
   const text = tryParseJson(unquoted) === undefined ? unquoted.replace(/(?:\\x[\da-f]{2})+/gi, unescapeBytes) : unquoted
   if (depth > maxDepth || tryParseJson(text) === undefined) {
     return undefined
   }
   const members = readRawJsonMembers(text)
-  const around = contextIn(members.filter((member) => !isVendorField(member)))
-  const receivedAt = around.receivedAt ?? timeIn(before)
-  // The body's own command counts, whatever the address says.
+  const context = readLogContext(members.filter((member) => !isVendorField(member)))
+  const receivedAt = context.receivedAt ?? findTimestamp(prefix)
+  // The command in the body takes precedence over the command in the URL.
   const command = tryParseJson(members.find(([name]) => name === 'CallbackCommand')?.[1] ?? '')
   if (typeof command === 'string') {
     return { body: withoutShipperFields(text, members), command, receivedAt }
@@ -47,33 +47,33 @@ export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback |
     if (!inner.includes('{')) {
       continue
     }
-    // The command may stand in the address alone.
-    const isBody = around.command !== undefined && /body$/i.test(name) && isObject(inner)
+    // The body may have no command if the URL has one.
+    const isBody = context.command !== undefined && /body$/i.test(name) && isJsonObject(inner)
     const found = extractLoggedCallback(inner, depth + 1) ?? (isBody ? { body: inner } : undefined)
     if (found) {
-      return { ...around, receivedAt, ...defined(found), body: found.body }
+      return { ...context, receivedAt, ...omitUndefined(found), body: found.body }
     }
   }
   return undefined
 }
 
-/** True if an object has fields that a log puts around a callback: its time or its address. */
-export const hasLogFields = (text: string): boolean => Object.keys(defined(contextIn(readRawJsonMembers(text)))).length > 0
+/** Returns true if a JSON object has fields that a log adds around a callback, such as a timestamp or a URL. */
+export const hasLogFields = (text: string): boolean => Object.keys(omitUndefined(readLogContext(readRawJsonMembers(text)))).length > 0
 
-const isObject = (text: string): boolean => text.trimStart().startsWith('{') && tryParseJson(text) !== undefined
+const isJsonObject = (text: string): boolean => text.trimStart().startsWith('{') && tryParseJson(text) !== undefined
 
-const defined = (fields: object): object => Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
+const omitUndefined = (fields: object): object => Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 
-/** Names of the vendor begin with a capital, all but this one; other fields were added by a log shipper. */
+/** The vendor's field names start with a capital letter, except for `opType`. Any other field was added by a log shipper. */
 const isVendorField = ([name]: Members[number]): boolean => /^[A-Z]/.test(name) || name === 'opType'
 
 const withoutShipperFields = (text: string, members: Members): string => {
-  const own = members.filter(isVendorField).map(([name, value]) => `${JSON.stringify(name)}:${value}`)
-  return own.length === members.length ? text : `{${own.join(',')}}`
+  const vendorMembers = members.filter(isVendorField).map(([name, value]) => `${JSON.stringify(name)}:${value}`)
+  return vendorMembers.length === members.length ? text : `{${vendorMembers.join(',')}}`
 }
 
-const contextIn = (members: Members): Omit<LoggedCallback, 'body'> => {
-  const find = <Found>(names: RegExp, read: (value: string) => Found | undefined): Found | undefined => {
+const readLogContext = (members: Members): Omit<LoggedCallback, 'body'> => {
+  const find = <Value>(names: RegExp, read: (value: string) => Value | undefined): Value | undefined => {
     for (const [name, value] of members) {
       const found = names.test(name) ? read(String(tryParseJson(value))) : undefined
       if (found !== undefined) {
@@ -82,27 +82,27 @@ const contextIn = (members: Members): Omit<LoggedCallback, 'body'> => {
     }
     return undefined
   }
-  const query = find(/^(request(_uri|_param|_url)?|uri|url|path|args|query(_string)?)$/i, queryIn)
+  const query = find(/^(request(_uri|_param|_url)?|uri|url|path|args|query(_string)?)$/i, parseCallbackQuery)
   return {
     command: query?.get('callbackcommand') ?? query?.get('webhookcommand'),
     clientIp: query?.get('clientip') ?? find(/^(remote_addr|remote_ip|client_?ip)$/i, (value) => value || undefined),
     optPlatform: query?.get('optplatform'),
-    receivedAt: find(/time|date|^msec$|^ts$/i, timeIn),
+    receivedAt: find(/time|date|^msec$|^ts$/i, findTimestamp),
     status: find(/^(status|response)$/i, (value) => Number(value) || undefined),
   }
 }
 
-/** The query of an address, or of a whole request line, by lower-case names; undefined where there is none of the vendor's. */
-const queryIn = (value: string): ReadonlyMap<string, string> | undefined => {
+/** Parses the query string of a URL or request line, with lowercase names. Returns undefined if it is not a vendor callback's query. */
+const parseCallbackQuery = (value: string): ReadonlyMap<string, string> | undefined => {
   const query = /(?:^|\?)([^?\s]*=[^\s]*)/.exec(value)?.[1]
-  const named = new Map([...new URLSearchParams(query)].map(([name, text]) => [name.toLowerCase(), text]))
-  return named.has('sdkappid') ? named : undefined
+  const parameters = new Map([...new URLSearchParams(query)].map(([name, text]) => [name.toLowerCase(), text]))
+  return parameters.has('sdkappid') ? parameters : undefined
 }
 
-/** The first time in a text, as one of its words or as all of it. A duration does not count. */
-const timeIn = (text: string): number | undefined =>
+/** Finds the first timestamp in the whole text or in one of its words. Small numbers, such as durations, are ignored. */
+const findTimestamp = (text: string): number | undefined =>
   [text, ...text.split(/[\s[\],]+/)].map(toUnixMs).find((time) => time !== undefined && time >= Date.parse(earliestPlausibleTime))
 
-/** Bytes as nginx escapes them: a character beyond ASCII takes several. */
+/** Decodes a run of nginx's `\xNN` escapes. They are decoded together, because a non-ASCII character takes several bytes. */
 const unescapeBytes = (escaped: string): string =>
   JSON.stringify(Buffer.from(escaped.replaceAll(/\\x/gi, ''), 'hex').toString()).slice(1, -1)

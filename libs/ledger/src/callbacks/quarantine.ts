@@ -23,10 +23,10 @@ export interface ReplayResult {
   readonly result: Exclude<CallbackReceipt['kind'], 'quarantined' | 'refused'>
 }
 
-/** Callbacks that were not recognised, kept whole, oldest first; and the way to replay them. */
+/** Lists (oldest first) and replays the callbacks that were stored in full because they were not recognized. */
 export const createQuarantine = (store: EventStore, receive: CallbackReceiver['receive'], now: () => string) => {
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
-    // The search goes through everything in quarantine: skip it for an invalid id.
+    // The search scans the whole quarantine, so skip it if the ID is not a UUID.
     for await (const event of isUuid(eventId) ? store.readAll({ prefixes: [quarantinePrefix] }) : []) {
       if (event.id === eventId && event.type === 'CallbackQuarantined') {
         return event
@@ -36,36 +36,36 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
   }
   return {
     list: async (limit: number, cursor?: string): Promise<Page<QuarantinedCallback> | Refusal> => {
-      const place = cursor === undefined ? '-1' : (decodeListCursor(cursor, ['text'])?.[0] ?? '')
-      if (cursor !== undefined && !/^\d+$/.test(place)) {
+      const afterPosition = cursor === undefined ? '-1' : (decodeListCursor(cursor, ['text'])?.[0] ?? '')
+      if (cursor !== undefined && !/^\d+$/.test(afterPosition)) {
         return { refused: 'bad-cursor' }
       }
       const items: QuarantinedCallback[] = []
-      let last: bigint | undefined
-      for await (const event of store.readAll({ prefixes: [quarantinePrefix], after: BigInt(place) })) {
+      let lastPosition: bigint | undefined
+      for await (const event of store.readAll({ prefixes: [quarantinePrefix], after: BigInt(afterPosition) })) {
         if (event.type !== 'CallbackQuarantined') {
           continue
         }
         if (items.length === limit) {
-          return { items, nextCursor: encodeListCursor(String(last)) }
+          return { items, nextCursor: encodeListCursor(String(lastPosition)) }
         }
-        items.push(present(event))
-        last = event.position
+        items.push(toQuarantinedCallback(event))
+        lastPosition = event.position
       }
       return { items, nextCursor: null }
     },
 
     /**
-     * Replays a callback with this version's reader, and records the replay beside it.
-     * @param by id of the credential that asks for it
+     * Processes a quarantined callback again with the current parser, and records the replay in the same stream.
+     * @param by is the ID of the requesting credential
      */
     replay: async (eventId: string, by: string): Promise<ReplayResult | Refusal> => {
       const event = await find(eventId)
       if (!event) {
         return { refused: 'not-in-quarantine', eventId }
       }
-      const { callback, recordedAt } = present(event)
-      // Of an imported callback, the time of recording is not that of receipt.
+      const { callback, recordedAt } = toQuarantinedCallback(event)
+      // For an imported callback, `recordedAt` is the time of the import and cannot serve as the receipt time.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importSource ? undefined : recordedAt)
       const response = event.data['response'] as BeforeHookResponse | undefined
       // The quarantined event is the one that gets forwarded, so the replay omits the request.
@@ -83,7 +83,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
 }
 export type Quarantine = ReturnType<typeof createQuarantine>
 
-const present = ({ id, data, metadata }: RecordedEvent): QuarantinedCallback => ({
+const toQuarantinedCallback = ({ id, data, metadata }: RecordedEvent): QuarantinedCallback => ({
   eventId: id,
   command: String(data['command']),
   why: String(data['why']),

@@ -13,22 +13,22 @@ export interface BeforeHookDetails {
   readonly response?: BeforeHookResponse | undefined
 }
 
-/** A callback that is no fact and is kept whole: in quarantine where it was not recognised. */
-export type RawCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }> & BeforeHookDetails
+/** A callback that is not a fact and is stored unchanged, either because a setting keeps its command or because it was not recognized. */
+export type NonFactCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }> & BeforeHookDetails
 
-export const isRawCallback = (callback: ParsedCallback): callback is RawCallback =>
+export const isNonFactCallback = (callback: ParsedCallback): callback is NonFactCallback =>
   callback.kind === 'kept' || callback.kind === 'unrecognised'
 
-/** One stream for each command. */
-export const rawCallbackStreamOf = ({ kind, command }: RawCallback): string =>
+/** Returns the stream that stores the callback. Each command has its own stream. */
+export const rawCallbackStreamOf = ({ kind, command }: NonFactCallback): string =>
   `${kind === 'kept' ? keptCallbackPrefix : quarantinePrefix}${command}`
 
 /** Builds the event that stores the callback. A duplicate gets the same ID, however its JSON is formatted. */
 export const toRawCallbackEvent = (
   { sdkAppId, now }: EnvelopeContext,
-  { kind, callback, occurrence, response, ...data }: RawCallback,
+  { kind, callback, occurrence, response, ...data }: NonFactCallback,
 ): EventToAppend => {
-  const { command: addressed, receivedAt, bodySha256, contentSha256 = bodySha256 } = callback
+  const { command: commandInQuery, receivedAt, bodySha256, contentSha256 = bodySha256 } = callback
   const [category, type] = kind === 'kept' ? ['callbackKept', 'CallbackKept'] : ['callbackQuarantine', 'CallbackQuarantined']
   const recordedAt = now()
   const metadata = {
@@ -43,7 +43,7 @@ export const toRawCallbackEvent = (
     callback: callback as unknown as JsonObject,
   }
   // Only this command ignores the spelling in the query. The IDs of the other commands are released and must not change.
-  const queryCommand = kind === 'kept' && data.command === cloudRecordingChangedCommand ? cloudRecordingChangedCommand : addressed
+  const queryCommand = kind === 'kept' && data.command === cloudRecordingChangedCommand ? cloudRecordingChangedCommand : commandInQuery
   const identity = [category, sdkAppId, data.command, queryCommand, contentSha256]
   if (occurrence !== undefined) {
     identity.push(occurrence)

@@ -13,11 +13,12 @@ import {
   type RoomState,
 } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
-import { isRawCallback, toRawCallbackEvent, rawCallbackStreamOf, type BeforeHookDetails } from './raw-callback.js'
+import { isNonFactCallback, toRawCallbackEvent, rawCallbackStreamOf, type BeforeHookDetails } from './raw-callback.js'
 
 /**
- * What became of a callback. `refused` = it could not be read as JSON, and nothing of it is kept; `position` is that of the room's
- * last event, `operationId` the operation that the fact answers, `occurredAt` the time that the vendor gave.
+ * The result of receiving a callback. `refused` means that the body was not JSON and nothing was stored. For a recorded fact, `position`
+ * is the position of the room's last event, `operationId` is the operation that the fact confirms, and `occurredAt` is the vendor's
+ * timestamp.
  */
 export type CallbackReceipt =
   | {
@@ -34,81 +35,83 @@ export type IncomingCallback = RawCallback & BeforeHookDetails
 
 export interface CallbackReceiverDeps {
   readonly ledger: RoomLedger
-  /** A fact contradicts what the ledger believes: the vendor should be asked. */
+  /** Requests a reconciliation check. Called when a fact leaves the room's state in doubt. */
   readonly scheduleReconcile: (roomId: string) => void
   readonly store: EventStore
-  /** RFC 3339; never falls within one process. */
+  /** Returns the current time in RFC 3339 format. It never goes backward within a process. */
   readonly now: () => string
   readonly sdkAppId: number
-  /** Reads a callback of the vendor that came, or would have come, now. */
-  readonly read: (sent: RawCallback, now: string) => ParsedCallback
+  /** Parses a vendor callback, with `now` as its default receipt time. */
+  readonly read: (incoming: RawCallback, now: string) => ParsedCallback
 }
 
-/** The way of callbacks whose senders have been checked: read, decide, append. What it resolves to is on disk. */
-export const createCallbackReceiver = (parts: CallbackReceiverDeps) => {
-  const appendOnce = createAppendOnce(parts.store)
-  const read = (sent: IncomingCallback): ParsedCallback & BeforeHookDetails => {
-    const callback = parts.read(sent, parts.now())
-    if (!isRawCallback(callback) || !isBeforeHook(sent.command, callback.callback.body)) {
+/**
+ * Processes authenticated callbacks: parses them, decides what to record, and appends it. Its methods resolve once the events are
+ * durable.
+ */
+export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
+  const appendOnce = createAppendOnce(deps.store)
+  const parse = (incoming: IncomingCallback): ParsedCallback & BeforeHookDetails => {
+    const callback = deps.read(incoming, deps.now())
+    if (!isNonFactCallback(callback) || !isBeforeHook(incoming.command, callback.callback.body)) {
       return callback
     }
-    return { ...callback, occurrence: sent.occurrence ?? randomUUID(), response: sent.response }
+    return { ...callback, occurrence: incoming.occurrence ?? randomUUID(), response: incoming.response }
   }
 
-  /** Records callbacks that belong to one stream, in their order. */
+  /** Records callbacks that belong to one stream, in order. */
   const record = async (callbacks: readonly ParsedCallback[]): Promise<readonly CallbackReceipt[]> => {
     const facts = callbacks.flatMap((callback) => (callback.kind === 'fact' ? [callback.fact] : []))
     if (facts.length > 0) {
-      return recordFacts(parts, facts).catch(async (error: unknown) => {
+      return recordFacts(deps, facts).catch(async (error: unknown) => {
         if (!(error instanceof StreamDeleted)) {
           throw error
         }
         return quarantine(facts, "the record of the room was deleted at the event store, which takes nothing under that room's id any more")
       })
     }
-    const events = callbacks.flatMap((callback) => (isRawCallback(callback) ? [toRawCallbackEvent(parts, callback)] : []))
+    const events = callbacks.flatMap((callback) => (isNonFactCallback(callback) ? [toRawCallbackEvent(deps, callback)] : []))
     if (events.length > 0) {
       await appendOnce(streamOf(callbacks[0]!), events)
     }
     return callbacks.map(toReceipt)
   }
 
-  /** Keeps callbacks whole that cannot be recorded where they belong. */
+  /** Quarantines facts that cannot be appended to their room's stream. */
   const quarantine = async (facts: readonly CallbackFact[], why: string): Promise<readonly CallbackReceipt[]> => {
     for (const { callback } of facts) {
-      const aside = { kind: 'unrecognised', command: callback.command, why, callback } as const
-      await appendOnce(rawCallbackStreamOf(aside), [toRawCallbackEvent(parts, aside)])
+      const unrecognized = { kind: 'unrecognised', command: callback.command, why, callback } as const
+      await appendOnce(rawCallbackStreamOf(unrecognized), [toRawCallbackEvent(deps, unrecognized)])
     }
     return facts.map(() => ({ kind: 'quarantined', why }))
   }
 
   const recordAll = async (_stream: string, callbacks: readonly ParsedCallback[]): Promise<readonly CallbackReceipt[]> => {
     const receipts: CallbackReceipt[] = []
-    for (const some of chunkForAppend(callbacks, sizeOf)) {
-      receipts.push(...(await record(some)))
+    for (const chunk of chunkForAppend(callbacks, sizeOf)) {
+      receipts.push(...(await record(chunk)))
     }
     return receipts
   }
-  const recordInTurn = createKeyedBatcher(recordAll)
+  const recordBatched = createKeyedBatcher(recordAll)
 
   return {
-    /** @throws StoreUnavailable whether it is recorded is then not known: it is to be sent again */
-    receive: async (sent: IncomingCallback): Promise<CallbackReceipt> => {
-      const callback = read(sent)
-      return recordInTurn(streamOf(callback), callback)
+    /** @throws StoreUnavailable if the store failed. The callback may or may not have been recorded, so it should be sent again. */
+    receive: async (incoming: IncomingCallback): Promise<CallbackReceipt> => {
+      const callback = parse(incoming)
+      return recordBatched(streamOf(callback), callback)
     },
 
     /**
-     * The same for many callbacks. Those of one room are recorded in the order in which they are given, several in one append;
-     * rooms do not wait for each other.
-     * @returns what became of each, when all of them are on disk
+     * Records many callbacks. The callbacks of one room are recorded in the given order, several per append. Rooms run concurrently.
+     * @returns a receipt for each callback, once all of them are durable
      */
-    receiveAll: async (all: readonly IncomingCallback[]): Promise<readonly CallbackReceipt[]> => {
-      const callbacks = all.map(read)
+    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly CallbackReceipt[]> => {
+      const callbacks = incomingCallbacks.map(parse)
       const receipts = new Map<ParsedCallback, CallbackReceipt>()
-      await forEachConcurrent([...Map.groupBy(callbacks, streamOf)], async ([stream, ofStream]) => {
-        for (const [index, receipt] of (await recordAll(stream, ofStream)).entries()) {
-          receipts.set(ofStream[index]!, receipt)
+      await forEachConcurrent([...Map.groupBy(callbacks, streamOf)], async ([stream, streamCallbacks]) => {
+        for (const [index, receipt] of (await recordAll(stream, streamCallbacks)).entries()) {
+          receipts.set(streamCallbacks[index]!, receipt)
         }
       })
       return callbacks.map((callback) => receipts.get(callback)!)
@@ -117,16 +120,13 @@ export const createCallbackReceiver = (parts: CallbackReceiverDeps) => {
 }
 export type CallbackReceiver = ReturnType<typeof createCallbackReceiver>
 
-/**
- * Records facts of one room in their order, in one append.
- * @returns what became of each
- */
+/** Records facts of one room in order, in a single append, and returns a receipt for each. */
 const recordFacts = async (
-  { ledger, store, scheduleReconcile: askAbout }: CallbackReceiverDeps,
+  { ledger, store, scheduleReconcile }: CallbackReceiverDeps,
   facts: readonly CallbackFact[],
 ): Promise<readonly CallbackReceipt[]> => {
   const { roomId } = facts[0]!.fact.data
-  let repeated: ReadonlySet<CallbackFact> = new Set()
+  let duplicates: ReadonlySet<CallbackFact> = new Set()
   const {
     result: eventsByFact,
     state,
@@ -134,24 +134,24 @@ const recordFacts = async (
     position,
   } = await ledger.record(
     roomId,
-    (before) => {
-      const left = facts.filter((fact) => !repeated.has(fact))
-      const events = decideFacts(before, left)
-      return { events: events.flat(), result: new Map(left.map((fact, index) => [fact, events[index]!])) }
+    (current) => {
+      const newFacts = facts.filter((fact) => !duplicates.has(fact))
+      const events = decideFacts(current, newFacts)
+      return { events: events.flat(), result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
     {
-      // It is on disk once, whichever instance was the one to write it.
+      // The fact is stored exactly once, and it does not matter which instance wrote it.
       verifyAuthor: false,
-      // A room that was made has no stream yet, as a rule.
+      // A newly created room usually has no stream yet.
       isNew: facts[0]!.fact.type === 'RoomCreated',
       beforeFullLoad: async () => {
-        repeated = await recordedBefore(store, toRoomStreamName(roomId), facts)
-        return repeated.size > 0
+        duplicates = await findRecentDuplicates(store, toRoomStreamName(roomId), facts)
+        return duplicates.size > 0
       },
     },
   )
-  if (appended.length > 0 && needsLook(state, appended)) {
-    askAbout(roomId)
+  if (appended.length > 0 && needsCheck(state, appended)) {
+    scheduleReconcile(roomId)
   }
   return facts.map((fact) => {
     const written = eventsByFact.get(fact)?.find(({ id }) => appended.includes(id))
@@ -163,16 +163,20 @@ const recordFacts = async (
   })
 }
 
-/** Events that are read back to find callbacks that have come before. */
+/** The maximum number of recent events to search for duplicates. */
 const maxReadBack = 2000
 
-/** Finds the duplicates that can be found without their room's whole past. */
-const recordedBefore = async (store: EventStore, stream: string, facts: readonly CallbackFact[]): Promise<ReadonlySet<CallbackFact>> => {
-  const { hasEvent: holds } = store
-  if (holds) {
-    return new Set(facts.filter(({ id }) => holds(stream, id)))
+/** Finds the duplicates that can be detected without loading the room's full history. */
+const findRecentDuplicates = async (
+  store: EventStore,
+  stream: string,
+  facts: readonly CallbackFact[],
+): Promise<ReadonlySet<CallbackFact>> => {
+  const { hasEvent } = store
+  if (hasEvent) {
+    return new Set(facts.filter(({ id }) => hasEvent(stream, id)))
   }
-  // None was recorded long before it happened.
+  // A fact is never recorded much earlier than its `occurredAt`, so the search can stop there.
   const since = Math.min(...facts.map(({ occurredAt }) => Date.parse(occurredAt))) - maxVendorClockLeadMs
   const missing = new Set(facts.map(({ id }) => id))
   for await (const { id, metadata } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
@@ -184,13 +188,16 @@ const recordedBefore = async (store: EventStore, stream: string, facts: readonly
   return new Set(facts.filter(({ id }) => !missing.has(id)))
 }
 
-const needsLook = (state: RoomState, appended: readonly string[]): boolean =>
+const needsCheck = (state: RoomState, appended: readonly string[]): boolean =>
   needsReconciliation(state) ||
-  leftOutOfCreate(state, appended) ||
+  hasUnconfirmedCreateFields(state, appended) ||
   (state.facts.some(({ type }) => type === 'RoomObserved') && appended.some((id) => needsAnotherCheck(state, id)))
 
-/** Whether a room was just created as asked, and the callback does not carry all that was asked for: `activityStatus` is in none. */
-const leftOutOfCreate = ({ operations }: RoomState, appended: readonly string[]): boolean =>
+/**
+ * Returns true if a create operation was just confirmed by a callback that lacks some of the requested fields. For example, no create
+ * callback includes `activityStatus`.
+ */
+const hasUnconfirmedCreateFields = ({ operations }: RoomState, appended: readonly string[]): boolean =>
   operations.some(
     (operation) =>
       operation.kind === 'create-room' &&
@@ -198,18 +205,21 @@ const leftOutOfCreate = ({ operations }: RoomState, appended: readonly string[])
       getRequestedFields(operation).some((field) => !operation.seen.includes(field)),
   )
 
-/** Where a callback is recorded; empty for one that is not. */
+/** Returns the stream that a callback is recorded in, or an empty string if it is not recorded. */
 const streamOf = (callback: ParsedCallback): string => {
   if (callback.kind === 'fact') {
     return toRoomStreamName(callback.fact.fact.data.roomId)
   }
-  return isRawCallback(callback) ? rawCallbackStreamOf(callback) : ''
+  return isNonFactCallback(callback) ? rawCallbackStreamOf(callback) : ''
 }
 
-/** Characters of what is recorded of it. */
+/** Returns the number of characters in the callback's stored body and request. */
 const sizeOf = (callback: ParsedCallback): number => {
-  const kept = callback.kind === 'fact' ? callback.fact.callback : isRawCallback(callback) ? callback.callback : undefined
-  return kept ? kept.body.length + (kept.request ? JSON.stringify(kept.request).length : 0) : 0
+  if (callback.kind !== 'fact' && !isNonFactCallback(callback)) {
+    return 0
+  }
+  const evidence = callback.kind === 'fact' ? callback.fact.callback : callback.callback
+  return evidence.body.length + (evidence.request ? JSON.stringify(evidence.request).length : 0)
 }
 
 const toReceipt = (callback: ParsedCallback): CallbackReceipt => {

@@ -2,37 +2,38 @@ import { createNonRoomEvent, AggregateStore, type EventStore, type JsonObject, t
 import type { Requester } from '#room'
 
 const driftStream = 'drift'
-/** An event names at most so many rooms; EventStoreDB takes a megabyte. More are asked about when these are answered. */
+/** Keeps the event below EventStoreDB's 1 MB limit. Any further missing rooms go into a new hold after this one is decided. */
 export const maxRoomsPerHold = 5_000
-/** Milliseconds: rooms that have not been looked at by then need another decision. */
-const acceptedForMs = 24 * 3_600_000
+/** An acceptance expires after this long. Rooms that have not been checked by then need a new decision. */
+const acceptanceTtlMs = 24 * 3_600_000
 
 export const driftDecisions = ['accept', 'discard'] as const
 export type DriftDecision = (typeof driftDecisions)[number]
 
-/** Findings of a walk when it was held. */
+/** What the drift scan had found when it was put on hold. */
 export interface DriftFindings {
-  /** How many rooms the vendor did not show. */
+  /** The number of rooms that the vendor reported as not found. */
   readonly missing: number
-  /** How many were looked at within the hour. */
+  /** The number of rooms that were checked in the preceding hour. */
   readonly looked: number
-  /** All that are missing. An answer is about them, and no others. */
+  /** The missing rooms. A decision applies only to these rooms. */
   readonly roomIds: readonly string[]
 }
 
 /**
- * `running`: a room that is missing is recorded as gone. `held`: none is. `accepted`: an administrator has said that they are gone,
- * so each of them is looked at again, and recorded where it still is missing.
+ * The state of the drift scan. `running`: missing rooms are recorded as gone. `held`: no room is recorded as gone until an administrator
+ * decides. `accepted`: an administrator has confirmed that the rooms are gone, so each is checked again and recorded if it is still
+ * missing.
  */
 export interface DriftState {
   readonly state: 'running' | 'held' | 'accepted'
-  /** The latest hold; null when there never was one. */
+  /** The latest hold, or null if there has never been one. */
   readonly hold: (DriftFindings & { readonly since: string }) | null
-  /** The administrator's answer. */
+  /** The administrator's decision on that hold. */
   readonly decision: { readonly decision: DriftDecision; readonly at: string; readonly by: JsonObject } | null
 }
 
-const initial: DriftState = { state: 'running', hold: null, decision: null }
+const initialState: DriftState = { state: 'running', hold: null, decision: null }
 
 const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): DriftState => {
   const at = String(metadata['recordedAt'])
@@ -50,24 +51,24 @@ const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): Dri
 }
 
 /**
- * Decides if rooms that the vendor does not show may be recorded as gone. The decision stands in the store: a restart changes nothing, and
- * all instances see the same.
- * @param now RFC 3339
+ * Stores whether rooms that are missing at the vendor may be recorded as gone. The state is in the event store, so it survives restarts
+ * and is shared by all instances.
+ * @param now returns the current time in RFC 3339 format
  */
 export const createDriftHold = (store: EventStore, now: () => string) => {
-  const handler = new AggregateStore<DriftState>({
+  const aggregate = new AggregateStore<DriftState>({
     store,
-    initialState: () => initial,
+    initialState: () => initialState,
     evolve: (state, events) => events.reduce(evolve, state),
   })
-  const asOfNow = (state: DriftState): DriftState =>
-    state.state === 'accepted' && Date.parse(now()) - Date.parse(state.decision!.at) > acceptedForMs
+  const applyExpiry = (state: DriftState): DriftState =>
+    state.state === 'accepted' && Date.parse(now()) - Date.parse(state.decision!.at) > acceptanceTtlMs
       ? { ...state, state: 'running' }
       : state
-  /** Appends where the state is this one. @returns whether it did */
-  const change = async (from: DriftState['state'], type: string, data: JsonObject, since?: string): Promise<boolean> => {
-    const { result } = await handler.handle(driftStream, (state) => {
-      const applies = asOfNow(state).state === from && (since === undefined || since === state.hold?.since)
+  /** Appends the event only if the current state is `from`. Returns true if it was appended. */
+  const transition = async (from: DriftState['state'], type: string, data: JsonObject, since?: string): Promise<boolean> => {
+    const { result } = await aggregate.handle(driftStream, (state) => {
+      const applies = applyExpiry(state).state === from && (since === undefined || since === state.hold?.since)
       return { events: applies ? [createNonRoomEvent(type, data, now())] : [], result: applies }
     })
     return result
@@ -75,20 +76,28 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
 
   return {
     /** @throws StoreUnavailable */
-    read: async (): Promise<DriftState> => asOfNow((await handler.load(driftStream)).state),
-    /** @returns false when another instance was faster. @throws StoreUnavailable */
+    read: async (): Promise<DriftState> => applyExpiry((await aggregate.load(driftStream)).state),
+    /**
+     * Puts the scan on hold. Returns false if another instance did so first.
+     * @throws StoreUnavailable
+     */
     hold: ({ roomIds, looked }: Omit<DriftFindings, 'missing'>): Promise<boolean> => {
-      const named = roomIds.slice(0, maxRoomsPerHold)
-      return change('running', 'DriftHeld', { missing: named.length, looked, roomIds: named })
+      const includedIds = roomIds.slice(0, maxRoomsPerHold)
+      return transition('running', 'DriftHeld', { missing: includedIds.length, looked, roomIds: includedIds })
     },
     /**
-     * @param since of the hold that is answered; default: the latest
-     * @returns false when that is not held. @throws StoreUnavailable
+     * Records an administrator's decision.
+     * @param since identifies the hold that the decision is for. Default: the latest.
+     * @returns false if that hold is not waiting for a decision
+     * @throws StoreUnavailable
      */
     decide: (decision: DriftDecision, by: Requester, since?: string): Promise<boolean> =>
-      change('held', 'DriftDecided', { decision, by: { ...by } }, since),
-    /** Ends the state `accepted`. @throws StoreUnavailable */
-    resume: (): Promise<boolean> => change('accepted', 'DriftResumed', {}),
+      transition('held', 'DriftDecided', { decision, by: { ...by } }, since),
+    /**
+     * Returns from `accepted` to `running`.
+     * @throws StoreUnavailable
+     */
+    resume: (): Promise<boolean> => transition('accepted', 'DriftResumed', {}),
   }
 }
 export type DriftHold = ReturnType<typeof createDriftHold>

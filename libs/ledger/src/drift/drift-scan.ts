@@ -6,200 +6,210 @@ import { reconcileInBackground, type BackgroundCheckDeps } from '../reconciliati
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
- * A look of the walk records the same as any other look, unless all that it shows are fields that no
- * callback ever reported and that are empty. No callback was missed there, and each healthy room would get an entry for it.
+ * Decides like any other reconciliation check, but records nothing if the only differences are empty fields that no callback has ever
+ * reported. No callback was missed in that case, and every healthy room would otherwise get such an event.
  */
 const decideDrift = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
-  const known = state.life?.info ?? {}
-  const reported = Object.entries(observation.info ?? {}).filter(([field, value]) => field in known || !isEmpty(value))
-  const shown = { ...observation, ...(observation.info && { info: Object.fromEntries(reported) }) }
-  return decideObservation(state, shown).length === 0 ? [] : decideObservation(state, observation)
+  const knownInfo = state.life?.info ?? {}
+  const significantFields = Object.entries(observation.info ?? {}).filter(([field, value]) => field in knownInfo || !isEmpty(value))
+  const filtered = { ...observation, ...(observation.info && { info: Object.fromEntries(significantFields) }) }
+  return decideObservation(state, filtered).length === 0 ? [] : decideObservation(state, observation)
 }
 
 const isEmpty = (value: unknown): boolean => value === '' || value === 0 || (Array.isArray(value) && value.length === 0)
 
 export interface DriftScanDeps extends Omit<BackgroundCheckDeps, 'mayRecordAsGone'>, Pick<RoomIndex, 'activeRooms' | 'randomActiveRoom'> {
-  /** Looks a second, fractions too; 0 = none at all. */
+  /** Checks per second, which can be fractional. 0 disables the scan. */
   readonly rate: number
-  /** True while the settlement asks the vendor about the room. */
+  /** Returns true while the operation reconciler is responsible for checking the room. */
   readonly isBeingReconciled: (roomId: string) => boolean
   readonly deletionGuard: MassDeletionGuard
-  /** Milliseconds: of a room that a fact was recorded of not longer ago, a callback may still be on its way. */
+  /** A room is skipped for this many milliseconds after its last fact was recorded, because more callbacks may be in flight. */
   readonly quietMs: number
-  /** Called with the result of a room's turn, and the facts that it added. */
+  /** Called with the result for each room, and the facts that the check recorded. */
   readonly onCheck: (result: DriftCheckResult, roomId: string, found: readonly RecordedFact[]) => void
   readonly onError: (error: unknown) => void
   readonly pauses?: Partial<typeof defaultPauses>
 }
 
-/** `missing`: not recorded yet. `skipped`: it was not to be looked at. */
+/** `missing`: the vendor did not find the room, but it is not recorded as gone yet. `skipped`: the room was not eligible for a check. */
 export type DriftCheckResult = 'same' | 'different' | 'missing' | 'skipped' | 'refused' | 'unanswered'
 
-/** Milliseconds. */
+/** All values are in milliseconds. */
 const defaultPauses = {
-  /** While the vendor (or the store) is unavailable: so long at first, then twice as long each time. */
+  /** The first backoff delay while the vendor or the store is unavailable. It doubles up to `max`. */
   first: 1_000,
   max: 60_000,
-  /** A round over few rooms is not begun again sooner. */
+  /** The minimum time between the starts of two rounds, which matters when there are few rooms. */
   round: 1_000,
-  /** Between two questions whether the walk is held still. */
+  /** The interval for polling whether the scan is still on hold. */
   held: 1_000,
 }
-/** Looks a second while an administrator waits. While missing rooms are in doubt: ten times the usual rate, up to this. */
-const maxInDoubt = 100
-/** A vendor that answers slowly must not make the walk slower than was asked for, up to this many looks at a time. */
+/** Checks per second while an administrator is waiting. While missing rooms are unconfirmed, the rate is multiplied by 10, up to this. */
+const maxBoostedRate = 100
+/** Checks run concurrently, up to this limit, so that a slow vendor does not hold the scan below its configured rate. */
 const maxConcurrent = 16
 
 /**
- * Walks all rooms that the ledger holds to be there, round after round at a steady pace, and records what callbacks missed.
+ * Checks all active rooms at a steady rate, round after round, and records the changes that callbacks missed.
  *
- * The place in the walk is the id of the last room, so that neither pages nor rooms that come and go make it skip another. It
- * begins at a room by chance: instances that start together, which know nothing of each other, look at different rooms. A
- * look that shows nothing new writes nothing, so more of them do no harm but the calls.
+ * The scan's cursor is the last room ID, so rooms that are added or removed never cause another room to be skipped. It starts at a random
+ * room, so that instances that start together check different rooms without coordinating. A check that finds no change writes nothing, so
+ * redundant checks cost only API calls.
  */
-export const createDriftScan = (parts: DriftScanDeps) => {
-  const pauses = { ...defaultPauses, ...parts.pauses }
-  const { deletionGuard: doubts, now, quietMs, onCheck: onLook, onError } = parts
-  const underWay = new Set<Promise<void>>()
+export const createDriftScan = (deps: DriftScanDeps) => {
+  const pauses = { ...defaultPauses, ...deps.pauses }
+  const { deletionGuard, now, quietMs, onCheck, onError } = deps
+  const inFlight = new Set<Promise<void>>()
   let page: readonly string[] = []
-  let begun = false
-  let last: string | undefined
-  let nextAt = 0
+  let hasStarted = false
+  let lastRoomId: string | undefined
+  let nextCheckAt = 0
   /** Consecutive failed checks; 0 while the vendor responds. */
   let failures = 0
-  let waitedSince = 0
-  let roundBegan: number | undefined
+  let lastBackoffAt = 0
+  let roundStartedAt: number | undefined
   let roundMs: number | undefined
 
   const msUntil = (at: number): number => Math.max(0, at - performance.now())
 
-  const backOff = (lookBegan: number): void => {
-    // Looks that were under way together fail together, and count as one.
-    if (lookBegan < waitedSince) {
+  const backOff = (checkStartedAt: number): void => {
+    // Checks that were in flight together tend to fail together, so count them as one failure.
+    if (checkStartedAt < lastBackoffAt) {
       return
     }
     failures += 1
-    waitedSince = performance.now()
-    nextAt = waitedSince + backoffDelay(failures, { initialMs: pauses.first, maxMs: pauses.max })
+    lastBackoffAt = performance.now()
+    nextCheckAt = lastBackoffAt + backoffDelay(failures, { initialMs: pauses.first, maxMs: pauses.max })
   }
-  const fail = (error: unknown, began: number): void => {
+  const fail = (error: unknown, startedAt: number): void => {
     onError(error)
-    backOff(began)
+    backOff(startedAt)
   }
 
-  // The settlement looks at rooms with open operations, and of a room that has ended there is nothing to be missed.
-  const isWanted = (state: RoomState): boolean => {
+  // Rooms with open operations are left to the operation reconciler, and a destroyed room has no callbacks to miss.
+  const shouldCheck = (state: RoomState): boolean => {
     const quietSince = new Date(Date.parse(now()) - quietMs).toISOString()
     return state.heardAt <= quietSince && state.life?.status === 'active' && getOpenOperations(state).length === 0
   }
 
-  /** @param isSecond the room was missing before */
-  const look = async (roomId: string, isSecond: boolean): Promise<void> => {
-    const began = performance.now()
-    const mayBeGone = () => doubts.sawMissing(roomId, isSecond)
-    const result = await reconcileInBackground({ ...parts, shouldCheck: isWanted, decide: decideDrift, mayRecordAsGone: mayBeGone }, roomId)
-    if (result.outcome === 'looked') {
+  /** @param isRecheck is true if an earlier check found the room missing */
+  const checkRoom = async (roomId: string, isRecheck: boolean): Promise<void> => {
+    const startedAt = performance.now()
+    const mayRecordAsGone = () => deletionGuard.recordMissing(roomId, isRecheck)
+    const result = await reconcileInBackground({ ...deps, shouldCheck, decide: decideDrift, mayRecordAsGone }, roomId)
+    if (result.outcome === 'checked') {
       if (result.exists) {
-        doubts.sawThere(roomId)
+        deletionGuard.recordPresent(roomId)
       }
-      onLook(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
+      onCheck(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
     } else {
-      // A refusal concerns this room alone: the vendor is there.
+      // A rejection concerns only this room and shows that the vendor is reachable, so it causes no backoff.
       const outcome = result.outcome === 'unanswered' && result.failure.outcome === 'refused' ? 'refused' : result.outcome
-      onLook(outcome, roomId, [])
+      onCheck(outcome, roomId, [])
       if (outcome === 'skipped') {
         return
       }
       if (outcome === 'unanswered') {
-        if (isSecond) {
-          doubts.lookAgain(roomId)
+        if (isRecheck) {
+          deletionGuard.requeue(roomId)
         }
-        return backOff(began)
+        return backOff(startedAt)
       }
     }
     failures = 0
   }
 
-  /** @returns undefined at the end of a round. */
+  /** Returns the next room to check, or undefined at the end of a round. */
   const nextRoom = (): string | undefined => {
-    if (!begun) {
-      last = parts.randomActiveRoom()
+    if (!hasStarted) {
+      lastRoomId = deps.randomActiveRoom()
     }
-    begun = true
+    hasStarted = true
     if (page.length === 0) {
-      page = parts.activeRooms({ limit: 100, after: last })
+      page = deps.activeRooms({ limit: 100, after: lastRoomId })
     }
-    ;[last, ...page] = page
-    return last
+    ;[lastRoomId, ...page] = page
+    return lastRoomId
   }
 
   const endRound = async (signal: AbortSignal): Promise<void> => {
-    // A round is over when its last answers are in.
-    await Promise.all(underWay)
-    doubts.endRound()
-    if (roundBegan !== undefined) {
-      roundMs = performance.now() - roundBegan
-      await pauseFor(msUntil(roundBegan + pauses.round), signal)
+    // A round ends only when its last checks have finished.
+    await Promise.all(inFlight)
+    deletionGuard.endRound()
+    if (roundStartedAt !== undefined) {
+      roundMs = performance.now() - roundStartedAt
+      await pauseFor(msUntil(roundStartedAt + pauses.round), signal)
     }
-    roundBegan = performance.now()
+    roundStartedAt = performance.now()
   }
 
-  const step = async (began: number, signal: AbortSignal): Promise<void> => {
-    if (await doubts.isHeld()) {
-      nextAt = began + pauses.held
+  /** Returns the number of checks per second. The rate is raised while missing rooms need a decision. */
+  const currentRate = (): number => {
+    if (deletionGuard.isAdministratorWaiting()) {
+      return Math.max(deps.rate, maxBoostedRate)
+    }
+    if (deletionGuard.hasUnconfirmedRooms()) {
+      return Math.max(deps.rate, Math.min(10 * deps.rate, maxBoostedRate))
+    }
+    return deps.rate
+  }
+
+  const step = async (startedAt: number, signal: AbortSignal): Promise<void> => {
+    if (await deletionGuard.isHeld()) {
+      nextCheckAt = startedAt + pauses.held
       return
     }
-    if (doubts.isAnswered()) {
-      await Promise.all(underWay)
-      // A room without an answer is looked at again.
-      if (doubts.isAnswered()) {
-        await doubts.resume()
+    if (deletionGuard.isAcceptanceComplete()) {
+      await Promise.all(inFlight)
+      // Test again, because a check that got no response has put its room back in the queue.
+      if (deletionGuard.isAcceptanceComplete()) {
+        await deletionGuard.resume()
       }
       return
     }
-    const again = doubts.next()
-    const roomId = again ?? nextRoom()
+    const recheckRoomId = deletionGuard.takeNextRecheck()
+    const roomId = recheckRoomId ?? nextRoom()
     if (roomId === undefined) {
       return endRound(signal)
     }
-    const inDoubt = doubts.isAwaited() ? maxInDoubt : doubts.isOpen() ? Math.min(10 * parts.rate, maxInDoubt) : 0
-    nextAt = Math.max(nextAt, performance.now()) + 1000 / Math.max(parts.rate, inDoubt)
-    if (parts.isBeingReconciled(roomId)) {
-      return onLook('skipped', roomId, [])
+    nextCheckAt = Math.max(nextCheckAt, performance.now()) + 1000 / currentRate()
+    if (deps.isBeingReconciled(roomId)) {
+      return onCheck('skipped', roomId, [])
     }
-    const looking: Promise<void> = look(roomId, again !== undefined)
-      .catch((error: unknown) => fail(error, began))
-      .finally(() => underWay.delete(looking))
-    underWay.add(looking)
-    // After a pause one look tries whether the vendor is back, not many.
+    const check: Promise<void> = checkRoom(roomId, recheckRoomId !== undefined)
+      .catch((error: unknown) => fail(error, startedAt))
+      .finally(() => inFlight.delete(check))
+    inFlight.add(check)
+    // After a failure, probe the vendor with one check at a time.
     if (failures > 0) {
-      await looking
-    } else if (underWay.size >= maxConcurrent) {
-      await Promise.race(underWay)
+      await check
+    } else if (inFlight.size >= maxConcurrent) {
+      await Promise.race(inFlight)
     }
   }
 
   const scan = new PeriodicTask({
-    intervalMs: () => msUntil(nextAt),
+    intervalMs: () => msUntil(nextCheckAt),
     run: async (signal) => {
-      const began = performance.now()
-      await step(began, signal).catch((error: unknown) => fail(error, began))
+      const startedAt = performance.now()
+      await step(startedAt, signal).catch((error: unknown) => fail(error, startedAt))
     },
     onError,
   })
 
   return {
     start: (): void => {
-      if (parts.rate > 0) {
+      if (deps.rate > 0) {
         scan.start()
       }
     },
-    /** Waits for the looks under way. */
+    /** Stops the scan and waits for the checks in flight. */
     stop: async (): Promise<void> => {
       await scan.stop()
-      await Promise.all(underWay)
+      await Promise.all(inFlight)
     },
-    /** How long the last full round took, in milliseconds; undefined while there was none. */
+    /** Returns the duration of the last complete round in milliseconds, or undefined if none has completed. */
     lastRoundMs: (): number | undefined => roundMs,
   }
 }

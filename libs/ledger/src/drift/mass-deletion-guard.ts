@@ -1,109 +1,112 @@
 import { maxRoomsPerHold, type DriftHold, type DriftState, type DriftFindings } from './drift-hold.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
-/** Milliseconds after which the walk asks the store again whether it is held; before a room is recorded as gone it always does. */
-const readEveryMs = { running: 10_000, accepted: 1_000, held: 1_000 }
-/** The administrator is asked about all missing rooms together. To find them takes no longer than this, in milliseconds. */
+/** How long the hold state is cached, by state. It is always read again before a room is recorded as gone. */
+const refreshIntervalMs = { running: 10_000, accepted: 1_000, held: 1_000 }
+/** The time limit for a survey, which collects all missing rooms so that the administrator can decide on them together. */
 const maxSurveyMs = 60_000
-/** The round in which too many are missing has passed by some rooms already. */
+/** A survey takes two rounds, because the round in which it starts has already passed some rooms. */
 const roundsToSurvey = 2
 
 /**
- * Decides whether a room that the vendor does not show is recorded as gone, when the service looks by itself.
- * @param onHeld this instance has learned that nothing more is recorded of missing rooms
+ * Decides whether a background check may record a missing room as gone. If too many rooms are missing, the service may be talking to the
+ * wrong application, so the guard puts the drift scan on hold until an administrator decides.
+ * @param onHeld is called when this instance learns of a new hold
  */
 export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: DriftFindings) => void) => {
-  let rooms = createMissingRoomTracker()
-  /** To be looked at before others; the result of that look is recorded. */
-  let ahead: string[] = []
-  /** Too many rooms are missing: none is recorded as gone, and the others are looked at before the question is asked. */
+  let tracker = createMissingRoomTracker()
+  /** Missing rooms to check again before any others. The result of that second check is recorded. */
+  let recheckQueue: string[] = []
+  /** Set while too many rooms are missing. No room is recorded as gone, and the remaining rooms are checked before the hold begins. */
   let survey: { readonly since: number; roundsLeft: number } | undefined
   let state: DriftState['state'] = 'running'
   /** Rooms that an administrator has confirmed as gone. */
-  let accepted: ReadonlySet<string> = new Set()
-  let known = ''
-  let readAt = -Infinity
+  let acceptedRoomIds: ReadonlySet<string> = new Set()
+  let lastVersion = ''
+  let refreshedAt = -Infinity
 
-  const read = async (): Promise<DriftState['state']> => {
-    const { hold: held, decision, ...current } = await hold.read()
-    const latest = [held?.since, decision?.at, current.state].join()
-    readAt = performance.now()
+  const refresh = async (): Promise<DriftState['state']> => {
+    const { hold: latestHold, decision, ...current } = await hold.read()
+    const version = [latestHold?.since, decision?.at, current.state].join()
+    refreshedAt = performance.now()
     state = current.state
-    if (latest !== known) {
-      known = latest
-      rooms = createMissingRoomTracker()
+    if (version !== lastVersion) {
+      lastVersion = version
+      tracker = createMissingRoomTracker()
       survey = undefined
-      accepted = new Set(state === 'accepted' ? held?.roomIds : [])
-      ahead = [...accepted]
-      if (state === 'held' && held) {
-        onHeld(held)
+      acceptedRoomIds = new Set(state === 'accepted' ? latestHold?.roomIds : [])
+      recheckQueue = [...acceptedRoomIds]
+      if (state === 'held' && latestHold) {
+        onHeld(latestHold)
       }
     }
     return state
   }
-  const isSurveyed = (): boolean =>
+  const isSurveyComplete = (): boolean =>
     survey !== undefined &&
-    (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || rooms.doubted.size >= maxRoomsPerHold)
-  const takeCredible = (): void => {
+    (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || tracker.unconfirmed.size >= maxRoomsPerHold)
+  const queueCredibleRooms = (): void => {
     if (!survey) {
-      ahead.push(...rooms.takeCredible())
+      recheckQueue.push(...tracker.takeCredible())
     }
   }
 
   return {
     isHeld: async (): Promise<boolean> => {
-      if (isSurveyed()) {
+      if (isSurveyComplete()) {
         survey = undefined
-        // They may be few among all, or there again.
-        if (rooms.areTooMany()) {
-          await hold.hold({ looked: rooms.looked(), roomIds: [...rooms.doubted] })
+        // The survey may have shown that the missing rooms are a small share after all, or that they are back.
+        if (tracker.areTooMany()) {
+          await hold.hold({ looked: tracker.countChecked(), roomIds: [...tracker.unconfirmed] })
         }
-        await read()
+        await refresh()
       }
-      return (performance.now() - readAt > readEveryMs[state] ? await read() : state) === 'held'
+      return (performance.now() - refreshedAt > refreshIntervalMs[state] ? await refresh() : state) === 'held'
     },
-    /** The next room to be looked at a second time, if there is any. */
-    next: (): string | undefined => ahead.shift(),
-    /** A second look had no answer. */
-    lookAgain: (roomId: string): void => void ahead.push(roomId),
-    /** True while it takes some more looks to decide on the missing rooms. */
-    isOpen: (): boolean => ahead.length > 0 || rooms.doubted.size > 0,
-    /** True while an administrator waits: for the question, or for the result of the answer. */
-    isAwaited: (): boolean => survey !== undefined || state === 'accepted',
-    /** True when each accepted room has had its look. */
-    isAnswered: (): boolean => state === 'accepted' && ahead.length === 0,
-    /** Ends an administrator's acceptance: the count of missing rooms begins again. */
+    /** Removes and returns the next room that needs a second check, if there is one. */
+    takeNextRecheck: (): string | undefined => recheckQueue.shift(),
+    /** Queues a room again after its second check got no response. */
+    requeue: (roomId: string): void => void recheckQueue.push(roomId),
+    /** Returns true while more checks are needed to decide on the missing rooms. */
+    hasUnconfirmedRooms: (): boolean => recheckQueue.length > 0 || tracker.unconfirmed.size > 0,
+    /** Returns true during a survey, and while an administrator's acceptance is being applied. */
+    isAdministratorWaiting: (): boolean => survey !== undefined || state === 'accepted',
+    /** Returns true when no accepted room is waiting for its check anymore. */
+    isAcceptanceComplete: (): boolean => state === 'accepted' && recheckQueue.length === 0,
+    /** Ends the administrator's acceptance and resets the count of missing rooms. */
     resume: async (): Promise<void> => {
       await hold.resume()
-      await read()
+      await refresh()
     },
-    sawThere: (roomId: string): void => {
-      rooms.count(roomId, false)
-      takeCredible()
+    recordPresent: (roomId: string): void => {
+      tracker.recordCheck(roomId, false)
+      queueCredibleRooms()
     },
-    /** @returns true if it may be recorded as gone: it was accepted, or is found missing a second time while few are */
-    sawMissing: async (roomId: string, isSecondLook: boolean): Promise<boolean> => {
-      if ((await read()) !== 'running') {
-        return accepted.has(roomId)
+    /**
+     * Returns true if the room may be recorded as gone: an administrator accepted that, or it is missing a second time outside a survey.
+     */
+    recordMissing: async (roomId: string, isRecheck: boolean): Promise<boolean> => {
+      if ((await refresh()) !== 'running') {
+        return acceptedRoomIds.has(roomId)
       }
-      if (isSecondLook && !survey) {
+      if (isRecheck && !survey) {
         return true
       }
-      rooms.count(roomId, true)
-      if (rooms.areTooMany()) {
+      tracker.recordCheck(roomId, true)
+      if (tracker.areTooMany()) {
         survey ??= { since: performance.now(), roundsLeft: roundsToSurvey }
       }
       return false
     },
-    /** The same for looks that are no part of the walk. */
-    mayBeGone: async (): Promise<boolean> => (await read()) !== 'held' && rooms.doubted.size <= missingRoomThreshold,
-    /** All rooms had their turn, and all answers are in. */
+    /** Returns true if a check outside the drift scan may record a missing room as gone. */
+    mayRecordAsGone: async (): Promise<boolean> => (await refresh()) !== 'held' && tracker.unconfirmed.size <= missingRoomThreshold,
+    /** Call this when every room has been visited and all checks have finished. */
     endRound: (): void => {
-      rooms.endRound()
+      tracker.endRound()
       if (survey) {
         survey.roundsLeft -= 1
       }
-      takeCredible()
+      queueCredibleRooms()
     },
   }
 }

@@ -1,79 +1,78 @@
-/** A walk is held when more rooms than this, and more than a tenth of those that were looked at within an hour, are missing. */
+/** The drift scan is put on hold when more than this many rooms, and more than 10% of those checked in the last hour, are missing. */
 export const missingRoomThreshold = 10
-const tenth = 0.1
-const hourMs = 3_600_000
-/** Of more rooms only the latest looks count: a few megabytes at most. */
-const maxRemembered = 50_000
+const maxMissingShare = 0.1
+const windowMs = 3_600_000
+/** Only the most recently checked rooms are tracked, which limits memory use to a few megabytes. */
+const maxTrackedRooms = 50_000
 
 /**
- * Tells rooms that ended without a callback from a vendor that shows nothing, as another application or an empty one would: one
- * room that is missing says little before others were looked at.
+ * Distinguishes rooms that ended without a callback from a vendor that finds no rooms at all, as the wrong or an empty application would.
+ * A single missing room means little until other rooms have been checked.
  */
 export const createMissingRoomTracker = () => {
-  /** The latest look of each room within the hour, the newest last. */
-  const looks = new Map<string, { readonly isMissing: boolean; readonly at: number }>()
-  const doubted = new Set<string>()
-  let missing = 0
-  let looksSinceDoubt = 0
-  /** True if there were doubts at the beginning of the round, or at its end. */
-  let wasDoubtful = false
-  let allLookedAt = false
+  /** The latest check of each room within the last hour, oldest first. */
+  const checks = new Map<string, { readonly isMissing: boolean; readonly at: number }>()
+  const unconfirmed = new Set<string>()
+  let missingCount = 0
+  let checksSinceFirstMissing = 0
+  /** True if unconfirmed rooms have existed since the current round started. */
+  let hadUnconfirmedAtRoundStart = false
+  let hasCheckedAllRooms = false
 
   const forget = (roomId: string): void => {
-    if (looks.get(roomId)?.isMissing) {
-      missing -= 1
+    if (checks.get(roomId)?.isMissing) {
+      missingCount -= 1
     }
-    looks.delete(roomId)
+    checks.delete(roomId)
   }
 
   return {
-    /** Counts a look. */
-    count: (roomId: string, isMissing: boolean): void => {
+    recordCheck: (roomId: string, isMissing: boolean): void => {
       const now = performance.now()
       forget(roomId)
-      looks.set(roomId, { isMissing, at: now })
+      checks.set(roomId, { isMissing, at: now })
       if (isMissing) {
-        missing += 1
+        missingCount += 1
       }
-      for (const [oldest, { at }] of looks) {
-        if (now - at <= hourMs && looks.size <= maxRemembered) {
+      for (const [oldest, { at }] of checks) {
+        if (now - at <= windowMs && checks.size <= maxTrackedRooms) {
           break
         }
         forget(oldest)
       }
       if (isMissing) {
-        doubted.add(roomId)
+        unconfirmed.add(roomId)
       } else {
-        doubted.delete(roomId)
+        unconfirmed.delete(roomId)
       }
-      looksSinceDoubt = doubted.size === 0 ? 0 : looksSinceDoubt + 1
-      if (doubted.size === 0) {
-        wasDoubtful = false
+      checksSinceFirstMissing = unconfirmed.size === 0 ? 0 : checksSinceFirstMissing + 1
+      if (unconfirmed.size === 0) {
+        hadUnconfirmedAtRoundStart = false
       }
     },
-    /** True if too many are missing to be believed without an administrator. */
-    areTooMany: (): boolean => missing > missingRoomThreshold && missing > looks.size * tenth,
-    /** Unconfirmed rooms, in the order in which they were found. */
-    doubted: doubted as ReadonlySet<string>,
-    looked: (): number => looks.size,
+    /** Returns true if so many rooms are missing that an administrator must decide. */
+    areTooMany: (): boolean => missingCount > missingRoomThreshold && missingCount > checks.size * maxMissingShare,
+    /** The missing rooms that are not confirmed yet, in the order in which they were found. */
+    unconfirmed: unconfirmed as ReadonlySet<string>,
+    countChecked: (): number => checks.size,
     /**
-     * Rooms that have become credible: since the first of them was found at least nine of ten rooms were there, or every room was looked
-     * at. They are no longer doubted.
+     * Removes and returns the unconfirmed rooms once it is credible that they are gone: either at least 90% of the checks since the first
+     * of them found their room, or every room has been checked.
      */
     takeCredible: (): readonly string[] => {
-      if (doubted.size === 0 || !(allLookedAt || doubted.size <= looksSinceDoubt * tenth)) {
+      if (unconfirmed.size === 0 || !(hasCheckedAllRooms || unconfirmed.size <= checksSinceFirstMissing * maxMissingShare)) {
         return []
       }
-      const credible = [...doubted]
-      doubted.clear()
-      looksSinceDoubt = 0
-      wasDoubtful = allLookedAt = false
+      const credible = [...unconfirmed]
+      unconfirmed.clear()
+      checksSinceFirstMissing = 0
+      hadUnconfirmedAtRoundStart = hasCheckedAllRooms = false
       return credible
     },
-    /** All rooms have had their turn, and all answers are in. */
+    /** Call this when every room has been visited and all checks have finished. */
     endRound: (): void => {
-      allLookedAt = wasDoubtful
-      wasDoubtful = doubted.size > 0
+      hasCheckedAllRooms = hadUnconfirmedAtRoundStart
+      hadUnconfirmedAtRoundStart = unconfirmed.size > 0
     },
   }
 }

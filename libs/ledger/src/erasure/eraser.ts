@@ -10,24 +10,24 @@ import { createErasureMark } from './erasure-recorder.js'
 interface Erasure {
   readonly erasureId: string
   readonly account: string
-  /** Replaces the account from then on: `erased:7`. */
+  /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
 }
 
-/** A letter, a digit or the like, as JSON may write it. */
-const escaped = /\\u00[2-7]/i
-/** Fields that hold an account, or a list of them: those of our events, and the vendor's. */
+/** Matches a JSON escape of a printable ASCII character, which could hide the account from a plain text search. */
+const escapedAscii = /\\u00[2-7]/i
+/** The fields that hold an account or a list of accounts, in our events and in the vendor's JSON. */
 const accountFields = /^(owner|newOwner|from|to|admins|account|onBehalfOf)$|Account$/
-/** Fields whose values are words of ours or the vendor's, or times: an account may have the same name. */
-const ownWords = new Set(
+/** Fields that hold timestamps or fixed values defined by us or the vendor. They are never changed, even if they equal the account. */
+const reservedFields = new Set(
   `schema occurredAt occurredAfter recordedAt claimedAt receivedAt requestedAt source timeSource sdkAppId attribution operationId salt
    kind type types change cause status method route command optPlatform takeSeatMode seatTemplate roomType result erasure remains`.split(
     /\s+/,
   ),
 )
-/** Fields whose inner names are texts too: of a room's metadata, and of streams that deliveries wait for. */
-const withNamesInside = new Set(['entries', 'lanes'])
-/** Drops free text: it may say more of an account than its name. */
+/** Fields whose nested keys are user data too: a room's metadata entries, and the streams that have pending deliveries. */
+const fieldsWithUserKeys = new Set(['entries', 'lanes'])
+/** Removes the reason and the note, because free text can identify a person without using the account name. */
 const withoutFreeText = ({ reason: _reason, ...data }: JsonObject): JsonObject => ('note' in data ? { ...data, note: '' } : data)
 
 /** Separates the stored response of a before-hook, whose body is JSON inside a string and must be searched like a callback body. */
@@ -37,136 +37,146 @@ const splitResponse = (allData: JsonObject): { readonly data: JsonObject; readon
 }
 
 /**
- * Takes an account out of events. Where a field holds an account, it is compared whole. In any other text, and in the names of
- * streams, the account is found where no ASCII letter or digit stands beside it.
- * @param ids collects the new ID of each event by its old ID, because the progress of deliveries refers to events of rooms
+ * Replaces an account with its alias in events. A field that holds an account must match exactly. In other strings and in stream names,
+ * the account matches wherever it is not next to an ASCII letter or digit.
+ * @param ids collects the new ID of each event by its old ID, because delivery progress refers to room events by ID
  */
 export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new Map<string, string>()) => {
-  const literal = account.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+  const escapedAccount = account.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
   // Aliases are matched too, and left alone. Otherwise a resumed erasure of the account `1` would find it again in `erased:1`.
-  const alternatives = account.startsWith('erased:') ? literal : `erased:\\d+|${literal}`
-  const word = new RegExp(`(?<![A-Za-z0-9])(?:${alternatives})(?![A-Za-z0-9])`, 'g')
-  /** It is written in one way only, but for escapes in the vendor's JSON. */
-  const isPlain = /^[\w.~-]+$/.test(account)
-  const inWords = (text: string): string => text.replace(word, (match) => (match === account ? alias : match))
-  const inText = (text: string): string => rewriteCursor(text, inWords) ?? inWords(text)
-  const inPath = (path: string): string =>
+  const alternatives = account.startsWith('erased:') ? escapedAccount : `erased:\\d+|${escapedAccount}`
+  const accountPattern = new RegExp(`(?<![A-Za-z0-9])(?:${alternatives})(?![A-Za-z0-9])`, 'g')
+  /** True if the account has only one spelling, apart from optional escapes in the vendor's JSON. */
+  const needsNoEscaping = /^[\w.~-]+$/.test(account)
+  const replaceWord = (text: string): string => text.replace(accountPattern, (match) => (match === account ? alias : match))
+  const replaceInText = (text: string): string => rewriteCursor(text, replaceWord) ?? replaceWord(text)
+  const replaceInPath = (path: string): string =>
     path
       .split('/')
       .map((part) => {
-        const plain = decode(part)
-        const reworded = inText(plain)
-        return reworded === plain ? part : encodeURIComponent(reworded)
+        const decoded = tryDecodeUriComponent(part)
+        const replaced = replaceInText(decoded)
+        return replaced === decoded ? part : encodeURIComponent(replaced)
       })
       .join('/')
-  /** The part that is not ours: of `room-live_ann` it is the room id. */
-  const inStream = (stream: string): string => {
+  /** Changes only the part after the stream's category. In `room-live_ann`, that is the room ID `live_ann`. */
+  const replaceInStreamName = (stream: string): string => {
     const start = stream.indexOf('-') + 1
-    return start === 0 ? stream : stream.slice(0, start) + inText(stream.slice(start))
+    return start === 0 ? stream : stream.slice(0, start) + replaceInText(stream.slice(start))
   }
 
-  /** @param name of the field that holds the value @param ids of events that have another one now */
-  const reword = (value: Json, name = '', ids: ReadonlyMap<string, string> = new Map(), isText = false): Json => {
+  /**
+   * Replaces the account in a JSON value.
+   * @param fieldName is the field that holds the value
+   * @param ids maps old event IDs to new ones
+   */
+  const replaceInJson = (value: Json, fieldName = '', ids: ReadonlyMap<string, string> = new Map(), isFreeText = false): Json => {
     if (typeof value === 'string') {
-      if (!isText && ownWords.has(name)) {
+      if (!isFreeText && reservedFields.has(fieldName)) {
         return value
       }
-      // A consumer has a cursor in `from`, which names a room.
-      if (!isText && accountFields.test(name)) {
-        return value === account ? alias : (rewriteCursor(value, inWords) ?? value)
+      // The `from` field of a consumer holds a cursor, which contains a room ID.
+      if (!isFreeText && accountFields.test(fieldName)) {
+        return value === account ? alias : (rewriteCursor(value, replaceWord) ?? value)
       }
-      return ids.get(value) ?? (name === 'path' ? inPath(value) : inText(value))
+      return ids.get(value) ?? (fieldName === 'path' ? replaceInPath(value) : replaceInText(value))
     }
     if (typeof value !== 'object' || value === null) {
       return value
     }
     if (Array.isArray(value)) {
-      return value.map((item: Json) => reword(item, name, ids, isText))
+      return value.map((item: Json) => replaceInJson(item, fieldName, ids, isFreeText))
     }
-    // A credential and a person are named by `kind` and `id`.
+    // In an object with `kind` and `id`, the ID names a credential or a person.
     const isActor = 'kind' in value && 'id' in value
     return Object.fromEntries(
       Object.entries(value).map(([field, inner]) => [
-        isText ? inText(field) : field,
-        reword(inner, isActor && field === 'id' ? 'account' : field, ids, isText || withNamesInside.has(field)),
+        isFreeText ? replaceInText(field) : field,
+        replaceInJson(inner, isActor && field === 'id' ? 'account' : field, ids, isFreeText || fieldsWithUserKeys.has(field)),
       ]),
     )
   }
-  const isChanged = (before: Json): boolean => JSON.stringify(before) !== JSON.stringify(reword(before))
+  const containsAccount = (before: Json): boolean => JSON.stringify(before) !== JSON.stringify(replaceInJson(before))
 
-  const namesIn = ({ body, request }: Partial<CallbackEvidence>): boolean => {
+  const callbackNamesAccount = ({ body, request }: Partial<CallbackEvidence>): boolean => {
     const content = tryParseJson(body ?? '') as Json | undefined
     return (
-      (content === undefined ? inWords(body ?? '') !== body : isChanged(content)) || (request !== undefined && isChanged({ ...request }))
+      (content === undefined ? replaceWord(body ?? '') !== body : containsAccount(content)) ||
+      (request !== undefined && containsAccount({ ...request }))
     )
   }
-  /** Most events do not hold the account in any form: to see that takes a tenth of the time. */
-  const mayBeNamed = ({ stream, type, data, metadata }: RecordedEvent): boolean => {
-    if (!isPlain || type === 'SubjectErased' || !isStreamCovered(evidenceStreams, stream)) {
+  /** A pre-filter that takes a tenth of the time of the full check. Most events do not contain the account in any form. */
+  const mayNameAccount = ({ stream, type, data, metadata }: RecordedEvent): boolean => {
+    if (!needsNoEscaping || type === 'SubjectErased' || !isStreamCovered(evidenceStreams, stream)) {
       return true
     }
     const text = JSON.stringify([stream, data, metadata])
-    return text.includes(account) || escaped.test(text)
+    return text.includes(account) || escapedAscii.test(text)
   }
-  const isNamed = (event: RecordedEvent): boolean => {
-    if (!mayBeNamed(event)) {
+  const namesAccount = (event: RecordedEvent): boolean => {
+    if (!mayNameAccount(event)) {
       return false
     }
     const { callback, ...metadata } = event.metadata
     const { data, response } = splitResponse(event.data)
-    if (inStream(event.stream) !== event.stream || isChanged(data) || isChanged(metadata)) {
+    if (replaceInStreamName(event.stream) !== event.stream || containsAccount(data) || containsAccount(metadata)) {
       return true
     }
-    if (response !== undefined && namesIn({ body: response.body })) {
+    if (response !== undefined && callbackNamesAccount({ body: response.body })) {
       return true
     }
-    return callback !== undefined && namesIn(callback as Partial<CallbackEvidence>)
+    return callback !== undefined && callbackNamesAccount(callback as Partial<CallbackEvidence>)
   }
 
-  /** @returns undefined where nothing is to change */
+  /** Returns undefined if the event needs no change. */
   const erase = (before: RecordedEvent, isNamed: boolean, ids: ReadonlyMap<string, string>): EventReplacement | undefined => {
     const { id, stream, metadata } = before
     const { data, response } = splitResponse(before.data)
     const { salt: _salt, callback, ...rest } = metadata
-    const left = { data: reword(data, '', ids) as JsonObject, metadata: reword(rest, '', ids) as JsonObject }
-    if (!isNamed && JSON.stringify([data, rest]) === JSON.stringify([left.data, left.metadata])) {
+    const redacted = { data: replaceInJson(data, '', ids) as JsonObject, metadata: replaceInJson(rest, '', ids) as JsonObject }
+    if (!isNamed && JSON.stringify([data, rest]) === JSON.stringify([redacted.data, redacted.metadata])) {
       return undefined
     }
-    const moved = { ...before, ...left, id: ids.get(id) ?? id, stream: inStream(stream) }
-    // Nothing is proved over the others, and they have no salt.
+    const renamed = { ...before, ...redacted, id: ids.get(id) ?? id, stream: replaceInStreamName(stream) }
+    // Streams outside the Merkle tree have no proofs to preserve and no salt.
     if (!isStreamCovered(evidenceStreams, stream)) {
-      return { before, after: moved }
+      return { before, after: renamed }
     }
-    const kept = callback !== undefined && { callback: isNamed ? emptied(callback as unknown as CallbackEvidence) : callback }
-    const remainingData = isNamed ? withoutFreeText(left.data) : left.data
+    const callbackFields = callback !== undefined && {
+      callback: isNamed ? redactCallback(callback as unknown as CallbackEvidence) : callback,
+    }
+    const remainingData = isNamed ? withoutFreeText(redacted.data) : redacted.data
     const remainingResponse = response && isNamed ? { ...response, body: '' } : response
-    const now = {
-      ...moved,
+    const after = {
+      ...renamed,
       data: remainingResponse ? { ...remainingData, response: remainingResponse } : remainingData,
-      metadata: { ...left.metadata, ...kept, erasure: createErasureMark(erasureId, before) },
+      metadata: { ...redacted.metadata, ...callbackFields, erasure: createErasureMark(erasureId, before) },
     }
-    return { before, after: now }
+    return { before, after }
   }
 
   return {
-    /** True if a text holds the account as a word. */
-    appearsIn: (text: string): boolean => inWords(text) !== text,
-    namesAccount: isNamed,
-    /** Replaces the account in data that belongs to no event yet. */
-    replaceAccount: (data: JsonObject): JsonObject => reword(data) as JsonObject,
-    /** @param events all of one stream, in their order; first those of rooms @returns the changes */
+    /** Returns true if the text contains the account as a separate word. */
+    appearsIn: (text: string): boolean => replaceWord(text) !== text,
+    namesAccount,
+    /** Replaces the account in data that is not part of an event yet. */
+    replaceAccount: (data: JsonObject): JsonObject => replaceInJson(data) as JsonObject,
+    /**
+     * Computes the replacements for one stream. Process room streams first, because other streams refer to their event IDs.
+     * @param events must be in stream order
+     */
     eraseIn: (events: readonly RecordedEvent[]): readonly EventReplacement[] => {
-      const named = new Set(events.filter(isNamed))
-      for (const [before, now] of newIds(events, named)) {
-        ids.set(before, now)
+      const namingEvents = new Set(events.filter(namesAccount))
+      for (const [oldId, newId] of assignNewIds(events, namingEvents)) {
+        ids.set(oldId, newId)
       }
-      return events.flatMap((event) => erase(event, named.has(event), ids) ?? [])
+      return events.flatMap((event) => erase(event, namingEvents.has(event), ids) ?? [])
     },
   }
 }
 export type Eraser = ReturnType<typeof createEraser>
 
-const decode = (part: string): string => {
+const tryDecodeUriComponent = (part: string): string => {
   try {
     return decodeURIComponent(part)
   } catch {
@@ -174,8 +184,8 @@ const decode = (part: string): string => {
   }
 }
 
-/** The rest of a callback: that there was one, and how it came. A hash of its body would lead to the account by trial. */
-const emptied = ({ command, optPlatform, receivedFrom, receivedAt, contentSha256 }: CallbackEvidence): JsonObject => ({
+/** Keeps only the fact that a callback arrived, and how. The hashes are randomized, because they would allow guessing the account. */
+const redactCallback = ({ command, optPlatform, receivedFrom, receivedAt, contentSha256 }: CallbackEvidence): JsonObject => ({
   command,
   ...(optPlatform !== undefined && { optPlatform }),
   receivedFrom: receivedFrom === 'import' ? receivedFrom : 'erased',
@@ -186,23 +196,24 @@ const emptied = ({ command, optPlatform, receivedFrom, receivedAt, contentSha256
 })
 
 /**
- * An id that was computed from the content leads to it by trial. Those of requests and outcomes are computed from the operation's id
- * alone.
+ * A version 5 UUID that was derived from the event's content would allow guessing the account. The IDs of requests and outcomes are safe,
+ * because they are derived from the operation ID alone.
  */
-const isDerived = ({ id, data }: RecordedEvent): boolean => id.charAt(14) === '5' && !('operationId' in data)
+const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(14) === '5' && !('operationId' in data)
 
 /**
- * Random ids in the place of those that lead to the content. Facts of one moment stand in the order of their ids: it stays the same,
- * and with it who owned the room after whom.
+ * Assigns random IDs to replace the content-derived ones. Facts with the same `occurredAt` are ordered by ID, so the new IDs keep that
+ * order. Otherwise, the owner trail could change.
  */
-const newIds = (events: readonly RecordedEvent[], named: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
+const assignNewIds = (events: readonly RecordedEvent[], namingEvents: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
   const ids = new Map<string, string>()
-  for (const tied of Map.groupBy(events, ({ metadata }) => metadata['occurredAt']).values()) {
-    if (!tied.some((event) => named.has(event))) {
+  for (const simultaneous of Map.groupBy(events, ({ metadata }) => metadata['occurredAt']).values()) {
+    if (!simultaneous.some((event) => namingEvents.has(event))) {
       continue
     }
-    const sorted = tied.toSorted((a, b) => (a.id < b.id ? -1 : 1))
-    const isReplaced = (event: RecordedEvent | undefined): boolean => event !== undefined && named.has(event) && isDerived(event)
+    const sorted = simultaneous.toSorted((a, b) => (a.id < b.id ? -1 : 1))
+    const isReplaced = (event: RecordedEvent | undefined): boolean =>
+      event !== undefined && namingEvents.has(event) && hasContentDerivedId(event)
     for (let from = 0; from < sorted.length; from += 1) {
       if (!isReplaced(sorted[from])) {
         continue
@@ -211,8 +222,8 @@ const newIds = (events: readonly RecordedEvent[], named: ReadonlySet<RecordedEve
       while (isReplaced(sorted[end])) {
         end += 1
       }
-      const fresh = Array.from({ length: end - from }, () => idBetween(sorted[from - 1]?.id, sorted[end]?.id)).toSorted()
-      for (const [index, id] of fresh.entries()) {
+      const randomIds = Array.from({ length: end - from }, () => createIdBetween(sorted[from - 1]?.id, sorted[end]?.id)).toSorted()
+      for (const [index, id] of randomIds.entries()) {
         ids.set(sorted[from + index]!.id, id)
       }
       from = end
@@ -221,16 +232,16 @@ const newIds = (events: readonly RecordedEvent[], named: ReadonlySet<RecordedEve
   return ids
 }
 
-/** A random id between two others. Only where these are alike does it begin as they do, for as many digits as it takes. */
-const idBetween = (after = '', before = 'g'): string => {
-  const alike = after || before
-  for (let [kept, tries] = [0, 0]; kept < alike.length; tries += 1) {
-    const id = alike.slice(0, kept) + randomUUID().slice(kept)
+/** Returns a random ID that sorts between two others. It shares a prefix with them only if they are close, and only as much as needed. */
+const createIdBetween = (after = '', before = 'g'): string => {
+  const neighbor = after || before
+  for (let prefixLength = 0, tries = 0; prefixLength < neighbor.length; tries += 1) {
+    const id = neighbor.slice(0, prefixLength) + randomUUID().slice(prefixLength)
     if (id > after && id < before) {
       return id
     }
     if (tries % 100 === 99) {
-      kept += 1
+      prefixLength += 1
     }
   }
   return randomUUID()

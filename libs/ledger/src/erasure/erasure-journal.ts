@@ -2,7 +2,7 @@ import { createNonRoomEvent, type EventStore, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
-/** Has one event for each erasure and retention batch. The event of an erasure names the account until nothing else does. */
+/** Has one event for each erasure and retention batch. An erasure's event contains the account until it is gone from all other events. */
 export const erasureJournalStream = 'erasing'
 /** Has one event for each time that an erasure was resumed. It is separate because the revisions of `erasing` number the aliases. */
 const resumedStream = 'resumedErasures'
@@ -16,7 +16,7 @@ export interface ErasureRequest {
 /** An erasure that has begun and has not yet removed the account from every event. */
 export interface PendingErasure extends ErasureRequest {
   readonly erasureId: string
-  /** Replaces the account: `erased:7`. */
+  /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
   /** The log position at which the erasure began. */
   readonly position: bigint
@@ -50,9 +50,9 @@ export class ErasureJournal {
   async begin(erasureId: string, { account, reason, by }: ErasureRequest): Promise<PendingErasure> {
     for (;;) {
       const events = await this.#read()
-      const begun = events.find(({ data }) => data['account'] === account)
-      if (begun) {
-        return toPending(begun)
+      const existing = events.find(({ data }) => data['account'] === account)
+      if (existing) {
+        return toPending(existing)
       }
       const event = createNonRoomEvent('ErasureBegun', { erasureId, account, reason, by: { ...by } }, this.#now())
       // With an expected revision, an append that timed out and arrives late cannot begin a second erasure.

@@ -30,9 +30,9 @@ const unconfirmedTtlMs = 3_600_000
 export interface ErasuresDeps {
   readonly store: EventStore
   readonly stamp: EnvelopeContext
-  /** Files that are computed from the log and kept beside it. */
+  /** The read models that are built from the log and must also be cleared of the account. */
   readonly derivedFiles: readonly Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>[]
-  /** Gives the feed's cursor of an event. */
+  /** Loads a function that returns an event's feed cursor. */
   readonly loadCursorEncoder: () => Promise<(event: RecordedEvent) => string>
   /** Must drop every cache of events. Called after events were rewritten, or may have been. */
   readonly onRewritten: () => void
@@ -40,7 +40,7 @@ export interface ErasuresDeps {
   readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string) => Promise<void>
-  /** Ends the retries in the background. */
+  /** Stops the background retries. */
   readonly shutdownSignal?: AbortSignal
   readonly retryPolicy?: BackoffPolicy
   /** Milliseconds between checks for erasures that another instance has abandoned. Default: 30,000. */
@@ -48,7 +48,7 @@ export interface ErasuresDeps {
   readonly logger: Logger
 }
 
-/** An erasure as clients see it. It names nobody. Its counts are 0 until all events are rewritten. */
+/** An erasure as clients see it. It does not contain the account. Its counts are 0 until all events are rewritten. */
 export interface RecordedErasure extends ErasureCounts {
   readonly erasureId: string
   readonly status: 'running' | 'done'
@@ -68,15 +68,15 @@ type ErasureResult =
  * An erasure is written to the journal, applied to the events and derived files, removed from the journal, and then compacted from the
  * disk. Every step is safe to repeat, and the steps that remain after a failure are retried in the background.
  */
-export const createErasures = (parts: ErasuresDeps) => {
-  const { store, stamp, derivedFiles: derived, loadCursorEncoder: cursors, onRewritten, onErased, shutdownSignal: stopping, logger } = parts
-  const { withDeliveriesPaused: undisturbed = (task) => task(), retryPolicy = defaultErasureRetryPolicy, takeoverCheckMs = 30_000 } = parts
+export const createErasures = (deps: ErasuresDeps) => {
+  const { store, stamp, derivedFiles, loadCursorEncoder, onRewritten, onErased, shutdownSignal, logger } = deps
+  const { withDeliveriesPaused = (task) => task(), retryPolicy = defaultErasureRetryPolicy, takeoverCheckMs = 30_000 } = deps
   const journal = new ErasureJournal(store, stamp.now)
-  const record = createErasureRecorder(store, stamp, cursors)
+  const recorder = createErasureRecorder(store, stamp, loadCursorEncoder)
   const append = createAppendOnce(store)
   const compactionMutex = new KeyedMutex()
   const backoff = new Backoff(retryPolicy)
-  /** By erasure ID, for the unfinished erasures that this process has begun. */
+  /** The changes made so far by each unfinished erasure that this process began, by erasure ID. */
   const changesInProgress = new Map<string, ErasureChanges>()
   /**
    * By account, the erasures whose requester has not seen a successful response. This lets a repeated request find its erasure after the
@@ -101,7 +101,7 @@ export const createErasures = (parts: ErasuresDeps) => {
     }
     const paused = Promise.withResolvers<void>()
     const released = Promise.withResolvers<void>()
-    const resumed = undisturbed(() => {
+    const resumed = withDeliveriesPaused(() => {
       paused.resolve()
       return released.promise
     })
@@ -157,7 +157,7 @@ export const createErasures = (parts: ErasuresDeps) => {
     let events = 0
     for (const stream of streams) {
       const erasedEvents = (await read(stream)).filter((event) => erasureIdOf(event) === erasureId)
-      await record.appendMissing(stream, erasedEvents, erasureId, by.id)
+      await recorder.appendMissing(stream, erasedEvents, erasureId, by.id)
       rooms += Number(stream.startsWith(roomStreamPrefix) && erasedEvents.length > 0)
       events += erasedEvents.length
     }
@@ -165,19 +165,19 @@ export const createErasures = (parts: ErasuresDeps) => {
     await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
   }
 
-  /** Afterward, no response names the account. Deliveries must be paused. */
+  /** Removes the account from the events and derived files, so that no response contains it. Deliveries must be paused. */
   const apply = async (pending: PendingErasure, earlierScan: AccountScan, cutoff: bigint): Promise<void> => {
     const { erasureId, account } = pending
     const knownChanges = changesInProgress.get(erasureId)
     const changes = knownChanges ?? { streams: new Set<string>(), ids: new Map<string, string>() }
     const { streams } = await scanForAccount(store, pending, earlierScan)
     isAnyRecorded = true
-    // Before the records are written, because a client that receives one reads the erased events again at once.
+    // Drop the caches before writing the records, because a client that receives a record immediately rereads the erased events.
     const currentNames = await rewriteAccount(store, pending, { streams, cutoff, changes }).finally(onRewritten)
     await recordErasure(pending, currentNames)
-    // What another process changed before it was interrupted is unknown, so the derived files are rebuilt in that case.
-    const rewriting = { streams: [...changes.streams], ids: [...changes.ids] }
-    await Promise.all(derived.map((file) => (knownChanges ? file.rewrite(rewriting) : file.rebuild()))).finally(onRewritten)
+    // If another process was interrupted during this erasure, its changes are unknown, so the derived files must be rebuilt.
+    const summary = { streams: [...changes.streams], ids: [...changes.ids] }
+    await Promise.all(derivedFiles.map((file) => (knownChanges ? file.rewrite(summary) : file.rebuild()))).finally(onRewritten)
     await onErased?.(account)
     await journal.end(erasureId)
   }
@@ -231,7 +231,7 @@ export const createErasures = (parts: ErasuresDeps) => {
         unconfirmed.delete(request.account)
         logger.error(
           { erasureId: request.erasureId },
-          `Erasure ${request.erasureId} did not begin, because the account is in use again. Repeat the request when it is not.`,
+          `Erasure ${request.erasureId} did not begin, because the account is in use again. Repeat the request once it is no longer in use.`,
         )
       }
     }
@@ -246,7 +246,7 @@ export const createErasures = (parts: ErasuresDeps) => {
       if (applied.length === 0) {
         return
       }
-      await Promise.all([store.compact?.(), ...derived.map((file) => file.compact())])
+      await Promise.all([store.compact?.(), ...derivedFiles.map((file) => file.compact())])
       for (const { erasureId } of applied) {
         const id = deriveId('erasure done', erasureId)
         await append(erasuresStream, [{ id, type: 'ErasureCompleted', data: { erasureId }, metadata: metadataOf('room-ledger') }])
@@ -262,14 +262,14 @@ export const createErasures = (parts: ErasuresDeps) => {
     backoff.reset()
   }
   const scheduleRetry = (failure: unknown): void => {
-    if (stopping?.aborted || retryTimer) {
+    if (shutdownSignal?.aborted || retryTimer) {
       return
     }
     const delayMs = backoff.next()
     logger.error({ err: markPersonalData(failure) }, `Could not complete an erasure. Retrying in ${delayMs / 1000} s`)
     retryTimer = setTimeout(() => {
       retryTimer = undefined
-      if (!stopping?.aborted) {
+      if (!shutdownSignal?.aborted) {
         retry().catch(scheduleRetry)
       }
     }, delayMs).unref()
@@ -296,9 +296,12 @@ export const createErasures = (parts: ErasuresDeps) => {
   })
 
   return {
-    /** True if any account was erased: an unknown name may then be a forgotten one. */
+    /** Returns true if any account has been erased. In that case, an unknown account or room may have been erased. */
     isAnyRecorded: (): boolean => isAnyRecorded,
-    /** Oldest first. @throws StoreUnavailable */
+    /**
+     * Lists all erasures, oldest first.
+     * @throws StoreUnavailable
+     */
     list,
     /** Counts the events that name an account, without changing anything. @throws StoreUnavailable */
     count: (account: string): Promise<ErasureCounts> => countAccountMentions(store, account),
@@ -331,7 +334,7 @@ export const createErasures = (parts: ErasuresDeps) => {
       compact().catch(scheduleRetry)
       if (store.syncRewrites) {
         takeoverCheck.start()
-        stopping?.addEventListener('abort', () => void takeoverCheck.stop())
+        shutdownSignal?.addEventListener('abort', () => void takeoverCheck.stop())
       }
     },
     /** Resolves when the compaction in flight has ended. */

@@ -1,4 +1,4 @@
-import { setImmediate as nextRound } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { isRoomNotFound } from '#live-engine'
 import { foldRoom, isOperationOpen, readRoomEvents, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
@@ -10,7 +10,7 @@ import { erasureIdOf } from './erasure-recorder.js'
 /** The scan yields to the event loop after this many events. */
 const batchSize = 200
 
-/** Rooms and events that named the account. */
+/** The number of rooms and events that named the account. */
 export interface ErasureCounts {
   readonly rooms: number
   readonly events: number
@@ -52,7 +52,7 @@ export const scanForAccount = async (
     position = event.position
     scanned += 1
     if (scanned % batchSize === 0) {
-      await nextRound()
+      await yieldToEventLoop()
     }
   }
   return { streams, position }
@@ -83,11 +83,11 @@ export const findRoomsInUse = async (store: EventStore, account: string, streams
     }
     const roomId = parseRoomStreamName(stream)
     const { life, operations } = foldRoom(readRoomEvents(await Array.fromAsync(store.readStream(stream)), isRoomNotFound))
-    const isActive = life?.status === 'active' && (life.owner === account || matcher.appearsIn(roomId))
-    const isAwaited = operations.some(
+    const isActiveForAccount = life?.status === 'active' && (life.owner === account || matcher.appearsIn(roomId))
+    const hasOpenOperationForAccount = operations.some(
       (operation) => isOperationOpen(operation) && [operation.parameters.owner, operation.parameters.newOwner].includes(account),
     )
-    if (isActive || isAwaited) {
+    if (isActiveForAccount || hasOpenOperationForAccount) {
       roomIds.push(roomId)
     }
   }

@@ -12,31 +12,31 @@ import { createErasureRecorder, erasureIdOf, createErasureMark, redactedHashesOf
 import { withRewriteLock } from './rewrite-mutex.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
-interface RetentionParts extends Omit<
+interface RetentionDeps extends Omit<
   ErasuresDeps,
   'loadCursorEncoder' | 'withDeliveriesPaused' | 'onErased' | 'shutdownSignal' | 'takeoverCheckMs'
 > {
-  /** Rooms whose last life ended longer ago are emptied; 0: none is. */
+  /** A room is emptied this many days after its last life ended. 0 disables retention. */
   readonly days: number
   readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>
 }
 
 export interface RetentionStatus {
   readonly days: number
-  /** Rooms that ended before are emptied. */
+  /** Rooms that were destroyed before this time are emptied. */
   readonly before: string
-  /** How many were, since the service started. */
+  /** The number of rooms that have been emptied since the service started. */
   readonly rooms: number
 }
 
 const dayMs = 24 * 3_600_000
 /** Milliseconds between two checks for shutdown. */
-const pollEveryMs = 500
-/** Rooms that are emptied together. */
+const pollIntervalMs = 500
+/** The number of rooms that are emptied in one batch. */
 const batchSize = 200
 
-/** The rest of an event of an old room: that something was recorded then, and its leaf. */
-const emptied = (erasureId: string, stream: string, event: RecordedEvent): RecordedEvent => ({
+/** Redacts an event of an expired room. Only its recording time and its Merkle leaf remain. */
+const toEmptiedEvent = (erasureId: string, stream: string, event: RecordedEvent): RecordedEvent => ({
   ...event,
   stream,
   id: randomUUID(),
@@ -45,46 +45,37 @@ const emptied = (erasureId: string, stream: string, event: RecordedEvent): Recor
   metadata: { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMark(erasureId, event) },
 })
 
-/** Empties rooms that ended long ago, and keeps their leaves: each proof stays valid. */
-export const createRetention = (parts: RetentionParts) => {
-  const {
-    store,
-    stamp,
-    derivedFiles: derived,
-    onRewritten,
-    logger,
-    days,
-    roomIndex: directory,
-    retryPolicy = defaultErasureRetryPolicy,
-  } = parts
-  const record = createErasureRecorder(store, stamp)
-  const cutOff = (): string => new Date(Date.parse(stamp.now()) - days * dayMs).toISOString()
+/** Empties rooms that are older than the retention period. Their Merkle leaves are kept, so every proof stays valid. */
+export const createRetention = (deps: RetentionDeps) => {
+  const { store, stamp, derivedFiles, onRewritten, logger, days, roomIndex, retryPolicy = defaultErasureRetryPolicy } = deps
+  const recorder = createErasureRecorder(store, stamp)
+  const getCutoff = (): string => new Date(Date.parse(stamp.now()) - days * dayMs).toISOString()
   const stopping = new AbortController()
   let rooms = 0
   /** The ID of the batch in flight. It stays set if the batch fails. */
   let unfinishedBatchId: string | undefined
   let needsCompaction = false
 
-  /** @returns nothing where the room is in use again, or a command has not ended */
-  const readOld = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
+  /** Returns the room's events, or none if the room has been used since the cutoff or has an open operation. */
+  const readIfExpired = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
     const events = await Array.fromAsync(store.readStream(toRoomStreamName(roomId)))
     const { life, operations } = foldRoom(readRoomEvents(events, isRoomNotFound))
     return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOperationOpen) ? events : []
   }
 
   /** Returns the rooms that can be emptied now. The index may be behind, and does not consider open operations. */
-  const filterOld = async (roomIds: readonly string[], before: string): Promise<readonly string[]> => {
-    const oldIds: string[] = []
+  const filterExpired = async (roomIds: readonly string[], before: string): Promise<readonly string[]> => {
+    const expiredIds: string[] = []
     for (const roomId of roomIds) {
-      if ((await readOld(roomId, before)).length > 0) {
-        oldIds.push(roomId)
+      if ((await readIfExpired(roomId, before)).length > 0) {
+        expiredIds.push(roomId)
       }
     }
-    return oldIds
+    return expiredIds
   }
 
   const emptyBatch = async (candidates: readonly string[], before: string): Promise<void> => {
-    const roomIds = await filterOld(candidates, before)
+    const roomIds = await filterExpired(candidates, before)
     if (roomIds.length === 0) {
       return
     }
@@ -96,8 +87,8 @@ export const createRetention = (parts: RetentionParts) => {
       const batch: EventReplacement[] = []
       for (const roomId of roomIds) {
         const stream = `${emptiedRoomPrefix}${randomUUID()}`
-        for (const event of await readOld(roomId, before)) {
-          batch.push({ before: event, after: emptied(erasureId, stream, event) })
+        for (const event of await readIfExpired(roomId, before)) {
+          batch.push({ before: event, after: toEmptiedEvent(erasureId, stream, event) })
         }
       }
       return batch
@@ -106,11 +97,11 @@ export const createRetention = (parts: RetentionParts) => {
       needsCompaction = true
       const streams = [...new Set(changes.map((change) => change.before.stream))]
       const ids = changes.map((change) => [change.before.id, change.after.id] as const)
-      await Promise.all(derived.map((file) => file.rewrite({ streams, ids })))
+      await Promise.all(derivedFiles.map((file) => file.rewrite({ streams, ids })))
       onRewritten()
       // The record comes last, so a missing record tells `finishInterrupted` that the steps above may be missing too.
-      const emptiedEvents = changes.map(({ after: now }) => now).toSorted((a, b) => Number(a.position - b.position))
-      await record.appendAll(emptiedRoomPrefix, emptiedEvents, erasureId, 'room-ledger')
+      const emptiedEvents = changes.map(({ after }) => after).toSorted((a, b) => Number(a.position - b.position))
+      await recorder.appendAll(emptiedRoomPrefix, emptiedEvents, erasureId, 'room-ledger')
       rooms += streams.length
     }
     unfinishedBatchId = undefined
@@ -151,9 +142,9 @@ export const createRetention = (parts: RetentionParts) => {
       }
       if (events.length > 0) {
         needsCompaction = true
-        await Promise.all(derived.map((file) => file.rebuild()))
+        await Promise.all(derivedFiles.map((file) => file.rebuild()))
         onRewritten()
-        await record.appendMissing(emptiedRoomPrefix, events, erasureId, 'room-ledger')
+        await recorder.appendMissing(emptiedRoomPrefix, events, erasureId, 'room-ledger')
         rooms += new Set(events.map(({ stream }) => stream)).size
       }
       if (erasureId === unfinishedBatchId) {
@@ -167,12 +158,12 @@ export const createRetention = (parts: RetentionParts) => {
   const listDestroyed = async (cursor: string | undefined) => {
     const head = await store.head()
     while (!stopping.signal.aborted) {
-      if (await directory.waitFor(head, pollEveryMs)) {
-        const page = directory.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: batchSize, cursor })
+      if (await roomIndex.waitFor(head, pollIntervalMs)) {
+        const page = roomIndex.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: batchSize, cursor })
         if (!isRefusal(page)) {
           return page
         }
-        await pauseFor(pollEveryMs, stopping.signal)
+        await pauseFor(pollIntervalMs, stopping.signal)
       }
     }
     return undefined
@@ -182,8 +173,8 @@ export const createRetention = (parts: RetentionParts) => {
     if (unfinishedBatchId !== undefined) {
       await resume()
     }
-    const before = cutOff()
-    // The cursor moves past rooms that cannot be emptied yet, so they do not block the rooms behind them.
+    const before = getCutoff()
+    // The cursor moves past rooms that cannot be emptied yet, so they do not block the rooms after them.
     let page = days > 0 ? await listDestroyed(undefined) : undefined
     while (page) {
       const candidates = page.items.filter(({ updatedAt }) => updatedAt < before).map(({ roomId }) => roomId)
@@ -198,7 +189,7 @@ export const createRetention = (parts: RetentionParts) => {
     emptying = emptyAll()
     await emptying
     if (needsCompaction && !stopping.signal.aborted) {
-      await Promise.all([store.compact?.(), ...derived.map((file) => file.compact())])
+      await Promise.all([store.compact?.(), ...derivedFiles.map((file) => file.compact())])
       needsCompaction = false
     }
   }
@@ -223,7 +214,7 @@ export const createRetention = (parts: RetentionParts) => {
   })
   return {
     /** Null if rooms are kept forever. */
-    status: (): RetentionStatus | null => (days === 0 ? null : { days, before: cutOff(), rooms }),
+    status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms }),
     /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailable */
     resume,
     start: (): void => task.start(),

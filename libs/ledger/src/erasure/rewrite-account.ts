@@ -26,7 +26,7 @@ interface RewriteOptions {
 }
 
 /** The claim of an Idempotency-Key holds a hash of the request, from which the account could be guessed. */
-const forgetClaims = async (store: EventStore, erasedEvents: readonly RecordedEvent[]): Promise<void> => {
+const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEvent[]): Promise<void> => {
   const requests = erasedEvents.filter(({ data }) => 'requestedBy' in data && 'operationId' in data)
   await rewriteWithRetry(store, async () => {
     const claims: EventReplacement[] = []
@@ -78,7 +78,7 @@ export const rewriteAccount = async (
     if (currentName.startsWith(roomStreamPrefix)) {
       // Read from the store, because an earlier attempt may have rewritten the room and failed before it reached the claims.
       const erasedEvents = (await read(currentName)).filter((event) => erasureIdOf(event) === pending.erasureId)
-      await forgetClaims(store, erasedEvents)
+      await redactClaims(store, erasedEvents)
     }
   }
   await rewriteWithRetry(store, () => planLegacyCursorRewrites(store, cutoff))

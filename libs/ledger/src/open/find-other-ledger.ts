@@ -4,44 +4,47 @@ import { isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { describeEventStore, validateLedgerApp, type SettingProblem, type Settings } from '#platform/settings'
 
-type Place = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
+type LedgerSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
 
-/** Release 9db1f1e kept the ledger here, whatever `DATA_DIR` said. */
-const earlierPlace = 'data/room-ledger.db'
+/** Release 9db1f1e stored the ledger here, regardless of `DATA_DIR`. */
+const legacyLedgerPath = 'data/room-ledger.db'
 
 /**
- * Looks for a ledger that the same settings may mean, before an empty one begins beside it: at an earlier place, under another name,
- * or, as the other files in `DATA_DIR` show, where it cannot be found.
- * @returns the problem with its remedy; undefined when a new ledger may begin
+ * Prevents starting an empty ledger by mistake. Looks for an existing ledger at the legacy path or under another name in `DATA_DIR`, and
+ * for derived files that show that a ledger exists somewhere else.
+ * @returns the problem and how to fix it, or undefined if it is safe to create a new ledger
  */
-export const findOtherLedger = async (settings: Place): Promise<SettingProblem | undefined> => {
+export const findOtherLedger = async (settings: LedgerSettings): Promise<SettingProblem | undefined> => {
   const { dataDir, eventStore } = settings
-  const inFolder = (existsSync(dataDir) ? readdirSync(dataDir) : []).map((name) => resolve(dataDir, name)).filter(isSqliteEventStore)
-  for (const path of new Set([...inFolder, resolve(earlierPlace)])) {
-    const begun = isSqliteEventStore(path) ? await beginningOf(path, settings) : undefined
-    // A sandbox elsewhere was tried out, and its rooms are made up.
-    if (!begun || validateLedgerApp(begun, settings) || (begun.isSandbox && !inFolder.includes(path))) {
+  const storesInDataDir = (existsSync(dataDir) ? readdirSync(dataDir) : []).map((name) => resolve(dataDir, name)).filter(isSqliteEventStore)
+  for (const path of new Set([...storesInDataDir, resolve(legacyLedgerPath)])) {
+    const identity = isSqliteEventStore(path) ? await readIdentityAt(path, settings) : undefined
+    // A sandbox ledger outside `DATA_DIR` is left over from a trial and holds no real rooms.
+    if (!identity || validateLedgerApp(identity, settings) || (identity.isSandbox && !storesInDataDir.includes(path))) {
       continue
     }
     const remedy =
       eventStore.kind === 'sqlite' ? `set EVENT_STORE_URL=sqlite:${path}` : `copy it with room-ledger migrate --from sqlite:${path}`
-    return problem(eventStore, `there is one at ${path}: ${remedy}. To begin another one, move that file away`)
+    return toSettingProblem(eventStore, `there is one at ${path}: ${remedy}. To start a new ledger, move that file away`)
   }
-  const wasUsed = ['derived/directory.db', 'directory.db'].some((name) => existsSync(join(dataDir, name)))
-  if (inFolder.length > 0 || !wasUsed) {
+  const hasDerivedFiles = ['derived/directory.db', 'directory.db'].some((name) => existsSync(join(dataDir, name)))
+  if (storesInDataDir.length > 0 || !hasDerivedFiles) {
     return undefined
   }
-  const remedy = `name it, such as ${earlierPlace} in the folder where the service was started before`
-  return problem(eventStore, `the files in ${resolve(dataDir)} belong to one: ${remedy}. To begin another one, set another DATA_DIR`)
+  const remedy = `set EVENT_STORE_URL to its location, such as ${legacyLedgerPath} in the directory where the service used to be started`
+  return toSettingProblem(
+    eventStore,
+    `the files in ${resolve(dataDir)} belong to an existing ledger: ${remedy}. To start a new ledger, use a different DATA_DIR`,
+  )
 }
 
-const problem = (eventStore: Settings['eventStore'], message: string): SettingProblem => ({
+const toSettingProblem = (eventStore: Settings['eventStore'], message: string): SettingProblem => ({
   variable: 'EVENT_STORE_URL',
   message: `names no ledger yet (${describeEventStore(eventStore)}), but ${message}`,
 })
 
-/** An unreadable ledger, as in a read-only folder, may be the intended one. */
-const beginningOf = async (path: string, { live }: Place) => {
+/** A ledger that cannot be read, for example in a read-only directory, may be the intended one, so it is treated as a match. */
+const readIdentityAt = async (path: string, { live }: LedgerSettings) => {
   try {
     const log = openSqliteEventLog(path)
     return await readLedgerIdentity(log).finally(log.close)

@@ -8,28 +8,29 @@ import { findOtherLedger } from './find-other-ledger.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 
 /**
- * Opens the ledger that the settings name, and begins it where there is none yet.
- * @param waiting see `openStore`
- * @throws SettingsError when it records the rooms of another vendor, which an empty one would end, or when the settings may mean another ledger
- * @throws Error naming the setting when the store cannot be opened
+ * Opens the configured ledger, and initializes it if it is new.
+ * @param onWaiting see `OpenStoreOptions`
+ * @throws SettingsError if the ledger belongs to a different application, whose rooms would all be recorded as gone, or if the settings
+ *   may have been meant for another ledger
+ * @throws Error with the setting's name if the store cannot be opened
  */
-export const openLedger = async (settings: Settings, logger: Logger, waiting?: OpenStoreOptions['waiting']): Promise<OpenedStore> => {
+export const openLedger = async (settings: Settings, logger: Logger, onWaiting?: OpenStoreOptions['onWaiting']): Promise<OpenedStore> => {
   const { eventStore } = settings
-  // A file is made when it is opened. The store itself reports the remains of a lost one.
+  // Opening creates a missing file, so check first. If only the `-head` file is left, the store itself reports the loss.
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !existsSync(`${eventStore.path}-head`)) {
-    await assertNoOther(settings)
+    await assertNoOtherLedger(settings)
   }
-  const opened = await openStore(eventStore, { logger, waiting }).catch(async (error: Error) => {
-    throw (await isWrongAddress(settings.eventStore, error))
+  const opened = await openStore(eventStore, { logger, onWaiting }).catch(async (error: Error) => {
+    throw (await isInvalidStoreUrl(settings.eventStore, error))
       ? new SettingsError([{ variable: 'EVENT_STORE_URL', message: error.message }])
-      : namingStore(error)
+      : prefixWithSetting(error)
   })
   try {
     if (eventStore.kind === 'eventstoredb' && !(await readLedgerIdentity(opened.store))) {
-      await assertNoOther(settings)
+      await assertNoOtherLedger(settings)
     }
-    const ours = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
-    const problem = validateLedgerApp(await initializeLedger(opened.store, ours, () => new Date().toISOString()), settings)
+    const identity = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
+    const problem = validateLedgerApp(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)
     if (problem) {
       throw new SettingsError([problem])
     }
@@ -41,20 +42,20 @@ export const openLedger = async (settings: Settings, logger: Logger, waiting?: O
   }
 }
 
-const assertNoOther = async (settings: Settings): Promise<void> => {
+const assertNoOtherLedger = async (settings: Settings): Promise<void> => {
   const problem = await findOtherLedger(settings)
   if (problem) {
     throw new SettingsError([problem])
   }
 }
 
-/** A store can also be lost, or deny access, after it was opened: the message names the setting then too. */
-export const withStoreSettingHint = (error: unknown): unknown => (error instanceof StoreUnavailable ? namingStore(error) : error)
+/** Prefixes a `StoreUnavailable` error with the setting's name. A store can disappear or deny access even after it was opened. */
+export const withStoreSettingHint = (error: unknown): unknown => (error instanceof StoreUnavailable ? prefixWithSetting(error) : error)
 
-const namingStore = (error: Error): Error => new Error(`EVENT_STORE_URL: ${error.message}`, { cause: error })
+const prefixWithSetting = (error: Error): Error => new Error(`EVENT_STORE_URL: ${error.message}`, { cause: error })
 
-/** A connection string that the driver refuses, or whose hosts have no address: of a cluster one node is enough. */
-const isWrongAddress = async (eventStore: EventStoreSettings, { name }: Error): Promise<boolean> => {
+/** Returns true if the driver rejected the connection string, or if none of its hosts resolves. For a cluster, one host is enough. */
+const isInvalidStoreUrl = async (eventStore: EventStoreSettings, { name }: Error): Promise<boolean> => {
   if (eventStore.kind === 'sqlite') {
     return false
   }
@@ -62,6 +63,6 @@ const isWrongAddress = async (eventStore: EventStoreSettings, { name }: Error): 
     return true
   }
   const hosts = /^[^:]+:\/\/(?:.*@)?([^/?]*)/s.exec(eventStore.connectionString)?.[1]?.split(',') ?? []
-  const found = await Promise.allSettled(hosts.map((host) => lookup(host.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''))))
-  return found.every(({ status }) => status === 'rejected')
+  const lookups = await Promise.allSettled(hosts.map((host) => lookup(host.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''))))
+  return lookups.every(({ status }) => status === 'rejected')
 }

@@ -7,62 +7,61 @@ import { validateProjection, createEmbeddedProjections, projectionDefinitions, t
 export interface OpenedStore {
   readonly store: EventStore
   /**
-   * The ledger's projections: run by EventStoreDB where it is the store, by this process otherwise. They end before the store is
-   * closed.
+   * Creates the ledger's projections. They run on the server with EventStoreDB, and in this process with SQLite. Stop them before closing
+   * the store.
    */
   readonly projections: (logger?: Logger) => Projections
 }
 
 export interface OpenStoreOptions {
-  /** Messages for an operator: for information (warn), or to act on (error); no events, no passwords. */
+  /** Receives warnings (informational) and errors (action needed) for operators. They never contain events or passwords. */
   readonly logger?: Logger
-  /** Milliseconds for which a server that does not answer is asked again. Default 10,000. */
-  readonly patience?: number
-  /** A server that is not up yet is waited for; called with the reason, now and then. Default: it is refused. */
-  readonly waiting?: ((message: string) => void) | undefined
+  /** How long to retry an unresponsive server, in milliseconds. Default: 10,000. */
+  readonly retryForMs?: number
+  /** If set, opening waits for a server that is not up yet, and periodically calls this with the reason. By default, opening fails. */
+  readonly onWaiting?: ((message: string) => void) | undefined
 }
 
 /**
- * Opens the store that a setting names; a SQLite file that is not there is made.
- * @throws StoreFileRefused the file is in use, or is no store of ours
- * @throws ConnectionStringRefused
+ * Opens the configured store. A missing SQLite file is created.
+ * @throws UnusableStoreFile if the file is in use or is not a Room Ledger store
+ * @throws InvalidConnectionString
  * @throws StoreUnavailable
  */
 export const openStore = async (
   settings: EventStoreSettings,
-  { logger, patience, waiting }: OpenStoreOptions = {},
+  { logger, retryForMs, onWaiting }: OpenStoreOptions = {},
 ): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
     const store = await openSqliteEventStore({ path: settings.path, logger })
     return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
   }
-  // The driver takes a while to load: only where it is needed.
+  // The driver is slow to load, so import it only when it is needed.
   const { openEventStoreDb } = await import('#store/eventstoredb')
-  const { store, projections, rewritten } = await openEventStoreDb({ ...settings, logger, retryForMs: patience, onWaiting: waiting })
+  const { store, projections, rewritten } = await openEventStoreDb({ ...settings, logger, retryForMs, onWaiting })
   return {
     store,
     projections: (projectionsLogger) => {
-      const atServer = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
-      let [here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
-      // A server's projections show rewritten events as they were: for rooms with such events the texts run here.
+      const serverProjections = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
+      let embedded = createEmbeddedProjections(store, projectionDefinitions)
+      let rewrittenUpTo = rewritten.upTo()
+      // The server's projections still show the original content of rewritten events, so rooms with such events are projected in process.
       const readEmitted: Projections['readEmitted'] = (stream, options) => {
         if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) {
-          return atServer.readEmitted(stream, options)
+          return serverProjections.readEmitted(stream, options)
         }
-        // Its cache holds the old events.
-        if (upTo !== rewritten.upTo()) {
-          ;[here, upTo] = [createEmbeddedProjections(store, projectionDefinitions), rewritten.upTo()]
+        // After another rewrite, replace the embedded projections, because their cache holds the old events.
+        if (rewrittenUpTo !== rewritten.upTo()) {
+          embedded = createEmbeddedProjections(store, projectionDefinitions)
+          rewrittenUpTo = rewritten.upTo()
         }
-        return here.readEmitted(stream, options)
+        return embedded.readEmitted(stream, options)
       }
-      return { ...atServer, readEmitted }
+      return { ...serverProjections, readEmitted }
     },
   }
 }
 
-/**
- * Opens the log of a store that this process has open already, for another of its threads.
- * @throws as `openStore`
- */
+/** Opens the event log for a worker thread, when this process already has the store open. Throws the same errors as `openStore`. */
 export const openEventLog = async (settings: EventStoreSettings, logger: Logger): Promise<EventLog> =>
   settings.kind === 'sqlite' ? openSqliteEventLog(settings.path) : (await openStore(settings, { logger })).store

@@ -15,33 +15,33 @@ import { observeRoom, type RoomCheckDeps } from '../reconciliation/reconcile-roo
 export type VendorCall = (permit: CallPermit) => Promise<VendorCallResult>
 
 export interface VendorCallDeps extends RoomCheckDeps {
-  /** The ledger and the vendor seem to differ on a room: the settlement asks about it. */
+  /** Requests a reconciliation check. Called when the ledger and the vendor appear to disagree about a room. */
   readonly scheduleReconcile: (roomId: string) => void
 }
 
 /**
- * Calls the vendor once and records the outcome. Never throws because of the vendor: an unclear outcome is recorded as unresolved
- * and left to the settlement.
+ * Calls the vendor once and records the outcome. A vendor failure never throws: an unclear outcome is recorded as unresolved and left to
+ * the operation reconciler.
  */
 export const callVendorAndRecordOutcome = async (
-  parts: VendorCallDeps,
+  deps: VendorCallDeps,
   operation: Operation,
   callVendor: VendorCall,
   permit: CallPermit,
 ): Promise<void> => {
-  const { ledger, scheduleReconcile: askAbout } = parts
+  const { ledger, scheduleReconcile } = deps
   const { kind, roomId, operationId } = operation
   const result = await callVendor(permit)
   const { vendor } = result
   const existing =
-    kind === 'create-room' && vendor && isRoomAlreadyOwned(vendor) ? await lookAtExisting(parts, operation, vendor) : undefined
+    kind === 'create-room' && vendor && isRoomAlreadyOwned(vendor) ? await checkExistingRoom(deps, operation, vendor) : undefined
   const { outcome = toOutcome(operationId, result), observation } = existing ?? {}
   const { state } = await ledger.record(roomId, (current) => decideOutcome(current, deriveId(outcome.type, operationId), outcome))
   if (observation) {
     await ledger.record(roomId, (current) => decideObservation(current, observation))
   }
   if (needsReconciliation(state)) {
-    askAbout(roomId)
+    scheduleReconcile(roomId)
   }
 }
 
@@ -57,13 +57,13 @@ const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
 }
 
 /**
- * The id is in use and we own it. It is a success only if the room there is the one asked for; as long as that cannot be seen, it is
- * open.
- * @returns undefined where the vendor's answer stands
+ * Handles a create request for a room that already exists and belongs to us. The request succeeds only if the existing room matches it.
+ * If the room cannot be read right now, the operation stays open.
+ * @returns undefined if the vendor's original response should be recorded
  */
-const lookAtExisting = async (parts: VendorCallDeps, operation: Operation, vendor: VendorAnswer) => {
+const checkExistingRoom = async (deps: VendorCallDeps, operation: Operation, vendor: VendorAnswer) => {
   const { roomId, operationId } = operation
-  const observation = await observeRoom(parts, roomId, operationId)
+  const observation = await observeRoom(deps, roomId, operationId)
   if ('failure' in observation) {
     const outcome: Outcome = { type: 'RequestUnresolved', data: { operationId, cause: `vendor-${vendor.errorCode}`, vendor } }
     return ['unknown', 'held', 'throttled'].includes(observation.failure.outcome) ? { outcome } : undefined

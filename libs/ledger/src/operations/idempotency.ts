@@ -3,17 +3,17 @@ import { createNonRoomEvent, type EventStore } from '#store'
 import type { OperationCommand, Operation, Requester } from '#room'
 import { deriveId } from '../envelope.js'
 
-/** The operation that an `Idempotency-Key` stands for: one for each credential and key. */
+/** Derives the operation ID for an `Idempotency-Key`. Keys are scoped to the credential. */
 export const deriveOperationId = (requestedBy: Requester, key: string): string =>
   deriveId('operation', requestedBy.kind, requestedBy.id, key)
 
-/** Stands in the place of the hash where the operation was erased: the key then answers with what is left of it. */
+/** Replaces the request hash after an erasure. A request with that key then returns the redacted operation. */
 export const erasedClaimHash = 'erased'
 
-/** The stream that holds the claim of an operation's key. */
+/** Returns the stream that stores the claim of an operation's key. */
 export const claimStreamOf = (operationId: string): string => `idempotency-${operationId}`
 
-/** Looks up an earlier claim of the operation's key. @returns `roomId`: of an erased operation, whose room may have another id since */
+/** Finds an existing claim of the operation's key. `roomId` is set only after an erasure, which may have changed the room's ID. */
 export const findClaim = async (
   store: EventStore,
   operationId: string,
@@ -25,10 +25,10 @@ export const findClaim = async (
 }
 
 /**
- * Claims a key for one command, for good and on every instance: the operation id follows from the credential and the key, and
- * a stream named after it takes a single claim.
- * @param recorded the operation of that id, if there is one
- * @returns false when the key was used for another command, or for another person
+ * Claims a key for one command, permanently and across all instances. The operation ID is derived from the credential and the key, and
+ * the stream with that ID accepts only one claim.
+ * @param recorded is the existing operation with that ID, if there is one
+ * @returns false if the key was already used for a different command or on behalf of a different person
  */
 export const claimIdempotencyKey = async (
   store: EventStore,
@@ -38,7 +38,7 @@ export const claimIdempotencyKey = async (
 ): Promise<boolean> => {
   const { operationId, requestedBy } = command
   const sha256 = hashOf(command, requestedBy.onBehalfOf)
-  // The claim's id names the command too: the same claim again is a retry, another body or person is a conflict.
+  // The event ID includes the request hash, so an identical claim is a retry, and a different body or person is a conflict.
   const claim = createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
   if (recorded === undefined && (await store.append(claimStreamOf(operationId), [claim], 'noStream')).ok) {
     return true

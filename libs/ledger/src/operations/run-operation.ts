@@ -8,8 +8,8 @@ import { isRefusal, type Refusal } from '../refusal.js'
 import { claimIdempotencyKey, findClaim, deriveOperationId } from './idempotency.js'
 import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from './call-vendor.js'
 
-/** Commands on one room that may wait for each other; a vendor that hangs would keep more of them waiting for minutes. */
-const maxWaiting = 100
+/** Limits the queue of each room. With a longer queue, a hanging vendor would keep commands waiting for minutes. */
+const maxCommandsPerRoom = 100
 const retryAfterMs = 1000
 
 /** The vendor limits each API separately. A slot is reserved before the request is recorded, so that an overload records nothing. */
@@ -21,7 +21,7 @@ const rateLimitedApis: Readonly<Record<OperationKind, WriteCommand>> = {
 }
 
 /** Wraps the room mutex so that a command is rejected when `maxPerRoom` commands already hold or wait for the lock of its room. */
-export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxWaiting) => {
+export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxCommandsPerRoom) => {
   const limiter = new ConcurrencyLimiter({ maxPerKey: maxPerRoom })
   return async <Result>(roomId: string, task: () => Promise<Result>): Promise<Result | Refusal> => {
     const slot = limiter.tryAcquire({ key: roomId })
@@ -39,29 +39,33 @@ export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxWaitin
 export interface OperationRequest extends Omit<OperationCommand, 'operationId' | 'requestId'> {
   readonly callVendor: VendorCall
   readonly idempotencyKey?: string
-  /** Milliseconds that the answer may be held back until the operation has ended. */
+  /** How long to wait for the operation to complete before responding, in milliseconds. */
   readonly waitMs: number
 }
 
-interface OperationRunnerParts extends VendorCallDeps {
+interface OperationRunnerDeps extends VendorCallDeps {
   readonly store: EventStore
   readonly requireReason: boolean
-  /** Once aborted, no answer is held back any longer: the service stops, and takes no callback that could end an operation. */
+  /** Ends all waits for completion, because a service that is shutting down no longer accepts the callbacks that complete operations. */
   readonly shutdownSignal: AbortSignal
   /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
   readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailable) => void
 }
 
 /**
- * A command's way: find a place for the call, claim the key, write the request down, call the vendor, write the outcome down,
- * perhaps wait for the fact.
+ * Runs a command in these steps:
+ * 1. Reserve a slot in the vendor's rate limit.
+ * 2. Claim the idempotency key.
+ * 3. Record the request.
+ * 4. Call the vendor and record the outcome.
+ * 5. Optionally, wait for the fact that confirms the operation.
  */
-export const createOperationRunner = (parts: OperationRunnerParts) => {
-  const { ledger, store, now, live, requireReason, shutdownSignal: stopping } = parts
-  // One call per room at a time: the vendor promises no order, so the second is sent when the first was answered.
-  const enqueue = createCommandQueue(parts.roomMutex)
+export const createOperationRunner = (deps: OperationRunnerDeps) => {
+  const { ledger, store, now, live, requireReason, shutdownSignal } = deps
+  // The vendor does not guarantee ordering, so a room's next call is sent only after the previous one has a response.
+  const enqueue = createCommandQueue(deps.roomMutex)
 
-  const carryOut = async (
+  const recordAndCall = async (
     command: OperationCommand,
     { idempotencyKey, callVendor }: OperationRequest,
     permit: CallPermit,
@@ -82,21 +86,21 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     }
     const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
     if (appended.length > 0) {
-      await callVendorAndRecordOutcome(parts, operation, callVendor, permit).catch((error: unknown) => {
+      await callVendorAndRecordOutcome(deps, operation, callVendor, permit).catch((error: unknown) => {
         if (!(error instanceof StoreUnavailable)) {
           throw error
         }
         // The vendor may have carried out the command, so return the open operation instead of an error that invites a retry.
-        parts.onOutcomeNotRecorded(operation, error)
+        deps.onOutcomeNotRecorded(operation, error)
       })
     }
     return operation
   }
 
-  const begin = async (request: OperationRequest): Promise<Operation | Refusal> => {
+  const start = async (request: OperationRequest): Promise<Operation | Refusal> => {
     const command = toCommand(request)
     const claim = request.idempotencyKey === undefined ? undefined : await findClaim(store, command.operationId)
-    // A repetition makes no call: it is answered whether the vendor can be reached or not.
+    // A retry does not call the vendor, so it gets a response even if the vendor is unreachable.
     const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
     if (recorded) {
       return (await claimIdempotencyKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
@@ -105,16 +109,16 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
     if (!admission.permit) {
       return { refused: 'by-vendor', failure: { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs } }
     }
-    return carryOut(command, request, admission.permit).finally(admission.permit.release)
+    return recordAndCall(command, request, admission.permit).finally(admission.permit.release)
   }
 
-  const waitForEnd = async (written: Operation, deadline: number): Promise<Operation> => {
-    for (let known = written; ;) {
-      // Asked for before reading, so that no change in between is missed; the timeout catches writes of other instances.
-      const change = ledger.waitForChange(known.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
-      known = (await ledger.findOperation(known.roomId, known.operationId).catch(ignoreUnavailable)) ?? known
-      if (!isOperationOpen(known) || performance.now() >= deadline || stopping.aborted) {
-        return known
+  const waitForCompletion = async (started: Operation, deadline: number): Promise<Operation> => {
+    for (let operation = started; ;) {
+      // Subscribe before reading, so that no change is missed. The timeout picks up writes by other instances.
+      const change = ledger.waitForChange(operation.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
+      operation = (await ledger.findOperation(operation.roomId, operation.operationId).catch(ignoreUnavailable)) ?? operation
+      if (!isOperationOpen(operation) || performance.now() >= deadline || shutdownSignal.aborted) {
+        return operation
       }
       await change
     }
@@ -125,8 +129,8 @@ export const createOperationRunner = (parts: OperationRunnerParts) => {
       return { refused: 'reason-required' }
     }
     const deadline = performance.now() + request.waitMs
-    const written = await enqueue(request.roomId, () => begin(request))
-    return isRefusal(written) ? written : waitForEnd(written, deadline)
+    const started = await enqueue(request.roomId, () => start(request))
+    return isRefusal(started) ? started : waitForCompletion(started, deadline)
   }
 
   return { run }

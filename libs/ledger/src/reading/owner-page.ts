@@ -15,12 +15,12 @@ import { createRequestLookup, type RequestAttribution } from './request-lookup.j
 import type { LoadedSegment, RoomReader } from './room-reader.js'
 
 interface OwnersQuery extends AsOf {
-  /** Default: all of them, since a trail that is cut proves little. */
+  /** Default: no limit, because a partial trail is weak evidence. */
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
 }
 
-/** An owner, with who asked for it and why where it was ours to ask for. */
+/** An entry of the owner trail. It includes the requester and the reason if the change was requested through this service. */
 type OwnersItem = Omit<OwnerTrailItem, 'revision'> & RequestAttribution & { readonly position: string }
 
 export interface OwnersPage extends Page<OwnersItem> {
@@ -29,111 +29,114 @@ export interface OwnersPage extends Page<OwnersItem> {
   readonly notes?: readonly string[]
 }
 
-/** The owners of a room in order, and the gaps between them. */
+/** Builds a page of a room's owners in chronological order, with the gaps between them. */
 export const buildOwnerPage = (
   roomId: string,
   room: RoomState,
   entries: readonly OwnerTrailEntry[],
-  { limit = Infinity, cursor, ...standpoint }: OwnersQuery,
+  { limit = Infinity, cursor, ...asOf }: OwnersQuery,
 ): OwnersPage | Refusal => {
-  const trail = trailIn({ room, entries, standing: undefined }, standpoint)
-  const start = cursor === undefined ? 0 : placeOf(trail.items, room, cursor)
+  const trail = buildTrail({ room, entries, standing: undefined }, asOf)
+  const start = cursor === undefined ? 0 : findStartIndex(trail.items, room, cursor)
   return start === undefined ? { refused: 'bad-cursor' } : toPage(roomId, [trail], trail.items.slice(start), limit)
 }
 
-/** So many parts are read because something of them is not known. With more, the whole room is. */
-const maxDoubtful = 20
+/** The maximum number of uncertain ranges to read separately. With more, the whole room is read. */
+const maxUncertainRanges = 20
 
-/** The same, read from the lives that the page shows, and those of which something is not known. */
+/** Returns the same page as `buildOwnerPage`, but reads only the lives on that page and the lives that contain uncertain times. */
 export const readOwnerPage = async (
   reader: RoomReader<OwnerTrailEntry>,
   roomId: string,
   query: OwnersQuery,
 ): Promise<OwnersPage | Refusal> => {
   const { limit = Infinity, cursor } = query
-  const readWhole = async (): Promise<OwnersPage | Refusal> => {
-    const whole = await reader.readAll()
-    return isRefusal(whole) ? whole : buildOwnerPage(roomId, whole.room, whole.entries, query)
+  const readFromFullRoom = async (): Promise<OwnersPage | Refusal> => {
+    const fullRoom = await reader.readAll()
+    return isRefusal(fullRoom) ? fullRoom : buildOwnerPage(roomId, fullRoom.room, fullRoom.entries, query)
   }
-  const place = cursor === undefined ? [0] : decodeListCursor(cursor, ['count', 'text'])
-  const doubtful = reader.uncertainRanges()
-  if (limit === Infinity || !place || doubtful.length > maxDoubtful) {
-    return readWhole()
+  const cursorKey = cursor === undefined ? [0] : decodeListCursor(cursor, ['count', 'text'])
+  const uncertainRanges = reader.uncertainRanges()
+  if (limit === Infinity || !cursorKey || uncertainRanges.length > maxUncertainRanges) {
+    return readFromFullRoom()
   }
 
   const trails: Trail[] = []
-  const left: Item[] = []
-  for (let next = place[0], span = 2 * limit; next < Infinity && left.length <= limit; span *= 2) {
-    const part = await reader.read({ by: 'revision', first: next, last: next + span })
-    if (isRefusal(part)) {
-      return part
+  const remaining: AttributedItem[] = []
+  for (let next = cursorKey[0], span = 2 * limit; next < Infinity && remaining.length <= limit; span *= 2) {
+    const segment = await reader.read({ by: 'revision', first: next, last: next + span })
+    if (isRefusal(segment)) {
+      return segment
     }
-    const trail = trailIn(part, query)
-    const start = trails.length > 0 || cursor === undefined ? 0 : placeOf(trail.items, part.room, cursor)
+    const trail = buildTrail(segment, query)
+    const start = trails.length > 0 || cursor === undefined ? 0 : findStartIndex(trail.items, segment.room, cursor)
     if (start === undefined) {
       return { refused: 'bad-cursor' }
     }
     trails.push(trail)
-    left.push(...trail.items.slice(start))
-    next = part.to?.revision ?? Infinity
+    remaining.push(...trail.items.slice(start))
+    next = segment.to?.revision ?? Infinity
   }
-  for (const wanted of doubtful) {
-    if (trails.some((trail) => holds(trail, wanted))) {
+  for (const range of uncertainRanges) {
+    if (trails.some((trail) => covers(trail, range))) {
       continue
     }
-    const part = await reader.read(wanted)
-    if (isRefusal(part)) {
-      return part
+    const segment = await reader.read(range)
+    if (isRefusal(segment)) {
+      return segment
     }
-    trails.push(trailIn(part, query))
+    trails.push(buildTrail(segment, query))
   }
   trails.sort((a, b) => startOf(a) - startOf(b))
-  // The index may have changed in between.
-  const isApart = trails.every((trail, index) => index === 0 || startOf(trail) >= endOf(trails[index - 1]!))
-  return isApart ? toPage(roomId, trails, left, limit) : readWhole()
+  // Segments can overlap if the index changed between two reads.
+  const areDisjoint = trails.every((trail, index) => index === 0 || startOf(trail) >= endOf(trails[index - 1]!))
+  return areDisjoint ? toPage(roomId, trails, remaining, limit) : readFromFullRoom()
 }
 
-type Item = OwnerTrailItem & RequestAttribution
-/** The owners of some lives. */
-type Trail = ReturnType<typeof trailIn>
+type AttributedItem = OwnerTrailItem & RequestAttribution
+/** The owner trail of one segment. */
+type Trail = ReturnType<typeof buildTrail>
 
 const startOf = ({ from }: RoomSegment): number => from?.revision ?? 0
 const endOf = ({ to }: RoomSegment): number => to?.revision ?? Infinity
-const holds = ({ from, to }: RoomSegment, { by, first }: Pick<SegmentRequest, 'by' | 'first'>): boolean =>
+const covers = ({ from, to }: RoomSegment, { by, first }: Pick<SegmentRequest, 'by' | 'first'>): boolean =>
   (from?.[by] ?? 0) <= first && first < (to?.[by] ?? Infinity)
 
-const trailIn = ({ from, to, room, entries, standing }: LoadedSegment<OwnerTrailEntry>, { at, knownAt }: AsOf) => {
+const buildTrail = ({ from, to, room, entries, standing }: LoadedSegment<OwnerTrailEntry>, { at, knownAt }: AsOf) => {
   const { items, gaps } = readOwnerTrail(entries, { at, knownAt }, standing)
-  const asked = createRequestLookup(room)
+  const findRequest = createRequestLookup(room)
   const notes = describeOwnerGaps(items).map(({ text }) => text)
-  return { from, to, items: items.map((item): Item => ({ ...item, ...asked(item.operationId) })), gaps, notes }
+  return { from, to, items: items.map((item): AttributedItem => ({ ...item, ...findRequest(item.operationId) })), gaps, notes }
 }
 
-/** @param left what follows the page before */
-const toPage = (roomId: string, trails: readonly Trail[], left: readonly Item[], limit: number): OwnersPage => {
-  const given = left.slice(0, limit)
-  const last = given.at(-1)
+/** @param remaining are the items after the previous page */
+const toPage = (roomId: string, trails: readonly Trail[], remaining: readonly AttributedItem[], limit: number): OwnersPage => {
+  const pageItems = remaining.slice(0, limit)
+  const last = pageItems.at(-1)
   const gaps = trails.flatMap((trail) => trail.gaps)
   const notes = trails.flatMap((trail) => trail.notes)
   return {
-    items: given.map(({ revision, ...item }) => ({ ...item, position: encodeRoomPosition(roomId, revision) })),
+    items: pageItems.map(({ revision, ...item }) => ({ ...item, position: encodeRoomPosition(roomId, revision) })),
     continuous: gaps.length === 0,
     gaps,
     ...(notes.length > 0 && { notes }),
-    nextCursor: last && left.length > limit ? encodeListCursor(last.revision, last.link) : null,
+    nextCursor: last && remaining.length > limit ? encodeListCursor(last.revision, last.link) : null,
   }
 }
 
-/** Behind the last item given: two may have one event, where one is only named by it. */
-const placeOf = (all: readonly OwnerTrailItem[], room: RoomState, cursor: string): number | undefined => {
-  const place = decodeListCursor(cursor, ['count', 'text'])
-  if (place) {
-    return all.findIndex(({ revision, link }) => revision === place[0] && link === place[1]) + 1 || undefined
+/**
+ * Returns the index after the item that the cursor points to, or undefined if the cursor is invalid. A cursor includes the link because
+ * one event can produce two items: the new owner, and a previous owner that is known only from that event.
+ */
+const findStartIndex = (items: readonly OwnerTrailItem[], room: RoomState, cursor: string): number | undefined => {
+  const cursorKey = decodeListCursor(cursor, ['count', 'text'])
+  if (cursorKey) {
+    return items.findIndex(({ revision, link }) => revision === cursorKey[0] && link === cursorKey[1]) + 1 || undefined
   }
-  // Cursors of release 965de60 hold the id of the event and its link, those of 9db1f1e the id alone.
+  // Cursors from release 965de60 contain the event ID and the link. Cursors from 9db1f1e contain only the event ID.
   const [eventId, link]: readonly (string | undefined)[] =
     decodeListCursor(cursor, ['text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
-  const found = all.findIndex((item) => item.eventId === eventId && (link === undefined || item.link === link)) + 1
+  const startIndex = items.findIndex((item) => item.eventId === eventId && (link === undefined || item.link === link)) + 1
   const isErased = eventId !== undefined && room.facts.some(({ metadata }) => metadata.erasure)
-  return found > 0 || isErased ? found : undefined
+  return startIndex > 0 || isErased ? startIndex : undefined
 }

@@ -4,44 +4,44 @@ import { wasOwnerAt, getRoomOwnerships, type Ownership, type AsOf } from '#room'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
 
-/** Of one page: then it ends, though it may not be full. */
+/** The work limits for one page. When either is reached, the page ends even if it is not full. */
 const maxRooms = 200
 const maxFacts = 50_000
 
-/** `cursor`: the room to go on with, and how many of its items have been given. */
+/** The cursor contains the room to continue with, and how many of its items were already returned. */
 type OwnershipsQuery = AsOf & PageRequest
 
-/** With a time: `false` where that lies within the bounds of an unknown beginning or end. */
+/** `certain` is set only for a query with `at`. It is false if `at` falls within the bounds of an uncertain start or end. */
 export type OwnershipAsOf = Ownership & { readonly certain?: boolean }
 
 /**
- * The ownerships of an account, seen from another time: each room that may matter is read from its own stream. By room id, so
- * that pages stay where they are whatever happens between them, and within a room in the order in which it happened.
+ * Lists an account's ownerships as of another time, by reading the stream of each candidate room. Items are sorted by room ID, so that
+ * pages are stable under concurrent changes, and chronologically within a room.
  */
 export const readOwnershipsAsOf = async (
-  directory: Pick<RoomIndex, 'roomsPossiblyOwnedBy'>,
+  roomIndex: Pick<RoomIndex, 'roomsPossiblyOwnedBy'>,
   ledger: RoomLedger,
   account: string,
   { at, knownAt, limit, cursor }: OwnershipsQuery,
 ): Promise<Page<OwnershipAsOf> | Refusal> => {
-  const place = cursor === undefined ? (['', 0] as const) : decodeListCursor(cursor, ['text', 'count'])
-  if (!place) {
+  const cursorKey = cursor === undefined ? (['', 0] as const) : decodeListCursor(cursor, ['text', 'count'])
+  if (!cursorKey) {
     return { refused: 'bad-cursor' }
   }
-  const [from, given] = place
-  const roomIds = directory.roomsPossiblyOwnedBy(account, { at, knownAt, from, limit: maxRooms + 1 })
+  const [from, skipCount] = cursorKey
+  const roomIds = roomIndex.roomsPossiblyOwnedBy(account, { at, knownAt, from, limit: maxRooms + 1 })
   const items: OwnershipAsOf[] = []
-  let facts = 0
+  let factCount = 0
   for (const [index, roomId] of roomIds.entries()) {
-    if (items.length === limit || index === maxRooms || facts >= maxFacts) {
+    if (items.length === limit || index === maxRooms || factCount >= maxFacts) {
       return { items, nextCursor: encodeListCursor(roomId, 0) }
     }
     const room = await ledger.load(roomId)
-    facts += room.facts.length
-    const start = roomId === from ? given : 0
+    factCount += room.facts.length
+    const start = roomId === from ? skipCount : 0
     const end = start + limit - items.length
     const owned = getRoomOwnerships(roomId, room, { at, knownAt }).flatMap(({ account: owner, ...ownership }) =>
-      owner === account ? holding(ownership, at) : [],
+      owner === account ? filterByTime(ownership, at) : [],
     )
     items.push(...owned.slice(start, end))
     if (end < owned.length) {
@@ -51,8 +51,8 @@ export const readOwnershipsAsOf = async (
   return { items, nextCursor: null }
 }
 
-/** With a time, keeps only an ownership that held then, or may have. */
-const holding = (ownership: Ownership, at: string | undefined): OwnershipAsOf[] => {
+/** If `at` is set, keeps the ownership only if it was, or may have been, in effect at that time. */
+const filterByTime = (ownership: Ownership, at: string | undefined): OwnershipAsOf[] => {
   if (at === undefined) {
     return [ownership]
   }

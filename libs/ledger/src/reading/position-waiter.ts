@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { RoomIndex } from '#index'
 import type { EventStore } from '#store'
 import { decodePosition } from '../envelope.js'
@@ -12,48 +12,48 @@ export interface PositionWaiterDeps {
   readonly roomIndex: Pick<RoomIndex, 'status' | 'waitFor'>
 }
 
-/** The source of an answer: the rooms themselves, which are never behind, or the directory. */
+/** The source of a response: the room streams (`ledger`), which are never behind, or the room index (`directory`). */
 type ReadModel = 'ledger' | 'directory'
 
-/** Milliseconds that a read waits for what it may not do without. */
+/** How long a read waits for data that it requires. */
 export const maxCatchUpWaitMs = 5000
-/** Milliseconds that it waits for what this instance has written, if no position is named. */
-const usualWaitMs = 500
-/** Between two looks for a position in the log. */
-const pauseMs = 50
+/** How long a read without `minPosition` waits for this instance's own writes. */
+const ownWritesWaitMs = 500
+/** The interval for polling the log for a position. */
+const pollIntervalMs = 50
 
 /**
- * Holds a read back until its model has what the caller has already seen.
- * @returns `(model, minPosition?)`: resolves when the model is there. `minPosition` is a `position` out of an earlier answer, waited
- *   for up to 5 s; it is refused when it is not valid, or not reached in time. Without it the read goes on after half a second at most.
+ * Provides read-your-writes consistency. The returned function resolves when the read model has reached `minPosition`, a `position` from
+ * an earlier response. It returns a refusal if the position is invalid or is not reached within 5 s. Without `minPosition`, it waits up
+ * to 500 ms for this instance's own writes, and then lets the read proceed.
  */
-export const createPositionWaiter = ({ store, ledger, roomIndex: directory }: PositionWaiterDeps) => {
-  /** Of a room that may have another name since: what was erased lies far behind. */
-  const isErased = async (): Promise<boolean> => {
+export const createPositionWaiter = ({ store, ledger, roomIndex }: PositionWaiterDeps) => {
+  /** An erasure can rename a room, so that a position is never found. Such a position is old and counts as reached. */
+  const hasAnyErasure = async (): Promise<boolean> => {
     for await (const _ of store.readStream(erasuresStream, { limit: 1 })) {
       return true
     }
     return false
   }
   const findInLog = async (stream: string, revision: number, deadline: number): Promise<bigint | undefined> => {
-    const patience = deadline - maxCatchUpWaitMs + usualWaitMs
+    const erasureCheckAt = deadline - maxCatchUpWaitMs + ownWritesWaitMs
     do {
       for await (const event of store.readStream(stream, { from: revision, limit: 1 })) {
         return event.position
       }
-      if (performance.now() > patience && (await isErased())) {
+      if (performance.now() > erasureCheckAt && (await hasAnyErasure())) {
         return -1n
       }
-      await pause(pauseMs)
+      await sleep(pollIntervalMs)
     } while (performance.now() < deadline)
     return undefined
   }
 
-  const reach = async (model: ReadModel, position: bigint, deadline: number): Promise<boolean> => {
-    if (model === 'ledger' || directory.status().position >= position) {
+  const waitForModel = async (model: ReadModel, position: bigint, deadline: number): Promise<boolean> => {
+    if (model === 'ledger' || roomIndex.status().position >= position) {
       return true
     }
-    return directory.waitFor(position, Math.max(0, Math.ceil(deadline - performance.now())))
+    return roomIndex.waitFor(position, Math.max(0, Math.ceil(deadline - performance.now())))
   }
 
   return async (model: ReadModel, minPosition?: string): Promise<Refusal | undefined> => {
@@ -61,16 +61,16 @@ export const createPositionWaiter = ({ store, ledger, roomIndex: directory }: Po
       if (model === 'ledger') {
         return undefined
       }
-      await reach(model, ledger.lastWrittenPosition(), performance.now() + usualWaitMs)
+      await waitForModel(model, ledger.lastWrittenPosition(), performance.now() + ownWritesWaitMs)
       return undefined
     }
-    const wanted = decodePosition(minPosition)
-    if (!wanted) {
+    const target = decodePosition(minPosition)
+    if (!target) {
       return { refused: 'bad-position' }
     }
     const deadline = performance.now() + maxCatchUpWaitMs
-    const position = await findInLog(wanted.stream, wanted.revision, deadline)
-    return position !== undefined && (await reach(model, position, deadline)) ? undefined : { refused: 'not-caught-up' }
+    const position = await findInLog(target.stream, target.revision, deadline)
+    return position !== undefined && (await waitForModel(model, position, deadline)) ? undefined : { refused: 'not-caught-up' }
   }
 }
 export type PositionWaiter = ReturnType<typeof createPositionWaiter>

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Backoff } from '#async'
 import { type RecordedEvent } from '#store'
 import type { Projections } from '#store/projections'
@@ -16,54 +16,54 @@ export interface ProjectionTarget {
   readonly roomId: string
 }
 
-/** Milliseconds between two polls of a projection's output. */
+/** The backoff range for polling a projection's output. */
 const [firstPauseMs, maxPauseMs] = [2, 50]
 
 export type ProjectionReader = Pick<Projections, 'readEmitted' | 'readEmittedFor'>
 
 /**
- * The entries that a projection emitted for the facts of a room, in the order of recording. A fact that the room does not count, since it
- * says what another one said before it, has an entry all the same: it is left out. Refused where the projection has not emitted all of the
- * room within 5 s: no list is shorter than the truth.
- * @param events those that the room was folded from; default: all of its stream
+ * Reads the entries that a projection emitted for a room's facts, in recording order. A duplicate fact has an entry too, but the room
+ * ignores that fact, so its entry is omitted. If the projection has not emitted every fact within 5 s, this returns a refusal instead of
+ * an incomplete list.
+ * @param events are the events that `room` was folded from. Default: its whole stream.
  */
-export const readProjectedEntries = async <Kind extends ProjectedEntry>(
+export const readProjectedEntries = async <Entry extends ProjectedEntry>(
   projections: ProjectionReader,
   { emitted, roomId }: ProjectionTarget,
   room: RoomState,
   events?: readonly RecordedEvent[],
-): Promise<readonly Kind[] | Refusal> => {
+): Promise<readonly Entry[] | Refusal> => {
   const stream = `${emitted}-${roomId}`
-  const counted = new Set(room.facts.map(({ id }) => id))
-  // A server's projection may be behind, and a rebuild that begins while they are read cuts them short.
-  const readAll = async (): Promise<readonly Kind[] | undefined> => {
-    const all = events
+  const factIds = new Set(room.facts.map(({ id }) => id))
+  // Entries can be missing if the server's projection is behind, or if a rebuild starts during the read.
+  const readIfComplete = async (): Promise<readonly Entry[] | undefined> => {
+    const emittedData = events
       ? await projections.readEmittedFor(stream, events)
       : await Array.fromAsync(projections.readEmitted(stream), ({ data }) => data)
-    // Entries that were emitted since the room was read are shown from the next reading on.
-    const entries = (all as unknown as readonly Kind[]).filter(
-      ({ revision, eventId }) => revision <= room.factRevision && counted.has(eventId),
+    // Ignore entries that were emitted after the room was loaded. The next read includes them.
+    const entries = (emittedData as unknown as readonly Entry[]).filter(
+      ({ revision, eventId }) => revision <= room.factRevision && factIds.has(eventId),
     )
-    return new Set(entries.map(({ eventId }) => eventId)).size === counted.size ? entries : undefined
+    return new Set(entries.map(({ eventId }) => eventId)).size === factIds.size ? entries : undefined
   }
-  const entries = (await readAll()) ?? ((await hasEmitted(projections, stream, room)) ? await readAll() : undefined)
+  const entries = (await readIfComplete()) ?? ((await waitForLastFact(projections, stream, room)) ? await readIfComplete() : undefined)
   return entries ?? { refused: 'not-caught-up' }
 }
 
-/** Waits for the newest fact: a projection emits one entry for each, in the order of recording. */
-const hasEmitted = async (projections: ProjectionReader, stream: string, { factRevision }: RoomState): Promise<boolean> => {
+/** Waits for the entry of the room's newest fact. A projection emits one entry per fact in recording order, so that entry is the last. */
+const waitForLastFact = async (projections: ProjectionReader, stream: string, { factRevision }: RoomState): Promise<boolean> => {
   const deadline = performance.now() + maxCatchUpWaitMs
-  const pauses = new Backoff({ initialMs: firstPauseMs, maxMs: maxPauseMs })
+  const backoff = new Backoff({ initialMs: firstPauseMs, maxMs: maxPauseMs })
   for (;;) {
     for await (const { data } of projections.readEmitted(stream, { direction: 'backwards', limit: 1 })) {
       if ((data as { revision: number }).revision >= factRevision) {
         return true
       }
     }
-    const pauseMs = pauses.next()
+    const pauseMs = backoff.next()
     if (performance.now() + pauseMs > deadline) {
       return false
     }
-    await pause(pauseMs)
+    await sleep(pauseMs)
   }
 }

@@ -5,7 +5,7 @@ export interface RequestAttribution {
   readonly reason?: string
 }
 
-/** The requester and the reason of the request that a fact or an outcome answers; nothing if it was not ours. */
+/** Creates a lookup of an operation's requester and reason. It returns an empty object for a change that was not requested here. */
 export const createRequestLookup = ({ operations }: RoomState): ((operationId: string | undefined) => RequestAttribution) => {
   const byId = new Map(operations.map((operation) => [operation.operationId, operation]))
   return (operationId) => {

@@ -6,70 +6,70 @@ import { isRefusal, type Refusal } from '../refusal.js'
 import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
 import type { LoadedSegment, RoomReader } from './room-reader.js'
 
-/** `cursor`: the revision of the last entry given, in the room's stream. It stays true when the projection is rebuilt. */
+/** The cursor contains the last returned entry's revision in the room's stream, so it stays valid when the projection is rebuilt. */
 export interface HistoryQuery extends AsOf, PageRequest {
   readonly order: 'asc' | 'desc'
   readonly types?: readonly string[] | undefined
-  /** By occurredAt: from (inclusive) and to (exclusive), RFC 3339 UTC with milliseconds. */
+  /** Filters by `occurredAt`. `from` is inclusive and `to` is exclusive. Both are RFC 3339, in UTC, with milliseconds. */
   readonly from?: string | undefined
   readonly to?: string | undefined
-  /** Requests and outcomes among the facts. */
+  /** Includes requests and outcomes along with the facts. */
   readonly includeOperations: boolean
 }
 
-/** A page of a room's history, in the order of recording. Reads as much of the room as the page needs. */
+/** Reads a page of a room's history in recording order. It loads only as much of the room as the page needs. */
 export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: string, query: HistoryQuery) => {
   const { order, limit, cursor } = query
-  // Cursors of release 9db1f1e hold a second number.
-  const place = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
-  if (cursor !== undefined && !place) {
+  // Cursors from release 9db1f1e contain a second number.
+  const cursorKey = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
+  if (cursor !== undefined && !cursorKey) {
     return { refused: 'bad-cursor' } satisfies Refusal
   }
   const isAscending = order === 'asc'
-  const left: (Entry & RequestAttribution)[] = []
-  /** Revisions that are still to be looked at, `[from, to)`. */
-  let [from, to] = isAscending ? [place ? place[0] + 1 : 0, Infinity] : [0, place ? place[0] : Infinity]
-  for (let span = limit; from < to && left.length <= limit; span *= 2) {
+  const remaining: (Entry & RequestAttribution)[] = []
+  /** The range of revisions that has not been read yet: `[from, to)`. */
+  let [from, to] = isAscending ? [cursorKey ? cursorKey[0] + 1 : 0, Infinity] : [0, cursorKey ? cursorKey[0] : Infinity]
+  for (let span = limit; from < to && remaining.length <= limit; span *= 2) {
     const [first, last] = isAscending
       ? [from, from + span]
       : [Math.min(to, reader.lastFactRevision) - span, Math.min(to, reader.lastFactRevision)]
-    const part = await reader.read({ by: 'revision', first, last })
-    if (isRefusal(part)) {
-      return part
+    const segment = await reader.read({ by: 'revision', first, last })
+    if (isRefusal(segment)) {
+      return segment
     }
-    const entries = entriesIn(part, query).filter(({ revision }) => revision >= from && revision < to)
-    left.push(...(isAscending ? entries : entries.toReversed()))
+    const entries = buildEntries(segment, query).filter(({ revision }) => revision >= from && revision < to)
+    remaining.push(...(isAscending ? entries : entries.toReversed()))
     if (isAscending) {
-      from = part.to?.revision ?? Infinity
+      from = segment.to?.revision ?? Infinity
     } else {
-      to = part.from?.revision ?? 0
+      to = segment.from?.revision ?? 0
     }
   }
-  const items = left.slice(0, limit).map((entry) => ({ ...entry, position: encodeRoomPosition(roomId, entry.revision) }))
-  return { items, nextCursor: left.length > limit ? encodeListCursor(items.at(-1)!.revision) : null }
+  const items = remaining.slice(0, limit).map((entry) => ({ ...entry, position: encodeRoomPosition(roomId, entry.revision) }))
+  return { items, nextCursor: remaining.length > limit ? encodeListCursor(items.at(-1)!.revision) : null }
 }
 
-const entriesIn = (
+const buildEntries = (
   { room, entries, standing }: LoadedSegment<HistoryFact>,
   query: HistoryQuery,
 ): readonly (Entry & RequestAttribution)[] => {
-  const calls = query.includeOperations ? room.calls.filter((call) => isSeen(call, query)).map(toCallEntry) : []
-  const asked = createRequestLookup(room)
+  const calls = query.includeOperations ? room.calls.filter((call) => isVisibleAsOf(call, query)).map(toCallEntry) : []
+  const findRequest = createRequestLookup(room)
   return [...readHistory(entries, query, standing), ...calls]
     .filter((entry) => matches(entry, query))
     .toSorted((a, b) => a.revision - b.revision)
-    .map((entry) => ({ ...entry, ...asked(entry.operationId) }))
+    .map((entry) => ({ ...entry, ...findRequest(entry.operationId) }))
 }
 
 type Entry = ReturnType<typeof readHistory>[number] | ReturnType<typeof toCallEntry>
 
-const isSeen = ({ metadata }: RoomEvent, standpoint: AsOf): boolean =>
-  wasRecordedAsOf(metadata.recordedAt, standpoint) && hadOccurredAsOf(metadata.occurredAt, standpoint)
+const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: AsOf): boolean =>
+  wasRecordedAsOf(metadata.recordedAt, asOf) && hadOccurredAsOf(metadata.occurredAt, asOf)
 
-/** A request or an outcome among the facts. */
+/** Converts a request or an outcome to a history entry. */
 const toCallEntry = ({ id, type, revision, data, metadata: { occurredAt, timeSource, recordedAt, source, actor } }: RoomEvent) => ({
   revision,
-  // A request belongs to no life: which one it will meet is not known yet.
+  // A request has no life, because it is not yet known which life it will affect.
   life: null,
   eventId: id,
   type,

@@ -19,51 +19,51 @@ export interface RoomReaderDeps {
   readonly roomIndex: Pick<RoomIndex, 'findSegment' | 'lastFactRevisionOf' | 'uncertainLives'>
 }
 
-/** Some lives of a room, or all of them. */
-export interface LoadedSegment<Kind> extends RoomSegment {
-  /** Folded from the events of these lives alone. */
+/** One or more consecutive lives of a room, with their projected entries. */
+export interface LoadedSegment<Entry> extends RoomSegment {
+  /** The state folded from the events of these lives only. */
   readonly room: RoomState
-  readonly entries: readonly Kind[]
-  /** The state of the room before these lives. */
+  readonly entries: readonly Entry[]
+  /** The room's lifecycle state before these lives. */
   readonly standing: LifecycleState | undefined
 }
 
-type Wanted = Omit<SegmentRequest, 'before'>
+type SegmentRange = Omit<SegmentRequest, 'before'>
 
-/** Reads only the parts of a room that an answer depends on. */
-export interface RoomReader<Kind> {
-  /** Revision of the newest fact. */
+/** Reads only the segments of a room that a response needs. */
+export interface RoomReader<Entry> {
+  /** The revision of the room's newest fact. */
   readonly lastFactRevision: number
-  read(wanted: Wanted): Promise<LoadedSegment<Kind> | Refusal>
-  readAll(): Promise<LoadedSegment<Kind> | Refusal>
-  /** Where an owner, or an end of the room, may only be known within bounds. */
-  uncertainRanges(): readonly Wanted[]
+  read(range: SegmentRange): Promise<LoadedSegment<Entry> | Refusal>
+  readAll(): Promise<LoadedSegment<Entry> | Refusal>
+  /** Returns the ranges in which the start or end of an ownership may be known only within bounds. */
+  uncertainRanges(): readonly SegmentRange[]
 }
 
-/** Long rooms are read whole one after another: each takes memory for all of its facts. */
-const mutex = new KeyedMutex()
+/** Long rooms are read in full one at a time, because each needs memory for all of its facts. */
+const fullReadMutex = new KeyedMutex()
 
-/** Later than any time. */
-const never = '~'
+/** Sorts after every timestamp. */
+const afterAllTimes = '~'
 
 /**
- * Opens a room to read what a projection emitted for it. The search index knows where a long room can be cut between its lives. All of the
- * room is read to look back, and where the index is not right: the first fact of a part shows it. A reading is refused where
- * nothing can be shown from that standpoint.
+ * Opens a reader for a room's projected entries. A long room is read in segments, using the split points in the room index. The whole
+ * room is read for an as-of query, and whenever a segment's first fact shows that the index is wrong. A read returns a refusal if the
+ * room has no facts as of the requested time.
  */
-export const openRoomReader = async <Kind extends ProjectedEntry>(
-  { ledger, projections, roomIndex: directory }: RoomReaderDeps,
-  about: ProjectionTarget,
+export const openRoomReader = async <Entry extends ProjectedEntry>(
+  { ledger, projections, roomIndex }: RoomReaderDeps,
+  target: ProjectionTarget,
   { at, knownAt }: AsOf,
-): Promise<RoomReader<Kind> | Refusal> => {
-  const { roomId } = about
-  // Read before the room: the index may learn of facts that are recorded in between.
-  const indexed = directory.lastFactRevisionOf(roomId)
-  const { snapshot: past, life, factRevision } = await ledger.loadCurrent(roomId)
+): Promise<RoomReader<Entry> | Refusal> => {
+  const { roomId } = target
+  // Read the index before the room. Otherwise, the index could include facts that are newer than the loaded room.
+  const indexedRevision = roomIndex.lastFactRevisionOf(roomId)
+  const { snapshot, life, factRevision } = await ledger.loadCurrent(roomId)
   if (!life) {
     return ledger.unknownRoomRefusal(roomId)
   }
-  const readAll = async (): Promise<LoadedSegment<Kind> | Refusal> => {
+  const loadFullRoom = async (): Promise<LoadedSegment<Entry> | Refusal> => {
     const room = await ledger.load(roomId)
     if (!room.life) {
       return ledger.unknownRoomRefusal(roomId)
@@ -71,46 +71,46 @@ export const openRoomReader = async <Kind extends ProjectedEntry>(
     if (getRoomStateAsOf(room, { at, knownAt }).state.facts.length === 0) {
       return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } }
     }
-    const entries = await readProjectedEntries<Kind>(projections, about, room)
+    const entries = await readProjectedEntries<Entry>(projections, target, room)
     return isRefusal(entries) ? entries : { room, entries, standing: undefined }
   }
-  const readWhole = () => (past ? mutex.runExclusive('whole', readAll) : readAll())
-  if (!past || indexed < 0 || at !== undefined || knownAt !== undefined) {
-    return { lastFactRevision: factRevision, read: readWhole, readAll: readWhole, uncertainRanges: () => [] }
+  const readAll = () => (snapshot ? fullReadMutex.runExclusive('whole', loadFullRoom) : loadFullRoom())
+  if (!snapshot || indexedRevision < 0 || at !== undefined || knownAt !== undefined) {
+    return { lastFactRevision: factRevision, read: readAll, readAll, uncertainRanges: () => [] }
   }
 
-  const isBehind = factRevision > indexed
-  // One of the facts that the index lacks may be late: it then belongs before cuts that the index has.
-  const [earliest] = isBehind ? (await ledger.loadSegment(roomId, indexed + 1)).room.facts : []
-  const before = earliest?.metadata.occurredAt ?? never
+  const isIndexBehind = factRevision > indexedRevision
+  // A fact that is not indexed yet may be late, which invalidates the split points that come after it in time.
+  const [earliestUnindexed] = isIndexBehind ? (await ledger.loadSegment(roomId, indexedRevision + 1)).room.facts : []
+  const before = earliestUnindexed?.metadata.occurredAt ?? afterAllTimes
   return {
     lastFactRevision: factRevision,
-    readAll: readWhole,
-    read: async (wanted) => {
-      const { from, to } = directory.findSegment(roomId, { ...wanted, before })
+    readAll,
+    read: async (range) => {
+      const { from, to } = roomIndex.findSegment(roomId, { ...range, before })
       if (!from && !to) {
-        return readWhole()
+        return readAll()
       }
       const { events, room } = await ledger.loadSegment(roomId, from?.revision, to?.revision)
-      if (!standsAlone(room, from)) {
-        return readWhole()
+      if (!isSelfContained(room, from)) {
+        return readAll()
       }
-      const entries = await readProjectedEntries<Kind>(projections, about, room, events)
+      const entries = await readProjectedEntries<Entry>(projections, target, room, events)
       return isRefusal(entries) ? entries : { from, to, room, entries, standing: from && getLifecycleAtSplit(from) }
     },
     uncertainRanges: () => [
-      ...directory.uncertainLives(roomId).map((life) => ({ by: 'life', first: life - 1, last: life - 1 }) as const),
-      ...(isBehind ? [{ by: 'revision', first: factRevision, last: factRevision } as const] : []),
+      ...roomIndex.uncertainLives(roomId).map((life) => ({ by: 'life', first: life - 1, last: life - 1 }) as const),
+      ...(isIndexBehind ? [{ by: 'revision', first: factRevision, last: factRevision } as const] : []),
     ],
   }
 }
 
-/** True if a part begins as the index says, and has the requests that its events answer. */
-const standsAlone = ({ facts: sorted, calls, operations }: RoomState, from: SplitPoint | undefined): boolean => {
-  const [first] = sorted
+/** Returns true if the segment starts where the index says, and contains every request that its events refer to. */
+const isSelfContained = ({ facts, calls, operations }: RoomState, from: SplitPoint | undefined): boolean => {
+  const [first] = facts
   if (from && (first?.type !== 'RoomCreated' || first.metadata.occurredAt !== from.createdAt)) {
     return false
   }
-  const asked = new Set<string | undefined>(operations.map(({ operationId }) => operationId))
-  return [...sorted, ...calls].every((event) => getOperationId(event) === undefined || asked.has(getOperationId(event)))
+  const operationIds = new Set<string | undefined>(operations.map(({ operationId }) => operationId))
+  return [...facts, ...calls].every((event) => getOperationId(event) === undefined || operationIds.has(getOperationId(event)))
 }

@@ -4,7 +4,7 @@ import { getRequestedFields, type Life, type Operation, type RoomInfo, isSameVal
 import { reconcileInBackground } from './reconcile-room.js'
 import { resolveOperation, type ResolveOperationDeps } from './resolve-operation.js'
 
-/** True if a callback can still be expected to show the missing fields. */
+/** Returns true if a callback can still be expected to confirm the operation. */
 const expectsCallback = (operation: Operation, life: Life | undefined): boolean => {
   const { kind, parameters, seen } = operation
   if (kind === 'change-owner') {
@@ -14,44 +14,44 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
     return true
   }
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
-  // The vendor's update callback carries all that a command can set, but in no known edition `notice`.
+  // The vendor's update callback includes every field that a command can set, except `notice`, which no known edition sends.
   return missing.some(
     (field) => field !== 'notice' && !isSameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]),
   )
 }
 
-interface SettlerParts extends ResolveOperationDeps, Pick<RoomIndex, 'openOperations' | 'roomsToReconcile'> {
+interface OperationReconcilerDeps extends ResolveOperationDeps, Pick<RoomIndex, 'openOperations' | 'roomsToReconcile'> {
   /** Milliseconds to wait for the callback of an accepted operation. */
   readonly confirmationMs: number
-  /** Before a look that no callback can replace. */
+  /** Milliseconds to wait before checking an accepted operation that no callback can confirm. */
   readonly promptMs: number
-  /** For the answer of a call that this process did not make, or no longer makes. */
+  /** Milliseconds to wait for the outcome of a call that may still be in flight, for example in another instance. */
   readonly callMs: number
   readonly onError: (error: unknown, roomId: string) => void
-  /** Between two looks that show that an accepted command was not carried out, in milliseconds. Default 5000. */
+  /** Milliseconds between the two checks that must both show that an accepted command was not carried out. Default: 5,000. */
   readonly secondCheckMs?: number
 }
 
 const tickMs = 250
-/** Of a page of the directory. */
-const limit = 500
-/** Between two looks for rooms that were to be asked about and were not: this process, or another one, ended before. */
-const sweepMs = 30_000
-/** Looks under way at the same time, each of another room: so that a vendor which hangs on some does not keep the others waiting. */
+/** The page size for queries of the room index. */
+const pageSize = 500
+/** How often to query the index for rooms whose check was lost, because this or another process stopped before running it. */
+const sweepIntervalMs = 30_000
+/** Checks of different rooms run concurrently, so that a vendor that hangs on some rooms does not block the others. */
 const maxConcurrent = 32
-/** Applies after a check that got no clear response. */
+/** The backoff after a check that got no clear response. */
 const retryBackoff = { initialMs: 500, maxMs: 30_000 }
 
-/** State of an operation, or of a room, that waits. Times are those of `performance.now()`, which never jumps. */
+/** The scheduling state of an open operation or a scheduled room. Times come from `performance.now()`, which is monotonic. */
 interface Progress {
   readonly status: string
-  /** Since when it has that status, as far as this process knows. */
+  /** When this process first saw the current status. */
   readonly seenAt: number
-  /** A first look showed that an accepted command was not carried out. A restart looks twice again. */
-  firstLookAt?: number
+  /** When a check first showed that an accepted command was not carried out. After a restart, both checks are repeated. */
+  firstCheckAt?: number
   /** When to retry, after a check that got no clear response. */
   retryAt?: number
-  /** The number of such checks in a row. */
+  /** The number of consecutive checks without a clear response. */
   failures: number
 }
 
@@ -61,105 +61,101 @@ interface Task {
   readonly progress: Progress
   readonly roomId: string
   readonly at: number
-  /** @returns whether it needs no retry */
+  /** Resolves to false if the task must be retried. */
   readonly work: () => Promise<boolean>
 }
 
 /**
- * Makes sure that no operation stays open: checks all open ones a few times a second and settles those that are
- * due, backing off from those that the vendor gives no answer on: they go behind those that were not tried as often.
- * A restart loses nothing: open operations and rooms to ask about stand in the ledger.
+ * Ensures that no operation stays open. It goes through the open operations several times a second and resolves those that are due. If
+ * the vendor gives no clear response, the operation is retried with backoff, after operations with fewer failures. A restart loses
+ * nothing, because open operations and rooms that need a check are derived from the ledger.
  */
-export const createOperationReconciler = (parts: SettlerParts) => {
-  const {
-    ledger,
-    openOperations,
-    roomsToReconcile: roomsToAskAbout,
-    confirmationMs,
-    promptMs,
-    callMs,
-    secondCheckMs: secondLookMs = 5000,
-    onError,
-  } = parts
+export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
+  const { ledger, openOperations, roomsToReconcile, confirmationMs, promptMs, callMs, secondCheckMs = 5000, onError } = deps
   const progressByKey = new Map<string, Progress>()
-  const rooms = new Set<string>()
-  const underWay = new Map<string, Promise<void>>()
+  const scheduledRooms = new Set<string>()
+  const inFlight = new Map<string, Promise<void>>()
   let nextSweep = 0
 
   const track = (key: string, status = ''): Progress => {
-    const known = progressByKey.get(key)
-    if (known?.status === status) {
-      return known
+    const existing = progressByKey.get(key)
+    if (existing?.status === status) {
+      return existing
     }
-    const progress = { failures: 0, ...known, status, seenAt: performance.now() }
+    const progress = { failures: 0, ...existing, status, seenAt: performance.now() }
     progressByKey.set(key, progress)
     return progress
   }
 
-  /** When an open operation is to be settled by asking the vendor. */
-  const dueOf = async (operation: Operation, { retryAt, firstLookAt, seenAt }: Progress): Promise<number> => {
+  /** Returns the time at which an open operation should be checked against the vendor. */
+  const getDueTime = async (operation: Operation, { retryAt, firstCheckAt, seenAt }: Progress): Promise<number> => {
     if (retryAt !== undefined) {
       return retryAt
     }
     const { roomId, status, answeredAt, requestedAt } = operation
-    // The recorded time may come from a clock that has been set since: nothing waits longer than its time from when this process first saw
-    // it.
-    const after = (waitMs: number): number =>
+    // The wall clock may have been adjusted since the recorded time, so the wait never starts later than when this process saw the status.
+    const afterWaiting = (waitMs: number): number =>
       Math.min(performance.now() + Date.parse(answeredAt ?? requestedAt) - Date.now(), seenAt) + waitMs
-    // Also where the first look did not wait for a callback, the last one gives it its whole time.
-    if (firstLookAt !== undefined) {
-      return Math.max(firstLookAt + secondLookMs, after(confirmationMs))
+    // Even if the first check did not wait for a callback, the second one waits for the full confirmation timeout.
+    if (firstCheckAt !== undefined) {
+      return Math.max(firstCheckAt + secondCheckMs, afterWaiting(confirmationMs))
     }
-    const soonest = after(status === 'unresolved' ? 0 : status === 'accepted' ? promptMs : callMs)
+    const minWaitMs = status === 'accepted' ? promptMs : callMs
+    const soonest = afterWaiting(status === 'unresolved' ? 0 : minWaitMs)
     if (soonest > performance.now()) {
       return soonest
     }
     const { life } = await ledger.loadCurrent(roomId)
-    return status === 'accepted' && expectsCallback(operation, life) ? after(confirmationMs) : soonest
+    return status === 'accepted' && expectsCallback(operation, life) ? afterWaiting(confirmationMs) : soonest
   }
 
-  /** @returns whether it needs no retry: it has ended, or its second look has its time. */
-  const settleOne = async (operation: Operation, progress: Progress): Promise<boolean> => {
-    const { firstLookAt = Infinity } = progress
-    const settled = await resolveOperation(parts, operation, performance.now() - firstLookAt >= secondLookMs)
-    if (settled === 'contradicted') {
-      progress.firstLookAt ??= performance.now()
+  /** Returns true if no retry is needed, because the operation has ended or its second check is scheduled. */
+  const tryResolve = async (operation: Operation, progress: Progress): Promise<boolean> => {
+    const { firstCheckAt = Infinity } = progress
+    const result = await resolveOperation(deps, operation, performance.now() - firstCheckAt >= secondCheckMs)
+    if (result === 'contradicted') {
+      progress.firstCheckAt ??= performance.now()
     }
-    return settled !== 'open'
+    return result !== 'open'
   }
 
-  const askAboutRoom = async (roomId: string): Promise<boolean> => {
-    const answered = (await reconcileInBackground(parts, roomId)).outcome === 'looked'
-    if (answered) {
-      rooms.delete(roomId)
+  const checkRoom = async (roomId: string): Promise<boolean> => {
+    const wasChecked = (await reconcileInBackground(deps, roomId)).outcome === 'checked'
+    if (wasChecked) {
+      scheduledRooms.delete(roomId)
     }
-    return answered
+    return wasChecked
   }
 
-  const dueTasks = async (signal: AbortSignal): Promise<readonly Task[]> => {
+  const collectDueTasks = async (signal: AbortSignal): Promise<readonly Task[]> => {
     const tasks: Task[] = []
-    for (let page = openOperations({ limit }); page.length > 0; page = openOperations({ limit, after: page.at(-1) })) {
+    for (let page = openOperations({ limit: pageSize }); page.length > 0; page = openOperations({ limit: pageSize, after: page.at(-1) })) {
       for (const operation of page) {
         if (signal.aborted) {
           return []
         }
         const progress = track(operation.operationId, operation.status)
-        tasks.push({ progress, roomId: operation.roomId, at: await dueOf(operation, progress), work: () => settleOne(operation, progress) })
+        tasks.push({
+          progress,
+          roomId: operation.roomId,
+          at: await getDueTime(operation, progress),
+          work: () => tryResolve(operation, progress),
+        })
       }
     }
-    for (const roomId of rooms) {
+    for (const roomId of scheduledRooms) {
       const progress = track(`room ${roomId}`)
-      tasks.push({ progress, roomId, at: progress.retryAt ?? 0, work: () => askAboutRoom(roomId) })
+      tasks.push({ progress, roomId, at: progress.retryAt ?? 0, work: () => checkRoom(roomId) })
     }
-    const wanted = new Set(tasks.map(({ progress }) => progress))
+    const tracked = new Set(tasks.map(({ progress }) => progress))
     for (const [key, progress] of progressByKey) {
-      if (!wanted.has(progress)) {
+      if (!tracked.has(progress)) {
         progressByKey.delete(key)
       }
     }
     const now = performance.now()
     return tasks
-      .filter(({ at, roomId }) => at <= now && !underWay.has(roomId))
+      .filter(({ at, roomId }) => at <= now && !inFlight.has(roomId))
       .toSorted((a, b) => retryDelayOf(a.progress) - retryDelayOf(b.progress) || a.at - b.at)
   }
 
@@ -180,25 +176,29 @@ export const createOperationReconciler = (parts: SettlerParts) => {
     if (performance.now() < nextSweep) {
       return
     }
-    for (let page = roomsToAskAbout({ limit }); page.length > 0; page = roomsToAskAbout({ limit, after: page.at(-1) })) {
+    for (
+      let page = roomsToReconcile({ limit: pageSize });
+      page.length > 0;
+      page = roomsToReconcile({ limit: pageSize, after: page.at(-1) })
+    ) {
       for (const roomId of page) {
-        rooms.add(roomId)
+        scheduledRooms.add(roomId)
       }
     }
-    nextSweep = performance.now() + sweepMs
+    nextSweep = performance.now() + sweepIntervalMs
   }
 
   const startDueTasks = async (signal: AbortSignal): Promise<void> => {
     sweep()
-    for (const task of await dueTasks(signal)) {
-      if (signal.aborted || underWay.size >= maxConcurrent) {
+    for (const task of await collectDueTasks(signal)) {
+      if (signal.aborted || inFlight.size >= maxConcurrent) {
         return
       }
-      if (underWay.has(task.roomId)) {
+      if (inFlight.has(task.roomId)) {
         continue
       }
-      const attempted = attempt(task).finally(() => underWay.delete(task.roomId))
-      underWay.set(task.roomId, attempted)
+      const attempted = attempt(task).finally(() => inFlight.delete(task.roomId))
+      inFlight.set(task.roomId, attempted)
     }
   }
 
@@ -206,14 +206,14 @@ export const createOperationReconciler = (parts: SettlerParts) => {
 
   return {
     start: (): void => ticker.start(),
-    /** Waits for the checks in flight. */
+    /** Stops the reconciler and waits for the checks in flight. */
     stop: async (): Promise<void> => {
       await ticker.stop()
-      await Promise.all(underWay.values())
+      await Promise.all(inFlight.values())
     },
-    /** The ledger and the vendor seem to differ on a room: ask at the next tick. */
-    scheduleReconcile: (roomId: string): void => void rooms.add(roomId),
-    /** True if the vendor is being asked about a room from here, or will soon be. */
-    isReconciling: (roomId: string): boolean => underWay.has(roomId) || rooms.has(roomId),
+    /** Schedules a reconciliation check of the room for the next tick. */
+    scheduleReconcile: (roomId: string): void => void scheduledRooms.add(roomId),
+    /** Returns true if a check of the room is in flight or scheduled. */
+    isReconciling: (roomId: string): boolean => inFlight.has(roomId) || scheduledRooms.has(roomId),
   }
 }

@@ -8,82 +8,85 @@ export interface RoomCheckDeps {
   readonly live: LiveEngine
   readonly ledger: RoomLedger
   readonly now: () => string
-  /** One vendor call per room at a time: looks queue up with the commands. */
+  /** Serializes the vendor calls for each room. Checks share the queue with commands. */
   readonly roomMutex: KeyedMutex
 }
 
-/** The vendor gave no clear answer. */
-type Unanswered = { readonly outcome: 'unanswered'; readonly failure: VendorFailure }
+/** The vendor gave no clear response. */
+type UnansweredCheck = { readonly outcome: 'unanswered'; readonly failure: VendorFailure }
 
-/** Asks the vendor how a room is. */
+/** Reads a room's current state from the vendor, without recording anything. */
 export const observeRoom = async (
   { live, ledger, now }: RoomCheckDeps,
   roomId: string,
   operationId?: string,
-): Promise<Observation | Unanswered> => {
+): Promise<Observation | UnansweredCheck> => {
   const observedAt = now()
-  const answer = await live.getRoomInfo({ roomId })
+  const response = await live.getRoomInfo({ roomId })
   const eventId = (name: string): string => deriveId('observation', roomId, observedAt, operationId ?? '', name)
   const previousCheck = ledger.unchangedChecks.get(roomId)
   const base = { roomId, observedAt, eventId, previousCheck, ...(operationId !== undefined && { operationId }) }
-  if (answer.outcome === 'ok') {
-    const { owner, info } = answer.room
+  if (response.outcome === 'ok') {
+    const { owner, info } = response.room
     return { ...base, exists: true, ...(owner !== undefined && { owner }), info }
   }
-  if (answer.outcome === 'refused' && isRoomNotFound(answer.vendor)) {
+  if (response.outcome === 'refused' && isRoomNotFound(response.vendor)) {
     return { ...base, exists: false }
   }
-  return { outcome: 'unanswered', failure: answer }
+  return { outcome: 'unanswered', failure: response }
 }
 
-/** Asks the vendor about a room and records what no callback reported. */
-export const reconcileRoom = (parts: RoomCheckDeps, roomId: string) =>
-  parts.roomMutex.runExclusive(roomId, async () => {
-    const observation = await observeRoom(parts, roomId)
-    return 'failure' in observation ? observation : record(parts, observation)
+/** Runs a reconciliation check: reads the room from the vendor and records any change that no callback reported. */
+export const reconcileRoom = (deps: RoomCheckDeps, roomId: string) =>
+  deps.roomMutex.runExclusive(roomId, async () => {
+    const observation = await observeRoom(deps, roomId)
+    return 'failure' in observation ? observation : recordObservation(deps, observation)
   })
 
 export interface BackgroundCheckDeps extends RoomCheckDeps {
-  /** True while callbacks are being imported: rooms with such facts are not looked at until then. */
+  /** Returns true while callbacks are being imported. Rooms with imported facts are not checked until the import ends. */
   readonly isImporting: () => Promise<boolean>
-  /** Asked where the ledger holds a room to be there and the vendor does not show it: whether it may be recorded as gone. */
+  /** Called if the room is active in the ledger but missing at the vendor. Returns true if it may be recorded as gone. */
   readonly mayRecordAsGone: () => Promise<boolean>
   readonly shouldCheck?: (state: RoomState) => boolean
   readonly decide?: typeof decideObservation
 }
 
 /**
- * The same for looks that the service makes by itself, whose rules are applied when it is the room's turn.
- * @returns `skipped`: it was not to be looked at any more; `missing`: the vendor does not show it, and that is not recorded yet
+ * Runs a reconciliation check that the service started itself. Its conditions are evaluated after the room's mutex is acquired.
+ * @returns the outcome `skipped` if the room is not eligible, or `missing` if the vendor did not find it but it is not recorded as gone
  */
-export const reconcileInBackground = (parts: BackgroundCheckDeps, roomId: string) =>
-  parts.roomMutex.runExclusive(roomId, async () => {
-    const { ledger, isImporting, shouldCheck: isWanted = () => true, decide, mayRecordAsGone: mayBeGone } = parts
-    const before = await ledger.loadCurrent(roomId)
-    if (!isWanted(before) || (isBackfilled(before) && (await isImporting()))) {
+export const reconcileInBackground = (deps: BackgroundCheckDeps, roomId: string) =>
+  deps.roomMutex.runExclusive(roomId, async () => {
+    const { ledger, isImporting, shouldCheck = () => true, decide, mayRecordAsGone } = deps
+    const room = await ledger.loadCurrent(roomId)
+    if (!shouldCheck(room) || (isBackfilled(room) && (await isImporting()))) {
       return { outcome: 'skipped' } as const
     }
-    const observation = await observeRoom(parts, roomId)
+    const observation = await observeRoom(deps, roomId)
     if ('failure' in observation) {
       return observation
     }
-    if (!observation.exists && before.life?.status === 'active' && !(await mayBeGone())) {
+    if (!observation.exists && room.life?.status === 'active' && !(await mayRecordAsGone())) {
       return { outcome: 'missing' } as const
     }
-    return record(parts, observation, decide)
+    return recordObservation(deps, observation, decide)
   })
 
-/** @returns `adopted`: the ledger had no fact of the room before, and has one now; `found`: the facts that were added, in the order of recording */
-const record = async ({ ledger }: RoomCheckDeps, observation: Observation, decide = decideObservation) => {
+/**
+ * Records an observation. In the result, `adopted` is true if the ledger has just recorded its first fact about the room, and `found`
+ * lists the new facts in recording order.
+ */
+const recordObservation = async ({ ledger }: RoomCheckDeps, observation: Observation, decide = decideObservation) => {
   const { result, state, appended } = await ledger.record(observation.roomId, (current) => ({
     events: decide(current, observation),
     result: { wasKnown: current.life !== undefined },
   }))
-  // A check also records nothing if a callback overtook it, and then it confirms nothing.
+  // A check that was overtaken by a callback records nothing either, but it does not prove that the room is unchanged.
   const wasOvertaken = state.heardAt >= observation.observedAt
   if (appended.length === 0 && observation.exists && state.life?.status === 'active' && !wasOvertaken) {
     ledger.unchangedChecks.remember(observation)
   }
   const found = state.facts.filter(({ id }) => appended.includes(id)).toSorted((a, b) => a.revision - b.revision)
-  return { outcome: 'looked', exists: observation.exists, adopted: !result.wasKnown && state.life !== undefined, found, state } as const
+  return { outcome: 'checked', exists: observation.exists, adopted: !result.wasKnown && state.life !== undefined, found, state } as const
 }

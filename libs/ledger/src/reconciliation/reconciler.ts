@@ -7,11 +7,11 @@ import { createDriftScan, type DriftCheckResult } from '../drift/drift-scan.js'
 import type { RoomCheckDeps } from './reconcile-room.js'
 import { createOperationReconciler } from './operation-reconciler.js'
 
-/** The vendor's own limit for a call is 3 s (trtc 63398): after that, it does not carry the call out any more. */
-const vendorLimitMs = 3000
-/** Before a look that no callback can replace: a callback that comes all the same is given the chance. */
+/** The vendor's own timeout is 3 s (trtc 63398). After that, it no longer carries out the call. */
+const vendorTimeoutMs = 3000
+/** The delay before checking an operation that no callback is expected to confirm, in case one arrives anyway. */
 const promptMs = 200
-/** The walk leaves a room to its callbacks for at most so long after its last fact. */
+/** The drift scan skips a room for at most this long after its last fact, to give its callbacks time to arrive. */
 const maxQuietMs = 3_000
 
 export interface ReconcilerDeps extends RoomCheckDeps {
@@ -20,45 +20,45 @@ export interface ReconcilerDeps extends RoomCheckDeps {
   readonly isImporting: () => Promise<boolean>
   /** Milliseconds that a callback may take to confirm an operation. */
   readonly confirmationTimeoutMs: number
-  /** Milliseconds that a call of the vendor takes at most, waiting included. */
+  /** The longest that a vendor call can take in milliseconds, including time in the queue. */
   readonly maxCallMs: number
-  /** Rooms that the walk for drift looks at in a second; 0 = none. */
+  /** The number of rooms that the drift scan checks per second. 0 disables the scan. */
   readonly reconcileRate: number
-  /** Called with the result of a turn of the walk, and the types of the facts that it found. */
+  /** Called with the result of each check in the drift scan, and the types of the facts that it recorded. */
   readonly onCheck: (result: DriftCheckResult, found: readonly string[]) => void
   readonly logger: Logger
 }
 
-/** Asks the vendor by itself: to end operations that no callback ends, and to find missed callbacks. */
-export const createReconciler = (parts: ReconcilerDeps) => {
-  const { store, roomIndex: directory, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onCheck: onLook, logger } = parts
+/** Runs the two background jobs that read from the vendor: resolving operations that no callback confirms, and the drift scan. */
+export const createReconciler = (deps: ReconcilerDeps) => {
+  const { store, roomIndex, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onCheck, logger } = deps
   const driftHold = createDriftHold(store, now)
-  const doubts = createMassDeletionGuard(driftHold, ({ missing, looked }) =>
+  const deletionGuard = createMassDeletionGuard(driftHold, ({ missing, looked }) =>
     logger.error(
       { missing, checked: looked },
       `${missing} of ${looked} rooms are missing at the vendor, so none is recorded as gone. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID name the right application, then decide with POST /v1/drift`,
     ),
   )
-  // No client waits for these looks, so calls of clients go first.
-  const background = { ...parts, ...directory, live: parts.live.inBackground() }
-  const settler = createOperationReconciler({
-    ...background,
-    mayRecordAsGone: doubts.mayBeGone,
-    graceMs: vendorLimitMs,
+  // No client is waiting for these checks, so client requests get priority.
+  const backgroundDeps = { ...deps, ...roomIndex, live: deps.live.inBackground() }
+  const operationReconciler = createOperationReconciler({
+    ...backgroundDeps,
+    mayRecordAsGone: deletionGuard.mayRecordAsGone,
+    graceMs: vendorTimeoutMs,
     confirmationMs: confirmationTimeoutMs,
     promptMs,
-    callMs: maxCallMs + vendorLimitMs,
+    callMs: maxCallMs + vendorTimeoutMs,
     onError: (err, roomId) => logger.error({ roomId, err }, `Could not reconcile the operations of room ${roomId}`),
   })
-  const drift = createDriftScan({
-    ...background,
+  const driftScan = createDriftScan({
+    ...backgroundDeps,
     rate: reconcileRate,
-    isBeingReconciled: settler.isReconciling,
-    deletionGuard: doubts,
+    isBeingReconciled: operationReconciler.isReconciling,
+    deletionGuard,
     quietMs: Math.min(confirmationTimeoutMs, maxQuietMs),
     onCheck: (result, roomId, found) => {
       const types = found.map(({ type }) => type)
-      onLook(result, types)
+      onCheck(result, types)
       if (types.length > 0) {
         logger.info({ roomId, types }, `The drift scan found changes in room ${roomId} that no callback reported: ${types.join(', ')}`)
       }
@@ -67,13 +67,13 @@ export const createReconciler = (parts: ReconcilerDeps) => {
   })
   return {
     driftHold,
-    scheduleReconcile: settler.scheduleReconcile,
-    lastRoundMs: drift.lastRoundMs,
+    scheduleReconcile: operationReconciler.scheduleReconcile,
+    lastRoundMs: driftScan.lastRoundMs,
     start: (): void => {
-      settler.start()
-      drift.start()
+      operationReconciler.start()
+      driftScan.start()
     },
-    stop: async (): Promise<void> => void (await Promise.all([settler.stop(), drift.stop()])),
+    stop: async (): Promise<void> => void (await Promise.all([operationReconciler.stop(), driftScan.stop()])),
   }
 }
 export type Reconciler = ReturnType<typeof createReconciler>

@@ -15,79 +15,83 @@ import { deriveId } from '../envelope.js'
 import { observeRoom, type BackgroundCheckDeps } from './reconcile-room.js'
 
 export interface ResolveOperationDeps extends BackgroundCheckDeps {
-  /** How long after a call without a clear answer the vendor may still carry it out, in milliseconds. */
+  /** How long after a call without a clear response the vendor may still carry it out, in milliseconds. */
   readonly graceMs: number
 }
 
 /**
- * Ends an operation that no callback has ended, by looking at the vendor's room: confirmed where it is as asked, or says
- * nothing of it though the vendor had said OK; rejected where it is not, and two looks show that if the vendor had said OK.
- * @param contradictedBefore a look at least five seconds ago came to `contradicted`
- * @returns `contradicted`: the vendor had said OK, and its room is otherwise, which one look more must show;
- *   `open`: it must be looked at again
+ * Resolves an operation that no callback has confirmed, by reading the room from the vendor.
+ *
+ * The operation is confirmed if the room matches the request, or if the vendor accepted the request and the room does not contradict it.
+ * Otherwise, it is rejected. If the vendor had accepted the request, that takes two contradicting checks.
+ * @param wasContradictedBefore is true if a check returned `contradicted` at least `secondCheckMs` ago
+ * @returns `ended`, `contradicted` if a second check must confirm the contradiction, or `open` if the check must be repeated
  */
-export const resolveOperation = (parts: ResolveOperationDeps, { roomId, operationId, kind }: Operation, contradictedBefore: boolean) =>
-  parts.roomMutex.runExclusive(roomId, async (): Promise<'ended' | 'contradicted' | 'open'> => {
-    const { ledger, graceMs, mayRecordAsGone: mayBeGone } = parts
-    const openIn = ({ operations }: RoomState): Operation | undefined =>
+export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operationId, kind }: Operation, wasContradictedBefore: boolean) =>
+  deps.roomMutex.runExclusive(roomId, async (): Promise<'ended' | 'contradicted' | 'open'> => {
+    const { ledger, graceMs, mayRecordAsGone } = deps
+    const findOpenOperation = ({ operations }: RoomState): Operation | undefined =>
       operations.find((operation) => operation.operationId === operationId && isOperationOpen(operation))
-    // Its fact may have come while others had their turn.
-    if (!openIn(await ledger.loadCurrent(roomId))) {
+    // The confirming fact may have arrived while this task was waiting for the mutex.
+    if (!findOpenOperation(await ledger.loadCurrent(roomId))) {
       return 'ended'
     }
-    const observation = await observeRoom(parts, roomId, operationId)
+    const observation = await observeRoom(deps, roomId, operationId)
     if ('failure' in observation) {
       return 'open'
     }
-    const isBelieved = observation.exists || kind === 'destroy-room' || (await mayBeGone())
+    const isTrusted = observation.exists || kind === 'destroy-room' || (await mayRecordAsGone())
     const { result, state } = await ledger.record(roomId, (current) => {
-      const operation = openIn(current)
-      const events = operation ? decideSettlement(current, operation, observation, graceMs, contradictedBefore) : []
+      const operation = findOpenOperation(current)
+      const events = operation ? decideResolution(current, operation, observation, graceMs, wasContradictedBefore) : []
       if (events === 'contradicted') {
         return { events: [], result: { isContradicted: true } }
       }
       // While a missing room is in doubt, no fact is recorded, but the operation is still rejected.
-      const eventsToRecord = isBelieved ? events : events.filter(({ event }) => event.type === 'RequestRejected')
+      const eventsToRecord = isTrusted ? events : events.filter(({ event }) => event.type === 'RequestRejected')
       return { events: eventsToRecord, result: { isContradicted: false } }
     })
-    if (!openIn(state)) {
+    if (!findOpenOperation(state)) {
       return 'ended'
     }
     return result.isContradicted ? 'contradicted' : 'open'
   })
 
-/** Decides on an open operation by a look at the vendor: done, not done, or, with no events, to be looked at again. */
-const decideSettlement = (
+/** Decides whether an observation confirms or rejects an open operation. No events means that it must be checked again. */
+const decideResolution = (
   state: RoomState,
   operation: Operation,
   observation: Observation,
   graceMs: number,
-  contradictedBefore: boolean,
+  wasContradictedBefore: boolean,
 ): readonly DecidedEvent[] | 'contradicted' => {
   const { operationId, status, answeredAt, requestedAt } = operation
-  /** The end of the operation, and the other findings of the look, which it has not caused. */
-  const rejection = (vendor: VendorAnswer, cause: string): readonly DecidedEvent[] => {
-    const { operationId: _, ...found } = observation
+  /** Rejects the operation, and records any other observed changes without attributing them to it. */
+  const reject = (vendor: VendorAnswer, cause: string): readonly DecidedEvent[] => {
+    const { operationId: _, ...unattributed } = observation
     const rejected = { type: 'RequestRejected', data: { operationId, vendor, cause } } as const
-    const others = { ...state, operations: state.operations.filter((other) => other.operationId !== operationId) }
-    return [...decideOutcome(state, deriveId('RequestRejected', operationId), rejected), ...decideObservation(others, found)]
+    const stateWithoutOperation = { ...state, operations: state.operations.filter((other) => other.operationId !== operationId) }
+    return [
+      ...decideOutcome(state, deriveId('RequestRejected', operationId), rejected),
+      ...decideObservation(stateWithoutOperation, unattributed),
+    ]
   }
   if (status !== 'accepted') {
     if (isAsRequested(operation, observation)) {
       return decideObservation(state, observation)
     }
-    return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : rejection({}, 'not-as-requested')
+    return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : reject({}, 'not-as-requested')
   }
   if (!isContradicted(operation, observation, state.operations)) {
     return decideObservation(state, observation)
   }
-  // Events recorded while the vendor was being asked may be newer than its answer.
+  // Events that were recorded during the vendor call may be newer than its response.
   if (state.heardAt >= observation.observedAt) {
     return []
   }
-  if (!contradictedBefore) {
+  if (!wasContradictedBefore) {
     return 'contradicted'
   }
   const { statistics: _, ...vendor } = operation.vendor ?? {}
-  return rejection(vendor, acceptedButNotDone)
+  return reject(vendor, acceptedButNotDone)
 }

@@ -4,9 +4,9 @@ import { createTestReceiver } from './receiver.js'
 
 const names = ['Live.CallbackAfterMemberStateChanged', 'Live.CallbackMemberStateChanged']
 
-describe('a vendor command that shall be kept', () => {
+describe('LIVE_CALLBACK_KEEP', () => {
   it.each(names.flatMap((setting) => names.map((sent) => [setting, sent] as const)))(
-    'given LIVE_CALLBACK_KEEP=%s, when %s comes, then it is kept once: the vendor has two names for it',
+    'with LIVE_CALLBACK_KEEP=%s, stores a %s callback once under the canonical name',
     async (setting, sent) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })
@@ -37,9 +37,9 @@ describe('a vendor command that shall be kept', () => {
     },
   )
 
-  // "Recording related" was added to the vendor's list in March 2026 (tc 647/64413), and others will be.
+  // The vendor added recording callbacks in March 2026 (tc 647/64413), and is likely to add others.
   it.each(['Live.CallbackAfterCloudRecordingChanged', 'Live.CallbackAfterWhatIsYetToCome', 'Call.CallbackAfterRecordChanged'])(
-    'given LIVE_CALLBACK_KEEP names %s, then it is kept, whether this version knows it or not; its neighbour is not',
+    'keeps the listed command %s whether or not it is known, and quarantines a similar one',
     async (command) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [command] })

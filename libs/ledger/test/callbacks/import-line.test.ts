@@ -10,7 +10,7 @@ const query = 'SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterChangeOwner
 const ofQuery = { command: 'Live.CallbackAfterChangeOwner', clientIp: '192.0.2.7', optPlatform: 'RESTAPI' }
 const toSecond = { receivedAt: '2026-03-01T10:00:00.000Z' }
 const json = JSON.stringify
-/** As nginx escapes a variable in a log without `escape=json` (ngx_http_log_escape). */
+/** Escapes a variable as nginx does in a log without `escape=json` (ngx_http_log_escape). */
 const escaped = (text: string): string =>
   [...Buffer.from(text)]
     .map((byte) =>
@@ -21,19 +21,15 @@ const escaped = (text: string): string =>
     .join('')
 const nginx = { time_iso8601: '2026-03-01T10:00:00+00:00', remote_addr: '203.0.113.7', status: 200 }
 
-describe('a line of an import', () => {
+describe('parseImportLine', () => {
   it.each<[string, string, object]>([
-    ['a callback itself', body, {}],
+    ['a bare callback', body, {}],
     ['nginx', json({ ...nginx, request_uri: `/callbacks/live?${query}`, request_body: body }), { ...ofQuery, ...toSecond }],
-    ['nginx, by a request line', json({ msec: '1772359200.310', request: `POST /c?${query} HTTP/1.1`, body }), { ...ofQuery, receivedAt }],
-    [
-      'nginx, by arguments',
-      json({ time_local: '01/Mar/2026:18:00:00 +0800', args: query, request_body: body }),
-      { ...ofQuery, ...toSecond },
-    ],
+    ['nginx with a request line', json({ msec: '1772359200.310', request: `POST /c?${query} HTTP/1.1`, body }), { ...ofQuery, receivedAt }],
+    ['nginx with $args', json({ time_local: '01/Mar/2026:18:00:00 +0800', args: query, request_body: body }), { ...ofQuery, ...toSecond }],
     ['nginx without a query', json({ ...nginx, request_time: '0.004', request_body: body }), { clientIp: '203.0.113.7', ...toSecond }],
     ['nginx without escape=json', `{"time":"${nginx.time_iso8601}","request_body":"${escaped(body)}"}`, toSecond],
-    ['json-file of Docker', json({ log: `${body}\n`, stream: 'stdout', time: '2026-03-01T10:00:00.310123456Z' }), { receivedAt }],
+    ['Docker json-file', json({ log: `${body}\n`, stream: 'stdout', time: '2026-03-01T10:00:00.310123456Z' }), { receivedAt }],
     [
       'nginx in a container',
       json({ log: `${json({ ...nginx, request_body: body })}\n`, time: receivedAt }),
@@ -49,41 +45,41 @@ describe('a line of an import', () => {
     ['CloudWatch Logs Insights as CSV', `2026-03-01 10:00:00.310,"${body.replaceAll('"', '""')}",api/stream`, { receivedAt }],
     ['CloudWatch, exported to S3', `${receivedAt} ${body}`, { receivedAt }],
     ['journald', json({ __REALTIME_TIMESTAMP: `${unixMs}123`, MESSAGE: body }), { receivedAt }],
-  ])('given %s, then the callback is read as it was received, with what stands around it', (_what, line, more) => {
+  ])('extracts the original callback and its context from this format: %s', (_what, line, more) => {
     const { command, clientIp, optPlatform, receivedAt: at, ...read } = parseImportLine(line, now) as unknown as Record<string, unknown>
     expect(read).toEqual({ receivedFrom: 'import', body })
     const found = { command, clientIp, optPlatform, receivedAt: at }
     expect(found).toEqual({ command: ofQuery.command, clientIp: undefined, optPlatform: undefined, receivedAt: undefined, ...more })
   })
 
-  it('given its own form, then it is taken as it is', () => {
+  it('accepts a line in the native format unchanged', () => {
     expect(parseImportLine(json({ body, receivedAt, ...ofQuery }), now)).toEqual({ receivedFrom: 'import', body, receivedAt, ...ofQuery })
   })
 
-  it('given an address that names another command than the body, then the body counts', () => {
+  it('prefers the command in the body over the command in the URL', () => {
     const line = json({ ...nginx, request_uri: `/?${query.replace('ChangeOwner', 'CreateRoom')}`, request_body: body })
     expect(parseImportLine(line, now)).toMatchObject({ body, ...ofQuery })
   })
 
-  it('given a body without its command, then that of the address counts', () => {
+  it('uses the command in the URL if the body has none', () => {
     const bare = '{"RoomId":"r","CurrentOwner_Account":"ben"}'
     const line = json({ ...nginx, request_uri: `/callbacks/live?${query}`, request_body: bare })
     expect(parseImportLine(line, now)).toMatchObject({ body: bare, ...ofQuery })
   })
 
   it.each([
-    ['a request that was refused', json({ ...nginx, status: '403', request_body: body }), /refused with 403/],
-    ['a misspelled field', json({ body, recievedAt: receivedAt }), /"recievedAt" is not known/],
-    ['a log without a callback', json({ log: 'started {}', time: receivedAt }), /holds no callback/],
-    ['text', 'started', /not JSON/],
-    ['half of a callback, as Docker cuts a long line', json({ log: body.slice(0, 40), time: receivedAt }), /holds no callback/],
-  ])('given %s, then it is rejected', (_what, line, why) => {
+    ['a logged request that got a 403', json({ ...nginx, status: '403', request_body: body }), /rejected with 403/],
+    ['a misspelled field', json({ body, recievedAt: receivedAt }), /"recievedAt" is not a known field/],
+    ['a log without a callback', json({ log: 'started {}', time: receivedAt }), /contains no callback/],
+    ['plain text', 'started', /not JSON/],
+    ['a partial callback from a long line that Docker split', json({ log: body.slice(0, 40), time: receivedAt }), /contains no callback/],
+  ])('rejects %s', (_what, line, why) => {
     expect(parseImportLine(line, now)).toEqual({ why: expect.stringMatching(why) })
   })
 
-  it('given a callback within six records, then it is found; within seven it is not', () => {
+  it('finds a callback nested six levels deep, but not seven', () => {
     const within = (records: number): string => (records === 0 ? body : `{"record":${within(records - 1)}}`)
     expect(parseImportLine(within(6), now)).toMatchObject({ body })
-    expect(parseImportLine(within(7), now)).toEqual({ why: expect.stringMatching(/holds no callback/) })
+    expect(parseImportLine(within(7), now)).toEqual({ why: expect.stringMatching(/contains no callback/) })
   })
 })

@@ -20,11 +20,11 @@ const setUp = () => {
   return { store, ledger, quarantine, send, listed }
 }
 
-describe('the quarantine', () => {
+describe('replaying a quarantined callback', () => {
   const command = 'Live.CallbackAfterUpdateRoomInfo'
   const eventId = '0f0e7c68-5f5e-5a0e-9b55-0d8a7a0a7a01'
-  /** Puts a callback there as an older version did that did not understand it. */
-  const quarantinedBefore = async (store: ReturnType<typeof setUp>['store'], body: string, named = command, receivedFrom = '127.0.0.1') => {
+  /** Stores a callback in the quarantine, as an older version that did not recognize it would have. */
+  const seedQuarantine = async (store: ReturnType<typeof setUp>['store'], body: string, named = command, receivedFrom = '127.0.0.1') => {
     const callback = { command: named, receivedFrom, bodySha256: 'not looked at', body }
     const metadata = { schema: 1, occurredAt: yesterday, recordedAt: yesterday, callback }
     await store.append(
@@ -36,9 +36,9 @@ describe('the quarantine', () => {
   const update = (info: object, more: object = {}) =>
     JSON.stringify({ CallbackCommand: command, Operator_Account: 'anna', RoomInfo: { RoomId: 'late', RoomName: 'Late', ...info }, ...more })
 
-  it('given a callback without a time that an older version did not understand, when it is replayed, then it happened when it was received', async () => {
+  it('uses the original receipt time for a callback that has no timestamp', async () => {
     const { store, ledger, quarantine } = setUp()
-    await quarantinedBefore(store, update({}))
+    await seedQuarantine(store, update({}))
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ eventId, result: 'recorded' })
     const { life } = await ledger.load('late')
     expect(life).toMatchObject({ info: { roomName: 'Late' }, updatedAt: yesterday })
@@ -49,12 +49,12 @@ describe('the quarantine', () => {
     ['IsMessageDisabled: "false"', update({ IsMessageDisabled: 'false' })],
     ['Category: 1', update({ Category: 1 })],
     ['MaxMemberCount: "300"', update({ MaxMemberCount: '300' })],
-    ['a time as text', update({}, { EventTime: String(Date.parse(yesterday)) })],
-    ['a time of 0', update({}, { EventTime: 0 })],
-    ['a command as number', update({}, { CallbackCommand: 7 })],
-  ])('given a callback that was quarantined for %s, when it is replayed, then it is recorded, once', async (_what, body) => {
+    ['a timestamp that is a string', update({}, { EventTime: String(Date.parse(yesterday)) })],
+    ['a timestamp of 0', update({}, { EventTime: 0 })],
+    ['a numeric command', update({}, { CallbackCommand: 7 })],
+  ])('records a callback once that was quarantined because of %s', async (_what, body) => {
     const { store, ledger, quarantine } = setUp()
-    await quarantinedBefore(store, body)
+    await seedQuarantine(store, body)
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ eventId, result: 'recorded' })
     expect((await ledger.load('late')).life).toMatchObject({ info: { roomName: 'Late' }, updatedAt: yesterday })
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ eventId, result: 'duplicate' })
@@ -62,42 +62,35 @@ describe('the quarantine', () => {
 
   it.each([
     ['9999', '9999-12-31T23:59:59.999Z', '9999-12-31T23:59:59.999Z'],
-    ['an hour after its receipt, though long ago', Date.parse(yesterday) + 3_600_000, '2026-03-26T18:29:16.000Z'],
+    ['in the past, but an hour after its receipt', Date.parse(yesterday) + 3_600_000, '2026-03-26T18:29:16.000Z'],
     ['1970', 1, '1970-01-01T00:00:01.000Z'],
-  ])(
-    'given a callback from %s, when it is replayed, then its time is held against its first receipt',
-    async (_what, EventTime, claimedAt) => {
-      const { store, ledger, quarantine } = setUp()
-      await quarantinedBefore(store, update({}, { EventTime }))
-      await quarantine.replay(eventId, 'operator')
-      const [fact] = (await ledger.load('late')).facts
-      expect(fact!.metadata).toMatchObject({ occurredAt: yesterday, timeSource: 'received', claimedAt })
-    },
-  )
+  ])('checks the plausibility of a timestamp (%s) against the original receipt time', async (_what, EventTime, claimedAt) => {
+    const { store, ledger, quarantine } = setUp()
+    await seedQuarantine(store, update({}, { EventTime }))
+    await quarantine.replay(eventId, 'operator')
+    const [fact] = (await ledger.load('late')).facts
+    expect(fact!.metadata).toMatchObject({ occurredAt: yesterday, timeSource: 'received', claimedAt })
+  })
 
-  it('given an imported callback without a time, when it is replayed, then the time of the import does not stand in for it', async () => {
+  it('does not use the import time for an imported callback that has no timestamp', async () => {
     const { store, quarantine } = setUp()
-    await quarantinedBefore(store, update({}), command, 'import')
+    await seedQuarantine(store, update({}), command, 'import')
     expect(await quarantine.replay(eventId, 'operator')).toEqual({
       refused: 'still-not-recognised',
       why: expect.stringMatching(/^without a time/),
     })
   })
 
-  it('given a callback of which more is unknown than a side value, when it is replayed, then it is still not recognised', async () => {
+  it('still does not recognize a callback with an invalid required field', async () => {
     const { store, quarantine } = setUp()
-    await quarantinedBefore(store, update({ RoomId: {} }))
+    await seedQuarantine(store, update({ RoomId: {} }))
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ refused: 'still-not-recognised', why: 'RoomId is required' })
   })
 
   it.each([
-    [
-      'whose address names another command than its body',
-      'Live.CallbackAfterDestroyRoom',
-      '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}',
-    ],
-    ['whose address names none', undefined, '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
-  ])('given one %s, when it is replayed, then it is what it was and stands there once', async (_what, command, body) => {
+    ['whose URL and body name different commands', 'Live.CallbackAfterDestroyRoom', '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
+    ['whose URL names no command', undefined, '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
+  ])('leaves a single unchanged entry for an unknown callback %s', async (_what, command, body) => {
     const { quarantine, send, listed } = setUp()
     expect(await send(command, body)).toMatchObject({ kind: 'quarantined' })
     const before = await listed()
@@ -106,7 +99,7 @@ describe('the quarantine', () => {
     expect(before.items).toHaveLength(1)
   })
 
-  it('given one whose address contradicts a body that would be recognised, when it is replayed, then it is still not recognised', async () => {
+  it('still does not recognize a valid body whose URL names a different command', async () => {
     const { quarantine, send, listed } = setUp()
     const body =
       '{"CallbackCommand":"Live.CallbackAfterChangeOwner","RoomId":"r","CurrentOwner_Account":"b","OriginalOwner_Account":"a","EventTime":1774546156000}'

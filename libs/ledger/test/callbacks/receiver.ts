@@ -5,7 +5,10 @@ import { createCallbackReceiver, createRoomLedger } from '../../src/index.js'
 
 export const today = '2026-03-27T08:00:00.000Z'
 
-/** Receives callbacks into a store, as of one moment. @param keep commands of the vendor that shall be kept */
+/**
+ * Creates a callback receiver with a fixed clock.
+ * @param keep lists the vendor commands to keep
+ */
 export const createTestReceiver = (store: EventStore, { keep = [] }: { readonly keep?: readonly string[] } = {}) => {
   const now = () => today
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })

@@ -1,34 +1,34 @@
 import { describe, expect, it } from 'vitest'
 import { createPageCache } from '../../src/reading/page-cache.js'
 
-describe('pages of a room that were read', () => {
+describe('the page cache', () => {
   const open = (revision = 3) => {
     const room = { revision, read: 0 }
     const pages = createPageCache()
-    const ask = (query: object = {}) =>
+    const getPage = (query: object = {}) =>
       pages.getOrLoad(['history', query], room.revision, async () => {
         room.read += 1
         return { items: [room.revision, query] }
       })
-    return { room, ask }
+    return { room, ask: getPage }
   }
 
-  it('given the same question, then it is answered again until something is recorded of the room', async () => {
-    const { room, ask } = open()
-    expect([await ask(), await ask(), room.read]).toEqual([{ text: '{"items":[3,{}]}' }, { text: '{"items":[3,{}]}' }, 1])
-    await ask({ limit: 1 })
+  it('serves the same query from the cache until the room changes', async () => {
+    const { room, ask: getPage } = open()
+    expect([await getPage(), await getPage(), room.read]).toEqual([{ text: '{"items":[3,{}]}' }, { text: '{"items":[3,{}]}' }, 1])
+    await getPage({ limit: 1 })
     expect(room.read).toBe(2)
     room.revision = 4
-    expect(await ask()).toEqual({ text: '{"items":[4,{}]}' })
+    expect(await getPage()).toEqual({ text: '{"items":[4,{}]}' })
   })
 
-  it.each([3, 50_000])('given a room of %i events, when several ask at once, then the page is worked out once', async (revision) => {
-    const { room, ask } = open(revision)
-    await Promise.all(Array.from({ length: 9 }, () => ask()))
+  it.each([3, 50_000])('loads a page once for concurrent requests (room of %i events)', async (revision) => {
+    const { room, ask: getPage } = open(revision)
+    await Promise.all(Array.from({ length: 9 }, () => getPage()))
     expect(room.read).toBe(1)
   })
 
-  it('given a refusal, then the next one who asks may get an answer', async () => {
+  it('does not cache a refusal', async () => {
     const pages = createPageCache()
     expect(await pages.getOrLoad([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
     expect(await pages.getOrLoad([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })

@@ -6,18 +6,18 @@ import { decideObservation } from '#room'
 import { readProjectedEntries } from '../../src/reading/projected-entries.js'
 import { createRoomLedger } from '../../src/room-ledger.js'
 
-/** One look finds the room, each of four more another owner: two facts a look. */
-const whole = [0, 1, 2, 3, 4, 5, 6, 7, 8]
+/** The first check records one fact. Each of the four later checks finds a new owner and records two. */
+const allRevisions = [0, 1, 2, 3, 4, 5, 6, 7, 8]
 
-/** Of that room, whose projections give what `emitted` says of its entries. @returns revisions, or why there are none */
-const readGiven = async (emitted: (entries: readonly EmittedEvent[]) => readonly EmittedEvent[]) => {
+/** Reads the room's entries from a projection whose output passes through `emitted`. Returns their revisions, or the refusal. */
+const readWithProjection = async (emitted: (entries: readonly EmittedEvent[]) => readonly EmittedEvent[]) => {
   const store = createMemoryStore()
   let time = Date.now() - 60_000
   const now = () => new Date((time += 1_000)).toISOString()
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   for (const owner of ['anna', 'ben', 'carla', 'dora', 'eve']) {
-    const look = { roomId: 'r', exists: true, owner, observedAt: now(), eventId: () => randomUUID() }
-    await ledger.record('r', (state) => decideObservation(state, look))
+    const observation = { roomId: 'r', exists: true, owner, observedAt: now(), eventId: () => randomUUID() }
+    await ledger.record('r', (state) => decideObservation(state, observation))
   }
   const entries = (await Array.fromAsync(store.readStream('room-r'))).map(({ id, revision }) => ({
     stream: 'ownerTrail-r',
@@ -38,21 +38,21 @@ const readGiven = async (emitted: (entries: readonly EmittedEvent[]) => readonly
   return 'refused' in found ? found.refused : found.map(({ revision }) => revision)
 }
 
-describe.concurrent('what a projection emitted for a room', () => {
-  it('given all entries, when they are read, then all are given', async ({ expect }) => {
-    expect(await readGiven((all) => all)).toEqual(whole)
+describe.concurrent('readProjectedEntries', () => {
+  it('returns all entries when the projection is up to date', async ({ expect }) => {
+    expect(await readWithProjection((all) => all)).toEqual(allRevisions)
   })
 
   it.for<[string, (entries: readonly EmittedEvent[]) => readonly EmittedEvent[]]>([
-    ['none, as after its output was deleted', () => []],
-    ['the first ones, as during a rebuild', (all) => all.slice(0, 3)],
-    ['the last ones, as of a stream that was truncated', (all) => all.slice(2)],
-  ])('given %s, when they are read, then the read is refused and no shorter list given', async ([, emitted], { expect }) => {
-    expect(await readGiven(emitted)).toBe('not-caught-up')
+    ['no entries, as after its output was deleted', () => []],
+    ['only the first entries, as during a rebuild', (all) => all.slice(0, 3)],
+    ['only the last entries, as in a truncated stream', (all) => all.slice(2)],
+  ])('returns not-caught-up instead of a partial list when the projection has %s', async ([, emitted], { expect }) => {
+    expect(await readWithProjection(emitted)).toBe('not-caught-up')
   })
 
-  it('given a projection that is a moment behind, when its entries are read, then the read waits for it', async ({ expect }) => {
-    let looks = 0
-    expect(await readGiven((all) => (looks++ < 3 ? all.slice(0, -1) : all))).toEqual(whole)
+  it('waits for a projection that is slightly behind', async ({ expect }) => {
+    let reads = 0
+    expect(await readWithProjection((all) => (reads++ < 3 ? all.slice(0, -1) : all))).toEqual(allRevisions)
   })
 })

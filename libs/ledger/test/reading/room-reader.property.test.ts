@@ -20,7 +20,7 @@ const series: Series = { run: 'long', shape: 'reused', rooms: 1, startedAt: Date
 const roomId = 'long-0'
 const bodyOf = (n: number): string => JSON.stringify({ ...callbackAt(series, n), EventTime: series.startedAt + n * 100 })
 
-/** Callbacks in the order in which they come: some late, by little or by much, some lost. */
+/** Generates a delivery order in which some callbacks are slightly or very late, and some are lost. */
 const deliveries = fc
   .array(
     fc.record({ n: fc.nat(callbacks - 1), delay: fc.oneof({ weight: 4, arbitrary: fc.nat(5) }, fc.nat(callbacks)), isLost: fc.boolean() }),
@@ -28,9 +28,9 @@ const deliveries = fc
       maxLength: 8,
     },
   )
-  .map((odd) => {
+  .map((deviations) => {
     const places = new Map(Array.from({ length: callbacks }, (_, n) => [n, n]))
-    for (const { n, delay, isLost } of odd) {
+    for (const { n, delay, isLost } of deviations) {
       if (isLost) {
         places.delete(n)
       } else if (places.has(n)) {
@@ -40,15 +40,15 @@ const deliveries = fc
     return [...places].toSorted(([, a], [, b]) => a - b).map(([n]) => n)
   })
 
-const whole: RoomReaderDeps['roomIndex'] = { lastFactRevisionOf: () => -1, findSegment: () => ({}), uncertainLives: () => [] }
+const emptyIndex: RoomReaderDeps['roomIndex'] = { lastFactRevisionOf: () => -1, findSegment: () => ({}), uncertainLives: () => [] }
 
-/** Turns all pages. */
+/** Returns all pages. */
 const everyPage = async <Page extends { readonly nextCursor: string | null }>(
-  ask: (cursor?: string) => Promise<Page | Refusal>,
+  readPage: (cursor?: string) => Promise<Page | Refusal>,
 ): Promise<readonly Page[]> => {
   const pages: Page[] = []
   do {
-    const page = await ask(pages.at(-1)?.nextCursor ?? undefined)
+    const page = await readPage(pages.at(-1)?.nextCursor ?? undefined)
     if (isRefusal(page)) {
       throw new Error(page.refused)
     }
@@ -57,38 +57,38 @@ const everyPage = async <Page extends { readonly nextCursor: string | null }>(
   return pages
 }
 
-it('given a long room and an index that is behind, then its pages are those of the whole room', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'room-ledger-parts-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+it('returns the same pages from segments as from the whole room, even if the index is behind', async () => {
+  const tempDir = mkdtempSync(join(tmpdir(), 'room-ledger-parts-'))
+  onTestFinished(() => rmSync(tempDir, { recursive: true, force: true }))
   let files = 0
-  let cut = 0
+  let splitRuns = 0
   await fc.assert(
     fc.asyncProperty(
       deliveries,
       fc.integer({ min: 80, max: callbacks }),
       fc.integer({ min: 15, max: 60 }),
-      async (told, indexed, limit) => {
+      async (order, indexed, limit) => {
         const store = createMemoryStore()
         const { receive } = createTestReceiver(store)
-        // It holds no room whole because a callback was late.
+        // Use a separate ledger, because a late callback would have left the full room in the receiver's cache.
         const { ledger } = createTestReceiver(store)
         const projections = createEmbeddedProjections(store, projectionDefinitions)
-        const file = join(folder, `${(files += 1)}.db`)
-        const tell = async (numbers: readonly number[]): Promise<void> => {
+        const file = join(tempDir, `${(files += 1)}.db`)
+        const deliver = async (numbers: readonly number[]): Promise<void> => {
           for (const n of numbers) {
             await receive({ command: '', body: bodyOf(n), receivedFrom: '127.0.0.1' })
           }
         }
-        await tell(told.slice(0, indexed))
+        await deliver(order.slice(0, indexed))
         const first = await openRoomIndex({ file, store })
         await first.start()
         expect(await first.catchUp(50_000)).toBe(true)
         await first.stop()
-        await tell(told.slice(indexed))
-        // It is not started: so it does not follow.
+        await deliver(order.slice(indexed))
+        // The index is not started, so it stays behind.
         const directory = await openRoomIndex({ file, store })
         if (directory.findSegment(roomId, { by: 'revision', first: 99, last: 99, before: '~' }).from) {
-          cut += 1
+          splitRuns += 1
         }
 
         const historyBy = async (index: RoomReaderDeps['roomIndex'], order: 'asc' | 'desc', limit: number) => {
@@ -111,10 +111,10 @@ it('given a long room and an index that is behind, then its pages are those of t
             )
             return isRefusal(room) ? room : readOwnerPage(room, roomId, { limit, cursor })
           })
-        const history = await historyBy(whole, 'asc', callbacks)
+        const history = await historyBy(emptyIndex, 'asc', callbacks)
         expect(await historyBy(directory, 'asc', limit)).toEqual(history)
         expect(await historyBy(directory, 'desc', limit)).toEqual(history.toReversed())
-        const [all] = await ownersBy(whole, callbacks)
+        const [all] = await ownersBy(emptyIndex, callbacks)
         const owners = await ownersBy(directory, limit)
         expect(owners.flatMap(({ items }) => items)).toEqual(all!.items)
         for (const page of owners) {
@@ -125,5 +125,5 @@ it('given a long room and an index that is behind, then its pages are those of t
     ),
     { numRuns: casesOf(24) },
   )
-  expect(cut).toBeGreaterThan(0)
+  expect(splitRuns).toBeGreaterThan(0)
 })

@@ -27,7 +27,7 @@ export const createProjectorFactory =
     const logger = createLogger('trace', logDestination)
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
-    const getOptions = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), changed: () => onChange(name) })
+    const getOptions = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), onStatusChange: () => onChange(name) })
     const roomIndex = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), deniesRoom: isRoomNotFound }), (resource) =>
       resource.stop(),
     )

@@ -40,7 +40,7 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
       { live: this.liveEngine, ledger: this.ledger, roomMutex: this.roomMutex, now: this.clock.now },
       roomId,
     )
-    if (result.outcome !== 'looked') {
+    if (result.outcome !== 'checked') {
       return { refused: 'by-vendor', failure: result.failure }
     }
     const room = presentRoom(roomId, result.state)
