@@ -1,69 +1,75 @@
 import { callbackCommands, toCanonicalCommand, nonBlockingSwitch } from './wire/commands.js'
 
-/** The vendor's callback configuration of an application. */
+/** An application's callback configuration at the vendor. */
 export interface CallbackConfig {
-  /** Undefined: no callback is sent. */
+  /** Undefined if the vendor sends no callbacks. */
   readonly url?: string | undefined
   readonly commands: readonly string[]
-  /** Undefined: they are not signed. */
+  /** Undefined if the vendor does not sign callbacks. */
   readonly token?: string | undefined
 }
 
-/** The configuration that a ledger needs. */
+/** The ledger settings that the vendor's callback configuration must match. */
 export interface CallbackRequirements {
-  /** How others reach the service, without a slash at the end; undefined = not known here. */
+  /** The service's public URL, without a trailing slash. Undefined if it is not configured. */
   readonly publicUrl?: string | undefined
   readonly callbackPathSecret: string | undefined
-  /** Any of them will do; none = unsigned ones are taken. */
+  /** The accepted signing tokens. If the list is empty, unsigned callbacks are accepted. */
   readonly callbackTokens: readonly string[]
-  /** Commands beside those that state facts. */
+  /** The callback commands to store in addition to those that report room facts. */
   readonly callbackKeep: readonly string[]
 }
 
 export const callbackPath = '/callbacks/live'
 
-/** The address to give to the vendor. */
+/** Builds the callback URL to register with the vendor. */
 export const buildCallbackUrl = (publicUrl: string, pathSecret: string | undefined): string =>
   `${publicUrl}${callbackPath}${pathSecret === undefined ? '' : `/${pathSecret}`}`
 
-/** The commands that the vendor must send, by their canonical names. Keeping the non-blocking switch must never turn it on. */
+/**
+ * Lists the canonical names of the commands that the vendor must send. The non-blocking switch is excluded, because listing it in
+ * `callbackKeep` must never turn it on.
+ */
 export const listRequiredCommands = ({ callbackKeep }: Pick<CallbackRequirements, 'callbackKeep'>): readonly string[] => {
   const keptCommands = callbackKeep.filter((command) => command !== nonBlockingSwitch).map(toCanonicalCommand)
   return [...new Set([...Object.values(callbackCommands), ...keptCommands])]
 }
 
-/** The needed commands that the vendor does not send under any of their names. */
+/** Lists the required commands that the vendor does not send under any of their names. */
 export const findMissingCommands = (
   configured: readonly string[],
-  needs: Pick<CallbackRequirements, 'callbackKeep'>,
+  requirements: Pick<CallbackRequirements, 'callbackKeep'>,
 ): readonly string[] => {
   const subscribed = new Set(configured.map(toCanonicalCommand))
-  return listRequiredCommands(needs).filter((command) => !subscribed.has(command))
+  return listRequiredCommands(requirements).filter((command) => !subscribed.has(command))
 }
 
-/** `off` = none are sent; `other-address` = they go elsewhere; the rest go to this ledger, which refuses or lacks some. */
+/**
+ * `off`: the vendor sends no callbacks. `other-address`: it sends them to another backend. In all other cases, callbacks go to this
+ * ledger, but some are rejected or never sent.
+ */
 export type CallbackConfigProblem = 'off' | 'other-address' | 'other-path-secret' | 'commands-missing' | 'unsigned' | 'other-token'
 
-/** Finds out why callbacks do not reach a ledger, as far as the vendor's configuration is to blame. */
+/** Finds the problems in the vendor's configuration that keep callbacks from being recorded. */
 export const findCallbackConfigProblems = (
   { url, commands, token }: CallbackConfig,
-  needs: CallbackRequirements,
+  requirements: CallbackRequirements,
 ): readonly CallbackConfigProblem[] => {
   if (url === undefined) {
     return ['off']
   }
-  // As it was typed into a console: `HTTPS://Host:443` is `https://host`.
-  const address = URL.parse(url)?.href ?? url
-  const [host = '', ...path] = address.split(callbackPath)
-  if (path.length === 0 || (needs.publicUrl ?? host) !== host) {
+  // Normalize the URL, which may have been typed into the vendor's console: `HTTPS://Host:443` equals `https://host`.
+  const normalizedUrl = URL.parse(url)?.href ?? url
+  const [baseUrl = '', ...path] = normalizedUrl.split(callbackPath)
+  if (path.length === 0 || (requirements.publicUrl ?? baseUrl) !== baseUrl) {
     return ['other-address']
   }
-  const { callbackPathSecret, callbackTokens } = needs
-  const flaws: Readonly<Record<Exclude<CallbackConfigProblem, 'off' | 'other-address'>, boolean>> = {
-    'other-path-secret': address !== buildCallbackUrl(host, callbackPathSecret),
-    'commands-missing': findMissingCommands(commands, needs).length > 0,
+  const { callbackPathSecret, callbackTokens } = requirements
+  const problems: Readonly<Record<Exclude<CallbackConfigProblem, 'off' | 'other-address'>, boolean>> = {
+    'other-path-secret': normalizedUrl !== buildCallbackUrl(baseUrl, callbackPathSecret),
+    'commands-missing': findMissingCommands(commands, requirements).length > 0,
     unsigned: callbackTokens.length > 0 && token === undefined,
     'other-token': callbackTokens.length > 0 && token !== undefined && !callbackTokens.includes(token),
   }
-  return (Object.keys(flaws) as (keyof typeof flaws)[]).filter((flaw) => flaws[flaw])
+  return (Object.keys(problems) as (keyof typeof problems)[]).filter((problem) => problems[problem])
 }

@@ -1,4 +1,10 @@
-/** The vendor's Live engine: calling it, and understanding what it calls back. */
+/**
+ * The integration with the vendor, Tencent Live: a REST client and a parser that turns callbacks into facts. Start with
+ * `client/live-engine.ts` for outgoing calls and `callbacks/read-callback.ts` for incoming callbacks. `wire/` defines the protocol,
+ * and `sdk/` is the public package entry point.
+ *
+ * References such as "trtc 63398" are page numbers in the vendor's documentation.
+ */
 export * from './callback-config.js'
 export {
   createCallbackReader,

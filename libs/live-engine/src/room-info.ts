@@ -3,9 +3,9 @@ import type { FieldReader } from './translate/field-reader.js'
 import { readCreateTime, toRfc3339 } from './translate/time.js'
 import type { VendorNewRoomInfo, VendorRoomInfo, VendorStatistic } from './wire/requests.js'
 
-type Kind = 'text' | 'flag' | 'integer' | 'integers'
+type FieldType = 'text' | 'flag' | 'integer' | 'integers'
 
-/** Our names of a room's attributes, the vendor's, and what they hold. */
+/** Maps each room attribute to the vendor's field name and its type. */
 const infoFields = {
   roomName: ['RoomName', 'text'],
   maxMemberCount: ['MaxMemberCount', 'integer'],
@@ -23,7 +23,7 @@ const infoFields = {
   customInfo: ['CustomInfo', 'text'],
   backgroundUrl: ['BackgroundURL', 'text'],
   isUnlimitedRoomEnabled: ['IsUnlimitedRoomEnabled', 'flag'],
-} as const satisfies Record<keyof RoomInfo, readonly [keyof VendorRoomInfo, Kind]>
+} as const satisfies Record<keyof RoomInfo, readonly [keyof VendorRoomInfo, FieldType]>
 const infoEntries = Object.entries(infoFields)
 
 const statisticFields = {
@@ -34,8 +34,8 @@ const statisticFields = {
   totalLikesReceived: 'TotalLikesReceived',
 } as const satisfies Record<keyof Statistics, keyof VendorStatistic>
 
-/** Attributes that a command may set: those of the update page (tc 1071/76886). */
-const settable = [
+/** The attributes that `update_room_info` can set (tc 1071/76886). */
+const settableFields = [
   'roomName',
   'maxMemberCount',
   'isMessageDisabled',
@@ -47,9 +47,9 @@ const settable = [
   'notice',
 ] as const satisfies readonly (keyof RoomInfo)[]
 
-export type SettableInfo = Pick<RoomInfo, (typeof settable)[number]>
+export type SettableInfo = Pick<RoomInfo, (typeof settableFields)[number]>
 
-/** The attributes that a create may set. */
+/** The attributes that can be set when a room is created. */
 export interface NewRoomInfo extends Omit<SettableInfo, 'notice'> {
   /** For the `AudioSalon` and `Karaoke` templates. A video template may override it. */
   readonly maxSeatCount?: number
@@ -59,11 +59,11 @@ export interface NewRoomInfo extends Omit<SettableInfo, 'notice'> {
   readonly isCloudRecordEnabled?: boolean
 }
 
-/** The attributes that an answer or callback names; the others are absent. */
+/** Reads the room attributes in a response or callback. Attributes that were not sent are omitted. */
 export const readRoomInfo = (reader: FieldReader): RoomInfo =>
   omitUndefined(infoEntries.map(([name, [vendorName, kind]]) => [name, reader[kind](vendorName)]))
 
-/** Undefined when no total was said. */
+/** Reads a broadcast's totals. Returns undefined if the vendor sent none. */
 export const readStatistics = (reader: FieldReader): Statistics | undefined => {
   const statistics: Statistics = omitUndefined(
     Object.entries(statisticFields).map(([name, vendorName]) => [name, reader.integer(vendorName)]),
@@ -75,29 +75,35 @@ export interface VendorRoom {
   readonly roomId: string
   readonly owner?: string
   readonly info: RoomInfo
-  /** RFC 3339, known to the second. */
+  /** An RFC 3339 timestamp with one-second precision. */
   readonly createdAt?: string
   readonly viewCount?: number
 }
 
 /**
- * Reads a room in an answer with the reader of callbacks. A field that it cannot read, such as one edition's `TakeSeatMode: 1` (trtc-zh
- * 63420), is absent.
+ * Reads a room from a REST response, with the same rules as for callbacks. Unreadable fields are omitted, such as the `TakeSeatMode:
+ * 1` that one version of the documentation shows (trtc-zh 63420).
+ * @param requestedRoomId used if the response has no room ID
  */
-export const readVendorRoom = (reader: FieldReader, asked?: string): VendorRoom | undefined => {
-  const roomId = reader.account('RoomId') ?? asked
-  const created = readCreateTime(reader)
+export const readVendorRoom = (reader: FieldReader, requestedRoomId?: string): VendorRoom | undefined => {
+  const roomId = reader.account('RoomId') ?? requestedRoomId
+  const createdAtMs = readCreateTime(reader)
   if (roomId === undefined) {
     return undefined
   }
-  const more = { owner: reader.account('Owner_Account'), createdAt: created && toRfc3339(created), viewCount: reader.integer('ViewCount') }
-  return { roomId, info: readRoomInfo(reader), ...omitUndefined(Object.entries(more)) }
+  const optionalFields = {
+    owner: reader.account('Owner_Account'),
+    createdAt: createdAtMs && toRfc3339(createdAtMs),
+    viewCount: reader.integer('ViewCount'),
+  }
+  return { roomId, info: readRoomInfo(reader), ...omitUndefined(Object.entries(optionalFields)) }
 }
 
-/** The attributes under the vendor's names; nothing that its pages do not list. */
-export const toVendorInfo = (info: SettableInfo): VendorRoomInfo => omitUndefined(settable.map((name) => [infoFields[name][0], info[name]]))
+/** Converts attributes to the vendor's field names, and drops any that the vendor does not document as settable. */
+export const toVendorInfo = (info: SettableInfo): VendorRoomInfo =>
+  omitUndefined(settableFields.map((name) => [infoFields[name][0], info[name]]))
 
-/** The attributes of a create under the vendor's names. */
+/** Converts the attributes of a new room to the vendor's field names. */
 export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
   const { Notice: _notice, ...sharedFields } = toVendorInfo(info)
   const createOptions = omitUndefined([
@@ -109,7 +115,7 @@ export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
   return { ...sharedFields, ...createOptions }
 }
 
-/** Leaves out undefined values. */
+/** Builds an object from the entries whose value is not undefined. */
 export const omitUndefined = (entries: readonly (readonly [string, unknown])[]): object => {
   const fields: Record<string, unknown> = {}
   for (const [name, value] of entries) {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { callbackCommands, findCallbackConfigProblems, type CallbackConfig } from '../src/index.js'
 
-const needs = {
+const requirements = {
   publicUrl: 'https://ledger.test',
   callbackPathSecret: 'secret',
   callbackTokens: ['new', 'old'],
   callbackKeep: ['Live.Other'],
 }
-const right: CallbackConfig = {
+const validConfig: CallbackConfig = {
   url: 'https://ledger.test/callbacks/live/secret',
   commands: [...Object.values(callbackCommands), 'Live.Other', 'Live.More'],
   token: 'old',
@@ -21,26 +21,26 @@ describe('commands with two names', () => {
   })
 })
 
-describe('whether the vendor calls this ledger', () => {
+describe('findCallbackConfigProblems', () => {
   it.each([
-    ['all as it should be, with more commands and either token', right, []],
-    ['the same address in other letters', { ...right, url: 'https://Ledger.test:443/callbacks/live/secret' }, []],
-    ['nothing configured', { commands: [] }, ['off']],
-    ['an address elsewhere', { ...right, url: 'https://other.test/callbacks/live/secret' }, ['other-address']],
-    ['another path there', { ...right, url: 'https://ledger.test/hook' }, ['other-address']],
-    ['another path secret', { ...right, url: 'https://ledger.test/callbacks/live/old' }, ['other-path-secret']],
-    ['no path secret', { ...right, url: 'https://ledger.test/callbacks/live' }, ['other-path-secret']],
-    ['a command less', { ...right, commands: right.commands.slice(1) }, ['commands-missing']],
-    ['a command to keep less', { ...right, commands: Object.values(callbackCommands) }, ['commands-missing']],
-    ['no signing', { ...right, token: undefined }, ['unsigned']],
-    ['another token, and a command less', { ...right, token: 'x', commands: [] }, ['commands-missing', 'other-token']],
-  ] as const)('given %s, then that is found', (_, config, flaws) => {
-    expect(findCallbackConfigProblems(config, needs)).toEqual(flaws)
+    ['a correct configuration with extra commands and the older token', validConfig, []],
+    ['the same URL with different case and an explicit port', { ...validConfig, url: 'https://Ledger.test:443/callbacks/live/secret' }, []],
+    ['an empty configuration', { commands: [] }, ['off']],
+    ['a URL on another host', { ...validConfig, url: 'https://other.test/callbacks/live/secret' }, ['other-address']],
+    ['a URL with another path', { ...validConfig, url: 'https://ledger.test/hook' }, ['other-address']],
+    ['a wrong path secret', { ...validConfig, url: 'https://ledger.test/callbacks/live/old' }, ['other-path-secret']],
+    ['a missing path secret', { ...validConfig, url: 'https://ledger.test/callbacks/live' }, ['other-path-secret']],
+    ['a missing room command', { ...validConfig, commands: validConfig.commands.slice(1) }, ['commands-missing']],
+    ['a missing command that should be kept', { ...validConfig, commands: Object.values(callbackCommands) }, ['commands-missing']],
+    ['disabled signing', { ...validConfig, token: undefined }, ['unsigned']],
+    ['a wrong token combined with missing commands', { ...validConfig, token: 'x', commands: [] }, ['commands-missing', 'other-token']],
+  ] as const)('diagnoses %s', (_, config, problems) => {
+    expect(findCallbackConfigProblems(config, requirements)).toEqual(problems)
   })
 
-  it('given a ledger that knows no address of its own and takes unsigned ones, then the path alone counts', () => {
-    const { callbackPathSecret: _, ...open } = { ...needs, publicUrl: undefined, callbackTokens: [] }
-    const config = { ...right, url: 'https://anywhere.test/prefix/callbacks/live', token: undefined }
+  it('checks only the path if the ledger has no public URL and accepts unsigned callbacks', () => {
+    const { callbackPathSecret: _, ...open } = { ...requirements, publicUrl: undefined, callbackTokens: [] }
+    const config = { ...validConfig, url: 'https://anywhere.test/prefix/callbacks/live', token: undefined }
     expect(findCallbackConfigProblems(config, { ...open, callbackPathSecret: undefined })).toEqual([])
   })
 })

@@ -7,13 +7,13 @@ const requestTime = '1669872112'
 const sign = '17773bc39a671d7b9aa835458704d2a6db81360a5940292b587d6d760d484061'
 const now = Number(requestTime) * 1000
 
-describe('the signature of a callback', () => {
-  it('is the one of the official vector', () => {
+describe('callback signatures', () => {
+  it("matches the vendor's test vector", () => {
     expect(signCallback(token, 1669872112)).toBe(sign)
     expect(verifyCallbackSign({ sign, requestTime }, [token], now)).toBe('ok')
   })
 
-  it('is good for a minute either way, and not longer', () => {
+  it('accepts a clock difference of at most one minute in either direction', () => {
     expect(verifyCallbackSign({ sign, requestTime }, [token], now + 60_000)).toBe('ok')
     expect(verifyCallbackSign({ sign, requestTime }, [token], now - 60_000)).toBe('ok')
     expect(verifyCallbackSign({ sign, requestTime }, [token], now + 60_001)).toBe('stale')
@@ -21,13 +21,13 @@ describe('the signature of a callback', () => {
     expect(verifyCallbackSign({ sign, requestTime }, [token], now + 5000, 4)).toBe('stale')
   })
 
-  it('may be by any of the tokens, and by no other', () => {
+  it('accepts a signature from any configured token, and no other', () => {
     expect(verifyCallbackSign({ sign, requestTime }, ['old', token], now)).toBe('ok')
     expect(verifyCallbackSign({ sign, requestTime }, ['old', 'new'], now)).toBe('wrong')
     expect(verifyCallbackSign({ sign, requestTime }, [], now)).toBe('wrong')
   })
 
-  it('must be there, whole', () => {
+  it('rejects a missing or malformed Sign or RequestTime', () => {
     expect(verifyCallbackSign({ requestTime }, [token], now)).toBe('missing')
     expect(verifyCallbackSign({ sign, requestTime: undefined }, [token], now)).toBe('missing')
     expect(verifyCallbackSign({ sign: '', requestTime: '' }, [token], now)).toBe('missing')
@@ -38,7 +38,7 @@ describe('the signature of a callback', () => {
     }
   })
 
-  it('of one token and time fits no other', () => {
+  it('verifies a signature only with the token that produced it', () => {
     const time = fc.integer({ min: 1, max: 4_000_000_000 })
     fc.assert(
       fc.property(fc.string({ minLength: 1 }), fc.string({ minLength: 1 }), time, (one, other, at) => {

@@ -5,8 +5,8 @@ import { fail, ok } from './support/vendor-server.js'
 
 const vendorOk = { errorCode: 0, errorInfo: '', requestId: 'r-1' }
 
-describe('calls under the vendor’s names', () => {
-  it('carry the envelope that the vendor asks for', async () => {
+describe('the REST client', () => {
+  it('sends the query parameters that the vendor requires', async () => {
     const { live, vendor } = await startClient([ok()])
     expect(await live.destroyRoom({ roomId: 'a/b' })).toEqual({ outcome: 'ok', vendor: vendorOk })
     const [call] = vendor.calls
@@ -18,7 +18,7 @@ describe('calls under the vendor’s names', () => {
     expect(verifyUserSig(call!.query.get('usersig') ?? '', expected)).toBe('ok')
   })
 
-  it('go below the path of the base address, if it has one', async () => {
+  it('keeps the path prefix of the base URL', async () => {
     const { vendor } = await startClient([ok()])
     const { createLiveEngine } = await import('#live-engine')
     const live = createLiveEngine({ baseUrl: `${vendor.url}/proxy/`, timeoutMs: 4000, ...clientSettings })
@@ -27,7 +27,7 @@ describe('calls under the vendor’s names', () => {
     expect(vendor.calls[0]?.path).toBe('/proxy/v4/live_engine_http_srv/destroy_room')
   })
 
-  it('create: every attribute that may be asked for', async () => {
+  it('sends every supported attribute when it creates a room', async () => {
     const { live, vendor } = await startClient([ok()])
     const info = {
       roomName: 'n',
@@ -39,7 +39,7 @@ describe('calls under the vendor’s names', () => {
       isPublicVisible: true,
       takeSeatMode: 'ApplyToTake',
     }
-    // An attribute that only the vendor sets, and one that create does not know, stay behind.
+    // Attributes that only the vendor sets, or that `create_room` does not support, are not sent.
     const more = { ...info, notice: 'x', roomType: 'Meeting', customInfo: 'y' }
     await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', owner: 'alice', info: more })
     await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
@@ -68,7 +68,7 @@ describe('calls under the vendor’s names', () => {
     ])
   })
 
-  it('update, owner, destroy: nothing that the vendor does not document', async () => {
+  it('sends only documented fields for an update and an owner change', async () => {
     const { live, vendor } = await startClient([ok()])
     await live.updateRoomInfo({ roomId: 'r', info: { notice: '', category: [] } })
     await live.changeRoomOwner({ roomId: 'r', newOwner: 'bob' })
@@ -78,7 +78,7 @@ describe('calls under the vendor’s names', () => {
     ])
   })
 
-  it('destroy: the totals of newer editions, and none of older ones', async () => {
+  it('returns the totals of a destroyed room if the vendor reports valid ones', async () => {
     const totals = { TotalViewers: 3, TotalGiftsSent: 2, TotalGiftCoins: 9, TotalUniqueGiftSenders: 1, TotalLikesReceived: 4 }
     const { live } = await startClient([ok({ Statistic: totals }), ok(), ok({ Statistic: { TotalViewers: 'many' } })])
     const statistics = { totalViewers: 3, totalGiftsSent: 2, totalGiftCoins: 9, totalUniqueGiftSenders: 1, totalLikesReceived: 4 }
@@ -87,7 +87,7 @@ describe('calls under the vendor’s names', () => {
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'ok', vendor: vendorOk })
   })
 
-  it('read a room: owner digit for digit, fields of unexpected types left out', async () => {
+  it('keeps every digit of a numeric owner and omits fields of an unexpected type', async () => {
     const RoomInfo =
       '{"RoomId":"r","RoomName":"n","RoomType":"Live","Owner_Account":144115233775727695,"CreateTime":1703589922,"TakeSeatMode":1,"IsMessageDisabled":"true","IsSeatEnabled":false,"ViewCount":8,"Notice":"hi","Category":null}'
     const { live } = await startClient([
@@ -107,16 +107,16 @@ describe('calls under the vendor’s names', () => {
     })
   })
 
-  it('read a room: an answer about another room, or about none, is no answer', async () => {
+  it('treats a response about another room, or no room, as unreadable', async () => {
     const { live } = await startClient([ok({ RoomInfo: { RoomId: 'other' } }), ok({}), ok(), ok({ RoomInfo: { RoomName: 'n' } })])
-    const unclear = { outcome: 'unknown', cause: 'unreadable-answer', vendor: vendorOk }
-    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unclear)
-    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unclear)
-    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unclear)
+    const unknownOutcome = { outcome: 'unknown', cause: 'unreadable-answer', vendor: vendorOk }
+    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unknownOutcome)
+    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unknownOutcome)
+    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unknownOutcome)
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({ outcome: 'ok', room: { roomId: 'r', info: { roomName: 'n' } } })
   })
 
-  it('page through the public rooms', async () => {
+  it('pages through the public rooms', async () => {
     const RoomList = [{ RoomId: 'a', Owner_Account: 'alice', CreateTime: 0 }, { RoomName: 'without id' }]
     const { live, vendor } = await startClient([ok({ Next: '20', RoomList }), ok({ Next: '', RoomList: null }), fail(100002)])
     expect(await live.getRoomList({ next: '', count: 20 })).toEqual({
@@ -130,7 +130,7 @@ describe('calls under the vendor’s names', () => {
     expect(vendor.calls[1]?.body).toEqual({ Next: '20', Count: 20 })
   })
 
-  it('keep their connections', async () => {
+  it('reuses connections', async () => {
     const { live, vendor } = await startClient([
       ok(),
       fail(100004),
@@ -141,11 +141,11 @@ describe('calls under the vendor’s names', () => {
       await live.destroyRoom({ roomId: `r-${i}` })
     }
     expect(vendor.calls).toHaveLength(40)
-    // The pool may open a second one when a call follows an answer so closely that the first is not yet free.
+    // The pool may open a second connection if a call starts before the first one has been released.
     expect(vendor.connections()).toBeLessThanOrEqual(2)
   })
 
-  it('run side by side', async () => {
+  it('sends calls concurrently', async () => {
     const { live, vendor } = await startClient([(response) => setTimeout(() => response.end(JSON.stringify(ok())), 100)])
     await Promise.all(Array.from({ length: 20 }, (_, i) => live.destroyRoom({ roomId: `r-${i}` })))
     expect(vendor.calls).toHaveLength(20)

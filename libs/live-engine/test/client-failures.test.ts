@@ -8,7 +8,7 @@ const text =
   (body: string): VendorBehavior =>
   (response) =>
     response.end(body)
-const cutShort =
+const truncatedResponse =
   (headers: Record<string, string | number>): VendorBehavior =>
   (response) => {
     response.writeHead(200, headers)
@@ -17,45 +17,49 @@ const cutShort =
   }
 const silent: VendorBehavior = () => {}
 const headersOnly: VendorBehavior = (response) => void response.writeHead(200, { 'content-length': 500 }).write('{')
-/** A vendor that tells the caller's secrets in its refusal. */
+/** A vendor that echoes the caller's secrets in its error message. */
 const echo: VendorBehavior = (response, request) => {
   const userSig = new URL(request.url ?? '', 'http://localhost').searchParams.get('usersig') ?? ''
   response.end(JSON.stringify(fail(70003, `bad sig ${userSig} of ${clientSettings.secretKey} ${'!'.repeat(5000)}`)))
 }
 
-describe('an unknown outcome is reported as such, and a write is never repeated', () => {
+describe('writes with an unknown outcome', () => {
   it.each<[string, VendorBehavior, string]>([
-    ['502', (response) => response.writeHead(502).end('<html>'), 'http-502'],
-    ['503 cut short', (response) => void response.writeHead(503, { 'content-length': 9 }).write('x', () => response.destroy()), 'http-503'],
-    ['404', (response) => response.writeHead(404).end('{}'), 'http-404'],
+    ['HTTP 502', (response) => response.writeHead(502).end('<html>'), 'http-502'],
+    [
+      'a truncated HTTP 503',
+      (response) => void response.writeHead(503, { 'content-length': 9 }).write('x', () => response.destroy()),
+      'http-503',
+    ],
+    ['HTTP 404', (response) => response.writeHead(404).end('{}'), 'http-404'],
     ['a redirect', (response) => response.writeHead(302, { location: '/' }).end(), 'http-302'],
-    ['no JSON', text('<html>maintenance</html>'), 'unreadable-answer'],
-    ['nothing', text(''), 'unreadable-answer'],
-    ['a list', text('[]'), 'unreadable-answer'],
+    ['a body that is not JSON', text('<html>maintenance</html>'), 'unreadable-answer'],
+    ['an empty body', text(''), 'unreadable-answer'],
+    ['a JSON array', text('[]'), 'unreadable-answer'],
     ['invalid UTF-8', (response) => response.end(Buffer.from([0x7b, 0xff, 0x7d])), 'unreadable-answer'],
-    ['no ErrorCode', text('{"ActionStatus":"OK"}'), 'unreadable-answer'],
-    ['no ActionStatus', text('{"ErrorCode":0}'), 'unreadable-answer'],
-    ['ErrorCode as words', text('{"ActionStatus":"OK","ErrorCode":"none"}'), 'unreadable-answer'],
-    ['ErrorCode as flag', text('{"ActionStatus":"OK","ErrorCode":false}'), 'unreadable-answer'],
-    ['ActionStatus as number', text('{"ActionStatus":1,"ErrorCode":0}'), 'unreadable-answer'],
-    ['another ActionStatus', text('{"ActionStatus":"PENDING","ErrorCode":0}'), 'contradictory-answer'],
-    ['a key twice', text('{"ActionStatus":"OK","ErrorCode":0,"ErrorCode":100004}'), 'unreadable-answer'],
-    ['success and failure at once', text('{"ActionStatus":"FAIL","ErrorCode":0,"ErrorInfo":""}'), 'contradictory-answer'],
-    ['a body cut short', cutShort({ 'content-length': 500 }), 'truncated-answer'],
-    ['a chunked body cut short', cutShort({ 'transfer-encoding': 'chunked' }), 'truncated-answer'],
+    ['a missing ErrorCode', text('{"ActionStatus":"OK"}'), 'unreadable-answer'],
+    ['a missing ActionStatus', text('{"ErrorCode":0}'), 'unreadable-answer'],
+    ['a non-numeric ErrorCode', text('{"ActionStatus":"OK","ErrorCode":"none"}'), 'unreadable-answer'],
+    ['a boolean ErrorCode', text('{"ActionStatus":"OK","ErrorCode":false}'), 'unreadable-answer'],
+    ['a numeric ActionStatus', text('{"ActionStatus":1,"ErrorCode":0}'), 'unreadable-answer'],
+    ['an unknown ActionStatus', text('{"ActionStatus":"PENDING","ErrorCode":0}'), 'contradictory-answer'],
+    ['a duplicate key', text('{"ActionStatus":"OK","ErrorCode":0,"ErrorCode":100004}'), 'unreadable-answer'],
+    ['ErrorCode 0 with FAIL', text('{"ActionStatus":"FAIL","ErrorCode":0,"ErrorInfo":""}'), 'contradictory-answer'],
+    ['a truncated body', truncatedResponse({ 'content-length': 500 }), 'truncated-answer'],
+    ['a truncated chunked body', truncatedResponse({ 'transfer-encoding': 'chunked' }), 'truncated-answer'],
     ['a huge body', text(`{"ActionStatus":"OK","ErrorCode":0,"x":"${'x'.repeat(1024 * 1024)}"}`), 'oversized-answer'],
-    ['a line that breaks', (response) => response.destroy(), 'connection'],
+    ['a dropped connection', (response) => response.destroy(), 'connection'],
     ['an internal error', fail(100001), 'vendor-100001'],
-    ['a time-out inside the vendor', fail(60008), 'vendor-60008'],
-    ['a code that is in no table beside OK', text('{"ActionStatus":"OK","ErrorCode":12345}'), 'vendor-12345'],
-    ['a code that is in no table beside another ActionStatus', text('{"ActionStatus":"Busy","ErrorCode":12345}'), 'vendor-12345'],
-  ])('%s', async (_what, behaviour, cause) => {
-    const { live, vendor } = await startClient([behaviour])
+    ['a timeout inside the vendor', fail(60008), 'vendor-60008'],
+    ['an undocumented code with OK', text('{"ActionStatus":"OK","ErrorCode":12345}'), 'vendor-12345'],
+    ['an undocumented code with an unknown ActionStatus', text('{"ActionStatus":"Busy","ErrorCode":12345}'), 'vendor-12345'],
+  ])('reports an unknown outcome without retrying after %s', async (_what, behavior, cause) => {
+    const { live, vendor } = await startClient([behavior])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'unknown', cause })
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('no answer within the deadline', async () => {
+  it('reports a timeout if no response arrives by the deadline', async () => {
     const { live, vendor } = await startClient([silent], { timeoutMs: 1000 })
     const started = performance.now()
     expect(await live.changeRoomOwner({ roomId: 'r', newOwner: 'bob' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
@@ -66,9 +70,9 @@ describe('an unknown outcome is reported as such, and a write is never repeated'
 
   it.each<[string, VendorBehavior]>([
     ['nothing', silent],
-    ['headers alone', headersOnly],
-  ])('cut off when the vendor has sent %s, and from then on', async (_what, behaviour) => {
-    const { live, vendor } = await startClient([behaviour], { timeoutMs: 60_000 })
+    ['only headers', headersOnly],
+  ])('aborts current and later calls on shutdown after the vendor has sent %s', async (_what, behavior) => {
+    const { live, vendor } = await startClient([behavior], { timeoutMs: 60_000 })
     const waiting = live.destroyRoom({ roomId: 'r' })
     while (vendor.calls.length === 0) {
       await new Promise((resolve) => setTimeout(resolve, 5))
@@ -79,7 +83,7 @@ describe('an unknown outcome is reported as such, and a write is never repeated'
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('cut off between two tries', async () => {
+  it('stops retrying on shutdown', async () => {
     const { live, vendor } = await startClient([fail(100012), fail(100012), ok()], { timeoutMs: 60_000 })
     const waiting = live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
     while (vendor.calls.length === 0 || live.status().inFlight > 0) {
@@ -90,30 +94,30 @@ describe('an unknown outcome is reported as such, and a write is never repeated'
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('headers in time, body never', async () => {
+  it('reports a timeout if the body never arrives', async () => {
     const { live } = await startClient([headersOnly], { timeoutMs: 200 })
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
   })
 
-  it('no server there', async () => {
+  it('reports a connection failure if no server is listening', async () => {
     const live = createLiveEngine({ baseUrl: `http://127.0.0.1:${await freePort()}`, timeoutMs: 2000, ...clientSettings })
     expect(await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })).toEqual({ outcome: 'unknown', cause: 'connection' })
     await live.close()
   })
 })
 
-describe('the vendor’s words', () => {
+describe('vendor error details', () => {
   it.each<[string, string, object | undefined]>([
     [
-      'of an answer that is not clear',
+      'an internal error',
       '{"ActionStatus":"FAIL","ErrorCode":100001,"ErrorInfo":"internal","RequestId":"r-9"}',
       { errorCode: 100001, errorInfo: 'internal', requestId: 'r-9' },
     ],
-    ['of one that contradicts itself', '{"ActionStatus":"FAIL","ErrorCode":0,"RequestId":"r-9"}', { errorCode: 0, requestId: 'r-9' }],
-    ['of one without a code', '{"ActionStatus":"FAIL","ErrorInfo":"what?","RequestId":7}', { errorInfo: 'what?', requestId: '7' }],
-    ['of one without a status', '{"ErrorCode":"100004","RequestId":"r-9"}', { errorCode: 100004, requestId: 'r-9' }],
-    ['of one that says nothing', '{}', undefined],
-  ])('%s are kept', async (_what, body, vendor) => {
+    ['a contradictory response', '{"ActionStatus":"FAIL","ErrorCode":0,"RequestId":"r-9"}', { errorCode: 0, requestId: 'r-9' }],
+    ['a response without a code', '{"ActionStatus":"FAIL","ErrorInfo":"what?","RequestId":7}', { errorInfo: 'what?', requestId: '7' }],
+    ['a response without a status', '{"ErrorCode":"100004","RequestId":"r-9"}', { errorCode: 100004, requestId: 'r-9' }],
+    ['an empty response', '{}', undefined],
+  ])('keeps the available details of %s', async (_what, body, vendor) => {
     const { live } = await startClient([text(body)])
     const result = await live.destroyRoom({ roomId: 'r' })
     expect(result.outcome).toBe('unknown')
@@ -122,19 +126,19 @@ describe('the vendor’s words', () => {
 
   it.each<[string, string, object]>([
     [
-      'a code as digits',
+      'a code sent as a string',
       '{"ActionStatus":"OK","ErrorCode":"0","ErrorInfo":"","RequestId":"r-9"}',
       { errorCode: 0, errorInfo: '', requestId: 'r-9' },
     ],
     [
-      'a RequestId as number',
+      'a numeric RequestId',
       '{"ActionStatus":"OK","ErrorCode":0,"RequestId":144115216631667826}',
       { errorCode: 0, requestId: '144115216631667826' },
     ],
-    ['an ErrorInfo as object', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":{},"RequestId":["r"]}', { errorCode: 0 }],
-    ['an ErrorInfo as number', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":404}', { errorCode: 0, errorInfo: '404' }],
-    ['an ErrorInfo that is no Unicode', String.raw`{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":"\ud800"}`, { errorCode: 0 }],
-  ])('%s spoil nothing', async (_what, body, vendor) => {
+    ['an object as ErrorInfo', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":{},"RequestId":["r"]}', { errorCode: 0 }],
+    ['a numeric ErrorInfo', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":404}', { errorCode: 0, errorInfo: '404' }],
+    ['an ErrorInfo with invalid Unicode', String.raw`{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":"\ud800"}`, { errorCode: 0 }],
+  ])('reports success despite %s', async (_what, body, vendor) => {
     const { live } = await startClient([text(body)])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'ok', vendor })
   })
@@ -144,38 +148,38 @@ describe('the vendor’s words', () => {
     [404, 'refused'],
     [500, 'unknown'],
     [503, 'unknown'],
-  ])('are kept of an answer with the HTTP status %i, whose outcome is %s', async (status, outcome) => {
+  ])('keeps the details of an HTTP %i response and reports it as %s', async (status, outcome) => {
     const body = '{"ActionStatus":"FAIL","ErrorCode":10010,"ErrorInfo":"group not exist","RequestId":"r-7"}'
     const { live } = await startClient([(response) => response.writeHead(status).end(body)])
     const vendor = { errorCode: 10010, errorInfo: 'group not exist', requestId: 'r-7' }
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome, vendor })
   })
 
-  it.each([12345, 10010, -1, 100999])('a code that is in no table (%i) beside FAIL is a refusal', async (code) => {
+  it.each([12345, 10010, -1, 100999])('treats the undocumented code %i with FAIL as a rejection', async (code) => {
     const { live, vendor } = await startClient([fail(code, 'group not exist')])
-    const words = { errorCode: code, errorInfo: 'group not exist', requestId: 'r-2' }
-    expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'refused', vendor: words })
-    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual({ outcome: 'refused', vendor: words })
+    const details = { errorCode: code, errorInfo: 'group not exist', requestId: 'r-2' }
+    expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'refused', vendor: details })
+    expect(await live.getRoomInfo({ roomId: 'r' })).toEqual({ outcome: 'refused', vendor: details })
     expect(vendor.calls).toHaveLength(2)
   })
 })
 
-describe('a read may be repeated', () => {
-  it('when its outcome is not known', async () => {
+describe('read retries', () => {
+  it('retries a read with an unknown outcome', async () => {
     const { live, vendor } = await startClient([fail(100001), (response) => response.writeHead(502).end(), ok({ RoomInfo: {} })])
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
     expect(vendor.calls).toHaveLength(3)
   })
 
-  it('twice at most', async () => {
+  it('retries a read at most twice', async () => {
     const { live, vendor } = await startClient([fail(100001)])
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({ outcome: 'unknown', cause: 'vendor-100001' })
     expect(vendor.calls).toHaveLength(3)
   })
 })
 
-describe('what the vendor turned away undone', () => {
-  it('is refused with its word', async () => {
+describe('calls that the vendor did not execute', () => {
+  it("reports a rejection with the vendor's message", async () => {
     const { live, vendor } = await startClient([fail(100004, 'room absent')])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({
       outcome: 'refused',
@@ -184,18 +188,18 @@ describe('what the vendor turned away undone', () => {
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('is told from success by the code, whatever the status says', async () => {
+  it('treats an error code as a rejection even if ActionStatus is OK', async () => {
     const { live } = await startClient([text('{"ActionStatus":"OK","ErrorCode":100006}')])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'refused', vendor: { errorCode: 100006 } })
   })
 
-  it('is a matter of configuration, and not repeated', async () => {
+  it('does not retry a configuration error', async () => {
     const { live, vendor } = await startClient([fail(70009)])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'configuration', vendor: { errorCode: 70009 } })
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('is sent again after a while when it was throttled', async () => {
+  it('retries a throttled call with backoff', async () => {
     const { live, vendor } = await startClient([fail(60007), fail(60007), ok()])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
     const [first, second, third] = vendor.calls.map(({ at }) => at)
@@ -203,13 +207,13 @@ describe('what the vendor turned away undone', () => {
     expect(third! - second!).toBeGreaterThanOrEqual(395)
   })
 
-  it('waits a second where one room id may be created once a second', async () => {
+  it('waits one second before it retries a create that was too frequent', async () => {
     const { live, vendor } = await startClient([fail(100012), ok()])
     expect(await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })).toMatchObject({ outcome: 'ok' })
     expect(vendor.calls[1]!.at - vendor.calls[0]!.at).toBeGreaterThanOrEqual(995)
   })
 
-  it('is throttled in the end when it stays so', async () => {
+  it('reports throttling after the last retry', async () => {
     const { live, vendor } = await startClient([fail(60011)])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'throttled', vendor: { errorCode: 60011 } })
     expect(vendor.calls).toHaveLength(4)
@@ -218,7 +222,7 @@ describe('what the vendor turned away undone', () => {
   it.each([
     [100012, 990],
     [70050, 4000],
-  ])('%i is not waited for beyond the deadline', async (code, timeoutMs) => {
+  ])('does not wait past the deadline to retry error %i', async (code, timeoutMs) => {
     const { live, vendor } = await startClient([fail(code)], { timeoutMs })
     const started = performance.now()
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'throttled' })
@@ -226,7 +230,7 @@ describe('what the vendor turned away undone', () => {
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('given little of the deadline is left, when a write is repeated, then its answer is waited for all the same', async () => {
+  it('gives a retried write the full timeout even near the deadline', async () => {
     const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
     onTestFinished(() => clock.mockRestore())
     const late: VendorBehavior = (response) => {
@@ -238,14 +242,14 @@ describe('what the vendor turned away undone', () => {
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
   })
 
-  it('becomes unknown when the repetition gets no answer', async () => {
+  it('reports an unknown outcome if the retry gets no response', async () => {
     const { live } = await startClient([fail(60007), silent], { timeoutMs: 1500 })
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
   })
 })
 
 describe('the UserSig', () => {
-  it('is one for many calls, and replaced when half of its day is over or the clock was set back', async () => {
+  it('is reused until half of its lifetime has passed or the clock is set back', async () => {
     let now = Date.parse('2026-03-26T00:00:00Z')
     const { live, vendor } = await startClient([ok()], { now: () => now })
     const sigAt = async (hours: number): Promise<string | null> => {
@@ -261,20 +265,20 @@ describe('the UserSig', () => {
     expect(await sigAt(1)).not.toBe(second)
   })
 
-  it('is replaced once when the vendor thinks it expired', async () => {
+  it('is renewed once if the vendor reports it as expired', async () => {
     let now = 1_700_000_000_000
     const { live, vendor } = await startClient([fail(70001), ok()], { now: () => (now += 1000) })
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
     expect(vendor.calls[0]!.query.get('usersig')).not.toBe(vendor.calls[1]!.query.get('usersig'))
   })
 
-  it.each([70001, 60004])('is a matter of configuration when %i comes again', async (code) => {
+  it.each([70001, 60004])('causes a configuration error if %i recurs after a renewal', async (code) => {
     const { live, vendor } = await startClient([fail(code)])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'configuration', vendor: { errorCode: code } })
     expect(vendor.calls).toHaveLength(2)
   })
 
-  it('and the key are in nothing that comes out, even if the vendor repeats them', async () => {
+  it('is redacted, along with the secret key, if the vendor echoes it', async () => {
     const { live, vendor } = await startClient([echo])
     const result = JSON.stringify(await live.destroyRoom({ roomId: 'r' }))
     expect(result).toContain('bad sig [hidden] of [hidden] !')

@@ -8,44 +8,47 @@ const gatewayDown: VendorBehavior = (response) => response.writeHead(502).end()
 const destroy = (live: LiveEngine) => live.destroyRoom({ roomId: 'r' })
 const times = <Value>(count: number, make: (n: number) => Value): Value[] => Array.from({ length: count }, (_, n) => make(n))
 
-/** As the vendor sees it: a busy machine lets some arrive late and together. That none leaves too soon is shown with the limiter. */
+/**
+ * Measures the rate at the vendor, where a busy machine can make calls arrive in bunches. The rate limiter's tests check the exact
+ * limit.
+ */
 const maxPerSecond = (calls: readonly { readonly at: number }[]): number =>
   Math.max(...calls.map(({ at: from }) => calls.filter(({ at }) => at >= from && at < from + 1000).length))
 
-/** A vendor that can be taken away and brought back. */
-const vendorThatLeaves = async (behaviour: VendorBehavior = gatewayDown) => {
-  let away = true
-  const given = await startClient([
+/** Starts a client whose vendor is down until `recover` is called. */
+const startWithVendorDown = async (behavior: VendorBehavior = gatewayDown) => {
+  let isDown = true
+  const setup = await startClient([
     (response, request) =>
-      away && typeof behaviour === 'function' ? behaviour(response, request) : response.end(JSON.stringify(ok({ RoomInfo: {} }))),
+      isDown && typeof behavior === 'function' ? behavior(response, request) : response.end(JSON.stringify(ok({ RoomInfo: {} }))),
   ])
-  return { ...given, comesBack: () => (away = false) }
+  return { ...setup, recover: () => (isDown = false) }
 }
 
-describe('calls beyond the rate', () => {
-  it('given more at once than the queue holds, then those in it are made in their time, and the others not at all', async () => {
-    const held: string[] = []
+describe('client rate limiting', () => {
+  it('sends queued calls at the allowed rate and rejects calls that do not fit in the queue', async () => {
+    const notSent: string[] = []
     const { live, vendor } = await startClient([ok()], {
       rateLimit: 10,
-      onNotSent: (command, cause) => void held.push(`${command} ${cause}`),
+      onNotSent: (command, cause) => void notSent.push(`${command} ${cause}`),
     })
     const results = await Promise.all(times(30, () => destroy(live)))
-    const made = results.filter(({ outcome }) => outcome === 'ok')
-    expect(made.length).toBeGreaterThanOrEqual(19)
-    expect(made.length).toBeLessThanOrEqual(21)
+    const succeeded = results.filter(({ outcome }) => outcome === 'ok')
+    expect(succeeded.length).toBeGreaterThanOrEqual(19)
+    expect(succeeded.length).toBeLessThanOrEqual(21)
     expect(results.find(({ outcome }) => outcome === 'held')).toMatchObject({ cause: 'busy', retryAfterMs: expect.any(Number) })
-    expect(held).toEqual(times(30 - made.length, () => 'destroy_room busy'))
-    expect(vendor.calls).toHaveLength(made.length)
+    expect(notSent).toEqual(times(30 - succeeded.length, () => 'destroy_room busy'))
+    expect(vendor.calls).toHaveLength(succeeded.length)
     expect(maxPerSecond(vendor.calls)).toBeLessThanOrEqual(12)
   })
 
-  it('given one API is busy, then another is not', async () => {
+  it('keeps a separate queue for each API', async () => {
     const { live } = await startClient([ok()], { rateLimit: 1 })
     void times(5, () => destroy(live))
     expect(await live.changeRoomOwner({ roomId: 'r', newOwner: 'ben' })).toMatchObject({ outcome: 'ok' })
   })
 
-  it('given a permit, then its place is kept; given it is not used, then it is given back', async () => {
+  it('reserves a slot for a permit until it is used or released', async () => {
     const { live } = await startClient([ok()], { rateLimit: 1 })
     const first = await live.admit('destroyRoom')
     const second = await live.admit('destroyRoom')
@@ -55,21 +58,21 @@ describe('calls beyond the rate', () => {
     expect(await live.destroyRoom({ roomId: 'r' }, second.permit)).toMatchObject({ outcome: 'ok' })
   })
 
-  it('given repetitions within a call, then they wait for their turn as well', async () => {
+  it('applies the rate limit to retries', async () => {
     const { live, vendor } = await startClient([fail(60007), ok()], { rateLimit: 1 })
     expect(await destroy(live)).toMatchObject({ outcome: 'ok' })
-    // A little less than a second: the first call may take longer on its way than the second.
+    // Allow slightly less than a second, because the first call may take longer to arrive than the second.
     expect(vendor.calls[1]!.at - vendor.calls[0]!.at).toBeGreaterThanOrEqual(800)
   })
 
-  it('given the list of rooms, then ten a second are the most, whatever is set', async () => {
+  it('limits the room list to ten calls per second even if rateLimit is higher', async () => {
     const { live, vendor } = await startClient([ok({ RoomList: [] })], { rateLimit: 200 })
     await Promise.all(times(15, () => live.getRoomList({ next: '', count: 20 })))
     expect(vendor.calls).toHaveLength(15)
     expect(maxPerSecond(vendor.calls)).toBeLessThanOrEqual(12)
   })
 
-  it('given looks in the background wait, when somebody waits for one, then that goes first', async () => {
+  it('sends a foreground read before queued background reads', async () => {
     const { live, vendor } = await startClient([ok({ RoomInfo: {} })], { rateLimit: 5 })
     const background = times(4, (n) => live.inBackground().getRoomInfo({ roomId: `background-${n}` }))
     await live.getRoomInfo({ roomId: 'asked' })
@@ -80,9 +83,9 @@ describe('calls beyond the rate', () => {
   })
 })
 
-describe('a vendor that is away', () => {
-  it('given ten calls without an answer, then none is made, until one that costs nothing finds it back', async () => {
-    const { live, vendor, comesBack } = await vendorThatLeaves()
+describe('an unreachable vendor', () => {
+  it('stops sending after ten failures, until a read-only probe succeeds', async () => {
+    const { live, vendor, recover } = await startWithVendorDown()
     for (const _ of times(breakerFailureThreshold, Number)) {
       expect(await destroy(live)).toEqual({ outcome: 'unknown', cause: 'http-502' })
     }
@@ -92,7 +95,7 @@ describe('a vendor that is away', () => {
     expect(await live.admit('createRoom')).toMatchObject({ refused: 'away' })
     expect(vendor.calls).toHaveLength(breakerFailureThreshold)
 
-    comesBack()
+    recover()
     const refused = await live.admit('createRoom')
     await new Promise((resolve) => setTimeout(resolve, refused.refused ? Math.ceil(refused.retryAfterMs) + 5 : 0))
     const results = await Promise.all(times(20, () => destroy(live)))
@@ -104,8 +107,8 @@ describe('a vendor that is away', () => {
     expect(await destroy(live)).toMatchObject({ outcome: 'ok' })
   })
 
-  it('given it is still away, then one call a pause finds that out, and the pauses grow', async () => {
-    const { live, vendor } = await vendorThatLeaves((response) => response.destroy())
+  it('sends one probe per interval, with growing delays', async () => {
+    const { live, vendor } = await startWithVendorDown((response) => response.destroy())
     for (const _ of times(breakerFailureThreshold, Number)) {
       await destroy(live)
     }
@@ -118,8 +121,8 @@ describe('a vendor that is away', () => {
     expect(probes[1]!.at - probes[0]!.at).toBeGreaterThanOrEqual(1990)
   })
 
-  it('given it was admitted before, then a write is made all the same: its answer is open, not "come again"', async () => {
-    const { live, vendor } = await vendorThatLeaves()
+  it('still sends a write that already has a permit, and reports its outcome as unknown', async () => {
+    const { live, vendor } = await startWithVendorDown()
     const { permit } = await live.admit('destroyRoom')
     for (const _ of times(breakerFailureThreshold, Number)) {
       await destroy(live)
@@ -130,14 +133,14 @@ describe('a vendor that is away', () => {
   })
 
   it.each([
-    ['refusals', fail(100004)],
+    ['rejections', fail(100004)],
     ['throttling', fail(70050)],
-    ['faults of the configuration', fail(60010)],
-    ['internal errors of the vendor', fail(100001)],
-    ['answers that nobody understands', (response) => response.end('<html>')],
+    ['configuration errors', fail(60010)],
+    ['internal vendor errors', fail(100001)],
+    ['unreadable responses', (response) => response.end('<html>')],
     ['HTTP 404', (response) => response.writeHead(404).end()],
-  ] satisfies [string, VendorBehavior][])('given %s without end, then it is there', async (_what, behaviour) => {
-    const { live, vendor } = await startClient([behaviour])
+  ] satisfies [string, VendorBehavior][])('keeps the circuit breaker closed despite repeated %s', async (_what, behavior) => {
+    const { live, vendor } = await startClient([behavior])
     for (const _ of times(2 * breakerFailureThreshold, Number)) {
       await destroy(live)
     }
@@ -145,7 +148,7 @@ describe('a vendor that is away', () => {
     expect(vendor.calls).toHaveLength(2 * breakerFailureThreshold)
   })
 
-  it('given calls that are cut off, then that says nothing of the vendor', async () => {
+  it('does not count calls aborted by shutdown as vendor failures', async () => {
     const { live } = await startClient([() => {}], { timeoutMs: 60_000 })
     const calls = times(2 * breakerFailureThreshold, () => destroy(live))
     await new Promise((resolve) => setTimeout(resolve, 100))
@@ -155,8 +158,8 @@ describe('a vendor that is away', () => {
   })
 })
 
-describe('faults of the configuration', () => {
-  it('given many calls, then each code is reported once a minute, is not repeated to the vendor, and is remembered until it is fixed', async () => {
+describe('configuration errors', () => {
+  it('reports each code once, does not retry, and keeps the error until a call succeeds', async () => {
     const reported: ConfigurationFault[] = []
     const now = Date.parse('2026-03-26T00:00:00Z')
     const { live, vendor } = await startClient([...times(3, () => fail(70009, 'wrong key')), fail(60010), fail(60009), fail(60009), ok()], {
@@ -178,7 +181,7 @@ describe('faults of the configuration', () => {
     expect(live.status().configurationFault).toBeUndefined()
   })
 
-  it('given a minute has passed, then it is reported again', async () => {
+  it('reports the same code again after a minute', async () => {
     const reported: number[] = []
     const { live } = await startClient([fail(60020)], { onConfigurationFault: ({ errorCode }) => void reported.push(errorCode) })
     await destroy(live)

@@ -9,7 +9,7 @@ import { openLine } from '../../../test/support/line.js'
 import { clientSettings } from './support/client.js'
 import { ok } from './support/vendor-server.js'
 
-/** A vendor behind a gateway that speaks HTTP/2 and HTTP/1.1, and a line to it. */
+/** Starts a vendor that supports HTTP/2 and HTTP/1.1, behind a proxy that can silently drop connections. */
 const startGateway = async () => {
   const certificate = await makeCertificate()
   const trusted = getCACertificates()
@@ -31,7 +31,7 @@ const startGateway = async () => {
 }
 
 // undici offers HTTP/2 by default since version 8 (nodejs/undici#4828), and then all calls share one connection.
-it('given a firewall silently drops a connection, then at most the one call that used it has no answer', async () => {
+it('loses at most one call if a firewall silently drops a connection', async () => {
   const { live, line } = await startGateway()
   expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
   line.drop()

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { byteLength, classifyErrorCode, fitsByteLimit, vendorLimits, problemForVendorCode, remedyForVendorCode } from '#live-engine'
 import { problemTypes, type ProblemType } from '#platform'
 
-describe('codes of the vendor', () => {
-  // The vendor's table of private codes, line by line (trtc 60027; 100026: trtc 63401).
-  it('of the Live engine are all listed', () => {
+describe('vendor error codes', () => {
+  // The rows of the vendor's table of Live engine codes (trtc 60027, and trtc 63401 for 100026).
+  it('classifies every documented Live engine code', () => {
     const table =
       '100001-100013 100015-100020 100026 100102 100200-100206 100210 100211 100251 100300-100302 100400-100405 100411-100421 100500-100504'
     const codes = table.split(' ').flatMap((line) => {
@@ -24,7 +24,7 @@ describe('codes of the vendor', () => {
     ['refused', [100005, 100008, 100009, 100015, 100102, 100206, 100251, 100302, 100404, 100421, 100504]],
     ['ambiguous', [60004, 60005]],
     ['unlisted', [-1, 1, 10010, 60999, 70999, 100014, 100999, 109999, 123456]],
-  ])('are classed as %s', (expected, codes) => {
+  ])('classifies the expected codes as %s', (expected, codes) => {
     for (const code of codes) {
       expect([code, classifyErrorCode(code)]).toEqual([code, expected])
     }
@@ -40,14 +40,14 @@ describe('codes of the vendor', () => {
     [[100008, 100016], 'vendor-refused', 409],
     [[100001, 60008, 70500], 'vendor-unclear', 502],
     [[12345, 10010, -1, 100999], 'vendor-refused-unknown', 502],
-  ])('%j are answered with %s', (codes, type, status) => {
+  ])('maps %j to the problem type %s', (codes, type, status) => {
     for (const code of codes) {
       expect(problemForVendorCode(code).type).toBe(type)
     }
     expect(problemTypes[type as ProblemType].status).toBe(status)
   })
 
-  it('name what is to be changed where an operator must', () => {
+  it('has a remedy for every configuration error', () => {
     const all = [...Array(11_000).keys()].map((n) => 60_000 + n).concat([...Array(1000).keys()].map((n) => 100_000 + n))
     const faults = all.filter((code) => problemForVendorCode(code).type === 'vendor-configuration')
     expect(faults.length).toBeGreaterThan(20)
@@ -60,14 +60,14 @@ describe('codes of the vendor', () => {
     expect(remedyForVendorCode(70009)).toContain('LIVE_SECRET_KEY')
   })
 
-  it('say when to come back, and speak of a taken id only to who wants one', () => {
+  it('gives a retry delay for throttling errors', () => {
     expect(problemForVendorCode(60007).retryAfter).toBe(1)
     expect(problemForVendorCode(70050).retryAfter).toBe(60)
   })
 })
 
-describe('limits', () => {
-  it('count bytes, not characters', () => {
+describe('vendor limits', () => {
+  it('counts bytes, not characters', () => {
     expect(byteLength('é')).toBe(2)
     expect(fitsByteLimit('a'.repeat(48), vendorLimits.roomIdBytes)).toBe(true)
     expect(fitsByteLimit(`${'a'.repeat(47)}é`, vendorLimits.roomIdBytes)).toBe(false)

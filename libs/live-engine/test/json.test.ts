@@ -11,8 +11,8 @@ const value = (text: string | Uint8Array) => {
   return parsed.value
 }
 
-describe('JSON of the vendor', () => {
-  it('keeps every digit of a number that a number cannot hold', () => {
+describe('parseVendorJson', () => {
+  it('keeps every digit of an integer beyond the safe range', () => {
     expect(value('{"a":144115216631667826,"b":-9007199254740993,"c":9007199254740991}')).toEqual({
       a: '144115216631667826',
       b: '-9007199254740993',
@@ -22,7 +22,7 @@ describe('JSON of the vendor', () => {
     expect(value('{"a":1.5,"b":2.0,"c":1e3}')).toEqual({ a: 1.5, b: 2, c: 1000 })
   })
 
-  it('says what the built-in parser says of all that it can hold', () => {
+  it('matches JSON.parse for all values that JavaScript can represent', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 5 })), (object) => {
         const text = JSON.stringify(object)
@@ -34,7 +34,7 @@ describe('JSON of the vendor', () => {
     )
   })
 
-  it('reads a number of any form, wherever it stands, as itself or as its digits', () => {
+  it('parses a number in any format and position, or keeps it as a string if it would be lost', () => {
     const literals = fc.stringMatching(/^-?(0|[1-9]\d{0,18})(\.\d{1,18})?([eE][+-]?\d{1,3})?$/)
     const places = fc.constantFrom('{"a":@}', '{"a": \n@,"b":1}', '{"a":[@]}', '{"a":["x",@]}', '{"a":{"b":[1,{"c":@}]}}')
     fc.assert(
@@ -47,7 +47,7 @@ describe('JSON of the vendor', () => {
     )
   })
 
-  it('keeps the digits of any integer as an account', () => {
+  it('keeps the digits of an integer of any size', () => {
     fc.assert(
       fc.property(fc.bigInt(), (integer) => {
         expect(String(value(`{"id":${integer}}`)['id'])).toBe(String(integer))
@@ -63,53 +63,53 @@ describe('JSON of the vendor', () => {
     expect('polluted' in {}).toBe(false)
   })
 
-  it('tolerates a byte order mark and white space around it', () => {
+  it('allows a byte order mark and surrounding whitespace', () => {
     expect(value(Buffer.from('\uFEFF {"a":"é"}\n'))).toEqual({ a: 'é' })
     expect(value('\uFEFF{"a":1}')).toEqual({ a: 1 })
   })
 
-  it('is not misled by quotes, colons and braces inside texts', () => {
+  it('handles quotes, colons, and braces inside strings', () => {
     expect(value(String.raw`{"a\":":"{\"b\":[\\","c":{"d":":"}}`)).toEqual({ 'a":': '{"b":[\\', c: { d: ':' } })
   })
 
-  it('keeps a number that is too large for any number', () => {
+  it('keeps a number that overflows to Infinity as a string', () => {
     expect(value('{"a":1e400,"b":-1e400,"c":1e20}')).toEqual({ a: '1e400', b: '-1e400', c: 1e20 })
   })
 
   it.each([
-    ['nothing', '', 'empty'],
-    ['white space', ' \n', 'empty'],
+    ['an empty body', '', 'empty'],
+    ['a body of only whitespace', ' \n', 'empty'],
     ['a byte order mark alone', '\uFEFF', 'empty'],
-    ['no JSON', 'RoomId=1', 'not JSON'],
-    ['JSON cut short', '{"a":', 'not JSON'],
-    ['something behind it', '{} {}', 'not JSON'],
-    ['a key twice, and no JSON', '{"a":1,"a":2,}', 'not JSON'],
-    ['far too deep, and cut short', `{"a":${'['.repeat(200_000)}`, 'not JSON'],
+    ['a form-encoded body', 'RoomId=1', 'not JSON'],
+    ['truncated JSON', '{"a":', 'not JSON'],
+    ['trailing content', '{} {}', 'not JSON'],
+    ['invalid JSON with a duplicate key', '{"a":1,"a":2,}', 'not JSON'],
+    ['truncated JSON with extreme nesting', `{"a":${'['.repeat(200_000)}`, 'not JSON'],
     ['invalid UTF-8', Buffer.from([0x7b, 0x22, 0xff, 0x22, 0x7d]), 'not valid UTF-8'],
-    ['half a character', Buffer.from([0x7b, 0x22, 0xc3, 0x22, 0x7d]), 'not valid UTF-8'],
-  ])('refuses %s', (_what, text, problem) => {
+    ['an incomplete UTF-8 sequence', Buffer.from([0x7b, 0x22, 0xc3, 0x22, 0x7d]), 'not valid UTF-8'],
+  ])('rejects %s', (_what, text, problem) => {
     expect(parseVendorJson(text)).toEqual({ ok: false, isJson: false, problem })
   })
 
   it.each([
-    ['a list', '[1]', 'not a JSON object', [1]],
+    ['an array', '[1]', 'not a JSON object', [1]],
     ['null', 'null', 'not a JSON object', null],
-    ['a text', '"a"', 'not a JSON object', 'a'],
+    ['a string', '"a"', 'not a JSON object', 'a'],
     ['a number', '7', 'not a JSON object', 7],
-    ['a flag', ' true\n', 'not a JSON object', true],
-    ['a key twice', '{"a":1,"a":2}', 'a key comes twice', undefined],
-    ['a key twice with the same value', '{"a":1,"a":1}', 'a key comes twice', undefined],
-    ['a key twice deep inside', '{"x":[{"b":{"a":"1","a":"1"}}]}', 'a key comes twice', undefined],
-    ['a key twice, once escaped', String.raw`{"a":1,"\u0061":1}`, 'a key comes twice', undefined],
-    ['__proto__ twice', '{"__proto__":1,"__proto__":2}', 'a key comes twice', undefined],
-    ['a key twice in a list', '[{"a":1,"a":2}]', 'a key comes twice', undefined],
-    ['too deep', `{"a":${'['.repeat(64)}${']'.repeat(64)}}`, 'nested deeper than 64', undefined],
-    ['far too deep', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'nested deeper than 64', undefined],
-  ])('tells %s, which is JSON all the same, from what is none', (_what, text, problem, value) => {
+    ['a boolean', ' true\n', 'not a JSON object', true],
+    ['a duplicate key', '{"a":1,"a":2}', 'a key comes twice', undefined],
+    ['a duplicate key with the same value', '{"a":1,"a":1}', 'a key comes twice', undefined],
+    ['a nested duplicate key', '{"x":[{"b":{"a":"1","a":"1"}}]}', 'a key comes twice', undefined],
+    ['a duplicate key that is escaped once', String.raw`{"a":1,"\u0061":1}`, 'a key comes twice', undefined],
+    ['a duplicate __proto__ key', '{"__proto__":1,"__proto__":2}', 'a key comes twice', undefined],
+    ['a duplicate key inside an array', '[{"a":1,"a":2}]', 'a key comes twice', undefined],
+    ['nesting just over the limit', `{"a":${'['.repeat(64)}${']'.repeat(64)}}`, 'nested deeper than 64', undefined],
+    ['extreme nesting', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'nested deeper than 64', undefined],
+  ])('reports %s as valid but unsupported JSON', (_what, text, problem, value) => {
     expect(parseVendorJson(text)).toEqual({ ok: false, isJson: true, problem, ...(value !== undefined && { value }) })
   })
 
-  it('calls JSON what the built-in parser takes, and nothing else', () => {
+  it('agrees with JSON.parse on what is valid JSON', () => {
     const pieces = fc.constantFrom('{', '}', '[', ']', '"a"', ':', ',', '1', 'null', ' ', '{"a":1,"a":1}', '01', '"\\u00', 'tru')
     fc.assert(
       fc.property(fc.array(pieces, { minLength: 1, maxLength: 8 }), (parts) => {
@@ -121,7 +121,7 @@ describe('JSON of the vendor', () => {
     )
   })
 
-  it('never throws, whatever the bytes', () => {
+  it('never throws for any input bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(typeof parseVendorJson(bytes).ok).toBe('boolean')

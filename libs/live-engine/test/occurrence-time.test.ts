@@ -8,9 +8,9 @@ const { withFields, withInfoFields } = samples
 const received = { occurredAt: receivedAt, timeSource: 'received' }
 const now = Date.parse(receivedAt)
 const iso = (ms: number): string => new Date(ms).toISOString()
-/** A body with a value that JSON.stringify could not write. */
-const raw = (body: object, json: string): string => JSON.stringify(body).replace('"@"', json)
-const momentOf = (body: string | object, at = receivedAt) => {
+/** Serializes a body and replaces the `"@"` placeholder with raw JSON that `JSON.stringify` could not produce. */
+const withRawJson = (body: object, json: string): string => JSON.stringify(body).replace('"@"', json)
+const readTimes = (body: string | object, at = receivedAt) => {
   const { occurredAt, timeSource, claimedAt, ignored } = translateToFact(body, { receivedAt: at })
   return { occurredAt, timeSource, ...(claimedAt !== undefined && { claimedAt }), ignored }
 }
@@ -51,12 +51,19 @@ describe('EventTime', () => {
     ['" 2025-09-04 11:41 UTC\\n"', '2025-09-04T11:41:00.000Z'],
     ['"Thu, 04 Sep 2025 11:41:01 GMT"', '2025-09-04T11:41:01.000Z'],
     ['"04/Sep/2025:19:41:01 +0800"', '2025-09-04T11:41:01.000Z'],
-  ])('%s is read, on any command', (json, occurredAt) => {
+  ])('parses %s for every command', (json, occurredAt) => {
     for (const sample of everyCommand) {
-      expect(momentOf(raw(withFields(sample, { EventTime: '@' }), json))).toEqual({ occurredAt, timeSource: 'eventTime', ignored: [] })
+      expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({
+        occurredAt,
+        timeSource: 'eventTime',
+        ignored: [],
+      })
     }
-    const inside = raw(withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: '@' })), { EventTime: undefined }), json)
-    expect(momentOf(inside)).toEqual({ occurredAt, timeSource: 'eventTime', ignored: [] })
+    const inside = withRawJson(
+      withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: '@' })), { EventTime: undefined }),
+      json,
+    )
+    expect(readTimes(inside)).toEqual({ occurredAt, timeSource: 'eventTime', ignored: [] })
   })
 
   it.each([
@@ -77,43 +84,43 @@ describe('EventTime', () => {
     '"2025-02-30T11:41:01Z"',
     '"2025-09-04T25:41:01Z"',
     '"04/09/2025 11:41:01"',
-  ])('%s says no time: the time of receipt, or CreateTime of a create', (json) => {
+  ])('ignores %s and falls back to CreateTime or the receipt time', (json) => {
     for (const sample of everyCommand.slice(1)) {
-      expect(momentOf(raw(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
+      expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
     }
     const created = { occurredAt: '2023-12-26T11:25:22.000Z', timeSource: 'createTime' }
-    expect(momentOf(raw(withFields(samples.created, { EventTime: '@' }), json))).toEqual({ ...created, ignored: ['EventTime'] })
-    expect(momentOf(raw(withFields(noCreateTime, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
+    expect(readTimes(withRawJson(withFields(samples.created, { EventTime: '@' }), json))).toEqual({ ...created, ignored: ['EventTime'] })
+    expect(readTimes(withRawJson(withFields(noCreateTime, { EventTime: '@' }), json))).toEqual({ ...received, ignored: ['EventTime'] })
     const inside = withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: '@' })), { EventTime: undefined })
-    expect(momentOf(raw(inside, json))).toEqual({ ...created, ignored: ['RoomInfo.EventTime'] })
+    expect(readTimes(withRawJson(inside, json))).toEqual({ ...created, ignored: ['RoomInfo.EventTime'] })
   })
 
-  it('inside RoomInfo counts where the one at top level says none', () => {
+  it('uses the value in RoomInfo if the top-level value is invalid', () => {
     const body = withFields(JSON.stringify(withInfoFields(samples.created, { EventTime: 1703589922999 })), { EventTime: 0 })
-    expect(momentOf(body)).toEqual({ occurredAt: '2023-12-26T11:25:22.999Z', timeSource: 'eventTime', ignored: ['EventTime'] })
+    expect(readTimes(body)).toEqual({ occurredAt: '2023-12-26T11:25:22.999Z', timeSource: 'eventTime', ignored: ['EventTime'] })
   })
 })
 
-describe('CreateTime of a create without an EventTime', () => {
-  const without = (json: string): string =>
-    raw(withFields(JSON.stringify(withInfoFields(samples.created, { CreateTime: '@' })), { EventTime: undefined }), json)
+describe('CreateTime', () => {
+  const withoutEventTime = (json: string): string =>
+    withRawJson(withFields(JSON.stringify(withInfoFields(samples.created, { CreateTime: '@' })), { EventTime: undefined }), json)
 
   it.each([
     ['1703589922', '2023-12-26T11:25:22.000Z'],
     ['"1703589922"', '2023-12-26T11:25:22.000Z'],
     ['1703589922780', '2023-12-26T11:25:22.780Z'],
     ['"1703589922780"', '2023-12-26T11:25:22.780Z'],
-  ])('%s is read', (json, occurredAt) => {
-    expect(momentOf(without(json))).toEqual({ occurredAt, timeSource: 'createTime', ignored: [] })
+  ])('uses %s if a create callback has no EventTime', (json, occurredAt) => {
+    expect(readTimes(withoutEventTime(json))).toEqual({ occurredAt, timeSource: 'createTime', ignored: [] })
   })
 
-  it.each(['0', '"0"', '-5', '""', '"then"', '[]', '1.5'])('%s says no time', (json) => {
-    expect(momentOf(without(json))).toEqual({ ...received, ignored: ['RoomInfo.CreateTime'] })
+  it.each(['0', '"0"', '-5', '""', '"then"', '[]', '1.5'])('ignores %s and falls back to the receipt time', (json) => {
+    expect(readTimes(withoutEventTime(json))).toEqual({ ...received, ignored: ['RoomInfo.CreateTime'] })
   })
 
-  it.each(['0', '"1703589922"', '1703589922780', '"then"'])('%s beside a good EventTime spoils nothing', (json) => {
-    const body = raw(withInfoFields(samples.created, { CreateTime: '@' }), json)
-    expect(momentOf(body)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.780Z', timeSource: 'eventTime' })
+  it.each(['0', '"1703589922"', '1703589922780', '"then"'])('prefers a valid EventTime to the CreateTime %s', (json) => {
+    const body = withRawJson(withInfoFields(samples.created, { CreateTime: '@' }), json)
+    expect(readTimes(body)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.780Z', timeSource: 'eventTime' })
   })
 
   it.each([
@@ -122,81 +129,81 @@ describe('CreateTime of a create without an EventTime', () => {
     ['1703589922780', '2023-12-26T11:25:22.780Z'],
     ['0', undefined],
     ['"then"', undefined],
-  ])('%s in an answer to a look', async (json, createdAt) => {
+  ])('reads %s in a get_room_info response as %s', async (json, createdAt) => {
     const { live } = await startClient([
       (response) => response.end(`{"ActionStatus":"OK","ErrorCode":0,"Response":{"RoomInfo":{"RoomId":"r","CreateTime":${json}}}}`),
     ])
-    const looked = await live.getRoomInfo({ roomId: 'r' })
-    expect(looked.outcome === 'ok' && looked.room.createdAt).toBe(createdAt)
+    const result = await live.getRoomInfo({ roomId: 'r' })
+    expect(result.outcome === 'ok' && result.room.createdAt).toBe(createdAt)
   })
 })
 
-describe('a time that cannot be', () => {
+describe('implausible times', () => {
   it.each([
-    ['a millisecond more than a minute after receipt', String(now + maxVendorClockLeadMs + 1), iso(now + maxVendorClockLeadMs + 1)],
+    ['just over a minute after receipt', String(now + maxVendorClockLeadMs + 1), iso(now + maxVendorClockLeadMs + 1)],
     ['an hour after receipt', String(now + 3_600_000), iso(now + 3_600_000)],
     ['a millisecond before 2015', String(Date.parse(earliestPlausibleTime) - 1), '2014-12-31T23:59:59.999Z'],
-    ['one', '1', '1970-01-01T00:00:01.000Z'],
-    ['in 1973, the first in milliseconds', '100000000000', '1973-03-03T09:46:40.000Z'],
-    ['in 5138, the last in seconds', '99999999999', '5138-11-16T09:46:39.000Z'],
-    ['in 5138, the last in milliseconds', '99999999999999', '5138-11-16T09:46:39.999Z'],
-    ['in 1973, the first in microseconds', '100000000000000', '1973-03-03T09:46:40.000Z'],
+    ['of 1', '1', '1970-01-01T00:00:01.000Z'],
+    ['that is the smallest value read as milliseconds', '100000000000', '1973-03-03T09:46:40.000Z'],
+    ['that is the largest value read as seconds', '99999999999', '5138-11-16T09:46:39.000Z'],
+    ['that is the largest value read as milliseconds', '99999999999999', '5138-11-16T09:46:39.999Z'],
+    ['that is the smallest value read as microseconds', '100000000000000', '1973-03-03T09:46:40.000Z'],
     ['in 2255, as microseconds beyond 2^53', '9007199254740993', '2255-06-05T23:47:34.740Z'],
-    ['in 2255, as text', '"9007199254740993"', '2255-06-05T23:47:34.740Z'],
-    ['as text at the end of 9999', '"9999-12-31T23:59:59.999Z"', '9999-12-31T23:59:59.999Z'],
-    ['as text after it, by its offset', '"9999-12-31T23:59:59.999-01:00"', '9999-12-31T23:59:59.999Z'],
-    ['beyond any number', `"${'9'.repeat(400)}"`, '9999-12-31T23:59:59.999Z'],
+    ['in 2255, sent as a string', '"9007199254740993"', '2255-06-05T23:47:34.740Z'],
+    ['at the end of the year 9999', '"9999-12-31T23:59:59.999Z"', '9999-12-31T23:59:59.999Z'],
+    ['whose offset puts it after the year 9999', '"9999-12-31T23:59:59.999-01:00"', '9999-12-31T23:59:59.999Z'],
+    ['that overflows to Infinity', `"${'9'.repeat(400)}"`, '9999-12-31T23:59:59.999Z'],
     ['beyond 2^53, with an exponent', '1e20', '9999-12-31T23:59:59.999Z'],
-  ])('%s: the fact folds at its receipt, and what was claimed is kept', (_what, json, claimedAt) => {
+  ])('uses the receipt time and keeps claimedAt for a time %s', (_what, json, claimedAt) => {
     for (const sample of everyCommand) {
-      expect(momentOf(raw(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, claimedAt, ignored: [] })
+      expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, claimedAt, ignored: [] })
     }
     const created = withFields(JSON.stringify(withInfoFields(samples.created, { CreateTime: '@' })), { EventTime: undefined })
-    expect(momentOf(raw(created, json))).toEqual({ ...received, claimedAt, ignored: [] })
+    expect(readTimes(withRawJson(created, json))).toEqual({ ...received, claimedAt, ignored: [] })
   })
 
   it.each([
     ['a minute after receipt', now + maxVendorClockLeadMs],
     ['at the beginning of 2015', Date.parse(earliestPlausibleTime)],
     ['at receipt', now],
-  ])('not %s', (_what, EventTime) => {
-    expect(momentOf(withFields(samples.ownerChanged, { EventTime }))).toEqual({
+  ])('accepts a time %s', (_what, EventTime) => {
+    expect(readTimes(withFields(samples.ownerChanged, { EventTime }))).toEqual({
       occurredAt: iso(EventTime),
       timeSource: 'eventTime',
       ignored: [],
     })
   })
 
-  it('is measured against its receipt, whenever it is translated', () => {
+  it('judges plausibility against the receipt time', () => {
     const body = withFields(samples.ownerChanged, { EventTime: now })
-    expect(momentOf(body, iso(now - maxVendorClockLeadMs))).toMatchObject({ timeSource: 'eventTime' })
-    expect(momentOf(body, iso(now - maxVendorClockLeadMs - 1))).toMatchObject({ timeSource: 'received', claimedAt: receivedAt })
-    expect(momentOf(body, '2026-03-26T17:00:00+01:00')).toMatchObject({ occurredAt: '2026-03-26T16:00:00.000Z', claimedAt: receivedAt })
+    expect(readTimes(body, iso(now - maxVendorClockLeadMs))).toMatchObject({ timeSource: 'eventTime' })
+    expect(readTimes(body, iso(now - maxVendorClockLeadMs - 1))).toMatchObject({ timeSource: 'received', claimedAt: receivedAt })
+    expect(readTimes(body, '2026-03-26T17:00:00+01:00')).toMatchObject({ occurredAt: '2026-03-26T16:00:00.000Z', claimedAt: receivedAt })
   })
 
-  it('of a create leaves even a good CreateTime aside: one of the two is wrong, and nobody knows which', () => {
+  it('does not fall back to CreateTime after an implausible EventTime, because either could be wrong', () => {
     const body = withFields(samples.created, { EventTime: 1 })
-    expect(momentOf(body)).toEqual({ ...received, claimedAt: '1970-01-01T00:00:01.000Z', ignored: [] })
+    expect(readTimes(body)).toEqual({ ...received, claimedAt: '1970-01-01T00:00:01.000Z', ignored: [] })
   })
 })
 
-describe('an imported callback of which nobody says when it was received', () => {
+describe('an imported callback without a receipt time', () => {
   const imported = (body: object) => translate(body, { receivedFrom: 'import' })
 
-  it('has the time that it names, and no other', () => {
+  it('uses the time in its body', () => {
     expect(imported(withFields(samples.ownerChanged, { EventTime: now }))).toMatchObject({ fact: { occurredAt: receivedAt } })
     expect(imported(withFields(samples.created, { EventTime: 'soon' }))).toMatchObject({ fact: { timeSource: 'createTime' } })
   })
 
-  it.each([undefined, 'soon', 0, 1, now + maxVendorClockLeadMs + 1])('is refused with the EventTime %s', (EventTime) => {
+  it.each([undefined, 'soon', 0, 1, now + maxVendorClockLeadMs + 1])('is rejected if its EventTime is %s', (EventTime) => {
     for (const sample of everyCommand.slice(1)) {
       expect(imported(withFields(sample, { EventTime }))).toEqual({ kind: 'refused', why: expect.stringMatching(/^without a time/) })
     }
   })
 })
 
-describe('isPlausible', () => {
-  it('takes what lies from 2015 to a minute after receipt', () => {
+describe('isPlausibleTime', () => {
+  it('accepts times from 2015 until one minute after receipt', () => {
     expect(isPlausibleTime(earliestPlausibleTime, receivedAt)).toBe(true)
     expect(isPlausibleTime('2014-12-31T23:59:59.999Z', receivedAt)).toBe(false)
     expect(isPlausibleTime(iso(now + maxVendorClockLeadMs), receivedAt)).toBe(true)

@@ -8,44 +8,44 @@ const never = new AbortController().signal
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-/** Callers who come at their times (milliseconds), and when each was let through, turned away or gave up. */
-const drive = async (perSecond: number, callers: readonly { readonly at: number; readonly background: boolean }[]) => {
+/** Simulates callers that arrive at the given times (in milliseconds), and records when each was admitted and how each call ended. */
+const simulate = async (perSecond: number, callers: readonly { readonly at: number; readonly background: boolean }[]) => {
   const limiter = createRateLimiter(perSecond, maxWaitMs, never)
-  const began = performance.now()
-  const went: { readonly at: number; readonly background: boolean; readonly waited: number }[] = []
-  const ends: Promise<PermitOutcome | 'refused'>[] = []
+  const startedAt = performance.now()
+  const admitted: { readonly at: number; readonly background: boolean; readonly waited: number }[] = []
+  const outcomes: Promise<PermitOutcome | 'refused'>[] = []
   for (const { at, background } of callers.toSorted((a, b) => a.at - b.at)) {
-    await vi.advanceTimersByTimeAsync(at - (performance.now() - began))
-    const came = performance.now() - began
+    await vi.advanceTimersByTimeAsync(at - (performance.now() - startedAt))
+    const arrivedAt = performance.now() - startedAt
     const { permit } = limiter.reserve(background)
-    ends.push(
+    outcomes.push(
       permit
-        ? permit.take().then((taken) => {
-            const now = performance.now() - began
-            if (taken === 'go') {
-              went.push({ at: now, background, waited: now - came })
+        ? permit.take().then((outcome) => {
+            const now = performance.now() - startedAt
+            if (outcome === 'go') {
+              admitted.push({ at: now, background, waited: now - arrivedAt })
             }
-            return taken
+            return outcome
           })
         : Promise.resolve('refused'),
     )
   }
   await vi.advanceTimersByTimeAsync(10_000)
-  return { went, ends: await Promise.all(ends), waiting: limiter.waiting() }
+  return { admitted, outcomes: await Promise.all(outcomes), waiting: limiter.waiting() }
 }
 const maxPerSecond = (times: readonly number[]): number =>
   Math.max(0, ...times.map((from) => times.filter((at) => at >= from && at < from + 1000).length))
 
-describe('the rate of calls', () => {
-  it('is never higher than the figure within any second, and nobody waits for ever', async () => {
+describe('the rate limiter', () => {
+  it('never exceeds the limit in any second, and never keeps a call waiting past the maximum', async () => {
     const caller = fc.record({ at: fc.nat(5000), background: fc.boolean() })
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 60 }), fc.array(caller, { maxLength: 300 }), async (perSecond, callers) => {
-        const { went, ends, waiting } = await drive(perSecond, callers)
-        expect(maxPerSecond(went.map(({ at }) => at))).toBeLessThanOrEqual(perSecond)
-        expect(ends).toHaveLength(callers.length)
+        const { admitted, outcomes, waiting } = await simulate(perSecond, callers)
+        expect(maxPerSecond(admitted.map(({ at }) => at))).toBeLessThanOrEqual(perSecond)
+        expect(outcomes).toHaveLength(callers.length)
         expect(waiting).toBe(0)
-        for (const { waited } of went) {
+        for (const { waited } of admitted) {
           expect(waited).toBeLessThanOrEqual(maxWaitMs + 1)
         }
       }),
@@ -53,47 +53,47 @@ describe('the rate of calls', () => {
     )
   })
 
-  it.each([1, 2, 10, 200, 1000])('comes near the figure where many ask: %i', async (perSecond) => {
+  it.each([1, 2, 10, 200, 1000])('reaches at least nine tenths of a limit of %i under load', async (perSecond) => {
     const callers = Array.from({ length: perSecond * 12 }, (_, n) => ({
       at: Math.floor((n * 10_000) / (perSecond * 12)),
       background: false,
     }))
-    const { went } = await drive(perSecond, callers)
-    expect(went.filter(({ at }) => at < 10_000).length).toBeGreaterThanOrEqual(Math.floor(perSecond * 10 * 0.9))
+    const { admitted } = await simulate(perSecond, callers)
+    expect(admitted.filter(({ at }) => at < 10_000).length).toBeGreaterThanOrEqual(Math.floor(perSecond * 10 * 0.9))
   })
 
-  it('is even: no more than a twentieth of it at once', async () => {
-    const { went } = await drive(
+  it('limits a burst to a twentieth of the rate', async () => {
+    const { admitted } = await simulate(
       200,
       Array.from({ length: 100 }, () => ({ at: 5000, background: false })),
     )
-    expect(went.filter(({ at }) => at === 5000)).toHaveLength(10)
-    expect(went).toHaveLength(100)
+    expect(admitted.filter(({ at }) => at === 5000)).toHaveLength(10)
+    expect(admitted).toHaveLength(100)
   })
 
-  it('refuses at once what would wait too long, and says when there may be a place', async () => {
+  it('immediately rejects a call that would wait too long, and says when to retry', async () => {
     const limiter = createRateLimiter(10, maxWaitMs, never)
-    const places = Array.from({ length: 30 }, () => limiter.reserve(false))
-    const refused = places.flatMap((place) => (place.permit ? [] : [place.retryAfterMs]))
+    const admissions = Array.from({ length: 30 }, () => limiter.reserve(false))
+    const refused = admissions.flatMap((admission) => (admission.permit ? [] : [admission.retryAfterMs]))
     expect(refused).toHaveLength(10)
     for (const ms of refused) {
       expect(ms).toBeGreaterThan(maxWaitMs)
     }
-    // A place that is given back is the next one's.
-    places[0]!.permit!.release()
-    places[0]!.permit!.release()
+    // A released slot becomes available to the next caller, and releasing it twice frees only one.
+    admissions[0]!.permit!.release()
+    admissions[0]!.permit!.release()
     expect(limiter.reserve(false).permit).toBeDefined()
     expect(limiter.reserve(false).permit).toBeUndefined()
   })
 
-  it('lets the others go before the background, which gives up in the end', async () => {
+  it('serves foreground calls first, and times out background calls', async () => {
     const limiter = createRateLimiter(10, maxWaitMs, never)
     const order: string[] = []
     const take = (name: string, background: boolean) =>
       limiter
         .reserve(background)
         .permit!.take()
-        .then((taken) => void order.push(`${name} ${taken}`))
+        .then((outcome) => void order.push(`${name} ${outcome}`))
     const all = [take('first', true), take('drift', true), take('admin', false), take('again', false)]
     await vi.advanceTimersByTimeAsync(1000)
     await Promise.all(all)
@@ -111,7 +111,7 @@ describe('the rate of calls', () => {
     expect(order.at(-1)).toBe('late late')
   })
 
-  it('keeps nobody waiting once it is cut off', async () => {
+  it('ends all waits when its signal is aborted', async () => {
     const cut = new AbortController()
     const limiter = createRateLimiter(1, maxWaitMs, cut.signal)
     const [first, second] = [limiter.reserve(false).permit!.take(), limiter.reserve(false).permit!.take()]

@@ -7,7 +7,7 @@ import type { ServerResponse } from 'node:http'
 const { withFields, withInfoFields } = samples
 const destroyed = samples.destroyedInProduction
 
-/** A RoomInfo value as JSON, what it is read as, and whether it is named as left out instead. */
+/** Each case has a RoomInfo field, its raw JSON value, our name for it, and the parsed value (undefined if it is ignored). */
 const values: readonly (readonly [field: string, json: string, ours: string, read: unknown])[] = [
   ['MaxMemberCount', '"300"', 'maxMemberCount', 300],
   ['MaxMemberCount', '"-1"', 'maxMemberCount', -1],
@@ -67,19 +67,22 @@ const values: readonly (readonly [field: string, json: string, ours: string, rea
 const withInfo = (sample: string, field: string, json: string): string =>
   JSON.stringify(withInfoFields(sample, { [field]: '@' })).replace(`"${field}":"@"`, `"${field}":${json}`)
 
-describe('a side value of another type than documented', () => {
-  it.each(values)('%s: %s in a callback is read as meant, or left out and named', (field, json, ours, read) => {
-    for (const sample of [samples.created, samples.updated, destroyed]) {
-      const { fact, ignored } = translateToFact(withInfo(sample, field, json))
-      const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
-      const info = (data.info ?? data.lastInfo)!
-      expect(info[ours]).toEqual(read)
-      expect(ours in info).toBe(read !== undefined)
-      expect(ignored).toEqual(read === undefined ? [`RoomInfo.${field}`] : [])
-    }
-  })
+describe('optional fields with an undocumented type', () => {
+  it.each(values)(
+    'converts %s = %s in a callback if it is unambiguous, and reports it as ignored otherwise',
+    (field, json, ourName, expected) => {
+      for (const sample of [samples.created, samples.updated, destroyed]) {
+        const { fact, ignored } = translateToFact(withInfo(sample, field, json))
+        const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
+        const info = (data.info ?? data.lastInfo)!
+        expect(info[ourName]).toEqual(expected)
+        expect(ourName in info).toBe(expected !== undefined)
+        expect(ignored).toEqual(expected === undefined ? [`RoomInfo.${field}`] : [])
+      }
+    },
+  )
 
-  it.each(values)('%s: %s in an answer to a look is read the same', async (field, json, ours, read) => {
+  it.each(values)('reads %s = %s the same way in a get_room_info response', async (field, json, ourName, expected) => {
     const answer = (response: ServerResponse): void =>
       void response.end(
         `{"ActionStatus":"OK","ErrorCode":0,"Response":{"RoomInfo":{"RoomId":"r","Owner_Account":"anna","${field}":${json}}}}`,
@@ -87,10 +90,10 @@ describe('a side value of another type than documented', () => {
     const { live } = await startClient([answer])
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({
       outcome: 'ok',
-      room: { roomId: 'r', owner: 'anna', info: read === undefined ? {} : { [ours]: read } },
+      room: { roomId: 'r', owner: 'anna', info: expected === undefined ? {} : { [ourName]: expected } },
     })
-    const looked = await live.getRoomInfo({ roomId: 'r' })
-    expect(looked.outcome === 'ok' && Object.keys(looked.room.info)).toEqual(read === undefined ? [] : [ours])
+    const result = await live.getRoomInfo({ roomId: 'r' })
+    expect(result.outcome === 'ok' && Object.keys(result.room.info)).toEqual(expected === undefined ? [] : [ourName])
   })
 
   it.each([
@@ -99,14 +102,14 @@ describe('a side value of another type than documented', () => {
     ['9007199254740993', undefined],
     ['"many"', undefined],
     ['null', undefined],
-  ])('Statistic.TotalViewers: %s', (json, read) => {
+  ])('reads a TotalViewers value of %s as %s', (json, expected) => {
     const body = JSON.stringify(withFields(destroyed, { Statistic: { TotalViewers: '@', TotalLikesReceived: 3 } }))
     const { fact, ignored } = translateToFact(body.replace('"@"', json))
-    expect(fact.data).toHaveProperty('statistics', { ...(read !== undefined && { totalViewers: read }), totalLikesReceived: 3 })
-    expect(ignored).toEqual(read === undefined && json !== 'null' ? ['Statistic.TotalViewers'] : [])
+    expect(fact.data).toHaveProperty('statistics', { ...(expected !== undefined && { totalViewers: expected }), totalLikesReceived: 3 })
+    expect(ignored).toEqual(expected === undefined && json !== 'null' ? ['Statistic.TotalViewers'] : [])
   })
 
-  it('several at once are all named, each once, and the rest stays', () => {
+  it('reports each ignored field once and keeps the valid ones', () => {
     const off = { TakeSeatMode: 1, IsMessageDisabled: 0, Category: 'a', Owner_Account: {}, ViewCount: 'x', CoverURL: null }
     const body = { Operator_Account: ['root'], EventType: 7, Statistic: [], EventTime: 'noon' }
     const { fact, ignored, actor } = translateToFact(withFields(JSON.stringify(withInfoFields(destroyed, off)), body))
@@ -130,7 +133,7 @@ describe('a side value of another type than documented', () => {
     expect(actor).toEqual({ kind: 'system', id: 'unknown' })
   })
 
-  it('null and what is absent was not said, and is not named', () => {
+  it('treats null as not sent and does not report it', () => {
     const nothing = {
       RoomName: null,
       MaxMemberCount: null,
@@ -146,20 +149,20 @@ describe('a side value of another type than documented', () => {
     expect(Object.keys((fact.data as { info: object }).info)).not.toContain('roomName')
   })
 
-  it('is named by its path alone: no value shows', () => {
+  it('reports only the path of an ignored field, never its value', () => {
     const { ignored } = translateToFact(withInfoFields(samples.created, { RoomName: { sesame: 1 }, Category: ['sesame'], sesame: [] }))
     expect(ignored.join()).not.toContain('sesame')
   })
 })
 
-describe('what makes the fact may be written in more than one way', () => {
+describe('alternative formats of required fields', () => {
   const adminsOf = (Admin_Account: unknown, opType: unknown = 'add') =>
     translateToFact(withFields(samples.adminsChanged, { Admin_Account, opType })).fact.data as unknown as {
       admins: string[]
       change: string
     }
 
-  it('admins: a list, a single text, a single number, numbers in a list', () => {
+  it('accepts admins as a string, a number, or a list of either', () => {
     expect(adminsOf('anna').admins).toEqual(['anna'])
     expect(adminsOf(436).admins).toEqual(['436'])
     expect(adminsOf(['anna', 436]).admins).toEqual(['anna', '436'])
@@ -167,7 +170,7 @@ describe('what makes the fact may be written in more than one way', () => {
     expect(translateToFact(bare).fact.data).toMatchObject({ admins: ['144115216631667826'] })
   })
 
-  it('opType in any case, under both names', () => {
+  it('accepts opType or OpType, with a value in any letter case', () => {
     expect(adminsOf('anna', 'ADD').change).toBe('add')
     expect(adminsOf('anna', 'Delete').change).toBe('delete')
     expect(translateToFact(withFields(samples.adminsChanged, { opType: undefined, OpType: 'DELETE' })).fact.data).toHaveProperty(
@@ -178,7 +181,7 @@ describe('what makes the fact may be written in more than one way', () => {
     expect([both.fact.data, both.ignored]).toEqual([expect.objectContaining({ change: 'delete' }), ['opType']])
   })
 
-  it('keys: a single one, numbers as their digits', () => {
+  it('accepts a single metadata key and numeric keys', () => {
     const keysOf = (Keys: unknown) =>
       (translateToFact(withFields(samples.metadataDeleted, { Keys })).fact.data as unknown as { keys: string[] }).keys
     expect(keysOf('a')).toEqual(['a'])
@@ -186,7 +189,7 @@ describe('what makes the fact may be written in more than one way', () => {
     expect(keysOf(['a', 5, ''])).toEqual(['a', '5', ''])
   })
 
-  it('metadata: a single object, numbers as their digits, entries that cannot be read left out and named', () => {
+  it('accepts a single metadata entry and non-string values, and reports unreadable entries as ignored', () => {
     const setBy = (Metadata: unknown) => {
       const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
       return [(fact.data as { entries: object }).entries, ignored.toSorted()]
@@ -212,8 +215,8 @@ describe('what makes the fact may be written in more than one way', () => {
       { Key: {}, Value: 'g' },
       null,
     ]
-    const named = ['Metadata[0].Value', 'Metadata[2].Key', 'Metadata[3]', 'Metadata[4].Value', 'Metadata[5].Key', 'Metadata[6]']
-    expect(setBy(mixed)).toEqual([{ b: 'c' }, named])
+    const ignoredPaths = ['Metadata[0].Value', 'Metadata[2].Key', 'Metadata[3]', 'Metadata[4].Value', 'Metadata[5].Key', 'Metadata[6]']
+    expect(setBy(mixed)).toEqual([{ b: 'c' }, ignoredPaths])
     expect(
       setBy([
         { Key: 'a', Value: true },
@@ -224,14 +227,14 @@ describe('what makes the fact may be written in more than one way', () => {
     expect(translateToFact(bare).fact.data).toHaveProperty('entries.key1', '144115216631667826')
   })
 
-  it('of thousands of entries that cannot be read not all are named', () => {
+  it('reports at most 100 ignored entries', () => {
     const Metadata = [...Array.from({ length: 5000 }, () => 5), { Key: 'a', Value: 'b' }]
     const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
     expect(fact.data).toHaveProperty('entries', { a: 'b' })
     expect(ignored).toHaveLength(100)
   })
 
-  it('the room id where it is right, beside another place where it is of the wrong type', () => {
+  it('uses the valid room ID if the other one has the wrong type', () => {
     const inner = translateToFact(withInfoFields(destroyed, { RoomId: {} }))
     expect([inner.roomId, inner.ignored]).toEqual(['436', ['RoomInfo.RoomId']])
     const outer = translateToFact(withFields(samples.created, { RoomId: true }))
@@ -244,35 +247,38 @@ describe('what makes the fact may be written in more than one way', () => {
     ['empty', '', []],
     ['a number', 7, ['EventType']],
     ['a list', ['DestroyByUser'], ['EventType']],
-  ])('a destroy whose EventType is %s has no cause', (_what, EventType, named) => {
+  ])('records a null cause for a destroy callback whose EventType is %s', (_what, EventType, ignoredPaths) => {
     const { fact, ignored } = translateToFact(withFields(destroyed, { EventType }))
     expect(fact.data).toHaveProperty('cause', null)
-    expect(ignored).toEqual(named)
+    expect(ignored).toEqual(ignoredPaths)
   })
 
   it.each([
     ['RoomInfo', 'text'],
     ['RoomInfo', ['list']],
     ['Statistic', 5],
-  ])('a destroy whose %s is %j is a destroy', (field, value) => {
+  ])('accepts a destroy callback whose %s is %j', (field, value) => {
     const { fact, ignored } = translateToFact(withFields(destroyed, { [field]: value }))
     expect(fact).toMatchObject({ type: 'RoomDestroyed', data: { roomId: '436', cause: 'DestroyBySystem' } })
     expect(ignored).toEqual([field])
   })
 
-  it.each(['OriginalOwner_Account', 'Operator_Account'])('an owner change whose %s is of the wrong type is one', (field) => {
+  it.each(['OriginalOwner_Account', 'Operator_Account'])('accepts an owner change whose %s has the wrong type', (field) => {
     const { fact, ignored } = translateToFact(withFields(samples.ownerChanged, { [field]: { id: 'x' } }))
     expect(fact.data).toHaveProperty('to', 'user2')
     expect(fact.data).not.toHaveProperty('from', { id: 'x' })
     expect(ignored).toEqual([field])
   })
 
-  it.each([7, {}, ['Live.CallbackAfterChangeOwner'], true])('CallbackCommand %j in the body: the address counts', (CallbackCommand) => {
-    const { fact, ignored, callback } = translateToFact(withFields(samples.ownerChanged, { CallbackCommand }), {
-      command: 'Live.CallbackAfterChangeOwner',
-    })
-    expect(fact.type).toBe('OwnerChanged')
-    expect(ignored).toEqual(['CallbackCommand'])
-    expect(callback.command).toBe('Live.CallbackAfterChangeOwner')
-  })
+  it.each([7, {}, ['Live.CallbackAfterChangeOwner'], true])(
+    'uses the command from the query if the CallbackCommand in the body is %j',
+    (CallbackCommand) => {
+      const { fact, ignored, callback } = translateToFact(withFields(samples.ownerChanged, { CallbackCommand }), {
+        command: 'Live.CallbackAfterChangeOwner',
+      })
+      expect(fact.type).toBe('OwnerChanged')
+      expect(ignored).toEqual(['CallbackCommand'])
+      expect(callback.command).toBe('Live.CallbackAfterChangeOwner')
+    },
+  )
 })

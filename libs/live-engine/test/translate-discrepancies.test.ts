@@ -6,19 +6,19 @@ const { withFields, withInfoFields } = samples
 const set = 'Live.CallbackAfterSetMetadata'
 const del = 'Live.CallbackAfterDelMetadata'
 
-describe('what the vendor writes now this way, now that way', () => {
-  it('EventTime at top level, inside RoomInfo, or nowhere', () => {
-    const inside = withFields(changedInfoText({ EventTime: 1703589922999 }), { EventTime: undefined })
+describe('inconsistencies in vendor callbacks', () => {
+  it('handles an EventTime that is at the top level, inside RoomInfo, or missing', () => {
+    const inside = withFields(createdWithInfo({ EventTime: 1703589922999 }), { EventTime: undefined })
     expect(translateToFact(inside)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.999Z', timeSource: 'eventTime' })
     const both = withInfoFields(samples.created, { EventTime: 1703589922999 })
     expect(translateToFact(both)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.780Z', timeSource: 'eventTime' })
     const nowhere = withFields(samples.created, { EventTime: undefined })
     expect(translateToFact(nowhere)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.000Z', timeSource: 'createTime' })
-    const neither = withFields(changedInfoText({ CreateTime: undefined }), { EventTime: null })
+    const neither = withFields(createdWithInfo({ CreateTime: undefined }), { EventTime: null })
     expect(translateToFact(neither)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
-  it('EventTime missing on any other command: the time of receipt, and still one id', () => {
+  it('uses the receipt time and a stable ID if any other command has no EventTime', () => {
     for (const sample of [
       samples.updated,
       samples.ownerChanged,
@@ -33,24 +33,24 @@ describe('what the vendor writes now this way, now that way', () => {
     }
   })
 
-  it('CreateTime counts for a create alone', () => {
+  it('uses CreateTime only for a create callback', () => {
     const body = withFields(JSON.stringify(withInfoFields(samples.updated, { CreateTime: 1703589922 })), { EventTime: undefined })
     expect(translateToFact(body)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
-  it('RoomType Live, or Meeting as one table has it', () => {
+  it('accepts the RoomType Meeting, which one vendor table shows', () => {
     expect(translateToFact(withInfoFields(samples.created, { RoomType: 'Meeting' })).fact.data).toHaveProperty('info.roomType', 'Meeting')
   })
 
-  it('RoomId only inside RoomInfo, only at top level, or in both places', () => {
+  it('reads RoomId from RoomInfo, from the top level, or from both if they agree', () => {
     expect(translateToFact(samples.updated).roomId).toBe('live-room')
-    expect(translateToFact(withFields(changedInfoText({ RoomId: undefined }), { RoomId: 'outer' })).roomId).toBe('outer')
+    expect(translateToFact(withFields(createdWithInfo({ RoomId: undefined }), { RoomId: 'outer' })).roomId).toBe('outer')
     expect(translateToFact(withFields(samples.created, { RoomId: 'tandy-test-rest' })).roomId).toBe('tandy-test-rest')
     expect(translateToFact(withFields(samples.destroyedInProduction, { RoomId: undefined })).roomId).toBe('436')
     expect(translate(withFields(samples.created, { RoomId: 'another' }))).toMatchObject({ kind: 'unrecognised' })
   })
 
-  it('accounts as texts or as bare numbers, of any size', () => {
+  it('accepts accounts as strings or as numbers of any size', () => {
     for (const [written, meant] of [
       ['144115233775727695', '144115233775727695'],
       ['10100015411', '10100015411'],
@@ -66,12 +66,12 @@ describe('what the vendor writes now this way, now that way', () => {
     expect(translateToFact(admins).fact.data).toMatchObject({ admins: ['144115216631667826', 'user2'] })
   })
 
-  it('a room id as a bare number: its digits', () => {
+  it('converts a numeric room ID to a string', () => {
     expect(translateToFact(samples.ownerChanged.replace('"room_id"', '436')).roomId).toBe('436')
     expect(translateToFact(samples.ownerChanged.replace('"room_id"', '144115216631667826')).roomId).toBe('144115216631667826')
   })
 
-  it('a destroy without RoomInfo, Statistic or Category, or with nothing in them', () => {
+  it('accepts a destroy callback whose RoomInfo, Statistic, or Category is missing or empty', () => {
     const bare = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: '436', EventType: 'DestroyBySystem', EventTime: 1756986061775 }
     for (const body of [bare, { ...bare, RoomInfo: null, Statistic: null }, { ...bare, RoomInfo: '', Statistic: '' }]) {
       expect(translateToFact(body).fact.data).toEqual({ roomId: '436', cause: 'DestroyBySystem' })
@@ -84,15 +84,15 @@ describe('what the vendor writes now this way, now that way', () => {
     expect(translateToFact({ ...bare, Statistic: { TotalViewers: 7 } }).fact.data).toHaveProperty('statistics', { totalViewers: 7 })
   })
 
-  it('a cause of a destroy that no page knows', () => {
+  it('keeps an undocumented destroy cause', () => {
     expect(translateToFact(withFields(samples.destroyedInProduction, { EventType: 'DestroyByOwner' })).fact.data).toHaveProperty(
       'cause',
       'DestroyByOwner',
     )
   })
 
-  it('metadata deleted under the name of the set, in the address, in the body, or in both', () => {
-    for (const [addressed, said] of [
+  it('tells metadata set and delete callbacks apart by their fields, whichever command they name', () => {
+    for (const [queryCommand, bodyCommand] of [
       [set, del],
       [del, set],
       [set, set],
@@ -100,16 +100,16 @@ describe('what the vendor writes now this way, now that way', () => {
       [undefined, del],
       [set, undefined],
     ]) {
-      expect(translateToFact(withFields(samples.metadataDeleted, { CallbackCommand: said }), { command: addressed }).fact.type).toBe(
-        'RoomMetadataDeleted',
-      )
-      expect(translateToFact(withFields(samples.metadataSet, { CallbackCommand: said }), { command: addressed }).fact.type).toBe(
+      expect(
+        translateToFact(withFields(samples.metadataDeleted, { CallbackCommand: bodyCommand }), { command: queryCommand }).fact.type,
+      ).toBe('RoomMetadataDeleted')
+      expect(translateToFact(withFields(samples.metadataSet, { CallbackCommand: bodyCommand }), { command: queryCommand }).fact.type).toBe(
         'RoomMetadataSet',
       )
     }
   })
 
-  it('metadata with both lists, or with one of them null: the body names the command', () => {
+  it('uses the command in the body if both metadata lists are present, and ignores a null list', () => {
     const both = { Keys: ['a'], Metadata: [{ Key: 'b', Value: '' }] }
     expect(translateToFact(withFields(samples.metadataDeleted, both)).fact.type).toBe('RoomMetadataDeleted')
     expect(translateToFact(withFields(samples.metadataSet, both)).fact.type).toBe('RoomMetadataSet')
@@ -117,20 +117,20 @@ describe('what the vendor writes now this way, now that way', () => {
     expect(translateToFact(withFields(samples.metadataSet, { Keys: null })).fact.type).toBe('RoomMetadataSet')
   })
 
-  it('the one delivery under two names in the address has one id', () => {
+  it('gives a callback the same ID whichever metadata command its query names', () => {
     expect(translateToFact(samples.metadataDeleted, { command: set }).id).toBe(
       translateToFact(samples.metadataDeleted, { command: del }).id,
     )
   })
 
-  it('members under both names', () => {
+  it('recognizes the member callback under both of its names', () => {
     const ignored = { kind: 'ignored', command: 'Live.CallbackAfterMemberStateChanged' }
     expect(translate(samples.memberStateChanged, { command: 'Live.CallbackMemberStateChanged' })).toEqual(ignored)
     expect(translate(withFields(samples.memberStateChanged, { CallbackCommand: 'Live.CallbackMemberStateChanged' }))).toEqual(ignored)
     expect(translate({}, { command: 'Live.CallbackMemberStateChanged' })).toEqual(ignored)
   })
 
-  it('opType with a small o, OpType with a capital', () => {
+  it('accepts both opType and OpType', () => {
     expect(translateToFact(withFields(samples.adminsChanged, { opType: 'delete' })).fact.data).toHaveProperty('change', 'delete')
     expect(translateToFact(withFields(samples.adminsChanged, { opType: undefined, OpType: 'delete' })).fact.data).toHaveProperty(
       'change',
@@ -138,18 +138,18 @@ describe('what the vendor writes now this way, now that way', () => {
     )
   })
 
-  it('the command only in the address, or only in the body', () => {
+  it('accepts a command that appears only in the query or only in the body', () => {
     const body = withFields(samples.ownerChanged, { CallbackCommand: undefined })
     expect(translateToFact(body, { command: 'Live.CallbackAfterChangeOwner' }).fact.type).toBe('OwnerChanged')
     expect(translateToFact(samples.ownerChanged, { command: undefined }).callback.command).toBe('Live.CallbackAfterChangeOwner')
     expect(translateToFact(samples.ownerChanged, { command: '' }).fact.type).toBe('OwnerChanged')
   })
 
-  it('fields that no page lists', () => {
+  it('ignores undocumented fields', () => {
     expect(translateToFact(withFields(samples.ownerChanged, { Reason: { any: ['thing'] } })).fact.type).toBe('OwnerChanged')
   })
 
-  it('optional fields as null, an owner as nothing', () => {
+  it('treats null optional fields and an empty owner as not sent', () => {
     expect(translateToFact(withFields(samples.ownerChanged, { OriginalOwner_Account: '' })).fact.data).toEqual({
       roomId: 'room_id',
       to: 'user2',
@@ -162,7 +162,7 @@ describe('what the vendor writes now this way, now that way', () => {
   })
 })
 
-describe('who did it', () => {
+describe('the actor of a callback', () => {
   it.each([
     ['@TIM#SYSTEM', undefined, { kind: 'system', id: '@TIM#SYSTEM' }],
     ['@TIM#SYSTEM', 'RESTAPI', { kind: 'system', id: '@TIM#SYSTEM' }],
@@ -178,13 +178,13 @@ describe('who did it', () => {
     [undefined, 'Web', { kind: 'system', id: 'unknown' }],
     ['', undefined, { kind: 'system', id: 'unknown' }],
     [null, undefined, { kind: 'system', id: 'unknown' }],
-  ])('%j over %j is %j', (operator, optPlatform, actor) => {
+  ])('maps the operator %j on the platform %j to %j', (operator, optPlatform, actor) => {
     const body = withFields(samples.ownerChanged, { Operator_Account: operator })
     expect(translateToFact(body, optPlatform === undefined ? {} : { optPlatform }).actor).toEqual(actor)
   })
 })
 
-/** The create sample with other fields in its RoomInfo, as text again. */
-function changedInfoText(fields: Record<string, unknown>): string {
+/** Returns the create sample as a JSON string, with some RoomInfo fields overridden. */
+function createdWithInfo(fields: Record<string, unknown>): string {
   return JSON.stringify(withInfoFields(samples.created, fields))
 }

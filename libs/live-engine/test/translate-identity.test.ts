@@ -6,21 +6,21 @@ import * as samples from './support/samples.js'
 
 const { withFields } = samples
 const { id, callback } = translateToFact(samples.ownerChanged)
-/** Keys in another order, at every depth. */
-const turned = (value: unknown): unknown =>
+/** Reverses the key order at every depth. */
+const reverseKeys = (value: unknown): unknown =>
   Array.isArray(value)
-    ? value.map(turned)
+    ? value.map(reverseKeys)
     : typeof value === 'object' && value !== null
       ? Object.fromEntries(
           Object.entries(value)
             .toReversed()
-            .map(([key, inner]) => [key, turned(inner)]),
+            .map(([key, inner]) => [key, reverseKeys(inner)]),
         )
       : value
-const escaped = (text: string): string => text.replace(/[a-zé/]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
+const escapeLetters = (text: string): string => text.replace(/[a-zé/]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
-describe('the id of a fact', () => {
-  it('stays the same for every delivery of the same callback, for ever', () => {
+describe('the ID of a callback fact', () => {
+  it('is the same fixed value for every delivery of a callback', () => {
     expect(
       translateToFact(samples.ownerChanged, { receivedAt: '2030-01-01T00:00:00Z', receivedFrom: '203.0.113.9', clientIp: '::1' }).id,
     ).toBe(id)
@@ -30,20 +30,20 @@ describe('the id of a fact', () => {
   })
 
   it.each([
-    ['keys in another order', JSON.stringify(turned(JSON.parse(samples.ownerChanged)))],
+    ['keys in another order', JSON.stringify(reverseKeys(JSON.parse(samples.ownerChanged)))],
     ['indentation', JSON.stringify(JSON.parse(samples.ownerChanged), null, 2)],
-    ['a line break behind it', `${samples.ownerChanged}\n`],
+    ['a trailing line break', `${samples.ownerChanged}\n`],
     ['a byte order mark', `\uFEFF${samples.ownerChanged}`],
     ['escapes', samples.ownerChanged.replaceAll('user', String.raw`\u0075ser`).replace('"RoomId"', String.raw`"\u0052oomId"`)],
     ['an exponent', samples.ownerChanged.replace('1703589922780', '1.70358992278e12')],
-  ])('is the same with %s, though the bytes are others', (_what, body) => {
+  ])('is unchanged if the body is reserialized with %s', (_what, body) => {
     const again = translateToFact(body)
     expect(again.callback.bodySha256).not.toBe(callback.bodySha256)
     expect(again.id).toBe(id)
     expect(again.callback.contentSha256).toBe(callback.contentSha256)
   })
 
-  it('is the same for é as itself and as an escape, in a key that is __proto__ too', () => {
+  it('is the same for escaped and unescaped characters, including in a __proto__ key', () => {
     const written = withFields(samples.metadataSet, { Metadata: [{ Key: 'é/', Value: 'é' }] })
     const text = JSON.stringify(written).replace('"EventTime"', '"__proto__":{"b":[1,{"d":2,"c":3}],"a":1},"EventTime"')
     const other = text
@@ -56,7 +56,7 @@ describe('the id of a fact', () => {
     expect(translateToFact(text.replace('"__proto__":', '"__proto_":')).id).not.toBe(translateToFact(text).id)
   })
 
-  it('is another for another application or content', () => {
+  it('differs for another application or different content', () => {
     expect(translateToFact(samples.ownerChanged, { sdkAppId: 1400000001 }).id).not.toBe(id)
     expect(translateToFact(withFields(samples.ownerChanged, {})).id).toBe(id)
     expect(translateToFact(withFields(samples.ownerChanged, { Extra: 1 })).id).not.toBe(id)
@@ -73,54 +73,54 @@ describe('the id of a fact', () => {
     )
   })
 
-  it('does not hang on what is believed: the same body received an hour earlier has it, and its time of receipt', () => {
+  it('does not depend on whether the EventTime is plausible', () => {
     const early = translateToFact(samples.ownerChanged, { receivedAt: '2023-12-26T10:25:22.780Z' })
     expect(early).toMatchObject({ id, timeSource: 'received', occurredAt: '2023-12-26T10:25:22.780Z' })
   })
 
-  it('survives any other way to write the same body', () => {
+  it('is unchanged by any key order or indentation', () => {
     const anything = fc.dictionary(fc.string({ unit: 'grapheme' }), fc.jsonValue({ maxDepth: 4 }))
     fc.assert(
       fc.property(anything, fc.constantFrom(undefined, 1, '\t'), (extra, indent) => {
         const body = withFields(samples.ownerChanged, { Extra: extra })
-        const again = JSON.stringify(turned(body), null, indent)
+        const again = JSON.stringify(reverseKeys(body), null, indent)
         expect(translateToFact(again).id).toBe(translateToFact(body).id)
       }),
       { numRuns: 500 },
     )
   })
 
-  it('and escapes do not touch it', () => {
+  it('is unchanged by Unicode escapes in a value', () => {
     const body = JSON.stringify(withFields(samples.updated, { Extra: 'écrit/ici' }))
-    expect(translateToFact(body.replace('écrit/ici', escaped('écrit/ici'))).id).toBe(translateToFact(body).id)
+    expect(translateToFact(body.replace('écrit/ici', escapeLetters('écrit/ici'))).id).toBe(translateToFact(body).id)
   })
 })
 
 const inside = withFields(JSON.stringify(samples.withInfoFields(samples.created, { EventTime: 1703589922999 })), { EventTime: undefined })
 
-describe('the id that the versions before gave', () => {
-  const formerly = (body: string | object) => translateToFact(body).formerId?.()
+describe('the legacy ID of a callback fact', () => {
+  const legacyId = (body: string | object) => translateToFact(body).formerId?.()
 
-  it('goes by the bytes, as it always did', () => {
-    expect(formerly(samples.ownerChanged)).toBe('e718f19a-d68b-5784-be43-0fce05080490')
-    expect(formerly(`${samples.ownerChanged}\n`)).not.toBe('e718f19a-d68b-5784-be43-0fce05080490')
+  it('depends on the exact bytes of the body', () => {
+    expect(legacyId(samples.ownerChanged)).toBe('e718f19a-d68b-5784-be43-0fce05080490')
+    expect(legacyId(`${samples.ownerChanged}\n`)).not.toBe('e718f19a-d68b-5784-be43-0fce05080490')
   })
 
-  // Given out by the version before, for these very bodies.
+  // These are the legacy IDs of these exact bodies.
   it.each([
     ['at top level', samples.created, '87c7178d-a843-5c3b-8020-40690d9c8a9e'],
     ['inside RoomInfo', inside, '278bdc47-27cf-50d6-b041-7aacecfcc890'],
     ['in both places', samples.withInfoFields(samples.created, { EventTime: 1703589922999 }), '0dff8dfa-a2b0-5102-a0af-41228bda0680'],
-    ['nowhere', withFields(samples.created, { EventTime: undefined }), 'c729b3eb-215f-503d-aad1-f011915d6aec'],
-    ['as null', withFields(samples.created, { EventTime: null }), 'd8f6f684-bd24-5807-aaea-92365958d255'],
+    ['omitted', withFields(samples.created, { EventTime: undefined }), 'c729b3eb-215f-503d-aad1-f011915d6aec'],
+    ['set to null', withFields(samples.created, { EventTime: null }), 'd8f6f684-bd24-5807-aaea-92365958d255'],
     ['in seconds', withFields(samples.ownerChanged, { EventTime: 1795906202 }), '93649b9c-2148-5608-9d9a-276ec818ed78'],
-    ['beside a number beyond 2^53', samples.destroyed, '79d20b11-e2a0-5cfb-ab51-bf8b22b38934'],
-  ])('with an EventTime %s', (_where, body, before) => {
-    expect(formerly(body)).toBe(before)
+    ['next to a number beyond 2^53', samples.destroyed, '79d20b11-e2a0-5cfb-ab51-bf8b22b38934'],
+  ])('keeps its known value with EventTime %s', (_where, body, expectedId) => {
+    expect(legacyId(body)).toBe(expectedId)
   })
 })
 
-it('the hash of the content is that of its canonical text', () => {
+it('computes the content hash from the canonical JSON', () => {
   const body = '{"b":1,"CallbackCommand":"Live.CallbackAfterChangeOwner","RoomId":"r","CurrentOwner_Account":"é"}'
   const canonical = '{"CallbackCommand":"Live.CallbackAfterChangeOwner","CurrentOwner_Account":"é","RoomId":"r","b":1}'
   expect(translateToFact(body).callback.contentSha256).toBe(createHash('sha256').update(canonical).digest('hex'))

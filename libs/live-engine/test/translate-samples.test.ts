@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { translateToFact, translate } from './support/callback.js'
 import * as samples from './support/samples.js'
 
-describe('the documented samples become facts', () => {
-  it('room created', () => {
+describe("the vendor's documented samples", () => {
+  it('translates a create callback to RoomCreated', () => {
     expect(translateToFact(samples.created)).toMatchObject({
       kind: 'fact',
       roomId: 'tandy-test-rest',
@@ -34,7 +34,7 @@ describe('the documented samples become facts', () => {
     })
   })
 
-  it('room updated: the fields as sent, and no others', () => {
+  it('translates an update callback to RoomUpdated with only the fields that were sent', () => {
     expect(translateToFact(samples.updated).fact).toEqual({
       type: 'RoomUpdated',
       data: {
@@ -54,14 +54,14 @@ describe('the documented samples become facts', () => {
     })
   })
 
-  it('owner changed', () => {
+  it('translates an owner change to OwnerChanged', () => {
     expect(translateToFact(samples.ownerChanged).fact).toEqual({
       type: 'OwnerChanged',
       data: { roomId: 'room_id', from: 'user1', to: 'user2' },
     })
   })
 
-  it('room destroyed, with every digit of a bare number as owner', () => {
+  it('translates a destroy callback and keeps every digit of a numeric owner', () => {
     expect(translateToFact(samples.destroyed).fact).toEqual({
       type: 'RoomDestroyed',
       data: {
@@ -90,7 +90,7 @@ describe('the documented samples become facts', () => {
     })
   })
 
-  it('room destroyed as captured in the field: by the platform, without Category and Statistic', () => {
+  it('translates an automatic destroy from production, which has no Category or Statistic', () => {
     const { fact, actor, occurredAt } = translateToFact(samples.destroyedInProduction)
     expect(actor).toEqual({ kind: 'system', id: '@TIM#SYSTEM' })
     expect(occurredAt).toBe('2025-09-04T11:41:01.775Z')
@@ -99,7 +99,7 @@ describe('the documented samples become facts', () => {
     expect(fact.data).not.toHaveProperty('lastInfo.category')
   })
 
-  it('metadata set and deleted', () => {
+  it('translates the callbacks for setting and deleting metadata', () => {
     expect(translateToFact(samples.metadataSet).fact).toEqual({
       type: 'RoomMetadataSet',
       data: { roomId: 'live-room1111', entries: { key1: 'value1', key2: 'value2' } },
@@ -110,20 +110,20 @@ describe('the documented samples become facts', () => {
     })
   })
 
-  it('admins changed', () => {
+  it('translates an admin change to RoomAdminsChanged', () => {
     expect(translateToFact(samples.adminsChanged).fact).toEqual({
       type: 'RoomAdminsChanged',
       data: { roomId: 'room_id', change: 'add', admins: ['user1', 'user2'] },
     })
   })
 
-  it('members are no fact about a room', () => {
+  it('ignores a member callback', () => {
     expect(translate(samples.memberStateChanged)).toEqual({ kind: 'ignored', command: 'Live.CallbackAfterMemberStateChanged' })
   })
 })
 
-describe('the evidence', () => {
-  it('is the body byte for byte, its hash, and where it came from', () => {
+describe('callback evidence', () => {
+  it('contains the exact body, its hash, and the sender', () => {
     const bytes = Buffer.from(`\uFEFF${samples.destroyed}`)
     const { callback } = translateToFact(samples.destroyed, {
       body: bytes,
@@ -143,7 +143,7 @@ describe('the evidence', () => {
     })
   })
 
-  it('leaves out what was not said', () => {
+  it('omits values that were not sent', () => {
     expect(Object.keys(translateToFact(samples.created).callback)).toEqual([
       'command',
       'receivedFrom',

@@ -7,27 +7,27 @@ import { casesOf } from '../../../test/support/random-cases.js'
 
 const { withFields, withInfoFields } = samples
 
-describe('a body without what makes the fact of its command is not recognised, with the reason', () => {
+describe('callbacks with missing or invalid required fields', () => {
   it.each<[string, object, string]>([
-    ['created without RoomInfo', withFields(samples.created, { RoomInfo: undefined, RoomId: 'a' }), 'RoomInfo is required'],
-    ['created with RoomInfo null', withFields(samples.created, { RoomInfo: null, RoomId: 'a' }), 'RoomInfo is required'],
-    ['updated without RoomInfo', withFields(samples.updated, { RoomInfo: '', RoomId: 'a' }), 'RoomInfo is required'],
-    ['RoomInfo is a list', withFields(samples.updated, { RoomInfo: [], RoomId: 'a' }), 'RoomInfo is required'],
-    ['RoomInfo is a number', withFields(samples.created, { RoomInfo: 7, RoomId: 'a' }), 'RoomInfo is required'],
-    ['no room id', withFields(samples.ownerChanged, { RoomId: undefined }), 'RoomId is required'],
-    ['an empty room id', withFields(samples.ownerChanged, { RoomId: '' }), 'RoomId is required'],
-    ['a room id that is no text', withFields(samples.ownerChanged, { RoomId: true }), 'RoomId is required'],
-    ['a room id that is a list', withInfoFields(samples.updated, { RoomId: ['a'] }), 'RoomId is required'],
-    ['a room id with a fraction', withFields(samples.ownerChanged, { RoomId: 1.5 }), 'RoomId is required'],
-    ['a room id of 49 bytes', withFields(samples.ownerChanged, { RoomId: `${'a'.repeat(47)}é` }), 'RoomId must be at most 48 bytes'],
-    ['a room id with a line break', withFields(samples.ownerChanged, { RoomId: 'a\nb' }), 'RoomId must not hold control characters'],
-    ['a room id that is no Unicode', withFields(samples.ownerChanged, { RoomId: 'a\uD800' }), 'RoomId is required'],
-    ['two room ids', withFields(samples.created, { RoomId: 'another' }), 'RoomId and RoomInfo.RoomId differ'],
+    ['a create without RoomInfo', withFields(samples.created, { RoomInfo: undefined, RoomId: 'a' }), 'RoomInfo is required'],
+    ['a create with a null RoomInfo', withFields(samples.created, { RoomInfo: null, RoomId: 'a' }), 'RoomInfo is required'],
+    ['an update without RoomInfo', withFields(samples.updated, { RoomInfo: '', RoomId: 'a' }), 'RoomInfo is required'],
+    ['an array as RoomInfo', withFields(samples.updated, { RoomInfo: [], RoomId: 'a' }), 'RoomInfo is required'],
+    ['a number as RoomInfo', withFields(samples.created, { RoomInfo: 7, RoomId: 'a' }), 'RoomInfo is required'],
+    ['a missing room ID', withFields(samples.ownerChanged, { RoomId: undefined }), 'RoomId is required'],
+    ['an empty room ID', withFields(samples.ownerChanged, { RoomId: '' }), 'RoomId is required'],
+    ['a room ID that is a boolean', withFields(samples.ownerChanged, { RoomId: true }), 'RoomId is required'],
+    ['a room ID that is a list', withInfoFields(samples.updated, { RoomId: ['a'] }), 'RoomId is required'],
+    ['a room ID with a fraction', withFields(samples.ownerChanged, { RoomId: 1.5 }), 'RoomId is required'],
+    ['a room ID of 49 bytes', withFields(samples.ownerChanged, { RoomId: `${'a'.repeat(47)}é` }), 'RoomId must be at most 48 bytes'],
+    ['a room ID with a line break', withFields(samples.ownerChanged, { RoomId: 'a\nb' }), 'RoomId must not hold control characters'],
+    ['a room ID with invalid Unicode', withFields(samples.ownerChanged, { RoomId: 'a\uD800' }), 'RoomId is required'],
+    ['two different room IDs', withFields(samples.created, { RoomId: 'another' }), 'RoomId and RoomInfo.RoomId differ'],
     ['an empty new owner', withFields(samples.ownerChanged, { CurrentOwner_Account: '' }), 'CurrentOwner_Account is required'],
     ['a new owner that is an object', withFields(samples.ownerChanged, { CurrentOwner_Account: {} }), 'CurrentOwner_Account is required'],
     ['a new owner that is true', withFields(samples.ownerChanged, { CurrentOwner_Account: true }), 'CurrentOwner_Account is required'],
-    ['no metadata at all', withFields(samples.metadataSet, { Metadata: undefined }), 'Metadata is required'],
-    ['metadata as a text', withFields(samples.metadataSet, { Metadata: 'a=b' }), 'Metadata is required'],
+    ['missing metadata', withFields(samples.metadataSet, { Metadata: undefined }), 'Metadata is required'],
+    ['metadata as a string', withFields(samples.metadataSet, { Metadata: 'a=b' }), 'Metadata is required'],
     ['metadata as a map', withFields(samples.metadataSet, { Metadata: { a: 'b' } }), 'no entry of Metadata can be read'],
     ['metadata without a key', withFields(samples.metadataSet, { Metadata: [{ Value: 'b' }] }), 'no entry of Metadata can be read'],
     [
@@ -36,35 +36,31 @@ describe('a body without what makes the fact of its command is not recognised, w
       'no entry of Metadata can be read',
     ],
     [
-      'metadata with nothing but values of other types',
+      'metadata with only unreadable entries',
       withFields(samples.metadataSet, { Metadata: [{ Key: 'a', Value: {} }, { Key: 'b', Value: ['c'] }, 'd', null] }),
       'no entry of Metadata can be read',
     ],
-    ['no keys', withFields(samples.metadataDeleted, { Keys: undefined }), 'Keys is required'],
-    ['an empty text as keys', withFields(samples.metadataDeleted, { Keys: '' }), 'Keys is required'],
+    ['missing keys', withFields(samples.metadataDeleted, { Keys: undefined }), 'Keys is required'],
+    ['an empty string as keys', withFields(samples.metadataDeleted, { Keys: '' }), 'Keys is required'],
     ['a key that is an object', withFields(samples.metadataDeleted, { Keys: ['a', {}] }), 'Keys must be a list of texts'],
-    ['a key that is a flag', withFields(samples.metadataDeleted, { Keys: true }), 'Keys must be a list of texts'],
-    ['no admins', withFields(samples.adminsChanged, { Admin_Account: undefined }), 'Admin_Account is required'],
+    ['a key that is a boolean', withFields(samples.metadataDeleted, { Keys: true }), 'Keys must be a list of texts'],
+    ['missing admins', withFields(samples.adminsChanged, { Admin_Account: undefined }), 'Admin_Account is required'],
     [
       'an admin that is an object',
       withFields(samples.adminsChanged, { Admin_Account: ['a', {}] }),
       'Admin_Account must be a list of accounts',
     ],
-    [
-      'an admin that is nobody',
-      withFields(samples.adminsChanged, { Admin_Account: ['a', ''] }),
-      'Admin_Account must be a list of accounts',
-    ],
+    ['an empty admin', withFields(samples.adminsChanged, { Admin_Account: ['a', ''] }), 'Admin_Account must be a list of accounts'],
     ['an admin that is null', withFields(samples.adminsChanged, { Admin_Account: [null] }), 'Admin_Account must be a list of accounts'],
-    ['an unknown change', withFields(samples.adminsChanged, { opType: 'promote' }), 'opType must be add or delete'],
-    ['a change as a number', withFields(samples.adminsChanged, { opType: 1 }), 'opType must be add or delete'],
-    ['no change', withFields(samples.adminsChanged, { opType: undefined }), 'opType must be add or delete'],
-  ])('%s', (_what, body, why) => {
+    ['an unknown opType', withFields(samples.adminsChanged, { opType: 'promote' }), 'opType must be add or delete'],
+    ['a numeric opType', withFields(samples.adminsChanged, { opType: 1 }), 'opType must be add or delete'],
+    ['a missing opType', withFields(samples.adminsChanged, { opType: undefined }), 'opType must be add or delete'],
+  ])('reports %s as unrecognized and gives the reason', (_what, body, why) => {
     const { CallbackCommand: command } = body as { CallbackCommand: string }
     expect(translate(body)).toEqual({ kind: 'unrecognised', command, why })
   })
 
-  it('names every reason once, and no value', () => {
+  it('lists each reason once and includes no values', () => {
     const translated = translate(
       withFields(samples.adminsChanged, { RoomId: { secret: 'sesame' }, Admin_Account: [{ sesame: 1 }], opType: 'sesame' }),
     )
@@ -76,8 +72,8 @@ describe('a body without what makes the fact of its command is not recognised, w
   })
 })
 
-describe('which command it is', () => {
-  it.each([...otherCallbackCommands])('%s is known and no fact about a room', (command) => {
+describe('command classification', () => {
+  it.each([...otherCallbackCommands])('ignores the known command %s, which reports no room fact', (command) => {
     expect(translate({ CallbackCommand: command, RoomId: 7 })).toMatchObject({ kind: 'ignored' })
   })
 
@@ -88,11 +84,11 @@ describe('which command it is', () => {
     'Mic.Other',
     'Room.CallbackAfterDestroyRoom',
     'toString',
-  ])('%s is not known', (command) => {
+  ])('reports the unknown command %s as unrecognized', (command) => {
     expect(translate({ CallbackCommand: command })).toEqual({ kind: 'unrecognised', command, why: 'unknown CallbackCommand' })
   })
 
-  it('is set aside when address and body disagree', () => {
+  it('does not recognize a callback whose query and body name different commands', () => {
     const why = 'the address names another CallbackCommand than the body'
     expect(translate(samples.ownerChanged, { command: 'Live.CallbackAfterDestroyRoom' })).toEqual({
       kind: 'unrecognised',
@@ -103,7 +99,7 @@ describe('which command it is', () => {
     expect(translate(samples.metadataSet, { command: 'Live.CallbackAfterModifyAdmin' })).toMatchObject({ kind: 'unrecognised', why })
   })
 
-  it('is set aside under a harmless name when there is none that could name a stream', () => {
+  it('uses "unnamed" if the command is missing or unsafe in a stream name', () => {
     expect(translate({})).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
     expect(translate({ CallbackCommand: 7 })).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
     expect(translate({ CallbackCommand: '$ce-room\n' })).toMatchObject({ kind: 'unrecognised', command: 'unnamed' })
@@ -111,8 +107,8 @@ describe('which command it is', () => {
   })
 })
 
-describe('metadata keys come from outside', () => {
-  it('so __proto__ is a key like any other, and the last of two counts', () => {
+describe('untrusted metadata keys', () => {
+  it('treats __proto__ as an ordinary key, and keeps the last value of a repeated key', () => {
     const Metadata = [
       { Key: '__proto__', Value: 'x' },
       { Key: 'a', Value: '1' },
@@ -125,8 +121,8 @@ describe('metadata keys come from outside', () => {
   })
 })
 
-describe('whatever comes', () => {
-  it('metadata of any kind survives the way into a fact', () => {
+describe('arbitrary input', () => {
+  it('preserves any metadata keys and values', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }))), (pairs) => {
         const body = withFields(samples.metadataSet, { Metadata: pairs.map(([Key, Value]) => ({ Key, Value })) })
@@ -136,7 +132,7 @@ describe('whatever comes', () => {
     )
   })
 
-  it('any body is translated, ignored or set aside, and never throws', () => {
+  it('classifies any body without throwing', () => {
     const command = fc.constantFrom('Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom', 'Live.CallbackAfterSetMetadata', 'x')
     const names = fc.constantFrom('RoomId', 'RoomInfo', 'EventTime', 'EventType', 'Statistic', 'Metadata', 'Keys', 'Operator_Account')
     fc.assert(

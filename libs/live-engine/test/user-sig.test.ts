@@ -5,8 +5,8 @@ import { readUserSig, signUserSig, verifyUserSig } from '#live-engine/wire'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 const secretKey = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
-const parts = { sdkAppId: 1400000000, identifier: 'administrator', time: 1700000000, expire: 86400 }
-const atStart = parts.time * 1000
+const claims = { sdkAppId: 1400000000, identifier: 'administrator', time: 1700000000, expire: 86400 }
+const atStart = claims.time * 1000
 
 const inflate = (userSig: string): string =>
   inflateSync(Buffer.from(userSig.replaceAll('*', '+').replaceAll('-', '/').replaceAll('_', '='), 'base64')).toString()
@@ -14,13 +14,13 @@ const pack = (content: unknown): string =>
   deflateSync(JSON.stringify(content)).toString('base64').replaceAll('+', '*').replaceAll('/', '-').replaceAll('=', '_')
 
 describe('UserSig', () => {
-  it('is the one of the vector', () => {
-    expect(inflate(signUserSig({ ...parts, secretKey }))).toBe(
+  it('matches the test vector', () => {
+    expect(inflate(signUserSig({ ...claims, secretKey }))).toBe(
       '{"TLS.ver":"2.0","TLS.identifier":"administrator","TLS.sdkappid":1400000000,"TLS.time":1700000000,"TLS.expire":86400,"TLS.sig":"sEqjWEkzp0t7WTGIE8g72iscx5VuMd/rATLUWA6RWjo="}',
     )
   })
 
-  it('needs no escaping in a query, and reads back as what was signed', () => {
+  it('needs no escaping in a query and decodes to the signed claims', () => {
     const account = fc.stringMatching(/^[A-Za-z0-9_-]{1,32}$/)
     const integer = fc.integer({ min: 0, max: 4_000_000_000 })
     fc.assert(
@@ -35,9 +35,9 @@ describe('UserSig', () => {
     )
   })
 
-  it('is refused for each thing that can be wrong with it', () => {
-    const userSig = signUserSig({ ...parts, secretKey })
-    const expected = { secretKey, sdkAppId: parts.sdkAppId, identifier: parts.identifier, now: atStart }
+  it('is rejected for a wrong key, application, or identifier, or for tampered content', () => {
+    const userSig = signUserSig({ ...claims, secretKey })
+    const expected = { secretKey, sdkAppId: claims.sdkAppId, identifier: claims.identifier, now: atStart }
     expect(verifyUserSig(userSig, expected)).toBe('ok')
     expect(verifyUserSig(userSig, { ...expected, secretKey: 'another' })).toBe('bad-signature')
     expect(verifyUserSig(userSig, { ...expected, sdkAppId: 1 })).toBe('sdkappid-mismatch')
@@ -49,29 +49,29 @@ describe('UserSig', () => {
   })
 
   it.each([
-    ['nothing', ''],
-    ['a text with other characters', 'abc def'],
-    ['a text that is not compressed', 'abcdefgh'],
-    ['something else compressed', pack('a text')],
-    ['null', pack(null)],
-    ['another version', pack({ 'TLS.ver': '1.0' })],
+    ['empty', ''],
+    ['a string with invalid characters', 'abc def'],
+    ['not compressed', 'abcdefgh'],
+    ['a compressed JSON string', pack('a text')],
+    ['a compressed null', pack(null)],
+    ['from another version', pack({ 'TLS.ver': '1.0' })],
     [
-      'a number as text',
+      'an object with a number encoded as a string',
       pack({ 'TLS.ver': '2.0', 'TLS.identifier': 'a', 'TLS.sig': '', 'TLS.sdkappid': '1', 'TLS.time': 1, 'TLS.expire': 1 }),
     ],
     [
-      'a userbuf that is no text',
+      'an object with a numeric userbuf',
       pack({ 'TLS.ver': '2.0', 'TLS.identifier': 'a', 'TLS.sig': '', 'TLS.sdkappid': 1, 'TLS.time': 1, 'TLS.expire': 1, 'TLS.userbuf': 1 }),
     ],
     [
-      'something that inflates beyond measure',
+      'a decompression bomb',
       pack({ 'TLS.ver': '2.0', 'TLS.identifier': 'x'.repeat(1_000_000), 'TLS.sig': '', 'TLS.sdkappid': 1, 'TLS.time': 1, 'TLS.expire': 1 }),
     ],
-  ])('is malformed when it is %s', (_what, userSig) => {
+  ])('is malformed if it is %s', (_what, userSig) => {
     expect(verifyUserSig(userSig, { secretKey, sdkAppId: 1, identifier: 'a', now: 0 })).toBe('malformed')
   })
 
-  it('is not signed for a number that is none', () => {
-    expect(() => signUserSig({ ...parts, expire: Number.NaN, secretKey })).toThrow(/expire/)
+  it('cannot be signed with NaN as a claim', () => {
+    expect(() => signUserSig({ ...claims, expire: Number.NaN, secretKey })).toThrow(/expire/)
   })
 })

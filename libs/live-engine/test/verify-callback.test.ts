@@ -5,16 +5,16 @@ import { createCallbackVerifier, signCallback } from '../src/index.js'
 const now = 1_774_546_156_000
 const second = (offset: number): number => now / 1000 + offset
 
-describe('the sender of a callback', () => {
+describe('createCallbackVerifier', () => {
   const verify = createCallbackVerifier({ sdkAppId: 1400000000, callbackTokens: ['token'] })
   const signed = { SdkAppid: '1400000000', RequestTime: String(second(0)), Sign: signCallback('token', second(0)) }
 
-  it('given a query that is signed, in whatever case, then it is believed, and says what the callback is about', () => {
+  it('accepts a signed query with parameter names in any case, and returns its details', () => {
     const upper = Object.fromEntries(Object.entries(signed).map(([name, value]) => [name.toUpperCase(), value]))
-    const said = { ClientIP: '127.0.0.1', optplatform: 'RESTAPI' }
+    const originParams = { ClientIP: '127.0.0.1', optplatform: 'RESTAPI' }
     const sender = { command: 'c', clientIp: '127.0.0.1', optPlatform: 'RESTAPI' }
-    expect(verify({ ...upper, ...said, CallbackCommand: 'c' }, now)).toEqual(sender)
-    expect(verify({ ...signed, ...said, WebhookCommand: 'c' }, now)).toEqual(sender)
+    expect(verify({ ...upper, ...originParams, CallbackCommand: 'c' }, now)).toEqual(sender)
+    expect(verify({ ...signed, ...originParams, WebhookCommand: 'c' }, now)).toEqual(sender)
   })
 
   it.each([
@@ -30,27 +30,27 @@ describe('the sender of a callback', () => {
     [{ ...signed, Sign: '' }, { refused: 'sign-missing' }],
     [{ ...signed, Sign: signCallback('another', second(0)) }, { refused: 'sign-wrong' }],
     [{ ...signed, RequestTime: String(second(-61)) }, { refused: 'sign-stale' }],
-  ])('given %o, then it is refused: %o', (query, refusal) => {
+  ])('rejects %o with %o', (query, refusal) => {
     expect(verify(query, now)).toEqual(refusal)
   })
 
-  it('given no token, then no signature is needed', () => {
+  it('requires no signature if no token is configured', () => {
     expect(createCallbackVerifier({ sdkAppId: 1, callbackTokens: [] })({ SdkAppid: '1' }, now).refused).toBeUndefined()
   })
 })
 
-describe('how long a Sign is taken', () => {
-  it.each([0, 5, 60])('given a clock that is %i s ahead, then it is taken for a minute from when it was first seen', (ahead) => {
-    const isAlive = createReplayWindow()
-    expect([0, 30_000, 60_000].map((ms) => isAlive(second(ahead), now + ms))).toEqual([true, true, true])
-    // Where the clocks agree, the time itself has ended it by then.
-    expect(isAlive(second(ahead), now + 60_001)).toBe(ahead === 0)
+describe('createReplayWindow', () => {
+  it.each([0, 5, 60])('accepts a signature for one minute after it is first seen if the clock of the sender is %i s ahead', (ahead) => {
+    const isWithinWindow = createReplayWindow()
+    expect([0, 30_000, 60_000].map((ms) => isWithinWindow(second(ahead), now + ms))).toEqual([true, true, true])
+    // If the clocks agree, the RequestTime check has already rejected the signature by now.
+    expect(isWithinWindow(second(ahead), now + 60_001)).toBe(ahead === 0)
   })
 
-  it('given a clock that is always ahead, then every new time is taken, for hours', () => {
-    const isAlive = createReplayWindow()
+  it('keeps accepting new signatures for hours from a sender whose clock is always ahead', () => {
+    const isWithinWindow = createReplayWindow()
     for (let passed = 0; passed < 10_000; passed += 1) {
-      expect(isAlive(second(passed + 59), now + passed * 1000)).toBe(true)
+      expect(isWithinWindow(second(passed + 59), now + passed * 1000)).toBe(true)
     }
   })
 })

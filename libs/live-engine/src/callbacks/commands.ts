@@ -8,81 +8,79 @@ type RoomCommand = (typeof callbackCommands)[keyof typeof callbackCommands]
 
 export interface UnrecognizedCallback {
   readonly kind: 'unrecognised'
-  /** Harmless as part of a stream's name; `unnamed` where the callback's own is not. */
+  /** The command, which is safe to use in a stream name. `unnamed` if the callback's command is missing or unsafe. */
   readonly command: string
-  /** Names fields, never values. */
+  /** Why the callback was not recognized. The text names fields but never includes their values. */
   readonly why: string
 }
 
-/** `other` = a command that states no fact about a room: of the vendor's list, or one that shall be kept. */
-type Dispatched = { readonly kind: 'room'; readonly command: RoomCommand } | { readonly kind: 'other'; readonly command: string }
+/** `other` is a command that reports no room fact but is either a known vendor command or configured to be kept. */
+type ClassifiedCallback = { readonly kind: 'room'; readonly command: RoomCommand } | { readonly kind: 'other'; readonly command: string }
 
 /**
- * Finds out what a callback is about. The body's word counts; the address may differ from it only where the vendor's
- * pages do (trtc 64424, 68223).
- * @param addressed the command in the query; may be missing, as may the one in the body.
- * @param said the command in the body.
- * @param keep commands that shall be kept, whether they are known here or not: the vendor goes on adding some.
+ * Determines a callback's command. The command in the body takes precedence. The query may name a different one only in the cases that
+ * the vendor documents (trtc 64424, 68223). Either command may be missing.
+ * @param keep commands to keep even if this library does not know them, because the vendor keeps adding new ones
  */
 export const classifyCallback = (
-  addressed: string | undefined,
-  said: string | undefined,
+  queryCommand: string | undefined,
+  bodyCommand: string | undefined,
   body: VendorObject,
   keep: readonly string[],
-): Dispatched | UnrecognizedCallback => {
-  const command = canonical(said || addressed || '', said, body)
+): ClassifiedCallback | UnrecognizedCallback => {
+  const command = resolveCommand(bodyCommand || queryCommand || '', bodyCommand, body)
   if (command === '') {
     return toUnrecognizedCallback(command, 'CallbackCommand is required')
   }
-  if (addressed && canonical(addressed, said, body) !== command) {
+  if (queryCommand && resolveCommand(queryCommand, bodyCommand, body) !== command) {
     return toUnrecognizedCallback(command, 'the address names another CallbackCommand than the body')
   }
   if (isRoomCommand(command)) {
     return { kind: 'room', command }
   }
-  if (others.has(command) || (includesCommand(keep, command) && isStreamName(command))) {
+  if (knownOtherCommands.has(command) || (includesCommand(keep, command) && isSafeInStreamName(command))) {
     return { kind: 'other', command }
   }
   return toUnrecognizedCallback(command, 'unknown CallbackCommand')
 }
 
-/** True if the list has the command, under either of the vendor's two names for it. */
+/** Returns true if the list contains the canonical command or one of its aliases. */
 export const includesCommand = (names: readonly string[], command: string): boolean =>
   names.some((name) => toCanonicalCommand(name) === command)
 
-/** One name for what the vendor calls by two. */
-const canonical = (command: string, said: string | undefined, body: VendorObject): string => {
+/** Resolves aliases, and the ambiguity between the two metadata commands, to one canonical command. */
+const resolveCommand = (command: string, bodyCommand: string | undefined, body: VendorObject): string => {
   const { metadataSet, metadataDeleted } = callbackCommands
   if (command !== metadataSet && command !== metadataDeleted) {
     return toCanonicalCommand(command)
   }
-  // The page of the delete names the command of the set in its address; the body distinguishes the two.
-  if (isSent(body['Keys']) !== isSent(body['Metadata'])) {
-    return isSent(body['Keys']) ? metadataDeleted : metadataSet
+  // The vendor's page for the delete callback shows the set command in the URL, so only the body can tell the two apart.
+  if (isPresent(body['Keys']) !== isPresent(body['Metadata'])) {
+    return isPresent(body['Keys']) ? metadataDeleted : metadataSet
   }
-  return said === metadataDeleted ? metadataDeleted : metadataSet
+  return bodyCommand === metadataDeleted ? metadataDeleted : metadataSet
 }
 
-const isSent = (value: unknown): boolean => value !== undefined && value !== null
+const isPresent = (value: unknown): boolean => value !== undefined && value !== null
 
 const isRoomCommand = (command: string): command is RoomCommand => Object.hasOwn(factReaders, command)
 
-const others: ReadonlySet<string> = new Set(otherCallbackCommands)
+const knownOtherCommands: ReadonlySet<string> = new Set(otherCallbackCommands)
 
-/** A quarantined callback goes to a stream named after its command, so the name must be harmless. */
-const isStreamName = (command: string): boolean => /^[\w.-]{1,100}$/.test(command)
+/** A quarantined callback is stored in a stream named after its command, so the command must be safe in a stream name. */
+const isSafeInStreamName = (command: string): boolean => /^[\w.-]{1,100}$/.test(command)
 
 export const toUnrecognizedCallback = (command: string | undefined, why: string): UnrecognizedCallback => ({
   kind: 'unrecognised',
-  command: command !== undefined && isStreamName(command) ? command : 'unnamed',
+  command: command !== undefined && isSafeInStreamName(command) ? command : 'unnamed',
   why,
 })
 
-/** Undefined after a problem; a fact that was read beside a problem is not to be used. */
-type ReadFact = (body: FieldReader, info: FieldReader, roomId: string) => Fact | undefined
+/** Returns undefined if a required field is unusable. Callers must also discard the fact if `body.problems` is not empty. */
+type FactReader = (body: FieldReader, info: FieldReader, roomId: string) => Fact | undefined
 
-/** How the body of each command becomes a fact (trtc 64422, 67938, 72553, 64423, 68222, 68223, 72554). */
-export const factReaders: Readonly<Record<RoomCommand, ReadFact>> = {
+/** Converts the body of each room callback to a fact (trtc 64422, 67938, 72553, 64423, 68222, 68223, 72554). */
+export const factReaders: Readonly<Record<RoomCommand, FactReader>> = {
   [callbackCommands.created]: (body, info, roomId) => {
     if (!info.present) {
       return body.addProblem('RoomInfo is required')
@@ -100,14 +98,14 @@ export const factReaders: Readonly<Record<RoomCommand, ReadFact>> = {
     }
     return { type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } }
   },
-  // Editions of 2024 have no RoomInfo, those before 2025-11 no Statistic. That the room is gone is sure also where nothing says why.
+  // The 2024 API has no RoomInfo, and versions before 2025-11 have no Statistic. The room is destroyed even if no cause is given.
   [callbackCommands.destroyed]: (body, info, roomId) => {
     const cause = body.text('EventType') || null
     const statistics = readStatistics(body.object('Statistic'))
     const lastInfo = readLastInfo(info)
     return { type: 'RoomDestroyed', data: { roomId, cause, ...(statistics && { statistics }), ...(lastInfo && { lastInfo }) } }
   },
-  // A key that comes twice holds what came last. `fromEntries` makes even `__proto__` a key of its own.
+  // If a key is repeated, the last value wins. `fromEntries` stores even `__proto__` as an own property.
   [callbackCommands.metadataSet]: (body, _info, roomId) => {
     const list = body.objects('Metadata')
     if (!list) {
@@ -123,7 +121,7 @@ export const factReaders: Readonly<Record<RoomCommand, ReadFact>> = {
     const keys = body.requiredStrings('Keys')
     return keys && { type: 'RoomMetadataDeleted', data: { roomId, keys } }
   },
-  // The callback's page writes `opType`, the command's `OpType`; either will do, and so will any case of what it says.
+  // The vendor documents `opType` for the callback and `OpType` for the REST command. Accept both, with a value in any letter case.
   [callbackCommands.adminsChanged]: (body, _info, roomId) => {
     const admins = body.requiredAccounts('Admin_Account')
     const change = (body.text('opType') ?? body.text('OpType'))?.toLowerCase()
@@ -143,11 +141,11 @@ const readLastInfo = (info: FieldReader) => {
   return { ...readRoomInfo(info), ...(owner !== undefined && { owner }), ...(viewCount !== undefined && { viewCount }) }
 }
 
-/** Documented as a text. A flag or a number with a fraction can mean one thing only, and is kept as it is written. */
+/** Metadata values are documented as strings. Booleans and numbers are unambiguous, so they are converted to strings. */
 const toMetadataValue = (value: unknown): string | undefined =>
   typeof value === 'boolean' || typeof value === 'number' ? String(value) : toStringOrDigits(value)
 
-/** Each entry stands for itself: one that cannot be read does not make the others untrue. */
+/** Reads one metadata entry. An unreadable entry is ignored and does not invalidate the others. */
 const readEntry = (entry: FieldReader): readonly [readonly [string, string]] | undefined => {
   if (!entry.present) {
     return undefined

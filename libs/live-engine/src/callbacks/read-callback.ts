@@ -10,42 +10,44 @@ import { classifyCallback, includesCommand, factReaders, toUnrecognizedCallback,
 import type { VerifiedSender } from '../wire/callback-sign.js'
 
 export interface CallbackFact extends IncomingFact {
-  /** Fields that were left out since their value was of the wrong type, by the vendor's names. */
+  /** The vendor's names of the fields that were ignored because their values had the wrong type. */
   readonly ignored: readonly string[]
   readonly callback: CallbackEvidence
 }
 
 export type ParsedCallback =
   | { readonly kind: 'fact'; readonly fact: CallbackFact }
-  /** The vendor's, but no fact about a room. */
+  /** A known vendor command that reports no room fact. */
   | { readonly kind: 'ignored'; readonly command: string }
-  /** The same, of a command that shall be kept. */
+  /** A command that reports no room fact but is configured to be kept. */
   | { readonly kind: 'kept'; readonly command: string; readonly callback: CallbackEvidence }
-  /** Unknown, or not what its command promises. */
+  /** An unknown command, or a body that does not match its command. */
   | (UnrecognizedCallback & { readonly callback: CallbackEvidence })
-  | { readonly kind: 'refused'; readonly why: InvalidJson['problem'] | typeof withoutTime }
+  | { readonly kind: 'refused'; readonly why: InvalidJson['problem'] | typeof missingTimeReason }
 
-/** Of an imported callback: the time of the import says nothing of when it happened. */
-const withoutTime = 'without a time that can be believed (EventTime, of a create also CreateTime), and receivedAt is not given'
+/** Why an imported callback without a usable time is rejected. The time of the import says nothing about when the event happened. */
+const missingTimeReason =
+  'without a time: it needs a plausible EventTime (or CreateTime, for a create callback), or the line needs receivedAt'
 
 export interface CallbackReaderOptions {
   readonly sdkAppId: number
-  /** The account that our own calls are made with. */
+  /** The admin account that this service uses for its own vendor calls. */
   readonly adminAccount: string
-  /** Vendor commands that are no room facts and shall be kept all the same. */
+  /** Vendor commands to keep even though they report no room fact. */
   readonly keep?: readonly string[]
-  /** Checks whether a claimed time can be true (RFC 3339, both). */
+  /** Checks whether the time that a callback claims is plausible. Both arguments are RFC 3339 timestamps. */
   readonly isPlausible: (claimed: string, receivedAt: string) => boolean
 }
 
 /**
- * Reads callbacks of the vendor as facts. Takes every form that the vendor's pages and captures show, leaves out side values that
- * cannot be read, and says of anything else why it is not recognised; fields it does not know are no reason.
- * @returns takes a callback and the time (RFC 3339)
+ * Creates a parser that turns vendor callbacks into facts. It accepts every variant found in the vendor's documentation and in
+ * captured traffic. Unknown fields and unreadable optional values are ignored. For anything else, the result says why the callback was
+ * not recognized.
+ * @returns a function that takes a callback and the current time (RFC 3339)
  */
 export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlausible }: CallbackReaderOptions) => {
-  return (sent: RawCallback, now: string): ParsedCallback => {
-    const text = typeof sent.body === 'string' ? sent.body : decodeUtf8(sent.body)
+  return (raw: RawCallback, now: string): ParsedCallback => {
+    const text = typeof raw.body === 'string' ? raw.body : decodeUtf8(raw.body)
     if (text === undefined) {
       return { kind: 'refused', why: 'not valid UTF-8' }
     }
@@ -53,58 +55,58 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
     if (!parsed.ok && !parsed.isJson) {
       return { kind: 'refused', why: parsed.problem }
     }
-    const withEvidence = <Aside extends { readonly command: string }>(aside: Aside) => ({
-      ...aside,
-      callback: toCallbackEvidence(sent, text, aside.command, parsed.value),
+    const withEvidence = <Result extends { readonly command: string }>(result: Result) => ({
+      ...result,
+      callback: toCallbackEvidence(raw, text, result.command, parsed.value),
     })
     if (!parsed.ok) {
-      return withEvidence(toUnrecognizedCallback(sent.command, parsed.problem))
+      return withEvidence(toUnrecognizedCallback(raw.command, parsed.problem))
     }
 
     const body = new FieldReader(parsed.value)
-    const dispatched = classifyCallback(sent.command, body.text('CallbackCommand'), parsed.value, keep)
-    if (dispatched.kind === 'unrecognised') {
-      return withEvidence(dispatched)
+    const classified = classifyCallback(raw.command, body.text('CallbackCommand'), parsed.value, keep)
+    if (classified.kind === 'unrecognised') {
+      return withEvidence(classified)
     }
-    const { command } = dispatched
-    if (dispatched.kind === 'other') {
+    const { command } = classified
+    if (classified.kind === 'other') {
       return includesCommand(keep, command) ? withEvidence({ kind: 'kept' as const, command }) : { kind: 'ignored', command }
     }
 
     const info = body.object('RoomInfo')
     const roomId = readRoomId(body, info)
-    const live = sent.receivedFrom === importSource ? undefined : now
-    const receivedAt = sent.receivedAt === undefined ? live : new Date(sent.receivedAt).toISOString()
+    const defaultReceivedAt = raw.receivedFrom === importSource ? undefined : now
+    const receivedAt = raw.receivedAt === undefined ? defaultReceivedAt : new Date(raw.receivedAt).toISOString()
     const isCreate = command === callbackCommands.created
-    const moment = readOccurrenceTime(body, info, { isCreate, now, receivedAt, isPlausible })
-    const actor = readActor(body.account('Operator_Account'), sent.optPlatform, adminAccount)
-    const fact = factReaders[dispatched.command](body, info, roomId ?? '')
+    const occurrence = readOccurrenceTime(body, info, { isCreate, now, receivedAt, isPlausible })
+    const actor = readActor(body.account('Operator_Account'), raw.optPlatform, adminAccount)
+    const fact = factReaders[classified.command](body, info, roomId ?? '')
     if (roomId === undefined || fact === undefined || body.problems.size > 0) {
       return withEvidence(toUnrecognizedCallback(command, [...body.problems].join('; ')))
     }
-    if (!moment) {
-      return { kind: 'refused', why: withoutTime }
+    if (!occurrence) {
+      return { kind: 'refused', why: missingTimeReason }
     }
-    const callback = toCallbackEvidence(sent, text, command, parsed.value)
+    const callback = toCallbackEvidence(raw, text, command, parsed.value)
     const ids = computeCallbackIds({ sdkAppId, command, roomId, body: parsed.value, callback })
     const ours = actor.kind === 'apiClient' && actor.id === adminAccount
-    return { kind: 'fact', fact: { ...ids, fact, ...moment, ignored: [...body.ignored], source: 'callback', actor, ours, callback } }
+    return { kind: 'fact', fact: { ...ids, fact, ...occurrence, ignored: [...body.ignored], source: 'callback', actor, ours, callback } }
   }
 }
 export type CallbackReader = ReturnType<typeof createCallbackReader>
 
 /**
- * The room id, at top level or in RoomInfo, depending on the command and the edition. A bare number is its digits.
- * Undefined after a problem: without it the fact belongs to no room.
+ * Reads the room ID, which is at the top level or in RoomInfo, depending on the command and the API version. A number is converted to
+ * a string. Returns undefined and records a problem if there is no valid ID.
  */
 const readRoomId = (body: FieldReader, info: FieldReader): string | undefined => {
-  const outer = body.account('RoomId')
-  const inner = info.account('RoomId')
-  const roomId = outer ?? inner
+  const topLevelId = body.account('RoomId')
+  const nestedId = info.account('RoomId')
+  const roomId = topLevelId ?? nestedId
   if (roomId === undefined) {
     return body.addProblem('RoomId is required')
   }
-  if (inner !== undefined && inner !== roomId) {
+  if (nestedId !== undefined && nestedId !== roomId) {
     return body.addProblem('RoomId and RoomInfo.RoomId differ')
   }
   if (Buffer.byteLength(roomId) > vendorLimits.roomIdBytes) {
@@ -114,8 +116,9 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
 }
 
 /**
- * The actor. The platform names itself `@TIM#SYSTEM`; a call over REST says so in `OptPlatform`. Some callbacks lack that, or say
- * `Unknown` (tc 647/64412): there our own admin account is taken to be us, since nothing else should use it.
+ * Determines who caused the event. The vendor's own actions have the operator `@TIM#SYSTEM`, and `OptPlatform` identifies REST calls.
+ * Some callbacks omit `OptPlatform` or send `Unknown` (tc 647/64412). In that case, our admin account is assumed to be this service,
+ * because nothing else should use it.
  */
 const readActor = (operator: string | undefined, optPlatform: string | undefined, adminAccount: string): Actor => {
   if (operator === undefined) {
@@ -129,55 +132,50 @@ const readActor = (operator: string | undefined, optPlatform: string | undefined
   return { kind: platform === restPlatform || isOurs ? 'apiClient' : 'account', id: operator }
 }
 
-/** `receivedFrom` of a callback that was backfilled: without a `receivedAt`, nobody knows when it was received. */
+/** The `receivedFrom` value of an imported callback. Unless it has a `receivedAt`, its original receipt time is unknown. */
 export const importSource = 'import'
 
-/** A callback whose sender has been checked. What is kept of one (`CallbackEvidence`) is one as well: it can be read again. */
+/** A callback whose sender has been verified. Stored `CallbackEvidence` also fits this type, so it can be parsed again. */
 export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
-  /** The address that sent it, or `imported`. */
+  /** The sender's IP address, or `importSource`. */
   readonly receivedFrom: string
-  /** RFC 3339, of one that was received before now: it is kept with it. */
+  /** The original receipt time (RFC 3339) of a callback that was received earlier. It is stored with the callback. */
   readonly receivedAt?: string | undefined
-  /** As it was received: bytes, or their text. */
+  /** The body exactly as received. */
   readonly body: string | Uint8Array
-  /** The request as received, kept if it is to be passed on. */
+  /** The original request, which is stored only if the callback will be forwarded. */
   readonly request?: CallbackRequest | undefined
 }
 
 /**
- * The stored part of a callback: its sender, and its body byte for byte.
- * @param text the body's, with its byte order mark: that is part of what was received.
- * @param command what it is about. The command of its address goes first: read again, it must be read as it was the first time.
- * @param content the body as parsed; undefined where it cannot be read in one way only.
+ * Builds the stored form of a callback: its sender and its body, byte for byte.
+ * @param text the decoded body, including any byte order mark that was received
+ * @param command used only if the query named no command. Storing the query's command makes a second parse give the same result.
+ * @param content the parsed body, or undefined if it cannot be parsed unambiguously
  */
-export const toCallbackEvidence = (
-  sent: RawCallback,
-  text: string,
-  command: string,
-  content: VendorJson | undefined,
-): CallbackEvidence => ({
-  command: sent.command || command,
-  ...(sent.clientIp !== undefined && { clientIp: sent.clientIp }),
-  ...(sent.optPlatform !== undefined && { optPlatform: sent.optPlatform }),
-  receivedFrom: sent.receivedFrom,
-  bodySha256: hash('sha256', sent.body, 'hex'),
+export const toCallbackEvidence = (raw: RawCallback, text: string, command: string, content: VendorJson | undefined): CallbackEvidence => ({
+  command: raw.command || command,
+  ...(raw.clientIp !== undefined && { clientIp: raw.clientIp }),
+  ...(raw.optPlatform !== undefined && { optPlatform: raw.optPlatform }),
+  receivedFrom: raw.receivedFrom,
+  bodySha256: hash('sha256', raw.body, 'hex'),
   ...(content !== undefined && { contentSha256: hashContent(content) }),
   body: text,
-  ...(sent.request !== undefined && { request: sent.request }),
-  ...(sent.receivedAt !== undefined && { receivedAt: sent.receivedAt }),
+  ...(raw.request !== undefined && { request: raw.request }),
+  ...(raw.receivedAt !== undefined && { receivedAt: raw.receivedAt }),
 })
 
 /**
- * SHA-256 (hex) of what a body says, whatever the order of its keys, its white space and its escapes: written by another
- * serialiser it is the same callback. Never to change, or callbacks that come again would count as new ones.
+ * Returns the SHA-256 (hex) of a body's content, regardless of key order, whitespace, and escapes, so that a reserialized callback has
+ * the same hash. This must never change, or redelivered callbacks would be recorded as new.
  */
 const hashContent = (content: VendorJson): string => hash('sha256', stringify(content), 'hex')
 
-/** Of event ids that come from callbacks. Never to change: a callback that comes again must get the id it had. */
+/** The UUID namespace of event IDs derived from callbacks. It must never change, because a redelivered callback must get the same ID. */
 const callbackNamespace = Buffer.from('7d4b6c0e2f0a4e579c615a1d0f3b8e92', 'hex')
 
-/** UUIDv5 (RFC 9562), as the package `uuid` makes it in ten times the time: each callback needs one. */
-const uuidOf = (name: string): string => {
+/** Computes a UUIDv5 (RFC 9562). Every callback needs one, and the `uuid` package takes ten times as long for the same result. */
+const computeUuidV5 = (name: string): string => {
   const hex = hash('sha1', Buffer.concat([callbackNamespace, Buffer.from(name)]), 'hex')
   const variant = '89ab'[Number.parseInt(hex[16]!, 16) & 3]!
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-5${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20, 32)}`
@@ -192,35 +190,42 @@ export interface CallbackIdentity {
 }
 
 /**
- * The id of a callback's fact, the same for every delivery of it, and the one that it had before bodies were compared by
- * their content: a callback that was recorded then may come again now.
+ * Computes the event ID of a callback's fact, which is the same for every delivery. `formerId` computes the legacy ID, which is based
+ * on the raw body instead of its content. A callback that was recorded under a legacy ID may still be redelivered.
  */
 export const computeCallbackIds = ({ sdkAppId, command, roomId, body, callback }: CallbackIdentity) => {
-  const idOf = (...what: readonly (string | number | null | undefined)[]): string =>
-    uuidOf(JSON.stringify([sdkAppId, command, roomId, ...what]))
+  const computeId = (...parts: readonly (string | number | null | undefined)[]): string =>
+    computeUuidV5(JSON.stringify([sdkAppId, command, roomId, ...parts]))
   return {
-    id: idOf(eventTimeOf(body), callback.contentSha256),
-    formerId: () => idOf(formerEventTime(body), callback.bodySha256),
+    id: computeId(readEventTimeForId(body), callback.contentSha256),
+    formerId: () => computeId(readLegacyEventTime(body), callback.bodySha256),
   }
 }
 
 /**
- * EventTime as it goes into an id: whole seconds or milliseconds, bare or as digits. Never to change, or a callback of which more is
- * understood since would count as a new one. Its content is in the id anyway.
+ * Reads EventTime for the event ID: whole seconds or milliseconds, as a number or a string of digits. This must never change, even if
+ * the parser learns more time formats, or redelivered callbacks would be recorded as new. The ID covers the whole content anyway.
  */
-const eventTimeOf = (body: VendorObject): number | null => {
-  const toMs = (sent: VendorJson | undefined): number | null => {
-    const time = Math.min(typeof sent === 'string' && /^\d+$/.test(sent) ? Number(sent) : typeof sent === 'number' ? sent : NaN, latest)
-    return Number.isInteger(time) && time > 0 ? time * (time < 1e11 ? 1000 : 1) : null
+const readEventTimeForId = (body: VendorObject): number | null => {
+  const toMs = (value: VendorJson | undefined): number | null => {
+    const isDigits = typeof value === 'string' && /^\d+$/.test(value)
+    if (typeof value !== 'number' && !isDigits) {
+      return null
+    }
+    const time = Math.min(Number(value), maxTimeMs)
+    if (!Number.isInteger(time) || time <= 0) {
+      return null
+    }
+    return time < 1e11 ? time * 1000 : time
   }
-  return toMs(body['EventTime']) ?? toMs(infoOf(body)['EventTime'])
+  return toMs(body['EventTime']) ?? toMs(getRoomInfo(body)['EventTime'])
 }
-const latest = Date.parse('9999-12-31T23:59:59.999Z')
+const maxTimeMs = Date.parse('9999-12-31T23:59:59.999Z')
 
-const infoOf = ({ RoomInfo: info }: VendorObject): VendorObject => (isObject(info) ? (info as VendorObject) : {})
+const getRoomInfo = ({ RoomInfo: info }: VendorObject): VendorObject => (isObject(info) ? (info as VendorObject) : {})
 
-/** EventTime as the versions before took it: a positive integer written as a number, in whatever unit. */
-const formerEventTime = (body: VendorObject): number | null => {
-  const sent = body['EventTime'] ?? infoOf(body)['EventTime']
-  return typeof sent === 'number' && Number.isSafeInteger(sent) && sent > 0 ? sent : null
+/** Reads EventTime for the legacy ID: a positive integer in any unit, accepted only as a JSON number. */
+const readLegacyEventTime = (body: VendorObject): number | null => {
+  const time = body['EventTime'] ?? getRoomInfo(body)['EventTime']
+  return typeof time === 'number' && Number.isSafeInteger(time) && time > 0 ? time : null
 }

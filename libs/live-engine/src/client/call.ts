@@ -14,99 +14,106 @@ const maxThrottledRetries = 3
 const maxReadRetries = 2
 
 /**
- * The attempts that a call has left. Only reads are repeated when their outcome is unknown: a write that may have been done is never sent
- * twice. A call that the vendor refused undone (throttled, signature) may be sent again in either case.
+ * Returns the number of retries that a call may use. Only reads are retried after an unknown outcome, because a write that may have
+ * taken effect must never be sent twice. Both reads and writes are retried if the vendor did nothing (throttling or a rejected
+ * signature).
  */
-const newRetryBudget = (isRead: boolean) => ({ throttled: maxThrottledRetries, unknown: isRead ? maxReadRetries : 0, renewals: 1 })
+const createRetryBudget = (isRead: boolean) => ({ throttled: maxThrottledRetries, unknown: isRead ? maxReadRetries : 0, renewals: 1 })
 
-/** The next step after an answer: try again after so many milliseconds, perhaps with a new UserSig; undefined: give up. */
-const nextTry = (
+/**
+ * Decides whether to retry, and deducts the retry from the budget. Returns the delay and whether to renew the UserSig, or undefined to
+ * give up.
+ */
+const planRetry = (
   { outcome, vendor }: VendorResult,
-  left: ReturnType<typeof newRetryBudget>,
+  budget: ReturnType<typeof createRetryBudget>,
 ): { readonly waitMs: number; readonly renew?: true } | undefined => {
   const code = vendor?.errorCode ?? 0
-  if (outcome === 'unknown' && (left.unknown -= 1) >= 0) {
-    return { waitMs: withJitter(backoffDelay(maxReadRetries - left.unknown, { initialMs: 100 })) }
+  if (outcome === 'unknown' && (budget.unknown -= 1) >= 0) {
+    return { waitMs: withJitter(backoffDelay(maxReadRetries - budget.unknown, { initialMs: 100 })) }
   }
-  if (outcome === 'throttled' && (left.throttled -= 1) >= 0) {
-    return { waitMs: throttledWait(code, backoffDelay(maxThrottledRetries - left.throttled, { initialMs: 200 })) }
+  if (outcome === 'throttled' && (budget.throttled -= 1) >= 0) {
+    return { waitMs: getThrottledDelay(code, backoffDelay(maxThrottledRetries - budget.throttled, { initialMs: 200 })) }
   }
-  const isOfSignature = outcome === 'configuration' && ['resign', 'ambiguous'].includes(classifyErrorCode(code))
-  return isOfSignature && (left.renewals -= 1) >= 0 ? { waitMs: 0, renew: true } : undefined
+  const isSignatureError = outcome === 'configuration' && ['resign', 'ambiguous'].includes(classifyErrorCode(code))
+  return isSignatureError && (budget.renewals -= 1) >= 0 ? { waitMs: 0, renew: true } : undefined
 }
 
-/** One room id may be created once a second (100012); a UserSig that was refused too often is barred for a minute (70050). */
-const throttledWait = (code: number, usual: number): number => {
+/** A room ID can be created once per second (100012). A UserSig that was rejected too often is blocked for a minute (70050). */
+const getThrottledDelay = (code: number, defaultDelayMs: number): number => {
   if (code === vendorErrorCodes.userSigRefusedTooOften) {
     return 60_000
   }
-  return withJitter(code === vendorErrorCodes.createdTooOften ? Math.max(1000, usual) : usual)
+  return withJitter(code === vendorErrorCodes.createdTooOften ? Math.max(1000, defaultDelayMs) : defaultDelayMs)
 }
 
-/** Up to a quarter more, so that callers who were turned away together do not come back together. */
+/** Adds up to 25%, so that calls that were throttled together do not all retry at the same time. */
 const withJitter = (ms: number): number => ms * (1 + Math.random() / 4)
 
 export interface LiveEngineSettings {
-  /** For example `https://adminapisgp.im.qcloud.com`; the host depends on the application's region (trtc 63398). */
+  /** For example, `https://adminapisgp.im.qcloud.com`. The host depends on the application's region (trtc 63398). */
   readonly baseUrl: string
   readonly sdkAppId: number
   readonly adminAccount: string
   readonly secretKey: string
-  /** For one answer, and until the last repetition of a call begins; the vendor itself takes up to 3000. */
+  /** The timeout for one response, and the deadline for starting a retry. The vendor itself can take up to 3000 ms. */
   readonly timeoutMs: number
-  /** Calls a second that may be made of each API; 200 by default, as the vendor allows an application (trtc 63398). */
+  /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (trtc 63398). */
   readonly rateLimit?: number
-  /** Unix milliseconds; the clock that UserSigs are dated by. */
+  /** The clock for UserSig timestamps, in Unix milliseconds. */
   readonly now?: () => number
-  /** Called with every answer to a call, or the lack of one, and the milliseconds that it took; repetitions count. */
-  readonly onAttempt?: (command: string, outcome: VendorResult['outcome'], tookMs: number) => void
-  /** Called for every call that was not made. */
+  /** Called after every attempt, including retries and attempts that got no response. */
+  readonly onAttempt?: (command: string, outcome: VendorResult['outcome'], durationMs: number) => void
+  /** Called for every call that was not sent. */
   readonly onNotSent?: (command: string, cause: 'busy' | 'away') => void
-  /** Called with what is wrong with the configuration: for each code at most once a minute. */
+  /** Called when the vendor reports a configuration error, at most once per minute for each error code. */
   readonly onConfigurationFault?: (fault: ConfigurationFault) => void
 }
 
 interface CallOptions {
   readonly isRead: boolean
-  /** Lets the others go first. */
+  /** Gives the call a lower priority than foreground calls. */
   readonly background?: boolean
-  /** The place that was given to this call; without one it asks for its own. */
+  /** A permit that was reserved in advance. Without one, the call reserves its own. */
   readonly permit?: CallPermit | undefined
 }
 
-/** Milliseconds that a call may wait for its turn: after that its caller has given up. */
+/** The longest time that a call may wait in the rate limiter's queue. After that, its caller has given up. */
 export const maxQueueMs = 2000
-/** Milliseconds that a call waits to hear whether the vendor is back. */
+/** The longest time that a call waits for the circuit breaker's probe. */
 const maxProbeMs = 2000
-/** The vendor's own limit on pages of the list (trtc 63405); on all others that we call it is 200. */
-const listPerSecond = 10
-/** A day: the least that the vendor recommends (trtc 69883). */
-const userSigSeconds = 86_400
-/** A room that does not exist: read where it only matters whether an answer comes. */
-const noRoom = { RoomId: 'room-ledger-health' }
+/** The vendor's rate limit for `get_room_list` (trtc 63405). All other APIs that we call allow 200 calls per second. */
+const listCallsPerSecond = 10
+/** One day, the shortest UserSig lifetime that the vendor recommends (trtc 69883). */
+const userSigLifetimeSeconds = 86_400
+/** The probe reads a nonexistent room, because it only needs to know whether the vendor responds. */
+const probeBody = { RoomId: 'room-ledger-health' }
 
 export type VendorCaller = ReturnType<typeof createVendorCaller>
 
-/** @throws TypeError when `baseUrl` is no URL. */
+/**
+ * Creates the layer that signs, rate-limits, and retries vendor calls.
+ * @throws TypeError if `baseUrl` is not a URL
+ */
 export const createVendorCaller = (settings: LiveEngineSettings) => {
   const { sdkAppId, adminAccount, secretKey, timeoutMs, rateLimit = 200, now = Date.now } = settings
   const transport = createTransport(settings.baseUrl, timeoutMs)
   const faults = createConfigurationFaultTracker(settings.onConfigurationFault, now)
   const breaker = createCircuitBreaker()
   const limiters = new Map<string, ReturnType<typeof createRateLimiter>>()
-  const cut = new AbortController()
+  const shutdownController = new AbortController()
   let inFlight = 0
   let lastFailure: CallFailure | undefined
-  let signed: { readonly time: number; readonly userSig: string } | undefined
+  let cachedSig: { readonly time: number; readonly userSig: string } | undefined
 
-  /** The vendor lets a UserSig be used until it expires (trtc 63398): it is kept for half of its life. */
+  /** A UserSig can be reused until it expires (trtc 63398), so it is cached for half of its lifetime. */
   const currentUserSig = (): string => {
     const time = Math.floor(now() / 1000)
-    // A clock that was set back would make it look issued in the future.
-    if (!signed || time < signed.time || time - signed.time >= userSigSeconds / 2) {
-      signed = { time, userSig: signUserSig({ sdkAppId, identifier: adminAccount, secretKey, time, expire: userSigSeconds }) }
+    // Also renew it if the clock was set back, because it would appear to be issued in the future.
+    if (!cachedSig || time < cachedSig.time || time - cachedSig.time >= userSigLifetimeSeconds / 2) {
+      cachedSig = { time, userSig: signUserSig({ sdkAppId, identifier: adminAccount, secretKey, time, expire: userSigLifetimeSeconds }) }
     }
-    return signed.userSig
+    return cachedSig.userSig
   }
 
   const attempt = async (command: string, body: string, remainingMs: number, isProbe = false): Promise<RawVendorResult> => {
@@ -118,42 +125,42 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       random: String(randomInt(2 ** 32)),
       contenttype: 'json',
     })
-    const signal = AbortSignal.any([cut.signal, AbortSignal.timeout(Math.max(1, Math.ceil(remainingMs)))])
+    const signal = AbortSignal.any([shutdownController.signal, AbortSignal.timeout(Math.max(1, Math.ceil(remainingMs)))])
     const startedAt = performance.now()
     inFlight += 1
-    const transported = await transport.post(`${getCommandPath(command)}?${query}`, body, signal)
+    const httpResult = await transport.post(`${getCommandPath(command)}?${query}`, body, signal)
     inFlight -= 1
-    if (transported.ok || !meansAway(transported.cause)) {
+    if (httpResult.ok || !indicatesOutage(httpResult.cause)) {
       breaker.recordSuccess()
     } else {
       breaker.recordFailure(isProbe)
     }
-    const answer = parseVendorResponse(transported, [userSig, secretKey])
-    if (answer.outcome !== 'ok' && answer.outcome !== 'refused') {
-      const cause = 'cause' in answer ? answer.cause : answer.outcome
-      const errorCode = answer.vendor?.errorCode
+    const result = parseVendorResponse(httpResult, [userSig, secretKey])
+    if (result.outcome !== 'ok' && result.outcome !== 'refused') {
+      const cause = 'cause' in result ? result.cause : result.outcome
+      const errorCode = result.vendor?.errorCode
       lastFailure = { at: new Date(now()).toISOString(), command, cause, ...(errorCode !== undefined && { errorCode }) }
     }
-    settings.onAttempt?.(command, answer.outcome, performance.now() - startedAt)
-    return answer
+    settings.onAttempt?.(command, result.outcome, performance.now() - startedAt)
+    return result
   }
-  /** Each API has a queue of its own. Unlike `admit`, this does not ask whether the vendor is available. */
+  /** Reserves a slot in the command's own queue. Unlike `admit`, this ignores the circuit breaker. */
   const reserve = (command: string, background: boolean): CallAdmission => {
-    const perSecond = command === restCommands.getRoomList ? Math.min(listPerSecond, rateLimit) : rateLimit
+    const perSecond = command === restCommands.getRoomList ? Math.min(listCallsPerSecond, rateLimit) : rateLimit
     if (!limiters.has(command)) {
-      limiters.set(command, createRateLimiter(perSecond, maxQueueMs, cut.signal))
+      limiters.set(command, createRateLimiter(perSecond, maxQueueMs, shutdownController.signal))
     }
     return limiters.get(command)!.reserve(background)
   }
   const probe = async (): Promise<void> => {
     const { permit } = reserve(restCommands.getRoomInfo, false)
     if ((await permit?.take()) === 'go') {
-      await attempt(restCommands.getRoomInfo, JSON.stringify(noRoom), timeoutMs, true)
+      await attempt(restCommands.getRoomInfo, JSON.stringify(probeBody), timeoutMs, true)
     } else {
       breaker.recordFailure(true)
     }
   }
-  /** Asks for a place for one call: see `LiveEngine.admit`. */
+  /** Reserves a permit for one call. See `LiveEngine.admit`. */
   const admit = async (command: string, background = false): Promise<CallAdmission> => {
     if (breaker.claimProbe()) {
       await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
@@ -165,49 +172,50 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     }
     return admission
   }
-  /** Waits before another try, and for its turn; false where there can be none. */
-  const mayRepeat = async (command: string, waitMs: number, remainingMs: number, { isRead, background = false }: CallOptions) => {
+  /** Waits for the retry delay and then for the rate limiter. Returns false if the call cannot be retried. */
+  const waitToRetry = async (command: string, waitMs: number, remainingMs: number, { isRead, background = false }: CallOptions) => {
     if (waitMs >= remainingMs) {
       return false
     }
-    await sleep(waitMs, undefined, { signal: cut.signal }).catch(() => undefined)
-    // A write is only repeated after the vendor has turned it away, so it is there.
-    if (cut.signal.aborted || (isRead && breaker.state() !== 'closed')) {
+    await sleep(waitMs, undefined, { signal: shutdownController.signal }).catch(() => undefined)
+    // Writes skip the breaker check: they are retried only after an explicit rejection, which proves that the vendor is reachable.
+    if (shutdownController.signal.aborted || (isRead && breaker.state() !== 'closed')) {
       return false
     }
     return (await reserve(command, background).permit?.take()) === 'go'
   }
   const callWithRetries = async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
     const text = JSON.stringify(body)
-    const left = newRetryBudget(options.isRead)
+    const budget = createRetryBudget(options.isRead)
     const deadline = performance.now() + timeoutMs
-    const remaining = (): number => deadline - performance.now()
+    const getRemainingMs = (): number => deadline - performance.now()
     for (;;) {
-      // A write that is cut off by the deadline has an unknown outcome, where the vendor would have said it a moment later.
-      const answer = await attempt(command, text, options.isRead ? remaining() : timeoutMs)
-      const next = nextTry(answer, left)
-      if (!next || !(await mayRepeat(command, next.waitMs, remaining(), options)) || remaining() <= 0) {
-        return answer
+      // A write always gets the full timeout. Aborting it at the deadline would leave its outcome unknown just before the response
+      // arrives.
+      const result = await attempt(command, text, options.isRead ? getRemainingMs() : timeoutMs)
+      const retry = planRetry(result, budget)
+      if (!retry || !(await waitToRetry(command, retry.waitMs, getRemainingMs(), options)) || getRemainingMs() <= 0) {
+        return result
       }
-      if (next.renew) {
-        signed = undefined
+      if (retry.renew) {
+        cachedSig = undefined
       }
     }
   }
 
   return {
     admit,
-    /** Calls one command of the vendor, within a deadline and with as many tries as are safe. */
+    /** Calls one vendor command and retries it, as far as that is safe, until the deadline. */
     call: async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
       const admission = options.permit ? { permit: options.permit } : await admit(command, options.background)
       if (!admission.permit) {
         return { outcome: 'held', cause: admission.refused, retryAfterMs: admission.retryAfterMs }
       }
-      const taken = await admission.permit.take()
-      if (taken === 'cut') {
+      const permitOutcome = await admission.permit.take()
+      if (permitOutcome === 'cut') {
         return { outcome: 'unknown', cause: 'shutdown' }
       }
-      if (taken === 'late') {
+      if (permitOutcome === 'late') {
         settings.onNotSent?.(command, 'busy')
         return { outcome: 'held', cause: 'busy', retryAfterMs: 1000 }
       }
@@ -220,9 +228,12 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       return result
     },
     /**
-     * How the vendor looks from here. `breaker`: `open` = it could not be reached of late and no call is made; `probing` = one call
-     * finds out whether it is back. `queues`: calls that wait for their turn, by command. `configurationFault`: the newest that holds.
-     * `lastFailure`: of a call that the vendor neither carried out nor refused.
+     * Returns the client's current status:
+     * - `breaker`: `open` if the vendor was recently unreachable and calls are not sent, or `probing` while one call checks whether it
+     *   is back.
+     * - `queues`: the number of queued calls for each command.
+     * - `configurationFault`: the most recent unresolved configuration error.
+     * - `lastFailure`: the most recent call that the vendor neither executed nor rejected.
      */
     status: () => {
       const queues: Readonly<Record<string, number>> = Object.fromEntries(
@@ -230,22 +241,22 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       )
       return { breaker: breaker.state(), queues, inFlight, configurationFault: faults.last(), lastFailure }
     },
-    /** Waits no longer for answers: calls in flight, and any made later, end as `unknown` with the cause `shutdown`. */
-    cutOff: (): void => cut.abort(shutdownAbortReason),
-    /** Waits for the calls in flight. */
+    /** Aborts the calls in flight. Those calls, and any later ones, end as `unknown` with the cause `shutdown`. */
+    cutOff: (): void => shutdownController.abort(shutdownAbortReason),
+    /** Closes the connections after the calls in flight have finished. */
     close: transport.close,
   }
 }
 
-/** A call that was throttled, met a fault of the configuration, or got no clear answer. */
+/** A vendor call that was throttled, hit a configuration error, or had an unknown outcome. */
 export interface CallFailure {
   readonly at: string
-  /** The vendor's API, e.g. `get_room_info`. */
+  /** The vendor API that was called, such as `get_room_info`. */
   readonly command: string
-  /** In one stable word: `timeout`, `connection`, `http-502`, `throttled`, `configuration`, … */
+  /** A stable identifier, such as `timeout`, `connection`, `http-502`, `throttled`, or `configuration`. */
   readonly cause: string
   readonly errorCode?: number
 }
 
-/** Signs of a line that is lost or a host that hangs; not of an answer that we do not understand, nor of our own stop. */
-const meansAway = (cause: string): boolean => /^(timeout|connection|truncated-answer|http-5\d\d)$/.test(cause)
+/** Returns true if the cause points to a network outage or a hung host. An unreadable response and our own shutdown do not count. */
+const indicatesOutage = (cause: string): boolean => /^(timeout|connection|truncated-answer|http-5\d\d)$/.test(cause)

@@ -2,56 +2,60 @@ import { backoffDelay } from '#async'
 
 type BreakerState = 'closed' | 'open' | 'probing'
 
-/** Calls in a row without an answer after which the vendor counts as unavailable. */
+/** The number of consecutive calls without a response after which the vendor is considered unavailable. */
 export const breakerFailureThreshold = 10
 const probeBackoff = { initialMs: 1000, maxMs: 5000 }
 
 /**
- * Tells from the calls if the vendor can be reached at all. One for the whole vendor: the faults it guards against, a lost
- * line or a host that hangs, strike all APIs alike. Time is taken from the monotonic clock: a clock that is set back must not
- * prolong a pause.
- * @param now milliseconds.
+ * Creates a circuit breaker that tracks whether the vendor is reachable. All APIs share one breaker, because a network outage or a
+ * hung host affects them equally.
+ * @param now a monotonic clock in milliseconds, so that setting the system clock back cannot keep the breaker open longer
  */
 export const createCircuitBreaker = (now: () => number = () => performance.now()) => {
-  let misses = 0
-  let probing = false
+  let consecutiveFailures = 0
+  let isProbing = false
   let failedProbes = 0
-  let until = 0
-  const isOpen = (): boolean => misses >= breakerFailureThreshold
-  const state = (): BreakerState => (isOpen() ? (probing ? 'probing' : 'open') : 'closed')
+  let nextProbeAt = 0
+  const isOpen = (): boolean => consecutiveFailures >= breakerFailureThreshold
+  const state = (): BreakerState => {
+    if (!isOpen()) {
+      return 'closed'
+    }
+    return isProbing ? 'probing' : 'open'
+  }
   return {
     state,
-    /** The vendor said something, whatever it was. */
+    /** Records that the vendor responded, even if it responded with an error. */
     recordSuccess: (): void => {
-      misses = 0
-      probing = false
+      consecutiveFailures = 0
+      isProbing = false
       failedProbes = 0
     },
-    /** The vendor could not be reached, did not answer in time, or a gateway answered in its place. @param probe it was the probe's. */
-    recordFailure: (probe = false): void => {
-      // Calls from before the opening that fail later say nothing new.
-      if (isOpen() && !probe) {
+    /** Records a connection failure, a timeout, or an error response from a gateway in front of the vendor. */
+    recordFailure: (isProbe = false): void => {
+      // Ignore late failures of calls that started before the breaker opened.
+      if (isOpen() && !isProbe) {
         return
       }
-      misses += 1
+      consecutiveFailures += 1
       if (!isOpen()) {
         return
       }
-      if (probe) {
+      if (isProbe) {
         failedProbes += 1
       }
-      probing = false
-      until = now() + backoffDelay(1 + failedProbes, probeBackoff)
+      isProbing = false
+      nextProbeAt = now() + backoffDelay(1 + failedProbes, probeBackoff)
     },
-    /** True for one caller when the pause is over: a single call of its own is to show whether the vendor is back. */
+    /** After the backoff delay, returns true for exactly one caller, which must then send a probe to see whether the vendor is back. */
     claimProbe: (): boolean => {
-      if (state() !== 'open' || now() < until) {
+      if (state() !== 'open' || now() < nextProbeAt) {
         return false
       }
-      probing = true
+      isProbing = true
       return true
     },
-    /** Milliseconds after which it is worth asking again; 0 while it is closed. */
-    retryAfterMs: (): number => (isOpen() ? Math.max(probeBackoff.initialMs, until - now()) : 0),
+    /** Returns the milliseconds to wait before retrying, or 0 if the breaker is closed. */
+    retryAfterMs: (): number => (isOpen() ? Math.max(probeBackoff.initialMs, nextProbeAt - now()) : 0),
   }
 }

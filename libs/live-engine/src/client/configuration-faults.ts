@@ -1,39 +1,39 @@
 import type { VendorAnswer } from '#room'
 
-/** The vendor answers no call of our application until an operator changes something. */
+/** A vendor error that makes calls fail until an operator fixes the configuration. */
 export interface ConfigurationFault {
   readonly errorCode: number
-  /** The vendor's words, secrets taken out. */
+  /** The vendor's error message, with secrets redacted. */
   readonly errorInfo?: string
-  /** The command of the vendor that was refused. */
+  /** The vendor command that failed. */
   readonly command: string
-  /** RFC 3339: when it was last met. */
+  /** When the error last occurred (RFC 3339). */
   readonly at: string
 }
 
-/** Between two reports of the same code, in milliseconds. */
-const reportEveryMs = 60_000
+/** The minimum interval between two reports of the same error code. */
+const reportIntervalMs = 60_000
 
 /**
- * Remembers what is wrong with the configuration, by command, until that command succeeds.
- * @param report called with a fault, for each code at most once a minute however many calls meet it.
+ * Tracks the configuration error of each command until that command succeeds.
+ * @param report called at most once per minute for each error code, however many calls fail with it
  */
 export const createConfigurationFaultTracker = (report: ((fault: ConfigurationFault) => void) | undefined, now: () => number) => {
   const faults = new Map<string, ConfigurationFault>()
-  const reported = new Map<number, number>()
+  const lastReportedAt = new Map<number, number>()
   return {
     record: (command: string, { errorCode, errorInfo }: VendorAnswer): void => {
       if (errorCode === undefined) {
         return
       }
       const fault = { errorCode, ...(errorInfo && { errorInfo }), command, at: new Date(now()).toISOString() }
-      // Removed first, so that the newest is the last.
+      // Delete the entry first, so that the newest error is last in the map's insertion order.
       faults.delete(command)
       faults.set(command, fault)
-      if (performance.now() - (reported.get(errorCode) ?? -Infinity) < reportEveryMs) {
+      if (performance.now() - (lastReportedAt.get(errorCode) ?? -Infinity) < reportIntervalMs) {
         return
       }
-      reported.set(errorCode, performance.now())
+      lastReportedAt.set(errorCode, performance.now())
       report?.(fault)
     },
     clear: (command: string): void => void faults.delete(command),

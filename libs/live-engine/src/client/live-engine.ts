@@ -17,28 +17,31 @@ import { type VendorCaller, createVendorCaller, type LiveEngineSettings } from '
 import type { CallPermit } from './rate-limiter.js'
 
 /**
- * The vendor's REST API. No call throws for the vendor's sake: whatever comes back, or does not, is a value. Writes
- * whose outcome is not known are not repeated.
+ * A client for the vendor's REST API. Vendor and network failures are returned as values, never thrown. A write with an unknown
+ * outcome is never retried.
  */
 export interface LiveEngine extends Readonly<ReturnType<typeof createCalls>> {
-  /** The same vendor, limits and all, for work in the background: its reads of rooms let the others go first. */
+  /** Returns a client for background work. It shares this client's connections and limits, but its room reads have a lower priority. */
   readonly inBackground: () => LiveEngine
 }
 
-/** Opens a client of the vendor's REST API. @throws TypeError when `baseUrl` is no URL. */
+/**
+ * Creates a client for the vendor's REST API.
+ * @throws TypeError if `baseUrl` is not a URL
+ */
 export const createLiveEngine = (settings: LiveEngineSettings): LiveEngine => {
   const caller = createVendorCaller(settings)
   const inBackground = (): LiveEngine => ({ ...createCalls(caller, true), inBackground })
   return { ...createCalls(caller, false), inBackground }
 }
 
-/** The calls that change a room. They take a permit; without one they ask for their own, and may end as `held`. */
+/** The calls that change a room. Each accepts a permit. Without one, the call reserves its own and may end as `held`. */
 export type WriteCommand = 'createRoom' | 'updateRoomInfo' | 'changeRoomOwner' | 'destroyRoom'
 
-/** The answer to a write; `statistics` only ever after a destroy, and not in older editions. */
+/** The result of a write. Only `destroyRoom` returns `statistics`, and older API versions omit them. */
 export type VendorCallResult = VendorResult<{ readonly statistics?: Statistics }>
 
-const createCalls = ({ call, admit, ...others }: VendorCaller, background: boolean) => {
+const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background: boolean) => {
   const write = async (command: string, body: object, permit?: CallPermit): Promise<VendorCallResult> => {
     const result = await call(command, body, { isRead: false, permit })
     if (result.outcome !== 'ok') {
@@ -47,19 +50,19 @@ const createCalls = ({ call, admit, ...others }: VendorCaller, background: boole
     const statistics = readStatistics(result.response.object('Statistic'))
     return { outcome: 'ok', vendor: result.vendor, ...(statistics && { statistics }) }
   }
-  /** "Nothing is configured" is an answer too. */
-  const readConfig = async (command: string, none: number): Promise<RawVendorResult> => {
-    const answer = await call(command, {}, { isRead: true })
-    if (answer.outcome !== 'refused' || answer.vendor.errorCode !== none) {
-      return answer
+  /** Reads callback settings, and treats the vendor's "not configured" error as an empty response. */
+  const readConfig = async (command: string, notConfiguredCode: number): Promise<RawVendorResult> => {
+    const result = await call(command, {}, { isRead: true })
+    if (result.outcome !== 'refused' || result.vendor.errorCode !== notConfiguredCode) {
+      return result
     }
-    return { outcome: 'ok', vendor: answer.vendor, response: new FieldReader(undefined) }
+    return { outcome: 'ok', vendor: result.vendor, response: new FieldReader(undefined) }
   }
   return {
-    ...others,
+    ...callerMethods,
     /**
-     * Asks for a place for one write, before anything is promised to anybody. With the permit that write is made, after a wait
-     * of at most 2 s for its turn, even if the vendor is found to be away meanwhile. A permit that is not used is released.
+     * Reserves a permit for one write, before the caller commits to anything. A write with a permit is sent after at most 2 s in the
+     * queue, even if the circuit breaker opens in the meantime. The caller must release a permit that it does not use.
      */
     admit: (command: WriteCommand) => admit(restCommands[command]),
     createRoom: (
@@ -82,13 +85,17 @@ const createCalls = ({ call, admit, ...others }: VendorCaller, background: boole
       const { vendor, response } = result
       const info = response.object('RoomInfo')
       const room = readVendorRoom(info, roomId)
-      // The answer about another room, or about none, is no answer.
+      // A response that describes another room, or no room at all, is unusable.
       if (!info.present || room?.roomId !== roomId) {
         return { outcome: 'unknown', cause: 'unreadable-answer', vendor }
       }
       return { outcome: 'ok', vendor, room }
     },
-    /** Public rooms only. @param page.next empty for the first page, as after the last @param page.count at most 20 (tc 1071/76888) */
+    /**
+     * Lists public rooms.
+     * @param page.next an empty string for the first page. The last page also returns an empty string.
+     * @param page.count at most 20 (tc 1071/76888)
+     */
     getRoomList: async (page: { next: string; count: number }): Promise<VendorResult<{ rooms: readonly VendorRoom[]; next: string }>> => {
       const result = await call(restCommands.getRoomList, { Next: page.next, Count: page.count }, { isRead: true, background })
       if (result.outcome !== 'ok') {
@@ -116,10 +123,10 @@ const createCalls = ({ call, admit, ...others }: VendorCaller, background: boole
       }
       return { outcome: 'ok', vendor, config }
     },
-    /** @param isFirst nothing is configured yet: the vendor has a command of its own for that */
+    /** @param isFirst true if no callback is configured yet, because the vendor has a separate command for the initial setup */
     setCallback: ({ url, commands }: { url: string; commands: readonly string[] }, isFirst: boolean) =>
       write(isFirst ? configCommands.setCallback : configCommands.updateCallback, { Url: url, CallbackCommandList: commands }),
-    /** Replaces the token at once, and switches signing on; without a token, off. */
+    /** Replaces the token immediately and enables signing. Passing undefined disables signing. */
     setCallbackToken: (token: string | undefined) =>
       write(configCommands.setCallbackToken, { Token: token, IsTokenEnable: token !== undefined }),
   }

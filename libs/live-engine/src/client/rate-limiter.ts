@@ -1,105 +1,105 @@
 import { TokenBucket } from 'limiter'
 
-/** The result of waiting for a place: `late` = others went first for too long, `cut` = the client has stopped. */
+/** The result of waiting in the queue. `late`: the call timed out behind other calls. `cut`: the client is shutting down. */
 export type PermitOutcome = 'go' | 'late' | 'cut'
 
-/** A place in the queue of one vendor API; good for one call. */
+/** A reserved slot in the queue of one vendor API, valid for one call. */
 export interface CallPermit {
-  /** Waits until the call may be made. */
+  /** Waits until the call may be sent. */
   readonly take: () => Promise<PermitOutcome>
-  /** Gives the place back where no call was made; nothing after `take`. */
+  /** Releases the slot if no call was made. Does nothing after `take`. */
   readonly release: () => void
 }
 
-/** Says if a call may be made: `busy` = the queue of its API is full; `away` = the vendor cannot be reached. */
+/** A permit, or the reason why there is none. `busy`: the API's queue is full. `away`: the vendor is unreachable. */
 export type CallAdmission =
   | { readonly permit: CallPermit; readonly refused?: undefined }
   | { readonly permit?: undefined; readonly refused: 'busy' | 'away'; readonly retryAfterMs: number }
 
 /**
- * Calls that leave at even intervals arrive unevenly. A second therefore counts as a little longer, so that the vendor never sees more
- * calls in a second than its limit.
+ * Calls that are sent at even intervals can arrive unevenly. The window is therefore slightly longer than a second, so that the vendor
+ * never sees more calls per second than its limit.
  */
-const secondMs = 1050
-/** The burst after a rest is a twentieth of the limit. */
-const burstShare = 20
+const windowMs = 1050
+/** After an idle period, a burst of up to 1/20 of the limit is allowed. */
+const burstDivisor = 20
 
 /**
- * Lets so many calls through a second, evenly, never more of them within any second, and keeps the others in a queue that
- * is never longer than `maxWaitMs`. Time is taken from the monotonic clock.
- * @param cutOff once aborted, all waiting ends.
+ * Creates a rate limiter that spaces calls evenly and never allows more than `perSecond` in any one second. Other calls are queued,
+ * unless they would have to wait longer than `maxWaitMs`. Uses the monotonic clock.
+ * @param signal aborting it ends all waits with `cut`
  */
-export const createRateLimiter = (perSecond: number, maxWaitMs: number, cutOff: AbortSignal) => {
-  const burst = Math.max(1, Math.floor(perSecond / burstShare))
-  const bucket = new TokenBucket({ bucketSize: burst, tokensPerInterval: perSecond - burst + 1, interval: secondMs })
+export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: AbortSignal) => {
+  const burst = Math.max(1, Math.floor(perSecond / burstDivisor))
+  const bucket = new TokenBucket({ bucketSize: burst, tokensPerInterval: perSecond - burst + 1, interval: windowMs })
   bucket.content = burst
   const msPerCall = bucket.interval / bucket.tokensPerInterval
-  const newLine = () => ({ waiting: new Set<(taken: PermitOutcome) => void>(), reserved: 0 })
-  const [foreground, background] = [newLine(), newLine()]
-  const sizeOf = ({ waiting, reserved }: typeof foreground): number => waiting.size + reserved
+  const createQueue = () => ({ waiting: new Set<(outcome: PermitOutcome) => void>(), reserved: 0 })
+  const [foreground, background] = [createQueue(), createQueue()]
+  const getQueueSize = ({ waiting, reserved }: typeof foreground): number => waiting.size + reserved
   let timer: NodeJS.Timeout | undefined
 
-  const serve = (): void => {
+  const drainQueues = (): void => {
     clearTimeout(timer)
     timer = undefined
     for (const { waiting } of [foreground, background]) {
-      for (const go of waiting) {
+      for (const settle of waiting) {
         if (!bucket.tryRemoveTokens(1)) {
-          timer = setTimeout(serve, bucket.getWaitTime(1))
+          timer = setTimeout(drainQueues, bucket.getWaitTime(1))
           return
         }
-        waiting.delete(go)
-        go('go')
+        waiting.delete(settle)
+        settle('go')
       }
     }
   }
-  cutOff.addEventListener('abort', () => {
+  signal.addEventListener('abort', () => {
     clearTimeout(timer)
     for (const { waiting } of [foreground, background]) {
-      for (const go of waiting) {
-        go('cut')
+      for (const settle of waiting) {
+        settle('cut')
       }
       waiting.clear()
     }
   })
-  const wait = ({ waiting }: typeof foreground, patienceMs?: number): Promise<PermitOutcome> =>
+  const wait = ({ waiting }: typeof foreground, timeoutMs?: number): Promise<PermitOutcome> =>
     new Promise((resolve) => {
-      if (cutOff.aborted) {
+      if (signal.aborted) {
         return resolve('cut')
       }
-      const late = patienceMs === undefined ? undefined : setTimeout(() => waiting.delete(go) && resolve('late'), patienceMs)
-      const go = (taken: PermitOutcome): void => {
-        clearTimeout(late)
-        resolve(taken)
+      const timeout = timeoutMs === undefined ? undefined : setTimeout(() => waiting.delete(settle) && resolve('late'), timeoutMs)
+      const settle = (outcome: PermitOutcome): void => {
+        clearTimeout(timeout)
+        resolve(outcome)
       }
-      waiting.add(go)
+      waiting.add(settle)
       if (!timer) {
-        serve()
+        drainQueues()
       }
     })
 
   return {
-    /** @param inBackground lets all others go first, and gives up after the longest wait. */
+    /** @param inBackground if true, the call yields to all foreground calls and gives up after `maxWaitMs` */
     reserve: (inBackground: boolean): CallAdmission => {
       bucket.drip()
-      const line = inBackground ? background : foreground
-      const ahead = sizeOf(foreground) + (inBackground ? sizeOf(background) : 0)
-      const waitMs = Math.max(0, (ahead + 1 - bucket.content) * msPerCall)
+      const queue = inBackground ? background : foreground
+      const callsAhead = getQueueSize(foreground) + (inBackground ? getQueueSize(background) : 0)
+      const waitMs = Math.max(0, (callsAhead + 1 - bucket.content) * msPerCall)
       if (waitMs > maxWaitMs) {
         return { refused: 'busy', retryAfterMs: waitMs }
       }
-      let held = true
+      let isReserved = true
       const release = (): void => {
-        if (held) {
-          line.reserved -= 1
+        if (isReserved) {
+          queue.reserved -= 1
         }
-        held = false
+        isReserved = false
       }
       const take = (): Promise<PermitOutcome> => {
         release()
-        return wait(line, inBackground ? maxWaitMs : undefined)
+        return wait(queue, inBackground ? maxWaitMs : undefined)
       }
-      line.reserved += 1
+      queue.reserved += 1
       return { permit: { take, release } }
     },
     waiting: () => foreground.waiting.size + background.waiting.size,

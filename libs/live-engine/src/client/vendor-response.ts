@@ -7,11 +7,13 @@ import { parseVendorJson } from '../wire/json.js'
 import type { HttpResult } from './transport.js'
 
 /**
- * The outcome of a call. `refused` = the vendor will not; `throttled` = not now, nothing was done; `configuration` = nothing
- * works until an operator changes something; `held` = it was not made: too many wait already (`busy`), or the vendor cannot be
- * reached (`away`); `unknown` = it may or may not have been done, `cause` says in one stable word why
- * that is not known (`timeout`, `shutdown`, `connection`, `truncated-answer`, `oversized-answer`, `unreadable-answer`,
- * `contradictory-answer`, `http-502`, `vendor-100001`).
+ * The outcome of a vendor call:
+ * - `refused`: the vendor rejected the call.
+ * - `throttled`: the vendor did nothing, and a later attempt may succeed.
+ * - `configuration`: no call will succeed until an operator fixes the configuration.
+ * - `held`: the call was not sent, because the queue is full (`busy`) or the vendor is unreachable (`away`).
+ * - `unknown`: the call may or may not have taken effect. `cause` is a stable identifier: `timeout`, `shutdown`, `connection`,
+ *   `truncated-answer`, `oversized-answer`, `unreadable-answer`, `contradictory-answer`, `http-502`, or `vendor-100001`, for example.
  */
 export type VendorResult<Response = object> = ({ readonly outcome: 'ok'; readonly vendor: VendorAnswer } & Response) | VendorFailure
 export type VendorFailure =
@@ -19,36 +21,39 @@ export type VendorFailure =
   | { readonly outcome: 'held'; readonly cause: 'busy' | 'away'; readonly retryAfterMs: number; readonly vendor?: undefined }
   | { readonly outcome: 'unknown'; readonly cause: string; readonly vendor?: VendorAnswer }
 
-/** The vendor's word, with what it answered beside. */
+/** A call's outcome, with a reader for the `Response` object if the call succeeded. */
 export type RawVendorResult = VendorResult<{ readonly response: FieldReader }>
 
-/** Longer texts of the vendor are cut: they end up in the ledger and in answers of ours. */
-const maxText = 1000
+/** Longer vendor messages are truncated, because they are stored in the ledger and repeated in our responses. */
+const maxMessageLength = 1000
 
 /**
- * Reads the envelope of an answer. Success is `ErrorCode` 0 together with `ActionStatus` OK, nothing less (trtc 63398). A code
- * that is in no list is a refusal when `ActionStatus` says FAIL, and unclear otherwise. Words that cannot be read cost only themselves.
- * An answer that is no HTTP 200 keeps its words; it is a refusal only where the HTTP status (4xx) and the words both say so.
- * @param secrets what must not be kept or shown, should the vendor repeat it in its `ErrorInfo`.
+ * Interprets the envelope of a vendor response. Success requires both `ErrorCode` 0 and `ActionStatus` OK (trtc 63398). An
+ * undocumented code is a rejection if `ActionStatus` is FAIL, and has an unknown outcome otherwise. An unreadable `ErrorInfo` or
+ * `RequestId` is dropped without affecting the outcome.
+ *
+ * If the HTTP status is not 200, the vendor's error details are still reported. The call counts as rejected only if the status is 4xx
+ * and `ActionStatus` is FAIL.
+ * @param secrets values to redact if the vendor echoes them in `ErrorInfo`
  */
-export const parseVendorResponse = (transported: HttpResult, secrets: readonly string[]): RawVendorResult => {
-  const { body } = transported
+export const parseVendorResponse = (httpResult: HttpResult, secrets: readonly string[]): RawVendorResult => {
+  const { body } = httpResult
   const parsed = body && parseVendorJson(body)
-  const unread = transported.ok ? 'unreadable-answer' : transported.cause
+  const unreadableCause = httpResult.ok ? 'unreadable-answer' : httpResult.cause
   if (!parsed?.ok) {
-    return { outcome: 'unknown', cause: unread }
+    return { outcome: 'unknown', cause: unreadableCause }
   }
   const envelope = new FieldReader(parsed.value)
   const status = envelope.text('ActionStatus')
-  const vendor = readVendorAnswer(envelope, secrets)
+  const vendor = readEnvelopeFields(envelope, secrets)
   const { errorCode } = vendor
   const unknown = (cause: string): RawVendorResult => ({ outcome: 'unknown', cause, ...(Object.keys(vendor).length > 0 && { vendor }) })
 
-  if (!transported.ok && !(transported.cause.startsWith('http-4') && status === 'FAIL')) {
-    return unknown(transported.cause)
+  if (!httpResult.ok && !(httpResult.cause.startsWith('http-4') && status === 'FAIL')) {
+    return unknown(httpResult.cause)
   }
   if (status === undefined || errorCode === undefined) {
-    return unknown(unread)
+    return unknown(unreadableCause)
   }
   if (errorCode === 0 && status !== 'OK') {
     return unknown('contradictory-answer')
@@ -66,19 +71,24 @@ export const parseVendorResponse = (transported: HttpResult, secrets: readonly s
   return { outcome: errorClass === 'throttled' ? 'throttled' : 'configuration', vendor }
 }
 
-const readVendorAnswer = (envelope: FieldReader, secrets: readonly string[]): VendorAnswer => {
-  const words = (name: string): string | undefined =>
+const readEnvelopeFields = (envelope: FieldReader, secrets: readonly string[]): VendorAnswer => {
+  const readRedacted = (name: string): string | undefined =>
     secrets
-      .reduce((left, secret) => left?.replaceAll(secret, '[hidden]'), envelope.textOrDigits(name))
-      ?.slice(0, maxText)
+      .reduce((text, secret) => text?.replaceAll(secret, '[hidden]'), envelope.textOrDigits(name))
+      ?.slice(0, maxMessageLength)
       .toWellFormed()
   return omitUndefined(
-    Object.entries({ errorCode: envelope.integer('ErrorCode'), errorInfo: words('ErrorInfo'), requestId: words('RequestId') }),
+    Object.entries({
+      errorCode: envelope.integer('ErrorCode'),
+      errorInfo: readRedacted('ErrorInfo'),
+      requestId: readRedacted('RequestId'),
+    }),
   )
 }
 
 /**
- * True if an operator must change something first. This includes some refusals (a wrong path, 60009), and a signature refused too often.
+ * Returns true if an operator must fix the configuration first. This includes some rejections, such as a wrong path (60009), and a
+ * signature that was rejected too often.
  */
 export const isConfigurationFault = ({ outcome, vendor }: VendorResult): boolean => {
   const code = vendor?.errorCode

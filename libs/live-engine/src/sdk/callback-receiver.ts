@@ -3,51 +3,54 @@ import { createCallbackReader, createCallbackVerifier, type SenderRefusal } from
 import { isPlausibleTime, type Actor, type Fact, type TimeSource } from '#room'
 
 export interface CallbackReceiverOptions {
-  /** The vendor's application. Callbacks of others are refused. */
+  /** Your application's SDKAppID. Callbacks for other applications are rejected. */
   readonly sdkAppId: number
-  /** The token of callback authentication; two during a rotation. `null` if the application does not sign its callbacks. */
+  /** The callback authentication token, or two tokens during a rotation. Pass `null` if your callbacks are not signed. */
   readonly token: string | readonly string[] | null
-  /** The account that calls the vendor's REST API: its changes are those of an `apiClient`, also where a callback does not say so. */
+  /** The account that calls the vendor's REST API. Its changes are attributed to an `apiClient` even if the callback names no platform. */
   readonly adminAccount?: string
 }
 
-/** The query of the request: as the framework parsed it, or as text (`request.url` will do). */
+/** The request's query, either as parsed by your framework or as a string such as `request.url`. */
 export type CallbackQuery = string | URLSearchParams | Readonly<Record<string, unknown>>
 
-/** A change of a room, such as `{ type: 'OwnerChanged', data: { roomId, from, to }, … }`. */
+/** A change to a room, such as `{ type: 'OwnerChanged', data: { roomId, from, to }, … }`. */
 export type RoomFact = Exclude<Fact, { readonly type: 'RoomObserved' }> & {
-  /** The same each time that the vendor sends this callback, so that duplicates can be recognised. */
+  /** Identical for every delivery of this callback, so you can use it to detect duplicates. */
   readonly id: string
-  /** RFC 3339 UTC with milliseconds. */
+  /** When the change happened, as an RFC 3339 UTC timestamp with milliseconds. */
   readonly occurredAt: string
-  /** The source of `occurredAt`; `received` if the callback has no time, or an impossible one. */
+  /** The source of `occurredAt`. It is `received` if the callback's own time is missing or implausible. */
   readonly timeSource: TimeSource
   readonly actor: Actor
 }
 
 export interface ReceivedCallback {
-  /** The vendor's name, such as `Live.CallbackAfterChangeOwner`. */
+  /** The vendor's callback command, such as `Live.CallbackAfterChangeOwner`. */
   readonly command: string
-  /** Undefined if the callback is not about a change of a room (a gift, say), or has a `problem`. */
+  /** Undefined if the callback has a `problem` or does not report a room change (a gift, for example). */
   readonly fact?: RoomFact
-  /** Why no fact could be read: an unknown command, or a field that is missing. */
+  /** Why the callback could not be turned into a fact, such as an unknown command or a missing field. */
   readonly problem?: string
 }
 
 const refusals = {
-  'other-application': [403, 'SdkAppid is missing, or is not that of this application.'],
-  'sign-missing': [401, 'Sign and RequestTime are required. Is callback authentication on, and the query passed on?'],
-  'sign-stale': [401, 'RequestTime is more than 60 seconds off. Check both clocks.'],
-  'sign-old': [401, 'This Sign was first seen more than 60 seconds ago. The clock of its sender is ahead.'],
+  'other-application': [403, 'SdkAppid is missing or belongs to another application.'],
+  'sign-missing': [
+    401,
+    'Sign and RequestTime are required. Check that callback authentication is enabled and that you pass the query string.',
+  ],
+  'sign-stale': [401, 'RequestTime is more than 60 seconds off. Check the clocks of the sender and this server.'],
+  'sign-old': [401, 'This Sign was first seen more than 60 seconds ago. Either it was replayed or the sender has a fast clock.'],
   'sign-wrong': [401, 'Sign does not match the token.'],
-  doubled: [400, 'A query parameter comes twice.'],
+  doubled: [400, 'A query parameter appears more than once.'],
   unreadable: [400, 'The body is not JSON.'],
 } as const satisfies Record<SenderRefusal['refused'] | 'unreadable', readonly [number, string]>
 
-/** A callback that is not the vendor's, or cannot be read. */
+/** Thrown if a callback fails verification or its body cannot be parsed. */
 export class CallbackError extends Error {
   override readonly name = 'CallbackError'
-  /** The HTTP status to answer with. */
+  /** The HTTP status to respond with. */
   readonly status: number
   readonly reason: keyof typeof refusals
 
@@ -60,9 +63,9 @@ export class CallbackError extends Error {
 }
 
 /**
- * Checks and reads callbacks of the vendor.
- * @returns takes the body as it was received, and the query
- * @throws TypeError without a token
+ * Creates a function that verifies and parses vendor callbacks.
+ * @returns a function that takes the raw request body and the query
+ * @throws TypeError if `token` is missing or empty
  * @example
  * const receive = createCallbackReceiver({ sdkAppId: 1400000000, token: process.env.CALLBACK_TOKEN })
  * const { fact } = receive(rawBody, request.url)
@@ -70,17 +73,19 @@ export class CallbackError extends Error {
  */
 export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: CallbackReceiverOptions) => {
   const callbackTokens = token === null ? [] : [token].flat()
-  // An environment variable that is not set must not switch the check off.
-  if (token !== null && (callbackTokens.length === 0 || !callbackTokens.every((one) => typeof one === 'string' && one !== ''))) {
-    throw new TypeError('token must be the token of callback authentication, or null if callbacks are not signed')
+  // An unset environment variable must not disable verification.
+  if (token !== null && (callbackTokens.length === 0 || !callbackTokens.every((value) => typeof value === 'string' && value !== ''))) {
+    throw new TypeError('token must be the callback authentication token, or null if callbacks are not signed')
   }
   const verify = createCallbackVerifier({ sdkAppId, callbackTokens })
   const read = createCallbackReader({ sdkAppId, adminAccount, isPlausible: isPlausibleTime })
 
-  /** @throws CallbackError if the callback is not to be believed, or its body is not JSON */
+  /** @throws CallbackError if the callback fails verification or its body is not JSON */
   return (body: string | Uint8Array, query: CallbackQuery): ReceivedCallback => {
     if (typeof body !== 'string' && !(body instanceof Uint8Array)) {
-      throw new TypeError('body must be the text or bytes as received, not parsed JSON. In Express, use express.raw({ type: () => true })')
+      throw new TypeError(
+        'body must be the raw request body (a string or bytes), not parsed JSON. In Express, use express.raw({ type: () => true })',
+      )
     }
     const now = new Date()
     const sender = verify(toRecord(query), now.getTime())
@@ -102,7 +107,7 @@ export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: C
   }
 }
 
-/** A parameter that comes twice has a list of values, as frameworks have it. */
+/** Converts any query to an object. As in web frameworks, a repeated parameter becomes an array. */
 const toRecord = (query: CallbackQuery): Readonly<Record<string, unknown>> => {
   if (typeof query === 'object' && !(query instanceof URLSearchParams)) {
     return query

@@ -2,56 +2,62 @@ import { createLiveEngine, type NewRoomInfo, type SettableInfo, type VendorFailu
 import type { Statistics } from '#room'
 
 export interface ClientOptions {
-  /** Depends on the region, such as `https://adminapisgp.im.qcloud.com`. */
+  /** The API host of your application's region, such as `https://adminapisgp.im.qcloud.com`. */
   readonly baseUrl: string
   readonly sdkAppId: number
-  /** An App admin, in whose name the calls are made. */
+  /** The App admin account that makes the calls. */
   readonly adminAccount: string
-  /** Signs the UserSig of each call. It is never sent. */
+  /** Used to sign the UserSig of each call. The key itself is never sent. */
   readonly secretKey: string
-  /** For an answer; no retry begins later. Default 5000. */
+  /** The timeout for a response, and the deadline for starting a retry. Defaults to 5000. */
   readonly timeoutMs?: number
-  /** Calls a second of each API. Default 200, which the vendor allows an application. */
+  /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application. */
   readonly rateLimit?: number
 }
 
-/** The vendor's room APIs. Each method throws a `VendorError` if the vendor did not say OK. */
+/** A client for the vendor's room APIs. Each method throws a `VendorError` unless the vendor reports success. */
 export interface Client {
   readonly createRoom: (
     room: { readonly roomId: string; readonly seatTemplate: string; readonly owner?: string } & NewRoomInfo,
   ) => Promise<void>
   readonly updateRoomInfo: (room: { readonly roomId: string } & SettableInfo) => Promise<void>
   readonly changeRoomOwner: (change: { readonly roomId: string; readonly newOwner: string }) => Promise<void>
-  /** @returns the totals of the broadcast, where the vendor says them */
+  /** @returns the broadcast's totals, if the vendor reports them */
   readonly destroyRoom: (room: { readonly roomId: string }) => Promise<Statistics | undefined>
   readonly getRoomInfo: (room: { readonly roomId: string }) => Promise<VendorRoom>
-  /** Public rooms only, at most 20 a page. @param page.next that of the page before. It is empty after the last */
+  /**
+   * Lists public rooms, at most 20 per page.
+   * @param page.next the `next` value of the previous page. The last page returns an empty string.
+   */
   readonly getRoomList: (page?: {
     readonly next?: string
     readonly count?: number
   }) => Promise<{ readonly rooms: readonly VendorRoom[]; readonly next: string }>
-  /** Closes the connections, after the calls in progress. */
+  /** Closes the connections after the calls in flight have finished. */
   readonly close: () => Promise<void>
 }
 
-/** A call that the vendor did not say OK to. */
+/** Thrown if a vendor call does not succeed. */
 export class VendorError extends Error {
   override readonly name = 'VendorError'
   /**
-   * `refused`: the vendor will not. `throttled`: not now, after some retries. `configuration`: account, key or package are at fault.
-   * `held`: the call was not made, since too many wait or the vendor cannot be reached. `unknown`: there is no clear answer, and
-   * the call may have been carried out.
+   * Why the call failed:
+   * - `refused`: the vendor rejected the call.
+   * - `throttled`: the call was still rate-limited after several retries.
+   * - `configuration`: there is a problem with the account, the key, or the billing plan.
+   * - `held`: the call was not sent, because too many calls are queued or the vendor is unreachable.
+   * - `unknown`: there was no clear response, and the call may have taken effect.
    */
   readonly outcome: VendorFailure['outcome']
   /** The vendor's `ErrorCode`. */
   readonly errorCode: number | undefined
-  /** The vendor's name for the call, for its support. */
+  /** The vendor's request ID, which you can quote to its support team. */
   readonly requestId: string | undefined
 
   constructor(method: string, failure: VendorFailure) {
     const { outcome, vendor } = failure
-    const said = vendor?.errorCode === undefined ? '' : ` (${vendor.errorCode} ${vendor.errorInfo ?? ''})`
-    super(`${method}: ${outcome}${'cause' in failure ? `, ${failure.cause}` : ''}${said}`)
+    const details = vendor?.errorCode === undefined ? '' : ` (${vendor.errorCode} ${vendor.errorInfo ?? ''})`
+    super(`${method}: ${outcome}${'cause' in failure ? `, ${failure.cause}` : ''}${details}`)
     this.outcome = outcome
     this.errorCode = vendor?.errorCode
     this.requestId = vendor?.requestId
@@ -59,13 +65,14 @@ export class VendorError extends Error {
 }
 
 /**
- * Opens a client of the vendor's room APIs. It signs, keeps to the rate limit, and retries what is safe: reads, and calls that the vendor
- * turned away. A change without a clear answer is not sent twice: ask `getRoomInfo` first.
+ * Creates a client for the vendor's room APIs. The client signs requests, respects the rate limit, and retries when that is safe:
+ * reads, and calls that the vendor did not execute. A write with an unknown outcome is never sent twice, so call `getRoomInfo` before
+ * you retry it.
  * @throws TypeError if `baseUrl` is not a URL
  */
 export const createClient = (options: ClientOptions): Client => {
   const engine = createLiveEngine({ timeoutMs: 5000, ...options })
-  const orThrow = async <Response extends object>(method: string, call: Promise<VendorResult<Response>>) => {
+  const unwrapOrThrow = async <Response extends object>(method: string, call: Promise<VendorResult<Response>>) => {
     const result = await call
     if (result.outcome !== 'ok') {
       throw new VendorError(method, result)
@@ -74,13 +81,13 @@ export const createClient = (options: ClientOptions): Client => {
   }
   return {
     createRoom: async ({ roomId, seatTemplate, owner, ...info }) =>
-      void (await orThrow('createRoom', engine.createRoom({ roomId, seatTemplate, ...(owner !== undefined && { owner }), info }))),
-    updateRoomInfo: async ({ roomId, ...info }) => void (await orThrow('updateRoomInfo', engine.updateRoomInfo({ roomId, info }))),
-    changeRoomOwner: async (change) => void (await orThrow('changeRoomOwner', engine.changeRoomOwner(change))),
-    destroyRoom: async (room) => (await orThrow('destroyRoom', engine.destroyRoom(room))).statistics,
-    getRoomInfo: async (room) => (await orThrow('getRoomInfo', engine.getRoomInfo(room))).room,
+      void (await unwrapOrThrow('createRoom', engine.createRoom({ roomId, seatTemplate, ...(owner !== undefined && { owner }), info }))),
+    updateRoomInfo: async ({ roomId, ...info }) => void (await unwrapOrThrow('updateRoomInfo', engine.updateRoomInfo({ roomId, info }))),
+    changeRoomOwner: async (change) => void (await unwrapOrThrow('changeRoomOwner', engine.changeRoomOwner(change))),
+    destroyRoom: async (room) => (await unwrapOrThrow('destroyRoom', engine.destroyRoom(room))).statistics,
+    getRoomInfo: async (room) => (await unwrapOrThrow('getRoomInfo', engine.getRoomInfo(room))).room,
     getRoomList: async ({ next = '', count = 20 } = {}) => {
-      const page = await orThrow('getRoomList', engine.getRoomList({ next, count }))
+      const page = await unwrapOrThrow('getRoomList', engine.getRoomList({ next, count }))
       return { rooms: page.rooms, next: page.next }
     },
     close: engine.close,

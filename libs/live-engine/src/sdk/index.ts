@@ -1,4 +1,7 @@
-/** `room-ledger/live-engine`: the vendor's callbacks and calls, for services of others. All that the package lets them import. */
+/**
+ * The public API of `room-ledger/live-engine`, which lets your own service receive vendor callbacks and call the vendor's REST API.
+ * The package exports nothing else. Start with `createCallbackReceiver` and `createClient`.
+ */
 export { callbackAcknowledgement, signCallback } from '#live-engine'
 export {
   CallbackError,

@@ -3,21 +3,21 @@ import { signCallback } from './callback-sign.js'
 export interface CallbackQueryParams {
   readonly sdkAppId: number
   readonly command: string
-  /** Of callback authentication; undefined = it is off. */
+  /** The callback authentication token. Undefined if signing is disabled. */
   readonly token?: string | undefined
   /** Unix seconds. */
   readonly requestTime: number
-  /** The client and platform that caused the callback; some callbacks do not name them. */
+  /** The client and platform that caused the callback. Some callbacks omit them. */
   readonly origin?: { readonly clientIp: string; readonly platform: string } | undefined
 }
 
 /**
- * The full address of one callback. What the vendor does with a configured address that has a query of its own is not
- * documented; here the parameters go behind it.
+ * Adds a callback's query parameters to the configured URL. The vendor does not document how it handles a URL that already has a
+ * query, so the parameters are appended after it.
  */
-export const addCallbackQuery = (configured: string, callback: CallbackQueryParams): URL => {
+export const addCallbackQuery = (configuredUrl: string, callback: CallbackQueryParams): URL => {
   const { sdkAppId, command, token, requestTime, origin } = callback
-  const url = new URL(configured)
+  const url = new URL(configuredUrl)
   url.hash = ''
   const parameters = {
     SdkAppid: String(sdkAppId),

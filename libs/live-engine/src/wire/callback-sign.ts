@@ -1,23 +1,23 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 
-/** `stale` = signed too long ago, or with a clock too far ahead. */
+/** `stale` means that the signature is too old or that the sender's clock is too far ahead. */
 export type CallbackSignVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
 
 /**
- * Signs a callback as the vendor does: lower-case hex SHA-256 of the token with the time behind it (trtc 64412).
- * It covers neither body nor command, so it is only as safe as the transport.
- * @param requestTime Unix seconds.
+ * Signs a callback the way the vendor does: the lowercase hex SHA-256 of the token followed by the time (trtc 64412). The signature
+ * covers neither the body nor the command, so it is only as secure as the transport.
+ * @param requestTime Unix seconds
  */
 export const signCallback = (token: string, requestTime: number | string): string => hash('sha256', `${token}${requestTime}`, 'hex')
 
 /**
- * Checks `Sign` and `RequestTime` of a callback's query.
+ * Verifies the `Sign` and `RequestTime` query parameters of a callback.
  *
- * The time is looked at first: a stale signature is stale whatever it says. Every token is tried, in constant time, so
- * that nothing shows which of them (two during a rotation) fits, nor how nearly.
- * @param tokens those that are valid now; with none, nothing is right.
- * @param now Unix milliseconds.
- * @param toleranceSeconds how far RequestTime may be off, either way; the vendor advises one minute.
+ * The time is checked first, so a stale signature is reported as stale even if it is also wrong. Every token is compared in constant
+ * time, so that timing reveals neither which token matched nor how close a guess was.
+ * @param tokens the valid tokens (two during a rotation). If the list is empty, no signature is valid.
+ * @param now Unix milliseconds
+ * @param toleranceSeconds the allowed clock difference in either direction. The vendor recommends one minute.
  */
 export const verifyCallbackSign = (
   { sign, requestTime }: { readonly sign?: string | undefined; readonly requestTime?: string | undefined },
@@ -34,26 +34,29 @@ export const verifyCallbackSign = (
   if (Math.abs(now - Number(requestTime) * 1000) > toleranceSeconds * 1000) {
     return 'stale'
   }
-  const given = Buffer.from(sign)
-  const right = tokens.map((token) => isSame(Buffer.from(signCallback(token, requestTime)), given))
-  return right.includes(true) ? 'ok' : 'wrong'
+  const received = Buffer.from(sign)
+  const matches = tokens.map((token) => isSameSignature(Buffer.from(signCallback(token, requestTime)), received))
+  return matches.includes(true) ? 'ok' : 'wrong'
 }
 
-/** Every signature has the same length, so length reveals nothing. */
-const isSame = (right: Buffer, given: Buffer): boolean => right.length === given.length && timingSafeEqual(right, given)
+/** All valid signatures have the same length, so comparing lengths first reveals nothing. */
+const isSameSignature = (expected: Buffer, actual: Buffer): boolean =>
+  expected.length === actual.length && timingSafeEqual(expected, actual)
 
 /**
- * Why a sender is not believed. `sign-stale` = signed too long ago, or with a clock too far ahead; `sign-old` = first seen too long
- * ago; `doubled` = a parameter comes twice, so that two readers would read two things.
+ * Why a callback failed verification:
+ * - `sign-stale`: the signature is too old, or the sender's clock is too far ahead.
+ * - `sign-old`: the signature was first seen too long ago.
+ * - `doubled`: a query parameter is repeated, so two parsers could read different values.
  */
 export type SenderRefusal =
   | { readonly refused: 'doubled'; readonly parameter: string }
   | { readonly refused: 'other-application' | `sign-${Exclude<CallbackSignVerdict, 'ok'> | 'old'}` }
 
-/** The sender, as the address of the callback names it. */
+/** The sender's details from the query string of a verified callback. */
 export interface VerifiedSender {
   readonly refused?: undefined
-  /** The command that it names; may be missing. */
+  /** The command in the query string, if any. */
   readonly command?: string | undefined
   readonly clientIp?: string | undefined
   readonly optPlatform?: string | undefined
@@ -61,19 +64,20 @@ export interface VerifiedSender {
 
 export interface CallbackVerifierOptions {
   readonly sdkAppId: number
-  /** Tokens of callback authentication that are valid now; with none, callbacks need no signature. */
+  /** The valid callback authentication tokens. If the list is empty, callbacks need no signature. */
   readonly callbackTokens: readonly string[]
 }
 
 /**
- * Finds out from a callback's query whether the vendor sent it, before anything of its body is looked at.
- * @returns takes the query as parsed (names in whatever case, since the vendor's own pages differ in it) and the time, in Unix milliseconds
+ * Creates a function that verifies from the query string alone, before the body is read, that the vendor sent a callback. Parameter
+ * names are case-insensitive, because the vendor's documentation is inconsistent.
+ * @returns a function that takes the parsed query and the current time in Unix milliseconds
  */
 export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVerifierOptions) => {
-  const isAlive = createReplayWindow()
-  return (sent: Readonly<Record<string, unknown>>, now: number): VerifiedSender | SenderRefusal => {
+  const isWithinReplayWindow = createReplayWindow()
+  return (rawQuery: Readonly<Record<string, unknown>>, now: number): VerifiedSender | SenderRefusal => {
     const query = new Map<string, string>()
-    for (const [parameter, value] of Object.entries(sent)) {
+    for (const [parameter, value] of Object.entries(rawQuery)) {
       const name = parameter.toLowerCase()
       if (typeof value !== 'string' || query.has(name)) {
         return { refused: 'doubled', parameter }
@@ -89,37 +93,36 @@ export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVer
       if (verdict !== 'ok') {
         return { refused: `sign-${verdict}` }
       }
-      if (!isAlive(Number(requestTime), now)) {
+      if (!isWithinReplayWindow(Number(requestTime), now)) {
         return { refused: 'sign-old' }
       }
     }
-    // An English edition of the vendor's overview calls the parameter `WebhookCommand` (trtc 64412).
+    // One English version of the vendor's overview calls the parameter `WebhookCommand` (trtc 64412).
     const command = query.get('callbackcommand') || query.get('webhookcommand')
     return { command, clientIp: query.get('clientip'), optPlatform: query.get('optplatform') }
   }
 }
 
-/** Milliseconds. */
-const signLifeMs = 60_000
+const replayWindowMs = 60_000
 
 /**
- * A Sign holds for a minute from its RequestTime, and a vendor's clock that runs ahead by a minute would double that for a client
- * that overheard it. So it also ends a minute after it was first seen here. A sender whose clock is wrong loses nothing by it: of
- * one with the right time no Sign lasts longer either.
- * @returns whether a Sign that is right is still to be taken
+ * Limits how long an intercepted signature can be replayed. A signature is valid for one minute from its RequestTime, which would
+ * become two minutes if the sender's clock were a minute fast. It therefore also expires one minute after it is first seen here. A
+ * sender with a fast clock still gets as much time as one with a correct clock.
+ * @returns a function that checks whether a valid signature is still within its window
  */
 export const createReplayWindow = () => {
   const firstSeen = new Map<number, number>()
-  /** @param requestTime Unix seconds @param now Unix milliseconds */
+  /** `requestTime` is in Unix seconds, and `now` is in Unix milliseconds. */
   return (requestTime: number, now: number): boolean => {
     const seenAt = firstSeen.get(requestTime)
     if (seenAt !== undefined) {
-      return now - seenAt <= signLifeMs
+      return now - seenAt <= replayWindowMs
     }
     if (requestTime * 1000 > now) {
-      // A second has one entry, and what its own time has ended needs none: two minutes of them at the most.
+      // Drop entries that have expired by their own RequestTime. With one entry per second, the map holds at most two minutes of them.
       for (const time of firstSeen.keys()) {
-        if (now - time * 1000 > signLifeMs) {
+        if (now - time * 1000 > replayWindowMs) {
           firstSeen.delete(time)
         }
       }

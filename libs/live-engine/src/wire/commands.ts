@@ -16,7 +16,7 @@ export const restCommands = {
   modifyAdmin: 'modify_admin',
 } as const
 
-/** Commands that configure an application's callbacks and their signature (trtc 64418, 64419, 64420, 69528, 69529). */
+/** The commands that configure an application's callbacks and callback signing (trtc 64418, 64419, 64420, 69528, 69529). */
 export const configCommands = {
   setCallback: 'set_callback',
   updateCallback: 'update_callback',
@@ -24,12 +24,12 @@ export const configCommands = {
   setCallbackToken: 'set_callback_token',
   getCallbackToken: 'get_callback_token',
 } as const
-const ofConfigService: ReadonlySet<string> = new Set(Object.values(configCommands))
+const configCommandNames: ReadonlySet<string> = new Set(Object.values(configCommands))
 
-/** @param command of either service: no name is in both */
-export const getCommandPath = (command: string): string => `/v4/${ofConfigService.has(command) ? configService : roomService}/${command}`
+/** Returns the REST path of a room command or a configuration command. No command name exists in both services. */
+export const getCommandPath = (command: string): string => `/v4/${configCommandNames.has(command) ? configService : roomService}/${command}`
 
-/** Callbacks that state a fact about a room (trtc 64413). It is `Del`, not `Delete`. */
+/** The callbacks that report a room fact (trtc 64413). Note that the vendor writes `Del`, not `Delete`. */
 export const callbackCommands = {
   created: 'Live.CallbackAfterCreateRoom',
   updated: 'Live.CallbackAfterUpdateRoomInfo',
@@ -41,7 +41,7 @@ export const callbackCommands = {
 } as const
 
 export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
-/** Some pages use this name in the address, though not in the body (trtc 64424). */
+/** Some vendor pages use this name in the query string, but not in the body (trtc 64424). */
 export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'
 
 export const cloudRecordingChangedCommand = 'Live.CallbackAfterCloudRecordingChanged'
@@ -59,7 +59,7 @@ export const toCanonicalCommand = (command: string): string => commandAliases.ge
 /** A switch in the list of commands, not a callback. While it is on, the vendor allows an action whose before-hook failed (trtc 72210). */
 export const nonBlockingSwitch = 'Live.CallbackBeforeCallBackNotBlock'
 
-/** Commands of the vendor's list that state no fact about a room (trtc 64413; the last has two names: tc 647/78428, cn 269/129603). */
+/** The documented callbacks that report no room fact (trtc 64413). The last one has two names (tc 647/78428, cn 269/129603). */
 export const otherCallbackCommands = [
   memberStateChangedCommand,
   memberStateChangedAlias,
@@ -78,13 +78,13 @@ export const otherCallbackCommands = [
   cloudRecordingChangedCommand,
 ] as const
 
-/** No command of the vendor's: ours, for finding out whether callbacks arrive. It is acknowledged, and nothing is made of it. */
+/** Our own command for testing whether callbacks arrive. The service acknowledges it and records nothing. */
 export const testCallbackCommand = 'RoomLedger.Test'
 
-/** The answer that the vendor expects to a callback, with HTTP 200 (every page). */
+/** The response body that the vendor expects for every callback, with HTTP status 200. */
 export const callbackAcknowledgement = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 } as const
 
-/** The operator of what the platform does by itself. */
+/** The operator account of actions that the vendor performs automatically. */
 export const systemOperator = '@TIM#SYSTEM'
-/** `OptPlatform` of what was asked for over REST. */
+/** The `OptPlatform` of actions requested through the REST API. */
 export const restPlatform = 'RESTAPI'

@@ -1,32 +1,39 @@
 /**
- * The reaction that a code of the vendor asks of the caller (trtc 60027, trtc 63398, trtc 34348):
- * `retry` = the outcome is unknown; `throttled` = nothing was done, later it would be; `resign` = the
- * UserSig is too old; `configuration` = no call succeeds until an operator changes something; `refused` = this call never
- * will; `ambiguous` = the vendor's own pages disagree: once more, then it is configuration; `unlisted` = in none of its tables.
+ * How a caller should handle a vendor error code (trtc 60027, trtc 63398, trtc 34348):
+ * - `retry`: the outcome is unknown.
+ * - `throttled`: nothing was done, and a later attempt may succeed.
+ * - `resign`: the UserSig has expired, so sign a new one.
+ * - `configuration`: no call will succeed until an operator fixes the configuration.
+ * - `refused`: this call will never succeed.
+ * - `ambiguous`: the vendor's pages disagree. Retry once, then treat it as a configuration error.
+ * - `unlisted`: the vendor does not document the code.
  */
 export type VendorErrorClass = 'ok' | 'retry' | 'throttled' | 'resign' | 'configuration' | 'refused' | 'ambiguous' | 'unlisted'
 
-const through = (first: number, last: number): readonly number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
+const range = (first: number, last: number): readonly number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
-/** The private codes of the Live engine (trtc 60027, trtc 63401); a later line of `classes` may say better. */
-const privateCodes = [
-  ...through(100002, 100006),
-  ...through(100008, 100011),
-  ...through(100015, 100020),
+/**
+ * The codes specific to the Live engine (trtc 60027, trtc 63401). They count as `refused` unless a later entry in `codesByClass`
+ * overrides that.
+ */
+const liveEngineCodes = [
+  ...range(100002, 100006),
+  ...range(100008, 100011),
+  ...range(100015, 100020),
   100026,
   100102,
-  ...through(100200, 100206),
+  ...range(100200, 100206),
   100210,
   100211,
   100251,
-  ...through(100300, 100302),
-  ...through(100400, 100405),
-  ...through(100411, 100421),
-  ...through(100500, 100504),
+  ...range(100300, 100302),
+  ...range(100400, 100405),
+  ...range(100411, 100421),
+  ...range(100500, 100504),
 ]
 
-const classes: Readonly<Record<Exclude<VendorErrorClass, 'ok' | 'unlisted'>, readonly number[]>> = {
-  refused: [60002, 60003, 60009, 60015, 70107, 70402, ...privateCodes],
+const codesByClass: Readonly<Record<Exclude<VendorErrorClass, 'ok' | 'unlisted'>, readonly number[]>> = {
+  refused: [60002, 60003, 60009, 60015, 70107, 70402, ...liveEngineCodes],
   retry: [100001, 60008, 60013, 60014, 70169, 70500],
   throttled: [60007, 60011, 60018, 60019, 100012, 100405, 100413, 70050],
   resign: [70001],
@@ -37,14 +44,14 @@ const classes: Readonly<Record<Exclude<VendorErrorClass, 'ok' | 'unlisted'>, rea
   ambiguous: [60004, 60005],
 }
 
-const byCode = new Map<number, VendorErrorClass>(
-  Object.entries(classes).flatMap(([name, codes]) => codes.map((code) => [code, name as VendorErrorClass])),
+const classByCode = new Map<number, VendorErrorClass>(
+  Object.entries(codesByClass).flatMap(([name, codes]) => codes.map((code) => [code, name as VendorErrorClass])),
 )
-byCode.set(0, 'ok')
+classByCode.set(0, 'ok')
 
-export const classifyErrorCode = (code: number): VendorErrorClass => byCode.get(code) ?? 'unlisted'
+export const classifyErrorCode = (code: number): VendorErrorClass => classByCode.get(code) ?? 'unlisted'
 
-/** Codes that the project gives a meaning of its own. */
+/** The error codes that get special handling. */
 export const vendorErrorCodes = {
   userSigRefusedTooOften: 70050,
   roomAbsent: 100004,

@@ -1,4 +1,7 @@
-/** The vendor's wire: what both a client of the vendor and a stand-in for it must agree on. */
+/**
+ * The vendor's wire protocol: command names, signatures, limits, and error codes. The client and the sandbox both use it. Start with
+ * `commands.ts`.
+ */
 export * from './callback-query.js'
 export * from './callback-sign.js'
 export * from './commands.js'

@@ -1,7 +1,7 @@
 /**
- * The vendor's limits. Texts are measured in bytes of UTF-8, not in characters.
- * Sources: create tc 647/63401, update cn 647/110037, metadata trtc 64375, admins tc 1071/76881, list tc 1071/76888,
- * token tc 647/69528.
+ * The vendor's limits. String lengths are in UTF-8 bytes, not characters.
+ * Sources: create tc 647/63401, update cn 647/110037, metadata trtc 64375, admins tc 1071/76881, list tc 1071/76888, token tc
+ * 647/69528.
  */
 export const vendorLimits = {
   roomIdBytes: 48,
@@ -11,7 +11,7 @@ export const vendorLimits = {
   categoryItems: 3,
   metadataKeys: 10,
   metadataKeyBytes: 50,
-  /** 2 K and 16 K in the documentation, which does not say of which kind; the larger reading refuses nothing that is allowed. */
+  /** The documentation says "2 K" and "16 K". We assume that K is 1024, so that no valid value is rejected. */
   metadataValueBytes: 2048,
   metadataTotalBytes: 16_384,
   admins: 5,
@@ -19,7 +19,7 @@ export const vendorLimits = {
   callbackTokenBytes: 128,
 } as const
 
-/** Length of a text as the vendor measures it. */
+/** Returns a string's length in UTF-8 bytes, which is how the vendor measures it. */
 export const byteLength = (text: string): number => Buffer.byteLength(text, 'utf8')
 
 export const fitsByteLimit = (text: string, limit: number): boolean => byteLength(text) <= limit

@@ -1,15 +1,15 @@
 import type { RoomInfo, Statistics } from '#room'
 
-/** The vendor's name of an attribute is ours with a capital, and `URL` in capitals. */
+/** Converts our attribute name to the vendor's: the first letter is capitalized, and `Url` becomes `URL`. */
 type VendorName<Name extends string> = Name extends `${infer Start}Url` ? `${Capitalize<Start>}URL` : Capitalize<Name>
 
-/** Attributes of a room under the vendor's names; which of them a command takes or an answer holds differs. */
+/** Room attributes with the vendor's field names. Each command and response uses a different subset. */
 export type VendorRoomInfo = { readonly [Name in keyof RoomInfo as VendorName<Name>]: RoomInfo[Name] } & {
   readonly RoomId?: string
   readonly Owner_Account?: string
   /** Unix seconds. */
   readonly CreateTime?: number
-  /** Entries so far, repeated ones counted again. */
+  /** How many times users have entered the room, including repeat visits. */
   readonly ViewCount?: number
 }
 

@@ -1,57 +1,57 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { deflateSync, inflateSync } from 'node:zlib'
 
-/** The signed content of a UserSig of version 2.0 (trtc 69883). */
+/** The signed content of a version 2.0 UserSig (trtc 69883). */
 export interface UserSigClaims {
   readonly sdkAppId: number
-  /** The account that signs in; for REST calls an App admin. */
+  /** The account to authenticate. For REST calls, this must be an App admin. */
   readonly identifier: string
-  /** When it was issued, Unix seconds. */
+  /** The issue time in Unix seconds. */
   readonly time: number
-  /** How long it is good for, in seconds: a duration, not a date. */
+  /** The lifetime in seconds. Despite its name, this is a duration, not a date. */
   readonly expire: number
 }
 
 export type UserSigVerdict = 'ok' | 'expired' | 'bad-signature' | 'malformed' | 'identifier-mismatch' | 'sdkappid-mismatch'
 
-/** More than any UserSig inflates to; what claims more is not one. */
-const maxContent = 16_384
+/** Larger than any valid UserSig after decompression. */
+const maxInflatedBytes = 16_384
 
 /**
- * Signs a UserSig: HMAC-SHA256 over the parts, as JSON, zlib-compressed, in the vendor's own Base64 alphabet (trtc 69883).
- * It needs no escaping in a query.
- * @param secretKey the application's key as the console shows it; its characters are the key, they are not hex-decoded.
- * @throws RangeError when a number is not an integer: the vendor would sign the word instead.
+ * Creates a UserSig: the claims and their HMAC-SHA256 as zlib-compressed JSON, in the vendor's Base64 variant (trtc 69883). The result
+ * needs no escaping in a query string.
+ * @param secretKey the application's key as shown in the vendor's console. It is used as a string and is not hex-decoded.
+ * @throws RangeError if a numeric claim is not an integer, because a value such as `NaN` would be signed as text
  */
-export const signUserSig = ({ secretKey, ...parts }: UserSigClaims & { readonly secretKey: string }): string => {
+export const signUserSig = ({ secretKey, ...claims }: UserSigClaims & { readonly secretKey: string }): string => {
   for (const name of ['sdkAppId', 'time', 'expire'] as const) {
-    if (!Number.isSafeInteger(parts[name])) {
+    if (!Number.isSafeInteger(claims[name])) {
       throw new RangeError(`${name} of a UserSig must be an integer`)
     }
   }
   const content = {
     'TLS.ver': '2.0',
-    'TLS.identifier': parts.identifier,
-    'TLS.sdkappid': parts.sdkAppId,
-    'TLS.time': parts.time,
-    'TLS.expire': parts.expire,
-    'TLS.sig': hmac(parts, secretKey).toString('base64'),
+    'TLS.identifier': claims.identifier,
+    'TLS.sdkappid': claims.sdkAppId,
+    'TLS.time': claims.time,
+    'TLS.expire': claims.expire,
+    'TLS.sig': computeHmac(claims, secretKey).toString('base64'),
   }
   return toVendorBase64(deflateSync(JSON.stringify(content)))
 }
 
 /**
- * Reads what a UserSig says, without believing it. Undefined when it is none. `sig` is the HMAC-SHA256 in standard Base64; `userbuf`
- * is only in signatures for private rooms.
+ * Decodes a UserSig without verifying it. Returns undefined if it is malformed. `sig` is the HMAC-SHA256 in standard Base64. `userbuf`
+ * appears only in signatures for private rooms.
  */
 export const readUserSig = (userSig: string) => {
   if (!/^[A-Za-z0-9*\-_]+$/.test(userSig)) {
     return undefined
   }
   const content = inflateJson(userSig) as Readonly<Record<string, unknown>> | null | undefined
-  const said = (name: string): unknown => content?.[`TLS.${name}`]
-  const [version, identifier, sig, userbuf] = ['ver', 'identifier', 'sig', 'userbuf'].map(said)
-  const [sdkAppId, time, expire] = ['sdkappid', 'time', 'expire'].map(said)
+  const readField = (name: string): unknown => content?.[`TLS.${name}`]
+  const [version, identifier, sig, userbuf] = ['ver', 'identifier', 'sig', 'userbuf'].map(readField)
+  const [sdkAppId, time, expire] = ['sdkappid', 'time', 'expire'].map(readField)
   if (version !== '2.0' || typeof identifier !== 'string' || typeof sig !== 'string') {
     return undefined
   }
@@ -64,30 +64,33 @@ export const readUserSig = (userSig: string) => {
   return { identifier, sdkAppId, time, expire, sig, userbuf }
 }
 
-/** Checks a UserSig as the vendor does, the signature before what it signs. @param expected.now Unix milliseconds. */
+/**
+ * Verifies a UserSig the way the vendor does: first the signature, then the claims.
+ * @param expected.now Unix milliseconds
+ */
 export const verifyUserSig = (
   userSig: string,
   expected: { readonly secretKey: string; readonly sdkAppId: number; readonly identifier: string; readonly now: number },
 ): UserSigVerdict => {
-  const signed = readUserSig(userSig)
-  if (!signed) {
+  const decoded = readUserSig(userSig)
+  if (!decoded) {
     return 'malformed'
   }
-  const given = Buffer.from(signed.sig, 'base64')
-  const right = hmac(signed, expected.secretKey, signed.userbuf)
-  if (given.length !== right.length || !timingSafeEqual(given, right)) {
+  const actualSig = Buffer.from(decoded.sig, 'base64')
+  const expectedSig = computeHmac(decoded, expected.secretKey, decoded.userbuf)
+  if (actualSig.length !== expectedSig.length || !timingSafeEqual(actualSig, expectedSig)) {
     return 'bad-signature'
   }
-  if (signed.sdkAppId !== expected.sdkAppId) {
+  if (decoded.sdkAppId !== expected.sdkAppId) {
     return 'sdkappid-mismatch'
   }
-  if (signed.identifier !== expected.identifier) {
+  if (decoded.identifier !== expected.identifier) {
     return 'identifier-mismatch'
   }
-  return expected.now >= (signed.time + signed.expire) * 1000 ? 'expired' : 'ok'
+  return expected.now >= (decoded.time + decoded.expire) * 1000 ? 'expired' : 'ok'
 }
 
-const hmac = ({ identifier, sdkAppId, time, expire }: UserSigClaims, secretKey: string, userbuf?: string): Buffer => {
+const computeHmac = ({ identifier, sdkAppId, time, expire }: UserSigClaims, secretKey: string, userbuf?: string): Buffer => {
   const lines = [`TLS.identifier:${identifier}`, `TLS.sdkappid:${sdkAppId}`, `TLS.time:${time}`, `TLS.expire:${expire}`]
   if (userbuf !== undefined) {
     lines.push(`TLS.userbuf:${userbuf}`)
@@ -97,13 +100,13 @@ const hmac = ({ identifier, sdkAppId, time, expire }: UserSigClaims, secretKey: 
     .digest()
 }
 
-/** Not RFC 4648 base64url: the vendor chose other characters. */
+/** Encodes bytes in the vendor's Base64 variant, which uses different characters than RFC 4648 base64url. */
 const toVendorBase64 = (bytes: Buffer): string => bytes.toString('base64').replaceAll('+', '*').replaceAll('/', '-').replaceAll('=', '_')
 
 const inflateJson = (userSig: string): unknown => {
   const base64 = userSig.replaceAll('*', '+').replaceAll('-', '/').replaceAll('_', '=')
   try {
-    return JSON.parse(inflateSync(Buffer.from(base64, 'base64'), { maxOutputLength: maxContent }).toString('utf8'))
+    return JSON.parse(inflateSync(Buffer.from(base64, 'base64'), { maxOutputLength: maxInflatedBytes }).toString('utf8'))
   } catch {
     return undefined
   }

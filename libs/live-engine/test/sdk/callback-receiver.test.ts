@@ -12,7 +12,7 @@ const signed = (time = Math.floor(Date.now() / 1000), by = token) => ({
   Sign: signCallback(by, time),
   RequestTime: String(time),
 })
-const errorOf = (work: () => unknown): unknown => {
+const catchError = (work: () => unknown): unknown => {
   try {
     return work()
   } catch (error) {
@@ -20,10 +20,10 @@ const errorOf = (work: () => unknown): unknown => {
   }
 }
 
-describe('a callback receiver', () => {
+describe('createCallbackReceiver', () => {
   const receive = createCallbackReceiver({ sdkAppId, token })
 
-  it('given a signed callback, then it is a typed fact, however body and query are handed over', () => {
+  it('returns a typed fact for every supported form of body and query', () => {
     const query = signed()
     const text = `/callbacks?${new URLSearchParams(query)}`
     const received = [
@@ -47,24 +47,24 @@ describe('a callback receiver', () => {
     ['sign-wrong', 401, signed(undefined, 'another-token')],
     ['sign-stale', 401, signed(1774546156)],
     ['doubled', 400, `?${new URLSearchParams(signed())}&sign=0`],
-  ] as const)('given a callback that is not to be believed (%s), then it is refused with %i', (reason, status, query) => {
-    const error = errorOf(() => receive(body, query))
+  ] as const)('rejects a callback with the reason %s and status %i', (reason, status, query) => {
+    const error = catchError(() => receive(body, query))
     expect(error).toBeInstanceOf(CallbackError)
     expect(error).toMatchObject({ reason, status })
   })
 
-  it('given a body that is not JSON, or was parsed already, then the error says so', () => {
-    expect(errorOf(() => receive('{', signed()))).toMatchObject({ reason: 'unreadable', status: 400 })
-    expect(errorOf(() => receive(JSON.parse(body), signed()))).toMatchObject({ message: expect.stringContaining('express.raw') })
+  it('explains the error if the body is not JSON or was already parsed', () => {
+    expect(catchError(() => receive('{', signed()))).toMatchObject({ reason: 'unreadable', status: 400 })
+    expect(catchError(() => receive(JSON.parse(body), signed()))).toMatchObject({ message: expect.stringContaining('express.raw') })
   })
 
-  it('given a callback without a fact, then its command is named, and what is wrong with it', () => {
+  it('returns the command and any problem if a callback has no fact', () => {
     const about = (text: object) => receive(JSON.stringify(text), { ...signed(), CallbackCommand: '' })
     expect(about({ CallbackCommand: 'Live.CallbackAfterStartBattle' })).toEqual({ command: 'Live.CallbackAfterStartBattle' })
     expect(about({ CallbackCommand: command, RoomId: 'live-42' })).toEqual({ command, problem: 'CurrentOwner_Account is required' })
   })
 
-  it('given a token that is not set, then it does not start; null takes unsigned callbacks, and of two tokens each is good', () => {
+  it('requires a token, and accepts null for unsigned callbacks or two tokens for a rotation', () => {
     for (const missing of [undefined, '', [], ['']]) {
       expect(() => createCallbackReceiver({ sdkAppId, token: missing as string })).toThrow(TypeError)
     }

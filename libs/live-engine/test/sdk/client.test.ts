@@ -2,8 +2,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { fail, ok, startVendor, type VendorBehavior } from '../support/vendor-server.js'
 import { createClient, VendorError } from '../../src/sdk/index.js'
 
-const clientOf = async (...behaviours: VendorBehavior[]) => {
-  const vendor = await startVendor(...behaviours)
+const startClient = async (...behaviors: VendorBehavior[]) => {
+  const vendor = await startVendor(...behaviors)
   const client = createClient({ baseUrl: vendor.url, sdkAppId: 1400000000, adminAccount: 'administrator', secretKey: 'key' })
   onTestFinished(async () => {
     await vendor.close()
@@ -12,9 +12,9 @@ const clientOf = async (...behaviours: VendorBehavior[]) => {
   return { vendor, client }
 }
 
-it('given rooms at the vendor, when they are created, changed, read and destroyed, then each call is signed and has the fields', async () => {
+it('signs each call and sends the right fields to create, update, read, and destroy a room', async () => {
   const room = { RoomId: 'live-42', Owner_Account: 'ben', RoomName: 'Karaoke' }
-  const { vendor, client } = await clientOf(
+  const { vendor, client } = await startClient(
     ok(),
     ok(),
     ok(),
@@ -41,8 +41,8 @@ it('given rooms at the vendor, when they are created, changed, read and destroye
   ])
 })
 
-it('given the vendor refuses, throttles or breaks off, then the error says what became of the call', async () => {
-  const { vendor, client } = await clientOf(fail(100004, 'room not exist'), fail(60007), ok(), (response) => response.destroy())
+it('throws a VendorError for a rejection or a dropped connection, and retries a throttled call', async () => {
+  const { vendor, client } = await startClient(fail(100004, 'room not exist'), fail(60007), ok(), (response) => response.destroy())
   const change = () => client.changeRoomOwner({ roomId: 'live-42', newOwner: 'ben' })
 
   await expect(change()).rejects.toMatchObject({ outcome: 'refused', errorCode: 100004, requestId: 'r-2' })
@@ -51,12 +51,12 @@ it('given the vendor refuses, throttles or breaks off, then the error says what 
 
   expect(error).toBeInstanceOf(VendorError)
   expect(error).toMatchObject({ outcome: 'unknown', errorCode: undefined })
-  // Turned away and sent again: one call more. Broken off: not sent again.
+  // The throttled call was retried once. The call with the dropped connection was not retried.
   expect(vendor.calls).toHaveLength(4)
 })
 
 it('sends the seat count and the recording options of a create', async () => {
-  const { vendor, client } = await clientOf(ok())
+  const { vendor, client } = await startClient(ok())
 
   await client.createRoom({
     roomId: 'live-42',

@@ -4,30 +4,30 @@ import { isPlausibleTime } from '#room'
 export const receivedAt = '2026-03-26T17:29:16.000Z'
 export const adminAccount = 'administrator'
 
-/** What the address of a callback says, and whom it reaches. */
+/** Overrides a callback's query values, its receipt details, or the receiving application. */
 export type CallbackOverrides = Partial<RawCallback> & { readonly sdkAppId?: number }
 
-/** A callback as it comes off the wire: its text, and what the address says. */
-const readSent = (sent: string | object, address: CallbackOverrides = {}): ParsedCallback => {
-  const body = typeof sent === 'string' ? sent : JSON.stringify(sent)
-  const { CallbackCommand: said } = JSON.parse(body.replace(/^\uFEFF/, '')) as { CallbackCommand?: unknown }
-  const command = typeof said === 'string' ? said : undefined
-  const { receivedAt: now = receivedAt, sdkAppId = 1400000000, ...rest } = address
+/** Parses a body as an incoming callback. By default, the query names the same command as the body. */
+const parseCallback = (rawBody: string | object, overrides: CallbackOverrides = {}): ParsedCallback => {
+  const body = typeof rawBody === 'string' ? rawBody : JSON.stringify(rawBody)
+  const { CallbackCommand: bodyCommand } = JSON.parse(body.replace(/^\uFEFF/, '')) as { CallbackCommand?: unknown }
+  const command = typeof bodyCommand === 'string' ? bodyCommand : undefined
+  const { receivedAt: now = receivedAt, sdkAppId = 1400000000, ...rest } = overrides
   const read = createCallbackReader({ sdkAppId, adminAccount, isPlausible: isPlausibleTime })
   return read({ command, body, receivedFrom: '192.0.2.1', ...rest }, new Date(now).toISOString())
 }
 
-/** What a callback is, without what is kept of it. */
-export const translate = (body: string | object, address?: CallbackOverrides): Omit<ParsedCallback, 'callback'> => {
-  const { callback: _, ...meaning } = { callback: undefined, ...readSent(body, address) }
-  return meaning
+/** Parses a callback and returns the result without the stored evidence. */
+export const translate = (body: string | object, overrides?: CallbackOverrides): Omit<ParsedCallback, 'callback'> => {
+  const { callback: _, ...result } = { callback: undefined, ...parseCallback(body, overrides) }
+  return result
 }
 
 export const translateToFact = (
   body: string | object,
-  address?: CallbackOverrides,
+  overrides?: CallbackOverrides,
 ): CallbackFact & { readonly kind: 'fact'; readonly roomId: string } => {
-  const read = readSent(body, address)
+  const read = parseCallback(body, overrides)
   if (read.kind !== 'fact') {
     throw new Error(JSON.stringify(read))
   }

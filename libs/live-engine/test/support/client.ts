@@ -4,13 +4,13 @@ import { startVendor, type VendorBehavior, type VendorServer } from './vendor-se
 
 export const clientSettings = { sdkAppId: 1400000000, adminAccount: 'administrator', secretKey: 'key-that-must-not-show' } as const
 
-/** A client of a vendor that behaves as told; both end with the test. */
+/** Starts a fake vendor with the given behaviors and a client for it. Both are closed when the test ends. */
 export const startClient = async (
-  behaviours: readonly VendorBehavior[],
-  more: Partial<LiveEngineSettings> = {},
+  behaviors: readonly VendorBehavior[],
+  overrides: Partial<LiveEngineSettings> = {},
 ): Promise<{ live: LiveEngine; vendor: VendorServer }> => {
-  const vendor = await startVendor(...behaviours)
-  const live = createLiveEngine({ baseUrl: vendor.url, timeoutMs: 4000, ...clientSettings, ...more })
+  const vendor = await startVendor(...behaviors)
+  const live = createLiveEngine({ baseUrl: vendor.url, timeoutMs: 4000, ...clientSettings, ...overrides })
   onTestFinished(async () => {
     await vendor.close()
     await live.close()

@@ -1,4 +1,4 @@
-/** The vendor's documented samples, character for character where it matters: a number beyond 2^53 stands there bare. */
+/** The vendor's documented samples. They are strings, so that unquoted numbers beyond 2^53 keep every digit. */
 
 export const created = `{"CallbackCommand":"Live.CallbackAfterCreateRoom","Operator_Account":"admin",
  "RoomInfo":{"RoomId":"tandy-test-rest","RoomName":"tandy-test-rest","RoomType":"Live","Owner_Account":"user3","MaxMemberCount":300,
@@ -16,7 +16,7 @@ export const destroyed = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Op
   "BackgroundURL":"background url","IsUnlimitedRoomEnabled":true},
  "Statistic":{"TotalViewers":0,"TotalGiftsSent":0,"TotalGiftCoins":0,"TotalUniqueGiftSenders":0,"TotalLikesReceived":0}}`
 
-/** Captured in the field in 2025, the name translated. */
+/** Captured in production in 2025, with the room name translated. */
 export const destroyedInProduction = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Operator_Account":"@TIM#SYSTEM","RoomId":"436","EventType":"DestroyBySystem","EventTime":1756986061775,
  "RoomInfo":{"RoomId":"436","RoomName":"summer 40 degrees","RoomType":"Live","Owner_Account":"10100015411","IsSeatEnabled":true,"TakeSeatMode":"ApplyToTake",
   "MaxMemberCount":100,"MaxSeatCount":9,"CustomInfo":"","IsMessageDisabled":false,"CoverURL":"","ActivityStatus":0,"IsPublicVisible":true,"ViewCount":1,
@@ -27,7 +27,7 @@ export const metadataDeleted = `{"CallbackCommand":"Live.CallbackAfterDelMetadat
 export const adminsChanged = `{"CallbackCommand":"Live.CallbackAfterModifyAdmin","RoomId":"room_id","EventTime":1703589922780,"Operator_Account":"admin","Admin_Account":["user1","user2"],"opType":"add"}`
 export const memberStateChanged = `{"CallbackCommand":"Live.CallbackAfterMemberStateChanged","RoomId":"room_id","EventType":"Online","EventCause":"Enter","MemberList":[{"Member_Account":"jared"},{"Member_Account":"tommy"}],"EventTime":1703589922780}`
 
-/** A sample with some fields put in place or (undefined) left out. Only for samples without numbers beyond 2^53. */
+/** Returns a sample with fields overridden, or removed if they are undefined. Use it only for samples without numbers beyond 2^53. */
 export const withFields = (sample: string, fields: Record<string, unknown>): object => ({ ...(JSON.parse(sample) as object), ...fields })
 export const withInfoFields = (sample: string, fields: Record<string, unknown>): object =>
   withFields(sample, { RoomInfo: { ...(JSON.parse(sample) as { RoomInfo: object }).RoomInfo, ...fields } })

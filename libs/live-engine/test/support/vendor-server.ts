@@ -10,7 +10,7 @@ export interface ReceivedCall {
   readonly at: number
 }
 
-/** What the server does about one call: an envelope's fields, or anything at all. */
+/** How the server handles one call: either an envelope to send, or a custom handler. */
 export type VendorBehavior = object | ((response: ServerResponse, request: IncomingMessage) => void)
 
 export const ok = (Response?: object): object => ({
@@ -22,8 +22,8 @@ export const ok = (Response?: object): object => ({
 })
 export const fail = (ErrorCode: number, ErrorInfo = 'no'): object => ({ ActionStatus: 'FAIL', ErrorCode, ErrorInfo, RequestId: 'r-2' })
 
-/** A server in the vendor's place. The calls get the behaviours in turn; the last one stays. */
-export const startVendor = async (...behaviours: VendorBehavior[]) => {
+/** Starts a fake vendor. Each call gets the next behavior, and the last behavior repeats. */
+export const startVendor = async (...behaviors: VendorBehavior[]) => {
   const calls: ReceivedCall[] = []
   let connections = 0
   const server = createServer((request, response) => {
@@ -33,11 +33,11 @@ export const startVendor = async (...behaviours: VendorBehavior[]) => {
       const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost')
       const body: unknown = JSON.parse(Buffer.concat(chunks).toString())
       calls.push({ command: pathname.split('/').at(-1) ?? '', path: pathname, query: searchParams, body, at: performance.now() })
-      const behaviour = behaviours[Math.min(calls.length, behaviours.length) - 1] ?? ok()
-      if (typeof behaviour === 'function') {
-        behaviour(response, request)
+      const behavior = behaviors[Math.min(calls.length, behaviors.length) - 1] ?? ok()
+      if (typeof behavior === 'function') {
+        behavior(response, request)
       } else {
-        response.setHeader('content-type', 'application/json').end(JSON.stringify(behaviour))
+        response.setHeader('content-type', 'application/json').end(JSON.stringify(behavior))
       }
     })
   })
