@@ -2,7 +2,7 @@ import { restCommands, verifyUserSig, type UserSigVerdict } from '#live-engine/w
 import { VendorApiError } from './vendor-api-error.js'
 import type { SandboxContext } from './rooms/context.js'
 
-const signatureRefusals: Readonly<Record<Exclude<UserSigVerdict, 'ok'>, readonly [code: number, info: string]>> = {
+const signatureErrors: Readonly<Record<Exclude<UserSigVerdict, 'ok'>, readonly [code: number, info: string]>> = {
   expired: [70001, 'usersig has expired'],
   malformed: [70003, 'usersig is illegal'],
   'bad-signature': [70009, 'usersig was made with another key'],
@@ -11,9 +11,9 @@ const signatureRefusals: Readonly<Record<Exclude<UserSigVerdict, 'ok'>, readonly
 }
 
 /**
- * Checks the query envelope and the UserSig, in this order: form of the query, application, signature, whether the caller is an
- * App admin.
- * @param query names as they came: they are case-sensitive (tc 1071/76832)
+ * Authenticates a REST call. The checks run in this order: the query format, the application ID, the UserSig, and whether the caller
+ * is an App admin.
+ * @param query the parameters as received, because their names are case-sensitive (tc 1071/76832)
  * @returns the caller's identifier
  */
 export function authenticateRestCall({ settings, now }: SandboxContext, query: Readonly<Record<string, unknown>>): string {
@@ -39,7 +39,7 @@ export function authenticateRestCall({ settings, now }: SandboxContext, query: R
   const { secretKey, sdkAppId } = settings
   const verdict = verifyUserSig(usersig, { secretKey, sdkAppId, identifier, now: now() })
   if (verdict !== 'ok') {
-    throw new VendorApiError(...signatureRefusals[verdict])
+    throw new VendorApiError(...signatureErrors[verdict])
   }
   if (!settings.adminAccounts.includes(identifier)) {
     throw new VendorApiError(60010, 'identifier is not an App admin')
@@ -47,18 +47,18 @@ export function authenticateRestCall({ settings, now }: SandboxContext, query: R
   return identifier
 }
 
-/** `get_room_list` has a figure of its own (trtc 63405). */
-const LIST_PER_SECOND = 10
+/** `get_room_list` has its own, lower rate limit (trtc 63405). */
+const LIST_CALLS_PER_SECOND = 10
 
-/** @returns a function that counts a call, and refuses it if its API has had too many within the last second */
+/** Returns a function that counts a call and throws if its API has exceeded the rate limit within the last second. */
 export function createRateLimitCheck({ settings: { rateLimit }, now }: SandboxContext) {
-  const calls = new Map<string, number[]>()
+  const callTimes = new Map<string, number[]>()
   return (command: string): void => {
-    const limit = command === restCommands.getRoomList ? Math.min(LIST_PER_SECOND, rateLimit) : rateLimit
-    const recent = (calls.get(command) ?? []).filter((at) => at > now() - 1000)
-    if (recent.length >= limit) {
+    const limit = command === restCommands.getRoomList ? Math.min(LIST_CALLS_PER_SECOND, rateLimit) : rateLimit
+    const recentCalls = (callTimes.get(command) ?? []).filter((at) => at > now() - 1000)
+    if (recentCalls.length >= limit) {
       throw new VendorApiError(60007, 'API is called too frequently')
     }
-    calls.set(command, [...recent, now()])
+    callTimes.set(command, [...recentCalls, now()])
   }
 }

@@ -7,7 +7,7 @@ import type { SandboxSettings } from './settings.js'
 
 export const supportedCallbackCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChangedCommand]
 
-/** The target of callbacks: one address per application, with the commands chosen for it. Changes take effect at once (vendor: 2 minutes). */
+/** An application's callback URL and subscribed commands. Changes take effect immediately, whereas the vendor takes 2 minutes. */
 export interface CallbackTarget {
   url?: string
   commands: readonly string[]
@@ -15,10 +15,10 @@ export interface CallbackTarget {
   tokenEnabled: boolean
 }
 
-/** Commands whose documented example address carries neither ClientIP nor OptPlatform (trtc 72553, 72554). */
-const withoutOrigin: ReadonlySet<string> = new Set([callbackCommands.ownerChanged, callbackCommands.adminsChanged])
+/** The commands whose documented example URL has neither ClientIP nor OptPlatform (trtc 72553, 72554). */
+const commandsWithoutOrigin: ReadonlySet<string> = new Set([callbackCommands.ownerChanged, callbackCommands.adminsChanged])
 
-/** The outcome of one callback; kept for `GET /_sandbox/callbacks`. */
+/** The delivery status of one callback, as listed by `GET /_sandbox/callbacks`. */
 export interface CallbackDelivery {
   readonly command: string
   readonly roomId: string
@@ -28,14 +28,14 @@ export interface CallbackDelivery {
   httpStatus?: number
 }
 
-/** The JSON of a callback. Fields are those of live-engine §2. */
+/** The JSON body of a callback, with the vendor's field names. */
 type CallbackBody = Readonly<{ CallbackCommand: string; EventTime: number; [field: string]: unknown }>
 
-const LOG_LENGTH = 1000
+const MAX_LOGGED_DELIVERIES = 1000
 const SHUFFLE_WINDOW_MS = 500
-const RETRY_PAUSE_MS = 500
+const RETRY_DELAY_MS = 500
 
-interface Callback {
+interface PendingCallback {
   readonly delivery: CallbackDelivery
   readonly json: string
   readonly actor: SandboxActor
@@ -43,53 +43,53 @@ interface Callback {
 }
 
 /**
- * Sends callbacks the way the vendor does: after the REST answer, over kept connections, with a time limit and without a second
- * try. One room's callbacks follow one another in the order of what happened, unless a fault is set; rooms do not wait for each other.
+ * Sends callbacks the way the vendor does: after the REST response, over keep-alive connections, with a timeout, and without retries.
+ * Unless a fault is injected, each room's callbacks are sent one at a time, in order. Different rooms do not block each other.
  */
 export function createCallbackSender(settings: SandboxSettings, target: CallbackTarget, faults: FaultInjector, now: () => number) {
   const agent = new Agent({ connections: 64, pipelining: 1 })
-  const lanes = new Map<string, Promise<void>>()
-  const held = new Map<string, Callback[]>()
+  const roomQueues = new Map<string, Promise<void>>()
+  const shuffleBuffers = new Map<string, PendingCallback[]>()
   const log: CallbackDelivery[] = []
   const inFlight = new Set<Promise<void>>()
-  let stop = new AbortController()
+  let abortController = new AbortController()
 
-  const enqueue = (callback: Callback) => {
+  const enqueue = (callback: PendingCallback) => {
     const { roomId } = callback.delivery
-    const { signal } = stop
-    const lane = (lanes.get(roomId) ?? Promise.resolve()).then(() => deliver(callback, signal))
-    lanes.set(roomId, lane)
-    track(lane)
-    void lane.finally(() => lanes.get(roomId) === lane && lanes.delete(roomId))
+    const { signal } = abortController
+    const queueTail = (roomQueues.get(roomId) ?? Promise.resolve()).then(() => deliver(callback, signal))
+    roomQueues.set(roomId, queueTail)
+    track(queueTail)
+    void queueTail.finally(() => roomQueues.get(roomId) === queueTail && roomQueues.delete(roomId))
   }
   const track = (work: Promise<void>) => {
     inFlight.add(work)
     void work.finally(() => inFlight.delete(work))
   }
 
-  const hold = async (callbacks: Callback[], roomId: string): Promise<void> => {
-    const waiting = held.get(roomId)
-    if (waiting) {
-      return void waiting.push(...callbacks)
+  const bufferAndShuffle = async (callbacks: PendingCallback[], roomId: string): Promise<void> => {
+    const buffered = shuffleBuffers.get(roomId)
+    if (buffered) {
+      return void buffered.push(...callbacks)
     }
-    held.set(roomId, callbacks)
-    const { signal } = stop
+    shuffleBuffers.set(roomId, callbacks)
+    const { signal } = abortController
     await sleep(SHUFFLE_WINDOW_MS, undefined, { signal, ref: false }).catch(() => undefined)
     if (signal.aborted) {
       return
     }
-    held.delete(roomId)
+    shuffleBuffers.delete(roomId)
     faults.shuffle(callbacks, roomId).forEach(enqueue)
   }
 
-  const deliver = async ({ delivery, json, actor, notBefore }: Callback, signal: AbortSignal): Promise<void> => {
+  const deliver = async ({ delivery, json, actor, notBefore }: PendingCallback, signal: AbortSignal): Promise<void> => {
     try {
       await actor.responseSent
-      const wait = notBefore - now()
-      if (wait > 0) {
-        await sleep(wait, undefined, { signal, ref: false })
+      const delayMs = notBefore - now()
+      if (delayMs > 0) {
+        await sleep(delayMs, undefined, { signal, ref: false })
       }
-      for (let left = faults.settings().callbacks.retry; !signal.aborted; left -= 1) {
+      for (let retriesLeft = faults.settings().callbacks.retry; !signal.aborted; retriesLeft -= 1) {
         delivery.attempts += 1
         const status = await post(delivery.command, json, actor, signal)
         if (status !== undefined) {
@@ -99,61 +99,64 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
           delivery.status = 'delivered'
           return
         }
-        if (left <= 0) {
+        if (retriesLeft <= 0) {
           break
         }
-        await sleep(RETRY_PAUSE_MS, undefined, { signal, ref: false })
+        await sleep(RETRY_DELAY_MS, undefined, { signal, ref: false })
       }
     } catch (error) {
       if (!signal.aborted) {
         throw error
       }
     }
-    // The other copy of a doubled callback may have arrived.
+    // If the callback was duplicated, the other copy may already have been delivered.
     if (delivery.status === 'pending') {
       delivery.status = signal.aborted ? 'cancelled' : 'failed'
     }
   }
 
-  /** @returns the HTTP status, undefined when there was none in time. The body is of no interest: After-hooks ignore it. */
+  /**
+   * Returns the HTTP status, or undefined if no response arrived in time. Like the vendor, it ignores the response body of
+   * after-hooks.
+   */
   const post = async (command: string, json: string, actor: SandboxActor, signal: AbortSignal): Promise<number | undefined> => {
     if (target.url === undefined) {
       return undefined
     }
-    const address = addCallbackQuery(target.url, {
+    const url = addCallbackQuery(target.url, {
       sdkAppId: settings.sdkAppId,
       command,
       requestTime: Math.floor(now() / 1000),
       token: target.tokenEnabled ? target.token : undefined,
-      origin: withoutOrigin.has(command) ? undefined : actor,
+      origin: commandsWithoutOrigin.has(command) ? undefined : actor,
     })
     try {
-      const answer = await request(address, {
+      const response = await request(url, {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: json,
         dispatcher: agent,
         signal: AbortSignal.any([signal, AbortSignal.timeout(settings.callbackTimeoutMs)]),
       })
-      await answer.body.dump()
-      return answer.statusCode
+      await response.body.dump()
+      return response.statusCode
     } catch {
       return undefined
     }
   }
 
   const cancel = () => {
-    stop.abort()
-    stop = new AbortController()
-    for (const callback of [...held.values()].flat()) {
+    abortController.abort()
+    abortController = new AbortController()
+    for (const callback of [...shuffleBuffers.values()].flat()) {
       callback.delivery.status = 'cancelled'
     }
-    held.clear()
-    lanes.clear()
+    shuffleBuffers.clear()
+    roomQueues.clear()
   }
 
   return {
-    /** Returns at once. */
+    /** Queues a callback and returns without waiting for its delivery. */
     send(body: CallbackBody, roomId: string, actor: SandboxActor): void {
       const { CallbackCommand: command, EventTime: eventTime } = body
       if (target.url === undefined || !target.commands.includes(command)) {
@@ -162,23 +165,28 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
       const fault = faults.forCallback(roomId)
       const delivery: CallbackDelivery = { command, roomId, eventTime, status: fault.drop ? 'dropped' : 'pending', attempts: 0 }
       log.push(delivery)
-      if (log.length > LOG_LENGTH) {
+      if (log.length > MAX_LOGGED_DELIVERIES) {
         log.shift()
       }
       if (fault.drop) {
         return
       }
-      const callback: Callback = { delivery, json: JSON.stringify(body), actor, notBefore: now() + faults.settings().callbacks.delayMs }
+      const callback: PendingCallback = {
+        delivery,
+        json: JSON.stringify(body),
+        actor,
+        notBefore: now() + faults.settings().callbacks.delayMs,
+      }
       const callbacks = fault.duplicate ? [callback, { ...callback }] : [callback]
       if (fault.shuffle) {
-        track(hold(callbacks, roomId))
+        track(bufferAndShuffle(callbacks, roomId))
       } else {
         callbacks.forEach(enqueue)
       }
     },
-    /** The latest deliveries, oldest first. */
+    /** Returns the most recent deliveries, oldest first. */
     deliveries: (): readonly CallbackDelivery[] => log,
-    /** Resolves when nothing is on its way any more. */
+    /** Resolves when no callbacks are queued or in flight. */
     async idle(): Promise<void> {
       while (inFlight.size > 0) {
         await Promise.all(inFlight)

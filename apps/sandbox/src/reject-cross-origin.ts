@@ -2,23 +2,24 @@ import { isIP } from 'node:net'
 import type { FastifyInstance } from 'fastify'
 
 /**
- * Refuses what the pages of others make a browser send: a developer's browser runs on the same machine, and nothing here asks
- * for a credential. A form needs no permission to post, but names its `Origin`. A page can also give its own name the address
- * of this machine (DNS rebinding): such a name has a dot, so that only addresses and names of a local network are served.
+ * Rejects requests that other websites trigger in a browser. The developer's browser runs on the same machine, and the sandbox needs
+ * no credentials. A cross-site form can post without a preflight, but it always sends `Origin`. A site can also point its own domain
+ * at this machine (DNS rebinding). Such a domain contains a dot, so only IP addresses and local host names are accepted as `Host`.
  */
 export function rejectCrossOriginRequests(app: FastifyInstance): void {
   app.addHook('onRequest', async ({ headers: { origin, host } }, reply) => {
-    const isOwn = origin === undefined || origin === `http://${host}`
-    if (isOwn && (host === undefined || isLocalName(host))) {
+    const isSameOrigin = origin === undefined || origin === `http://${host}`
+    if (isSameOrigin && (host === undefined || isLocalHost(host))) {
       return
     }
-    await reply
-      .code(403)
-      .send({ ok: false, error: isOwn ? 'call the sandbox by its address or localhost' : 'pages of other origins are refused' })
+    await reply.code(403).send({
+      ok: false,
+      error: isSameOrigin ? 'call the sandbox by its IP address or as localhost' : 'cross-origin requests are not allowed',
+    })
   })
 }
 
-const isLocalName = (host: string): boolean => {
+const isLocalHost = (host: string): boolean => {
   const name = host.replace(/:\d*$/, '').toLowerCase()
   return isIP(name.replace(/^\[(.*)\]$/, '$1')) !== 0 || !name.includes('.') || name.endsWith('.localhost')
 }

@@ -10,66 +10,69 @@ import { defaultSandboxSettings, type SandboxSettings } from './settings.js'
 import { createStateFile, readStateFile } from './state-file.js'
 import { registerVendorRoutes } from './vendor-routes.js'
 
-/** `now` is the clock, Unix ms. */
+/** `now` overrides the clock and returns Unix milliseconds. */
 export type SandboxOptions = Partial<SandboxSettings> & { readonly now?: () => number }
 
 export type Sandbox = ReturnType<typeof createSandbox>
 
-/** Builds a sandbox; nothing listens before `listen`. */
+/** Creates a sandbox. It accepts no requests until `listen` is called. */
 export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {}) {
-  const given = Object.entries(options).filter(([, value]) => value !== undefined)
-  const settings: SandboxSettings = { ...defaultSandboxSettings, ...Object.fromEntries(given) }
-  const kept = settings.stateFile === undefined ? undefined : readStateFile(settings.stateFile)
+  const overrides = Object.entries(options).filter(([, value]) => value !== undefined)
+  const settings: SandboxSettings = { ...defaultSandboxSettings, ...Object.fromEntries(overrides) }
+  const savedState = settings.stateFile === undefined ? undefined : readStateFile(settings.stateFile)
 
-  const target: CallbackTarget = kept ? { ...kept.callbacks } : { commands: supportedCallbackCommands, tokenEnabled: false }
+  const target: CallbackTarget = savedState ? { ...savedState.callbacks } : { commands: supportedCallbackCommands, tokenEnabled: false }
   const setCallback = (url: string, token?: string) =>
     void Object.assign(target, { url, commands: supportedCallbackCommands, token, tokenEnabled: token !== undefined })
-  // An address from outside wins over the kept one: after a restart the service may listen elsewhere.
+  // A configured URL overrides the saved one, because the service may listen on another port after a restart.
   if (settings.callbackUrl !== undefined) {
     setCallback(settings.callbackUrl, settings.callbackToken)
   }
 
-  const timers: AutoDestroyTimers = { ...(kept?.timers ?? defaultTimers) }
+  const timers: AutoDestroyTimers = { ...(savedState?.timers ?? defaultTimers) }
   const faults = createFaultInjector()
   const sender = createCallbackSender(settings, target, faults, now)
-  const rooms = createRoomStore(now, kept?.rooms)
-  const state = () => ({ version: 1, rooms: [...rooms.destroyed(), ...rooms.active()], timers, callbacks: target }) as const
-  const file = settings.stateFile === undefined ? undefined : createStateFile(settings.stateFile, state)
+  const rooms = createRoomStore(now, savedState?.rooms)
+  const getState = () => ({ version: 1, rooms: [...rooms.destroyed(), ...rooms.active()], timers, callbacks: target }) as const
+  const stateFile = settings.stateFile === undefined ? undefined : createStateFile(settings.stateFile, getState)
   const changed = () => {
-    file?.scheduleWrite()
+    stateFile?.scheduleWrite()
     autoDestroy.scheduleSweep()
   }
-  const world: SandboxContext = { settings, rooms, target, faults, sender, now, markChanged: changed }
-  const autoDestroy = createAutoDestroy(world, timers, () => file?.scheduleWrite())
+  const context: SandboxContext = { settings, rooms, target, faults, sender, now, markChanged: changed }
+  const autoDestroy = createAutoDestroy(context, timers, () => stateFile?.scheduleWrite())
 
-  // Calls that a fault left hanging must not hold up the end.
+  // Requests that an injected fault left hanging must not delay shutdown.
   const app = Fastify({ forceCloseConnections: true })
   rejectCrossOriginRequests(app)
-  registerVendorRoutes(app, world)
-  registerControlRoutes(app, world, timers)
+  registerVendorRoutes(app, context)
+  registerControlRoutes(app, context, timers)
   autoDestroy.scheduleSweep()
 
   return {
-    /** Starts to listen; port 0 = any free one. @returns the address, such as `http://127.0.0.1:3001` */
+    /**
+     * Starts listening. Port 0 selects any free port.
+     * @returns the base URL, such as `http://127.0.0.1:3001`
+     */
     async listen(port = settings.port, host = settings.host) {
       await app.listen({ port, host })
       return app.listeningOrigin
     },
-    /** The address. @throws before `listen` */
+    /** The base URL. Reading it before `listen` throws. */
     get url() {
       return app.listeningOrigin
     },
-    /** Sends callbacks there from now on: every command, signed if there is a token. */
+    /** Sends all future callbacks to this URL, and signs them if a token is given. */
     setCallback,
-    /** Resolves when no callback is on its way any more. */
+    /** Resolves when no callbacks are queued or in flight. */
     idle: sender.idle,
-    /** Outcomes of the latest callbacks, oldest first. */
+    /** Returns the most recent callback deliveries, oldest first. */
     deliveries: sender.deliveries,
-    /** Ends at once: open calls are cut, callbacks on their way are lost, the state is written. */
+    /** Stops immediately: closes open connections, drops pending callbacks, and saves the state. */
     async close() {
       autoDestroy.stop()
       await Promise.all([app.close(), sender.close()])
-      file?.flush()
+      stateFile?.flush()
     },
   }
 }

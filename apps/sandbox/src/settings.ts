@@ -1,4 +1,4 @@
-/** Not a secret: printed in the documentation, so that anyone can sign calls to a sandbox. */
+/** This key is not secret. The documentation publishes it so that anyone can sign calls to a sandbox. */
 export const SANDBOX_SECRET_KEY = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
 
 export const defaultSandboxSettings = {
@@ -7,14 +7,14 @@ export const defaultSandboxSettings = {
   sdkAppId: 1400000000,
   adminAccounts: ['administrator'] as readonly string[],
   secretKey: SANDBOX_SECRET_KEY,
-  // The rest has no variable: only a test has reason to change it.
-  /** Calls of one API a second, as at the vendor. */
+  // The remaining settings have no environment variable, because only tests need to change them.
+  /** The maximum calls per second to each API, as at the vendor. */
   rateLimit: 200,
-  /** Pause between two creates of one room id, as at the vendor. */
+  /** The minimum interval between two creates of the same room ID, as at the vendor. */
   createIntervalMs: 1000,
-  /** How long a call that a fault leaves unanswered is kept open. */
+  /** How long a connection stays open when an injected fault withholds the response. */
   hangMs: 30_000,
-  /** Time for the answer to a callback; the Chat webhooks' 2 s (trtc 34354). */
+  /** The timeout for a callback response. The vendor documents 2 s for its Chat webhooks (trtc 34354). */
   callbackTimeoutMs: 2000,
 }
 
@@ -23,50 +23,50 @@ export interface SandboxSettings extends Readonly<typeof defaultSandboxSettings>
   readonly callbackUrl?: string
   readonly callbackToken?: string
   readonly stateFile?: string
-  /** Only these (and the administrators) may own rooms; unset = every account counts as imported. */
+  /** If set, only these accounts and the admin accounts may own rooms. Otherwise, every account counts as imported. */
   readonly importedAccounts?: readonly string[]
 }
 
 /**
- * Reads the settings; an empty variable counts as unset.
- * @returns the settings, or one line for each variable that cannot be used. Values are not repeated: one of them is a key.
+ * Reads the settings from environment variables. An empty variable counts as unset.
+ * @returns the settings, or a message for each invalid variable. Messages never include values, because one of them is a secret key.
  */
 export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: SandboxSettings } | { problems: string[] } {
   const problems: string[] = []
-  const text = (name: string) => env[name]?.trim() || undefined
-  const list = (name: string) =>
-    text(name)
+  const readString = (name: string) => env[name]?.trim() || undefined
+  const readList = (name: string) =>
+    readString(name)
       ?.split(',')
       .map((item) => item.trim())
       .filter((item) => item !== '')
-  const integer = (name: string, fallback: number, highest: number) => {
-    const value = text(name)
+  const readInteger = (name: string, fallback: number, max: number) => {
+    const value = readString(name)
     if (value === undefined) {
       return fallback
     }
-    if (/^\d{1,15}$/.test(value) && Number(value) <= highest) {
+    if (/^\d{1,15}$/.test(value) && Number(value) <= max) {
       return Number(value)
     }
-    problems.push(`${name} must be a whole number from 0 to ${highest}`)
+    problems.push(`${name} must be a whole number from 0 to ${max}`)
     return fallback
   }
-  const callbackUrl = text('SANDBOX_CALLBACK_URL')
+  const callbackUrl = readString('SANDBOX_CALLBACK_URL')
   if (callbackUrl !== undefined && !isHttpUrl(callbackUrl)) {
-    problems.push('SANDBOX_CALLBACK_URL must be an http or https address')
+    problems.push('SANDBOX_CALLBACK_URL must be an http or https URL')
   }
   const settings: SandboxSettings = {
     ...defaultSandboxSettings,
-    // PORT is for platforms that hand every program its port; a service that forks us has a PORT of its own in the environment.
-    port: integer(text('SANDBOX_PORT') === undefined ? 'PORT' : 'SANDBOX_PORT', defaultSandboxSettings.port, 65535),
-    // Not HOST, which says where a service is open to others: here nobody is asked for a credential.
-    host: text('SANDBOX_HOST') ?? defaultSandboxSettings.host,
-    sdkAppId: integer('SANDBOX_SDK_APP_ID', defaultSandboxSettings.sdkAppId, 4294967295),
-    adminAccounts: list('SANDBOX_ADMIN_ACCOUNTS') ?? defaultSandboxSettings.adminAccounts,
-    secretKey: text('SANDBOX_SECRET_KEY') ?? defaultSandboxSettings.secretKey,
+    // PORT supports hosting platforms that assign a port. SANDBOX_PORT wins, because a parent service passes on its own PORT.
+    port: readInteger(readString('SANDBOX_PORT') === undefined ? 'PORT' : 'SANDBOX_PORT', defaultSandboxSettings.port, 65535),
+    // HOST is deliberately ignored: it exposes the service to the network, and the sandbox's control routes need no credentials.
+    host: readString('SANDBOX_HOST') ?? defaultSandboxSettings.host,
+    sdkAppId: readInteger('SANDBOX_SDK_APP_ID', defaultSandboxSettings.sdkAppId, 4294967295),
+    adminAccounts: readList('SANDBOX_ADMIN_ACCOUNTS') ?? defaultSandboxSettings.adminAccounts,
+    secretKey: readString('SANDBOX_SECRET_KEY') ?? defaultSandboxSettings.secretKey,
     callbackUrl,
-    callbackToken: text('SANDBOX_CALLBACK_TOKEN'),
-    stateFile: text('SANDBOX_STATE_FILE'),
-    importedAccounts: list('SANDBOX_IMPORTED_ACCOUNTS'),
+    callbackToken: readString('SANDBOX_CALLBACK_TOKEN'),
+    stateFile: readString('SANDBOX_STATE_FILE'),
+    importedAccounts: readList('SANDBOX_IMPORTED_ACCOUNTS'),
   }
   if (settings.adminAccounts.length === 0) {
     problems.push('SANDBOX_ADMIN_ACCOUNTS must name at least one account')
@@ -74,7 +74,7 @@ export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: Sandbox
   return problems.length > 0 ? { problems } : { settings }
 }
 
-/** True if the vendor would take it as a callback address (trtc 74157: http or https). */
+/** Returns true if the vendor would accept the value as a callback URL, which must use http or https (trtc 74157). */
 export function isHttpUrl(value: string): boolean {
   return URL.canParse(value) && /^https?:$/.test(new URL(value).protocol)
 }

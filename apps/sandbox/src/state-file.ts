@@ -5,41 +5,44 @@ import type { AutoDestroyTimers } from './rooms/auto-destroy.js'
 import type { SandboxRoom } from './rooms/room.js'
 
 /** State that survives a restart. */
-interface KeptState {
+interface SavedState {
   readonly version: 1
   readonly rooms: readonly SandboxRoom[]
   readonly timers: AutoDestroyTimers
   readonly callbacks: CallbackTarget
 }
 
-const WRITE_AFTER_MS = 200
+const WRITE_DELAY_MS = 200
 
-/** @throws if the file is there and is not one of ours: better no sandbox than one that overwrites something else */
-export function readStateFile(path: string): KeptState | undefined {
+/**
+ * Reads the saved state, or returns undefined if the file does not exist.
+ * @throws if the file is not a sandbox state file. Failing to start is safer than overwriting it.
+ */
+export function readStateFile(path: string): SavedState | undefined {
   if (!existsSync(path)) {
     return undefined
   }
-  const state = JSON.parse(readFileSync(path, 'utf8')) as Partial<KeptState> | null
+  const state = JSON.parse(readFileSync(path, 'utf8')) as Partial<SavedState> | null
   if (state?.version !== 1 || !Array.isArray(state.rooms)) {
-    throw new Error(`${path} is not a state file of the sandbox`)
+    throw new Error(`${path} is not a sandbox state file`)
   }
-  return state as KeptState
+  return state as SavedState
 }
 
-/** Keeps the state in one JSON file, replaced as a whole: a reader or a crash sees the old one or the new one. */
-export function createStateFile(path: string, state: () => KeptState) {
+/** Saves the state to a JSON file. The file is replaced atomically, so neither a reader nor a crash can see a partial write. */
+export function createStateFile(path: string, state: () => SavedState) {
   let timer: NodeJS.Timeout | undefined
   const write = () => {
     clearTimeout(timer)
     timer = undefined
     mkdirSync(dirname(path), { recursive: true })
-    // It can hold the callback token: readable by its owner alone.
+    // Only the owner may read the file, because it can contain the callback token.
     writeFileSync(`${path}.new`, JSON.stringify(state()), { mode: 0o600 })
     renameSync(`${path}.new`, path)
   }
   return {
-    /** Something changed: writes soon. */
-    scheduleWrite: () => void (timer ??= setTimeout(write, WRITE_AFTER_MS).unref()),
+    /** Schedules a write, unless one is already pending. */
+    scheduleWrite: () => void (timer ??= setTimeout(write, WRITE_DELAY_MS).unref()),
     flush: () => timer && write(),
   }
 }

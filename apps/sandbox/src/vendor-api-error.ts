@@ -1,6 +1,6 @@
-/** Thrown where the vendor would refuse a call. The routes make the answer of it. */
+/** Thrown if the vendor would reject a call. The routes convert it to an error response. */
 export class VendorApiError extends Error {
-  /** The vendor's `ErrorCode`; the message is its `ErrorInfo`. */
+  /** The vendor's `ErrorCode`. The error's message is the `ErrorInfo`. */
   readonly code: number
   constructor(code: number, info: string) {
     super(info)
@@ -8,5 +8,5 @@ export class VendorApiError extends Error {
   }
 }
 
-/** 100002, the code for every parameter that does not fit. */
+/** Creates error 100002, which the vendor returns for any invalid parameter. */
 export const invalidParameterError = (info: string): VendorApiError => new VendorApiError(100002, info)

@@ -8,34 +8,34 @@ import { isJsonObject, parseJsonObject } from './read-json.js'
 import { VendorApiError } from './vendor-api-error.js'
 import { withoutSideEffects, type SandboxContext } from './rooms/context.js'
 
-type Call = { Params: { command: string }; Querystring: Record<string, unknown> }
+type CommandRoute = { Params: { command: string }; Querystring: Record<string, unknown> }
 
-const wrongPath = new VendorApiError(60009, 'request path is wrong')
+const wrongPathError = new VendorApiError(60009, 'request path is wrong')
 
-/** The vendor's paths. Every answer is HTTP 200 with an envelope, unless a fault breaks the network. */
-export function registerVendorRoutes(app: FastifyInstance, world: SandboxContext): void {
-  // The vendor reads every body as JSON, whatever the header calls it; and what cannot be read is for its envelope to say.
+/** Registers the vendor's REST routes. Every response is an HTTP 200 with an envelope, unless a network fault is injected. */
+export function registerVendorRoutes(app: FastifyInstance, context: SandboxContext): void {
+  // The vendor parses every body as JSON regardless of its content type, and reports parse errors in the envelope.
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body))
   app.setErrorHandler((error: FastifyError, request, reply) => {
     if (error instanceof VendorApiError) {
-      return reply.send(failed(error))
+      return reply.send(errorEnvelope(error))
     }
-    // A refusal by Fastify itself (a body beyond its limit, say) is a format error to the vendor's callers; the rest is a defect.
+    // Report Fastify's own rejections, such as an oversized body, as the vendor's format error. Any other error is a bug.
     if (request.url.startsWith('/v4/') && (error.statusCode ?? 500) < 500) {
-      return reply.code(200).send(failed(new VendorApiError(60003, error.message)))
+      return reply.code(200).send(errorEnvelope(new VendorApiError(60003, error.message)))
     }
     return reply.send(error)
   })
 
-  const countCall = createRateLimitCheck(world)
-  /** Checks path, signature, rate and JSON, in this order. */
-  const admit = <Command>(commands: ReadonlyMap<string, Command>, request: FastifyRequest<Call>) => {
+  const countCall = createRateLimitCheck(context)
+  /** Checks the path, the signature, the rate limit, and the JSON body, in that order. */
+  const validateRequest = <Command>(commands: ReadonlyMap<string, Command>, request: FastifyRequest<CommandRoute>) => {
     const run = commands.get(request.params.command)
     if (!run) {
-      throw wrongPath
+      throw wrongPathError
     }
-    const account = authenticateRestCall(world, request.query)
+    const account = authenticateRestCall(context, request.query)
     countCall(request.params.command)
     const body = parseJsonObject(request.body)
     if (!body) {
@@ -44,60 +44,71 @@ export function registerVendorRoutes(app: FastifyInstance, world: SandboxContext
     return { run, account, body }
   }
 
-  app.all('/v4/*', async () => failed(wrongPath))
-  app.post<Call>(`/v4/${configService}/:command`, async (request) => {
-    const { run, body } = admit(configCommandHandlers, request)
-    world.markChanged()
-    return succeeded(run(world.target, body))
+  app.all('/v4/*', async () => errorEnvelope(wrongPathError))
+  app.post<CommandRoute>(`/v4/${configService}/:command`, async (request) => {
+    const { run, body } = validateRequest(configCommandHandlers, request)
+    context.markChanged()
+    return successEnvelope(run(context.target, body))
   })
-  app.post<Call>(`/v4/${roomService}/:command`, async (request, reply) => {
-    const { run, account, body } = admit(roomCommandHandlers, request)
+  app.post<CommandRoute>(`/v4/${roomService}/:command`, async (request, reply) => {
+    const { run, account, body } = validateRequest(roomCommandHandlers, request)
     const { command } = request.params
-    const writes = !command.startsWith('get_')
+    const isWrite = !command.startsWith('get_')
     const { RoomId: roomId } = isJsonObject(body['RoomInfo']) ? body['RoomInfo'] : body
-    const fault = world.faults.forCall(command, String(roomId), writes)
+    const fault = context.faults.forCall(command, String(roomId), isWrite)
     if (fault.kind === 'http502') {
       return reply.code(502).type('text/html').send('<html><body>502 Bad Gateway</body></html>')
     }
     if (fault.kind === 'timeout') {
-      return hang(reply, world.settings.hangMs)
+      return hang(reply, context.settings.hangMs)
     }
     if (fault.kind === 'failWith') {
-      throw new VendorApiError(fault.code, 'refused by a fault of the sandbox')
+      throw new VendorApiError(fault.code, 'rejected by an injected sandbox fault')
     }
-    const lost = fault.kind === 'acceptThenTimeout'
-    if (lost) {
-      hang(reply, world.settings.hangMs)
+    const isResponseLost = fault.kind === 'acceptThenTimeout'
+    if (isResponseLost) {
+      hang(reply, context.settings.hangMs)
     }
-    if (writes) {
-      world.markChanged()
+    if (isWrite) {
+      context.markChanged()
     }
-    const actor = { account, platform: restPlatform, clientIp: request.ip, responseSent: lost ? Promise.resolve() : answered(reply) }
-    return succeeded(run(fault.kind === 'acceptWithoutEffect' ? withoutSideEffects(world) : world, actor, body))
+    const actor = {
+      account,
+      platform: restPlatform,
+      clientIp: request.ip,
+      responseSent: isResponseLost ? Promise.resolve() : waitForResponse(reply),
+    }
+    return successEnvelope(run(fault.kind === 'acceptWithoutEffect' ? withoutSideEffects(context) : context, actor, body))
   })
 }
 
 let sequence = 0
-/** It has the look of the vendor's, and never repeats. */
-const requestId = (): string => `Id-${randomBytes(16).toString('hex')}-O-Seq-${(sequence += 1)}`
+/** Returns a unique request ID in the vendor's format. */
+const nextRequestId = (): string => `Id-${randomBytes(16).toString('hex')}-O-Seq-${(sequence += 1)}`
 
-// The envelope around every answer: HTTP status is 200 whatever became of the call (trtc 63398).
-const succeeded = (Response: object | void) => ({ ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0, RequestId: requestId(), Response })
-const failed = ({ code, message }: VendorApiError) => ({
+// Every response is wrapped in an envelope and has HTTP status 200, whether the call succeeded or failed (trtc 63398).
+const successEnvelope = (Response: object | void) => ({
+  ActionStatus: 'OK',
+  ErrorInfo: '',
+  ErrorCode: 0,
+  RequestId: nextRequestId(),
+  Response,
+})
+const errorEnvelope = ({ code, message }: VendorApiError) => ({
   ActionStatus: 'FAIL',
   ErrorInfo: message,
   ErrorCode: code,
-  RequestId: requestId(),
+  RequestId: nextRequestId(),
 })
 
-/** Settles when the answer is out, or the caller gone: the callback is sent in either case. */
-function answered(reply: FastifyReply): Promise<void> {
+/** Resolves when the response has been sent or the client has disconnected. The callback is sent in either case. */
+function waitForResponse(reply: FastifyReply): Promise<void> {
   return new Promise((resolve) => void reply.raw.once('finish', resolve).once('close', resolve))
 }
 
-/** Leaves the caller without an answer, whatever the route returns or throws, and cuts the line in the end. */
+/** Withholds the response, whatever the route returns or throws, and closes the connection after `ms` milliseconds. */
 function hang(reply: FastifyReply, ms: number): void {
   reply.hijack()
-  const cut = setTimeout(() => reply.raw.destroy(), ms).unref()
-  reply.raw.once('close', () => clearTimeout(cut))
+  const timer = setTimeout(() => reply.raw.destroy(), ms).unref()
+  reply.raw.once('close', () => clearTimeout(timer))
 }

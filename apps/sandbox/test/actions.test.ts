@@ -3,7 +3,7 @@ import type { Sandbox } from '../src/index.js'
 import { eventually, startReceiver, type TestReceiver } from './support/receiver.js'
 import { startSandbox, type VendorClient } from './support/vendor.js'
 
-describe('what clients do', () => {
+describe('simulated client actions', () => {
   let sandbox: Sandbox
   let vendor: VendorClient
   let receiver: TestReceiver
@@ -14,42 +14,44 @@ describe('what clients do', () => {
   })
   afterEach(() => Promise.all([sandbox.close(), receiver.close()]))
 
-  const room = async () => (await vendor.rooms()).find((one) => one['roomId'] === 'r')
-  const last = async () => {
+  const room = async () => (await vendor.rooms()).find((item) => item['roomId'] === 'r')
+  const lastCallback = async () => {
     await sandbox.idle()
     return receiver.received.at(-1)
   }
 
-  const timers = async (body: unknown) => expect((await vendor.control('PUT', 'timers', body)).status).toBe(200)
-  const gone = () => eventually(async () => (await room())?.['status'] === 'destroyed')
-  const stays = async () => {
+  const setTimers = async (body: unknown) => expect((await vendor.control('PUT', 'timers', body)).status).toBe(200)
+  const waitForDestroy = () => eventually(async () => (await room())?.['status'] === 'destroyed')
+  const staysActive = async () => {
     await new Promise((resolve) => setTimeout(resolve, 150))
     return (await room())?.['status'] === 'active'
   }
 
-  it('carries the account as operator and its platform', async () => {
+  it('reports the account as the operator, together with its platform', async () => {
     expect((await vendor.act('r', 'alice', 'rename', { roomName: 'New', clientIp: '10.1.2.3' })).status).toBe(200)
-    expect(await last()).toMatchObject({
+    expect(await lastCallback()).toMatchObject({
       query: { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', OptPlatform: 'Android', ClientIP: '10.1.2.3' },
       body: { Operator_Account: 'alice', RoomInfo: { RoomName: 'New' } },
     })
     await vendor.act('r', 'alice', 'update', { coverUrl: 'https://x', platform: 'iOS' })
-    expect(await last()).toMatchObject({ query: { OptPlatform: 'iOS' }, body: { RoomInfo: { CoverURL: 'https://x' } } })
+    expect(await lastCallback()).toMatchObject({ query: { OptPlatform: 'iOS' }, body: { RoomInfo: { CoverURL: 'https://x' } } })
   })
 
-  it('creates, hands over and dissolves', async () => {
+  it('creates, transfers, and dissolves a room', async () => {
     await vendor.act('own', 'bob', 'create', { roomName: 'Mine' })
-    expect(await last()).toMatchObject({
+    expect(await lastCallback()).toMatchObject({
       body: { Operator_Account: 'bob', RoomInfo: { RoomId: 'own', RoomName: 'Mine', Owner_Account: 'bob' } },
     })
     await vendor.act('own', 'bob', 'transferOwner', { newOwner: 'carol' })
-    expect(await last()).toMatchObject({ body: { Operator_Account: 'bob', OriginalOwner_Account: 'bob', CurrentOwner_Account: 'carol' } })
+    expect(await lastCallback()).toMatchObject({
+      body: { Operator_Account: 'bob', OriginalOwner_Account: 'bob', CurrentOwner_Account: 'carol' },
+    })
     expect((await vendor.act('own', 'bob', 'dissolve')).body).toMatchObject({ ok: false, errorCode: 100006 })
     expect((await vendor.act('own', 'carol', 'dissolve')).status).toBe(200)
-    expect(await last()).toMatchObject({ body: { Operator_Account: 'carol', EventType: 'DestroyByUser', RoomId: 'own' } })
+    expect(await lastCallback()).toMatchObject({ body: { Operator_Account: 'carol', EventType: 'DestroyByUser', RoomId: 'own' } })
   })
 
-  it('comes and goes, is lost and found again', async () => {
+  it('sends member callbacks for entering, losing and resuming the heartbeat, and leaving', async () => {
     await vendor.act('r', 'bob', 'enter')
     for (const action of ['loseHeartbeat', 'loseHeartbeat', 'resumeHeartbeat', 'leave']) {
       await vendor.act('r', 'bob', action)
@@ -74,7 +76,7 @@ describe('what clients do', () => {
     expect((await vendor.act('r', 'bob', 'leave')).body).toMatchObject({ errorCode: 100005 })
   })
 
-  it('finds a full room full', async () => {
+  it('rejects entry into a full room', async () => {
     await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', MaxMemberCount: 1 } })
     await vendor.act('r', 'bob', 'enter')
     expect((await vendor.act('r', 'carol', 'enter')).body).toMatchObject({ errorCode: 100008 })
@@ -82,33 +84,33 @@ describe('what clients do', () => {
 
   it.each<[string, Record<string, unknown>, number]>([
     ['an unknown action', { roomId: 'r', account: 'bob', action: 'dance' }, 400],
-    ['no account', { roomId: 'r', action: 'enter' }, 400],
-    ['no new name', { roomId: 'r', account: 'alice', action: 'rename' }, 400],
-    ['no such room', { roomId: 'x', account: 'bob', action: 'enter' }, 409],
-    ['no new owner', { roomId: 'r', account: 'alice', action: 'transferOwner' }, 409],
-  ])('refuses %s', async (_what, body, status) => {
+    ['an action without an account', { roomId: 'r', action: 'enter' }, 400],
+    ['a rename without a name', { roomId: 'r', account: 'alice', action: 'rename' }, 400],
+    ['an action in an unknown room', { roomId: 'x', account: 'bob', action: 'enter' }, 409],
+    ['a transfer without a new owner', { roomId: 'r', account: 'alice', action: 'transferOwner' }, 409],
+  ])('rejects %s', async (_what, body, status) => {
     expect((await vendor.control('POST', 'act', body)).status).toBe(status)
   })
 
-  describe('and what the platform does by itself', () => {
-    it('has the defaults of the vendor', async () => {
+  describe('automatic destruction', () => {
+    it("uses the vendor's default timers and rejects invalid ones", async () => {
       const defaults = { afterNoUsersMs: 1_800_000, afterOwnerLeaveMs: null, afterOwnerOfflineMs: null }
       expect((await vendor.control('GET', 'timers')).body).toEqual(defaults)
-      await timers({ afterOwnerLeaveMs: 5 })
-      await timers({})
+      await setTimers({ afterOwnerLeaveMs: 5 })
+      await setTimers({})
       expect((await vendor.control('GET', 'timers')).body).toEqual(defaults)
       expect((await vendor.control('PUT', 'timers', { rule1: 5 })).status).toBe(400)
       expect((await vendor.control('PUT', 'timers', { afterNoUsersMs: -1 })).status).toBe(400)
     })
 
-    it('ends a room that has become empty, as @TIM#SYSTEM', async () => {
-      await timers({ afterNoUsersMs: 30 })
-      expect(await stays()).toBe(true)
+    it('destroys a room as @TIM#SYSTEM after its last user leaves', async () => {
+      await setTimers({ afterNoUsersMs: 30 })
+      expect(await staysActive()).toBe(true)
       await vendor.act('r', 'bob', 'enter')
-      expect(await stays()).toBe(true)
+      expect(await staysActive()).toBe(true)
       await vendor.act('r', 'bob', 'leave')
-      expect(await gone()).toBe(true)
-      expect(await last()).toMatchObject({
+      expect(await waitForDestroy()).toBe(true)
+      expect(await lastCallback()).toMatchObject({
         query: { OptPlatform: 'Unknown' },
         body: {
           CallbackCommand: 'Live.CallbackAfterDestroyRoom',
@@ -119,51 +121,51 @@ describe('what clients do', () => {
       })
     })
 
-    it('spares an empty room that has bots, until they are gone', async () => {
-      await timers({ afterNoUsersMs: 30 })
+    it('keeps an empty room until its bots are removed', async () => {
+      await setTimers({ afterNoUsersMs: 30 })
       await vendor.act('r', 'robo', 'addBot')
       await vendor.act('r', 'bob', 'enter')
       await vendor.act('r', 'bob', 'leave')
-      expect(await stays()).toBe(true)
+      expect(await staysActive()).toBe(true)
       await vendor.act('r', 'alice', 'removeBot', { bot: 'robo' })
-      expect(await gone()).toBe(true)
+      expect(await waitForDestroy()).toBe(true)
     })
 
-    it('ends a room whose owner left, if that rule is on', async () => {
+    it('destroys a room after its owner leaves, if that timer is enabled', async () => {
       await vendor.act('r', 'alice', 'enter')
       await vendor.act('r', 'bob', 'enter')
       await vendor.act('r', 'alice', 'leave')
-      expect(await stays()).toBe(true)
-      await timers({ afterOwnerLeaveMs: 30 })
-      expect(await gone()).toBe(true)
+      expect(await staysActive()).toBe(true)
+      await setTimers({ afterOwnerLeaveMs: 30 })
+      expect(await waitForDestroy()).toBe(true)
     })
 
-    it('ends a room whose owner was lost, if that rule is on and the owner does not come back', async () => {
-      await timers({ afterOwnerOfflineMs: 60_000 })
+    it("destroys a room if the offline timer is enabled and the owner's heartbeat does not resume", async () => {
+      await setTimers({ afterOwnerOfflineMs: 60_000 })
       await vendor.act('r', 'alice', 'enter')
       await vendor.act('r', 'bob', 'enter')
       await vendor.act('r', 'alice', 'loseHeartbeat')
       await vendor.act('r', 'alice', 'resumeHeartbeat')
-      await timers({ afterOwnerOfflineMs: 30 })
-      expect(await stays()).toBe(true)
+      await setTimers({ afterOwnerOfflineMs: 30 })
+      expect(await staysActive()).toBe(true)
       await vendor.act('r', 'alice', 'loseHeartbeat')
-      expect(await gone()).toBe(true)
+      expect(await waitForDestroy()).toBe(true)
     })
 
-    it('spares a room whose owner is a bot, and one that has a new owner', async () => {
-      await timers({ afterOwnerLeaveMs: 50, afterOwnerOfflineMs: 50 })
+    it('keeps a room whose owner is a bot or whose owner has changed', async () => {
+      await setTimers({ afterOwnerLeaveMs: 50, afterOwnerOfflineMs: 50 })
       await vendor.act('r', 'bob', 'enter')
       await vendor.act('r', 'alice', 'enter')
       await vendor.act('r', 'alice', 'addBot')
       await vendor.act('r', 'alice', 'leave')
-      expect(await stays()).toBe(true)
+      expect(await staysActive()).toBe(true)
       await vendor.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })
       await vendor.act('r', 'alice', 'removeBot')
-      expect(await stays()).toBe(true)
+      expect(await staysActive()).toBe(true)
     })
   })
 
-  it('is forgotten on demand', async () => {
+  it('removes all rooms on DELETE /_sandbox/rooms', async () => {
     expect((await vendor.control('DELETE', 'rooms')).status).toBe(204)
     expect(await vendor.rooms()).toEqual([])
     expect((await vendor.create('r')).ErrorCode).toBe(0)

@@ -12,24 +12,24 @@ describe('callbacks', () => {
   let sandbox: Sandbox
   let vendor: VendorClient
   let receiver: TestReceiver
-  let answer: () => number | Promise<number>
+  let respond: () => number | Promise<number>
   beforeEach(async () => {
-    answer = ok
-    receiver = await startReceiver(() => answer())
+    respond = ok
+    receiver = await startReceiver(() => respond())
     ;({ sandbox, vendor } = await startSandbox({ callbackUrl: `${receiver.url}/callbacks/live`, callbackTimeoutMs: 60_000 }))
   })
   afterEach(() => Promise.all([sandbox.close(), receiver.close()]))
 
-  const nth = (count: number) => eventually(() => receiver.received.length >= count && receiver.received[count - 1])
+  const waitForCallback = (count: number) => eventually(() => receiver.received.length >= count && receiver.received[count - 1])
   const bodies = async () => {
     await sandbox.idle()
-    return receiver.received.map((one) => one.body)
+    return receiver.received.map((callback) => callback.body)
   }
 
-  it('tells of a created room, with everything the vendor documents', async () => {
+  it('reports a created room with every documented field', async () => {
     const before = Date.now()
     await vendor.create('r', { Owner_Account: 'alice', RoomName: 'Evening', Category: [1, 2], CoverURL: 'https://x/y.png' })
-    const { path, query, headers, body } = await nth(1)
+    const { path, query, headers, body } = await waitForCallback(1)
     expect(path).toBe('/callbacks/live')
     expect(query).toEqual({
       SdkAppid: '1400000000',
@@ -60,7 +60,7 @@ describe('callbacks', () => {
     })
   })
 
-  it('tells of an update with a snapshot that never holds the notice, and of no update that changes nothing', async () => {
+  it('reports an update as a snapshot without the notice, and sends nothing if no field changed', async () => {
     await vendor.create('r', { RoomName: 'Before' })
     const update = (info: Record<string, unknown>) => vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ...info } })
     expect(await update({ RoomName: 'Before', Category: [] })).toBe(0)
@@ -84,11 +84,11 @@ describe('callbacks', () => {
     expect(more).toEqual([])
   })
 
-  it('tells of a new owner without saying from where, and of none if it is the old one', async () => {
+  it('reports an owner change without ClientIP or OptPlatform, and sends nothing if the owner is the same', async () => {
     await vendor.create('r', { Owner_Account: 'alice' })
     await vendor.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'alice' })
     await vendor.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })
-    const { query, body } = await nth(2)
+    const { query, body } = await waitForCallback(2)
     expect(query).toEqual({ SdkAppid: '1400000000', CallbackCommand: 'Live.CallbackAfterChangeOwner', contenttype: 'json' })
     expect(body).toEqual({
       CallbackCommand: 'Live.CallbackAfterChangeOwner',
@@ -100,10 +100,10 @@ describe('callbacks', () => {
     })
   })
 
-  it('tells of a destroyed room, its last look and its totals', async () => {
+  it('reports a destroyed room with its final state and totals', async () => {
     await vendor.create('r', { Owner_Account: 'alice', CustomInfo: 'c' })
     await vendor.code('destroy_room', { RoomId: 'r' })
-    const { query, body } = await nth(2)
+    const { query, body } = await waitForCallback(2)
     expect(query).toMatchObject({ ClientIP: '127.0.0.1', OptPlatform: 'RESTAPI' })
     expect(body).toEqual({
       CallbackCommand: 'Live.CallbackAfterDestroyRoom',
@@ -133,7 +133,7 @@ describe('callbacks', () => {
     })
   })
 
-  it('tells of metadata and admins, each time of what changed', async () => {
+  it('reports only the metadata and admins that changed', async () => {
     await vendor.create('r')
     const set = () => vendor.code('set_room_metadata', { RoomId: 'r', Metadata: [{ Key: 'k', Value: 'v' }] })
     await set()
@@ -151,27 +151,27 @@ describe('callbacks', () => {
     expect(receiver.received.at(-1)?.query).not.toHaveProperty('OptPlatform')
   })
 
-  it('signs with the token while one is set', async () => {
+  it('signs callbacks if a token is set', async () => {
     sandbox.setCallback(receiver.url, 'xxxxyyyy')
     await vendor.create('r')
-    const { query } = await nth(1)
+    const { query } = await waitForCallback(1)
     expect(Math.abs(Number(query['RequestTime']) - Date.now() / 1000)).toBeLessThan(10)
     expect(query['Sign']).toBe(createHash('sha256').update(`xxxxyyyy${query['RequestTime']}`).digest('hex'))
   })
 
-  it('puts its parameters behind those that the address has already', async () => {
+  it('appends its parameters to the existing query of the callback URL', async () => {
     sandbox.setCallback(`${receiver.url}/hooks/a%20b?tenant=7#top`)
     await vendor.create('r')
-    const { path, query } = await nth(1)
+    const { path, query } = await waitForCallback(1)
     expect(path).toBe('/hooks/a%20b')
     expect(Object.keys(query).slice(0, 2)).toEqual(['tenant', 'SdkAppid'])
     expect(query['tenant']).toBe('7')
   })
 
-  it('sends the callbacks of a room in order, one after the other, over kept connections', async () => {
+  it("sends a room's callbacks in order, one at a time, over keep-alive connections", async () => {
     let open = 0
     let maxOpen = 0
-    answer = async () => {
+    respond = async () => {
       maxOpen = Math.max(maxOpen, (open += 1))
       await new Promise((resolve) => setTimeout(resolve, 5))
       open -= 1
@@ -182,27 +182,27 @@ describe('callbacks', () => {
     for (const ActivityStatus of statuses) {
       await vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ActivityStatus } })
     }
-    const told = (await bodies()).slice(1).map((body) => (body['RoomInfo'] as Record<string, unknown>)['ActivityStatus'])
-    expect(told).toEqual(statuses)
+    const receivedStatuses = (await bodies()).slice(1).map((body) => (body['RoomInfo'] as Record<string, unknown>)['ActivityStatus'])
+    expect(receivedStatuses).toEqual(statuses)
     expect(maxOpen).toBe(1)
-    expect(new Set(receiver.received.map((one) => one.connection)).size).toBeLessThan(5)
+    expect(new Set(receiver.received.map((callback) => callback.connection)).size).toBeLessThan(5)
   })
 
-  it('never repeats an EventTime in a room, also when its clock stands still', async () => {
+  it('never repeats an EventTime within a room, even if the clock does not advance', async () => {
     const at = Date.now()
-    const { sandbox: other, vendor: hasty } = await startSandbox({ callbackUrl: receiver.url, now: () => at })
-    await hasty.create('r')
-    await hasty.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })
-    await hasty.code('destroy_room', { RoomId: 'r' })
-    await hasty.create('r')
+    const { sandbox: other, vendor: client } = await startSandbox({ callbackUrl: receiver.url, now: () => at })
+    await client.create('r')
+    await client.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })
+    await client.code('destroy_room', { RoomId: 'r' })
+    await client.create('r')
     await other.idle()
-    expect(receiver.received.map((one) => one.body['EventTime'])).toEqual([at, at + 1, at + 2, at + 3])
+    expect(receiver.received.map((callback) => callback.body['EventTime'])).toEqual([at, at + 1, at + 2, at + 3])
     await other.close()
   })
 
-  it('does not let one room wait for another', async () => {
+  it('does not let the callbacks of one room block another room', async () => {
     const all = Promise.withResolvers<number>()
-    answer = () => {
+    respond = () => {
       if (receiver.received.length === 20) {
         all.resolve(200)
       }
@@ -213,18 +213,18 @@ describe('callbacks', () => {
     expect(new Set(sandbox.deliveries().map(({ status }) => status))).toEqual(new Set(['delivered']))
   })
 
-  it('does not make the caller wait for the receiver', async () => {
+  it('responds to the REST call without waiting for the callback to be delivered', async () => {
     const { promise, resolve } = Promise.withResolvers<number>()
-    answer = () => promise
+    respond = () => promise
     expect((await vendor.create('r')).ErrorCode).toBe(0)
-    await nth(1)
+    await waitForCallback(1)
     expect(sandbox.deliveries()).toMatchObject([{ status: 'pending' }])
     resolve(200)
     await sandbox.idle()
     expect(sandbox.deliveries()).toMatchObject([{ status: 'delivered', attempts: 1, httpStatus: 200 }])
   })
 
-  it('holds a callback back until the caller has its answer', async () => {
+  it('sends a callback only after the REST response', async () => {
     const target = { url: receiver.url, commands: ['x'], tokenEnabled: false }
     const sender = createCallbackSender({ ...defaultSandboxSettings, callbackTimeoutMs: 60_000 }, target, createFaultInjector(), Date.now)
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -243,28 +243,31 @@ describe('callbacks', () => {
   })
 
   it.each([
-    ['refuses', () => 503, { httpStatus: 503 }],
-    ['is silent', () => new Promise<number>(() => undefined), {}],
-  ])('gives up after one attempt when the receiver %s, and goes on with the next', async (_what, broken, seen) => {
-    const { sandbox: hasty, vendor: caller } = await startSandbox({ callbackUrl: receiver.url })
-    answer = broken
-    await caller.create('r')
-    await hasty.idle()
-    answer = () => 200
-    await caller.code('destroy_room', { RoomId: 'r' })
-    await hasty.idle()
-    expect(receiver.commands()).toEqual(['Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom'])
-    expect(hasty.deliveries()).toMatchObject([{ status: 'failed', attempts: 1, ...seen }, { status: 'delivered' }])
-    await hasty.close()
-  })
+    ['returns an error', () => 503, { httpStatus: 503 }],
+    ['does not respond', () => new Promise<number>(() => undefined), {}],
+  ])(
+    'gives up after one attempt if the receiver %s, and continues with the next callback',
+    async (_what, failingResponse, expectedFields) => {
+      const { sandbox: second, vendor: caller } = await startSandbox({ callbackUrl: receiver.url })
+      respond = failingResponse
+      await caller.create('r')
+      await second.idle()
+      respond = () => 200
+      await caller.code('destroy_room', { RoomId: 'r' })
+      await second.idle()
+      expect(receiver.commands()).toEqual(['Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom'])
+      expect(second.deliveries()).toMatchObject([{ status: 'failed', attempts: 1, ...expectedFields }, { status: 'delivered' }])
+      await second.close()
+    },
+  )
 
-  it('tries again when retry is set, with the same body', async () => {
+  it('retries with the same body if retry is set', async () => {
     await vendor.control('PUT', 'faults', { retry: 2 })
-    const answers = [503, 500, 200]
-    answer = () => answers.shift() ?? 200
+    const statusCodes = [503, 500, 200]
+    respond = () => statusCodes.shift() ?? 200
     await vendor.create('r')
     await sandbox.idle()
     expect(sandbox.deliveries()).toMatchObject([{ status: 'delivered', attempts: 3 }])
-    expect(new Set(receiver.received.map((one) => JSON.stringify(one.body))).size).toBe(1)
+    expect(new Set(receiver.received.map((callback) => JSON.stringify(callback.body))).size).toBe(1)
   })
 })

@@ -10,13 +10,13 @@ beforeEach(async () => {
 })
 afterEach(() => sandbox.close())
 
-/** With headers that fetch does not let anybody choose. */
+/** Sends a request with `node:http`, because `fetch` does not allow setting these headers. */
 const send = async (method: string, path: string, headers: Record<string, string>, body = ''): Promise<number> => {
   const sent = request(`${sandbox.url}${path}`, { method, headers })
   sent.end(body)
-  const [answer] = (await once(sent, 'response')) as [IncomingMessage]
-  answer.resume()
-  return answer.statusCode!
+  const [response] = (await once(sent, 'response')) as [IncomingMessage]
+  response.resume()
+  return response.statusCode!
 }
 const act = JSON.stringify({ roomId: 'r', account: 'anna', action: 'dissolve' })
 const calls: [string, string, string?][] = [
@@ -32,14 +32,14 @@ const calls: [string, string, string?][] = [
 
 describe.each(calls)('%s %s', (method, path, body) => {
   it.each(['https://evil.example', 'null', 'http://127.0.0.1:1', 'http://localhost'])(
-    'given a page of %s, which needs no permission to post a form, then it is refused',
+    'rejects a simple cross-origin request from %s',
     async (Origin) => {
       expect(await send(method, path, { Origin, 'Content-Type': 'text/plain' }, body)).toBe(403)
     },
   )
 
   it.each(['evil.example', 'evil.example:3001', '127.0.0.1.evil.example'])(
-    'given the name %s that was given the address of this machine, then it is refused',
+    'rejects the host %s, which could be a DNS rebinding attack',
     async (Host) => {
       expect(await send(method, path, { Host, Origin: `http://${Host}` }, body)).toBe(403)
       expect(await send(method, path, { Host }, body)).toBe(403)
@@ -48,14 +48,14 @@ describe.each(calls)('%s %s', (method, path, body) => {
 })
 
 it.each(['localhost:3001', '127.0.0.1', '[::1]:3001', 'sandbox:3001', '192.168.1.7:3001', 'a.localhost'])(
-  'given the name %s, then it is served, its own pages too',
+  'serves the local host %s, including same-origin requests',
   async (Host) => {
     expect(await send('GET', '/_sandbox/rooms', { Host })).toBe(200)
     expect(await send('GET', '/_sandbox/rooms', { Host, Origin: `http://${Host}` })).toBe(200)
   },
 )
 
-it('listens on loopback whatever HOST says, unless SANDBOX_HOST does', () => {
+it('ignores HOST and listens on loopback unless SANDBOX_HOST is set', () => {
   expect(readSandboxSettings({ HOST: '0.0.0.0' })).toMatchObject({ settings: { host: '127.0.0.1' } })
   expect(readSandboxSettings({ SANDBOX_HOST: '0.0.0.0' })).toMatchObject({ settings: { host: '0.0.0.0' } })
 })

@@ -9,27 +9,27 @@ import { createSandbox } from '../src/index.js'
 import { eventually, startReceiver } from './support/receiver.js'
 import { startSandbox, createVendorClient } from './support/vendor.js'
 
-let folder: string
+let directory: string
 let stateFile: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'sandbox-'))
-  stateFile = join(folder, 'inner', 'state.json')
+  directory = mkdtempSync(join(tmpdir(), 'sandbox-'))
+  stateFile = join(directory, 'inner', 'state.json')
 })
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-const read = () => {
+const readStateText = () => {
   try {
     return readFileSync(stateFile, 'utf8')
   } catch {
     return undefined
   }
 }
-const here = (path: string) => fileURLToPath(new URL(path, import.meta.url))
-const exit = (child: ChildProcess) => once(child, 'close').then(([code]) => code as number | null)
-const address = async (child: ChildProcess) => ((await once(child, 'message')) as [{ url: string }])[0].url
+const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url))
+const waitForExit = (child: ChildProcess) => once(child, 'close').then(([code]) => code as number | null)
+const waitForUrl = async (child: ChildProcess) => ((await once(child, 'message')) as [{ url: string }])[0].url
 
 describe('the state file', () => {
-  it('keeps rooms, living and destroyed, timers and the callback configuration over a restart', async () => {
+  it('preserves active and destroyed rooms, timers, and the callback configuration across a restart', async () => {
     const receiver = await startReceiver()
     const first = await startSandbox({ stateFile })
     await first.vendor.call(
@@ -58,14 +58,14 @@ describe('the state file', () => {
     await Promise.all([second.sandbox.close(), receiver.close()])
   })
 
-  it('is written soon after a change, without waiting for the end', async () => {
+  it('is written shortly after a change, without waiting for shutdown', async () => {
     const { sandbox, vendor } = await startSandbox({ stateFile })
     await vendor.create('r')
-    expect(await eventually(() => read()?.includes('"r"'))).toBe(true)
+    expect(await eventually(() => readStateText()?.includes('"r"'))).toBe(true)
     await sandbox.close()
   })
 
-  it('ends a room whose time came while the sandbox was off', async () => {
+  it('lets the sandbox destroy a room whose timer expired while it was stopped', async () => {
     const first = await startSandbox({ stateFile })
     await first.vendor.control('PUT', 'timers', { afterNoUsersMs: 400 })
     await first.vendor.create('r')
@@ -77,20 +77,20 @@ describe('the state file', () => {
     await second.sandbox.close()
   })
 
-  it('is refused, and left alone, when it is something else', () => {
-    const other = join(folder, 'other.json')
+  it('is rejected and left unchanged if it has another format', () => {
+    const other = join(directory, 'other.json')
     writeFileSync(other, '{"mine":true}')
-    expect(() => createSandbox({ stateFile: other })).toThrow('is not a state file')
+    expect(() => createSandbox({ stateFile: other })).toThrow('is not a sandbox state file')
     expect(readFileSync(other, 'utf8')).toBe('{"mine":true}')
   })
 })
 
-describe('the program', () => {
+describe('the sandbox process', () => {
   const children: ChildProcess[] = []
   const start = (env: Record<string, string>) => {
-    const child = fork(here('../src/main.ts'), {
+    const child = fork(resolvePath('../src/main.ts'), {
       env: { SANDBOX_PORT: '0', SANDBOX_STATE_FILE: stateFile, ...env },
-      execArgv: ['--conditions=source', '--import', here('../../../test/support/run-typescript.mjs')],
+      execArgv: ['--conditions=source', '--import', resolvePath('../../../test/support/run-typescript.mjs')],
       silent: true,
     })
     children.push(child)
@@ -101,35 +101,35 @@ describe('the program', () => {
   }
   afterEach(() => children.splice(0).forEach((child) => child.kill('SIGKILL')))
 
-  it('prints and sends its address, and ends on SIGTERM with its rooms kept', async () => {
+  it('reports its URL, and saves its rooms when it exits on SIGTERM', async () => {
     const { child, output } = start({})
-    const url = await address(child)
+    const url = await waitForUrl(child)
     await createVendorClient(url).create('r')
     child.kill('SIGTERM')
-    expect(await exit(child)).toBe(0)
-    expect(output.text).toBe(`Sandbox of the vendor listens at ${url}\n`)
+    expect(await waitForExit(child)).toBe(0)
+    expect(output.text).toBe(`Vendor sandbox listening at ${url}\n`)
     expect(readFileSync(stateFile, 'utf8')).toContain('"roomId":"r"')
   })
 
-  it('ends when the program that started it is gone', async () => {
+  it('exits when its parent disconnects', async () => {
     const { child } = start({})
-    await address(child)
+    await waitForUrl(child)
     child.disconnect()
-    // Without its channel it is never said to be closed.
+    // Wait for `exit`, because `close` is never emitted after the IPC channel has been disconnected.
     expect(await once(child, 'exit')).toEqual([0, null])
   })
 
-  it('says which settings are bad and ends with 78', async () => {
+  it('lists the invalid settings and exits with code 78', async () => {
     const { child, output } = start({ SANDBOX_PORT: 'x', SANDBOX_CALLBACK_URL: 'y' })
-    expect(await exit(child)).toBe(78)
+    expect(await waitForExit(child)).toBe(78)
     expect(output.text).toContain('SANDBOX_PORT')
     expect(output.text).toContain('SANDBOX_CALLBACK_URL')
   })
 
-  it('says in one sentence that its port is in use, and ends with 78', async () => {
-    const { port } = new URL(await address(start({}).child))
+  it('reports a port that is in use in one sentence and exits with code 78', async () => {
+    const { port } = new URL(await waitForUrl(start({}).child))
     const { child, output } = start({ SANDBOX_PORT: port })
-    expect(await exit(child)).toBe(78)
+    expect(await waitForExit(child)).toBe(78)
     expect(output.text).toMatch(new RegExp(`^Port ${port} .* SANDBOX_PORT .*\\.\n$`))
   })
 })

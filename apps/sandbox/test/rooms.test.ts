@@ -12,7 +12,7 @@ describe('the room commands', () => {
     vendor.code('update_room_info', { RoomInfo: { RoomId: roomId, ...info } })
 
   describe('create_room', () => {
-    it('makes a room with the fields given and defaults for the others', async () => {
+    it('creates a room with the given fields and defaults for the rest', async () => {
       const before = Math.floor(Date.now() / 1000)
       expect(
         (await vendor.create('made', { Owner_Account: 'alice', RoomName: 'Evening', Category: [1, 2], IsPublicVisible: false })).ErrorCode,
@@ -37,40 +37,40 @@ describe('the room commands', () => {
       expect(info?.['CreateTime']).toBeLessThanOrEqual(Date.now() / 1000)
     })
 
-    it('gives the room its id as name and the caller as owner where nothing is said', async () => {
+    it('defaults the name to the room ID and the owner to the caller', async () => {
       await vendor.create('bare')
       expect(await vendor.info('bare')).toMatchObject({ RoomName: 'bare', Owner_Account: 'administrator' })
     })
 
     it.each<[string, Record<string, unknown>, number]>([
-      ['an id of 49 bytes', { RoomId: 'x'.repeat(49) }, 100002],
-      ['an empty id', { RoomId: '' }, 100002],
-      ['an id that is a number', { RoomId: 7 }, 100002],
-      ['an id beyond ASCII', { RoomId: 'zimmer-ü' }, 100002],
-      ['no seat template', { SeatTemplate: undefined }, 100002],
-      ['no type', { RoomType: undefined }, 100002],
-      ['another type', { RoomType: 'Meeting' }, 100015],
+      ['an ID of 49 bytes', { RoomId: 'x'.repeat(49) }, 100002],
+      ['an empty ID', { RoomId: '' }, 100002],
+      ['a numeric ID', { RoomId: 7 }, 100002],
+      ['a non-ASCII ID', { RoomId: 'zimmer-ü' }, 100002],
+      ['a missing seat template', { SeatTemplate: undefined }, 100002],
+      ['a missing room type', { RoomType: undefined }, 100002],
+      ['a room type other than Live', { RoomType: 'Meeting' }, 100015],
       ['a name of 101 bytes', { RoomName: 'ü'.repeat(50) + 'x' }, 100002],
-      ['a cover address of 201 bytes', { CoverURL: 'x'.repeat(201) }, 100002],
+      ['a cover URL of 201 bytes', { CoverURL: 'x'.repeat(201) }, 100002],
       ['four tags', { Category: [1, 2, 3, 4] }, 100009],
-      ['a tag that is no integer', { Category: [1.5] }, 100002],
+      ['a tag that is not an integer', { Category: [1.5] }, 100002],
       ['an unknown seat mode', { TakeSeatMode: 'None' }, 100002],
-      ['text for a flag', { IsPublicVisible: 'true' }, 100002],
-      ['null for a name', { RoomName: null }, 100002],
+      ['a string in a boolean field', { IsPublicVisible: 'true' }, 100002],
+      ['a null name', { RoomName: null }, 100002],
       ['a number as owner', { Owner_Account: 5 }, 60015],
       ['null as owner', { Owner_Account: null }, 100002],
-    ])('refuses %s', async (_what, info, code) => {
+    ])('rejects %s', async (_what, info, code) => {
       expect((await vendor.create('refused', info)).ErrorCode).toBe(code)
       expect(await vendor.info('refused')).toBeUndefined()
     })
 
-    it('takes what is just within the limits', async () => {
+    it('accepts values that are exactly at the limits', async () => {
       const roomId = ` /%"'~${'x'.repeat(42)}`
       expect((await vendor.create(roomId, { RoomName: 'ü'.repeat(50), CoverURL: 'x'.repeat(200), Category: [1, 2, 3] })).ErrorCode).toBe(0)
       expect(await vendor.info(roomId)).toMatchObject({ RoomId: roomId })
     })
 
-    it('tells an id taken by the caller or the owner asked for (100010) from one taken by others (100003)', async () => {
+    it('returns 100010 if the caller or the requested owner has the ID, and 100003 if another account does', async () => {
       await vendor.create('taken', { Owner_Account: 'alice' })
       expect((await vendor.create('taken', { Owner_Account: 'alice' })).ErrorCode).toBe(100010)
       expect((await vendor.create('taken', { Owner_Account: 'bob' })).ErrorCode).toBe(100003)
@@ -78,13 +78,13 @@ describe('the room commands', () => {
       expect((await vendor.create('own', { Owner_Account: 'bob' })).ErrorCode).toBe(100010)
     })
 
-    it('refuses a body without RoomInfo', async () => {
+    it('rejects a body without RoomInfo', async () => {
       expect(await vendor.code('create_room', { RoomId: 'r' })).toBe(100002)
     })
   })
 
   describe('update_room_info', () => {
-    it('changes the fields given and leaves the others', async () => {
+    it('updates the given fields and leaves the others unchanged', async () => {
       await vendor.create('changed', { RoomName: 'Before', Category: [1] })
       expect(await update('changed', { RoomName: 'After', Notice: 'Welcome', MaxMemberCount: 5, ActivityStatus: -1 })).toBe(0)
       expect(await vendor.info('changed')).toMatchObject({
@@ -100,21 +100,21 @@ describe('the room commands', () => {
       ['a notice of 101 bytes', { Notice: 'x'.repeat(101) }, 100002],
       ['a name of 101 bytes', { RoomName: 'x'.repeat(101) }, 100002],
       ['four tags', { Category: [1, 2, 3, 4] }, 100009],
-      ['no place for anyone', { MaxMemberCount: 0 }, 100002],
-    ])('refuses %s and changes nothing', async (_what, info, code) => {
+      ['a member limit of 0', { MaxMemberCount: 0 }, 100002],
+    ])('rejects %s and changes nothing', async (_what, info, code) => {
       await vendor.create('kept')
       expect(await update('kept', { IsMessageDisabled: true, ...info })).toBe(code)
       expect(await vendor.info('kept')).toMatchObject({ IsMessageDisabled: false })
     })
 
-    it('knows no owner field', async () => {
+    it('ignores Owner_Account', async () => {
       await vendor.create('owned', { Owner_Account: 'alice' })
       expect(await update('owned', { Owner_Account: 'bob' })).toBe(0)
       expect(await vendor.info('owned')).toMatchObject({ Owner_Account: 'alice' })
     })
   })
 
-  it('change_room_owner hands the room over', async () => {
+  it('change_room_owner transfers the room', async () => {
     await vendor.create('handed', { Owner_Account: 'alice' })
     expect(await vendor.code('change_room_owner', { RoomId: 'handed', NewOwner_Account: 'bob' })).toBe(0)
     expect(await vendor.info('handed')).toMatchObject({ Owner_Account: 'bob' })
@@ -122,7 +122,7 @@ describe('the room commands', () => {
     expect(await vendor.code('change_room_owner', { RoomId: 'handed', NewOwner_Account: 7 })).toBe(60015)
   })
 
-  it('destroy_room ends it with its totals, and the id can be used again', async () => {
+  it('destroy_room returns the totals and frees the room ID', async () => {
     await vendor.create('ended', { Owner_Account: 'alice' })
     await vendor.act('ended', 'bob', 'enter')
     await vendor.act('ended', 'bob', 'enter')
@@ -139,7 +139,7 @@ describe('the room commands', () => {
   })
 
   it.each(['get_room_info', 'update_room_info', 'change_room_owner', 'destroy_room', 'get_admin_list'])(
-    '%s knows no room that is not there',
+    '%s returns 100004 for an unknown room',
     async (command) => {
       const RoomId = 'nowhere'
       expect(await vendor.code(command, { RoomId, RoomInfo: { RoomId }, NewOwner_Account: 'bob' })).toBe(100004)
@@ -164,16 +164,16 @@ describe('the room commands', () => {
     await other.close()
   })
 
-  it('refuses a second create of an id within a second', async () => {
-    const { sandbox: other, vendor: hasty } = await startSandbox({ createIntervalMs: 60_000 })
-    await hasty.create('again')
-    await hasty.code('destroy_room', { RoomId: 'again' })
-    expect((await hasty.create('again')).ErrorCode).toBe(100012)
-    expect((await hasty.create('other')).ErrorCode).toBe(0)
+  it('rejects a second create of the same ID within the minimum interval', async () => {
+    const { sandbox: other, vendor: client } = await startSandbox({ createIntervalMs: 60_000 })
+    await client.create('again')
+    await client.code('destroy_room', { RoomId: 'again' })
+    expect((await client.create('again')).ErrorCode).toBe(100012)
+    expect((await client.create('other')).ErrorCode).toBe(0)
     await other.close()
   })
 
-  it('refuses accounts that were not imported, where a list of imported ones is kept', async () => {
+  it('rejects accounts that were not imported if importedAccounts is set', async () => {
     const { sandbox: other, vendor: strict } = await startSandbox({ importedAccounts: ['alice'] })
     expect((await strict.create('r', { Owner_Account: 'bob' })).ErrorCode).toBe(70107)
     expect((await strict.create('r', { Owner_Account: 'alice' })).ErrorCode).toBe(0)
@@ -198,7 +198,7 @@ describe('metadata and admins', () => {
   const modify = (OpType: string, ...Admin_Account: unknown[]) => vendor.code('modify_admin', { RoomId: 'admins', OpType, Admin_Account })
   const admins = async () => (await vendor.call('get_admin_list', { RoomId: 'admins' })).Response?.['Admin_Account']
 
-  it('sets, replaces, reads and deletes', async () => {
+  it('sets, replaces, reads, and deletes metadata', async () => {
     expect(await set('m', { a: '1', b: '2' })).toBe(0)
     expect(await set('m', { b: '3' })).toBe(0)
     expect(await get([])).toEqual([
@@ -217,13 +217,13 @@ describe('metadata and admins', () => {
     ['values of more than 16 KiB', Object.fromEntries(Array.from({ length: 9 }, (_, index) => [`k${index}`, 'x'.repeat(2000)])), 100502],
     ['a key of 51 bytes', { ['x'.repeat(51)]: 'v' }, 100504],
     ['a value that is a number', { k: 1 }, 100002],
-    ['nothing', {}, 100002],
-  ])('refuses %s', async (_what, entries, code) => {
+    ['an empty list of entries', {}, 100002],
+  ])('rejects %s', async (_what, entries, code) => {
     expect(await set('full', entries)).toBe(code)
     expect((await vendor.call('get_room_metadata', { RoomId: 'full', Keys: [] })).Response).toEqual({ Metadata: [] })
   })
 
-  it('adds and removes admins, five at most', async () => {
+  it('adds and removes admins, up to a limit of five', async () => {
     expect(await modify('add', 'a', 'b', 'c', 'd', 'e')).toBe(0)
     expect(await modify('add', 'f')).toBe(100020)
     expect(await modify('add', 'a')).toBe(0)

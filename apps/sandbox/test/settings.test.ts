@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { readSandboxSettings } from '../src/index.js'
 
-it('has defaults for everything', () => {
+it('has a default for every setting', () => {
   expect(readSandboxSettings({})).toMatchObject({
     settings: {
       port: 3001,
@@ -13,7 +13,7 @@ it('has defaults for everything', () => {
   })
 })
 
-it('reads what is set; an empty variable is none, and SANDBOX_PORT goes before PORT', () => {
+it('reads the variables, treats an empty one as unset, and prefers SANDBOX_PORT to PORT', () => {
   const env = {
     PORT: '3000',
     SANDBOX_PORT: '0',
@@ -28,7 +28,7 @@ it('reads what is set; an empty variable is none, and SANDBOX_PORT goes before P
   expect(readSandboxSettings({ PORT: '3005' })).toMatchObject({ settings: { port: 3005 } })
 })
 
-it('names every variable that it cannot use, and repeats no value', () => {
+it('names every invalid variable without echoing its value', () => {
   const env = { PORT: '99999', SANDBOX_SDK_APP_ID: 'x', SANDBOX_CALLBACK_URL: 'ftp://hidden', SANDBOX_ADMIN_ACCOUNTS: ',' }
   const read = readSandboxSettings(env)
   const problems = 'problems' in read ? read.problems.join('\n') : ''

@@ -2,28 +2,28 @@ import { callbackCommands, vendorLimits } from '#live-engine/wire'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import { withRoom, assertOperator, readAccount, sendCallback } from '../rooms/context.js'
 
-/** `get_admin_list`: the room's own admins, without the owner. */
-export const getAdmins = withRoom((_world, _actor, room) => ({ Admin_Account: room.admins }))
+/** `get_admin_list`: returns the room's admins, not including the owner. */
+export const getAdmins = withRoom((_context, _actor, room) => ({ Admin_Account: room.admins }))
 
-/** `modify_admin`: the callback names the accounts for which something changed. */
-export const modifyAdmins = withRoom((world, actor, room, { OpType: change, Admin_Account: given }) => {
+/** `modify_admin`: adds or removes admins. The callback lists only the accounts that changed. */
+export const modifyAdmins = withRoom((context, actor, room, { OpType: change, Admin_Account: rawAccounts }) => {
   if (change !== 'add' && change !== 'delete') {
     throw invalidParameterError('OpType must be add or delete')
   }
-  if (!Array.isArray(given) || given.length === 0) {
+  if (!Array.isArray(rawAccounts) || rawAccounts.length === 0) {
     throw invalidParameterError('Admin_Account must be an array of accounts')
   }
-  const named = new Set(given.map((value) => readAccount(world, value, 'Admin_Account')))
-  assertOperator(world, actor, room)
-  const changed = [...named].filter((account) => room.admins.includes(account) === (change === 'delete'))
+  const accounts = new Set(rawAccounts.map((value) => readAccount(context, value, 'Admin_Account')))
+  assertOperator(context, actor, room)
+  const changed = [...accounts].filter((account) => room.admins.includes(account) === (change === 'delete'))
   if (changed.length === 0) {
     return
   }
-  const after = change === 'add' ? [...room.admins, ...changed] : room.admins.filter((account) => !named.has(account))
-  if (after.length > vendorLimits.admins) {
+  const newAdmins = change === 'add' ? [...room.admins, ...changed] : room.admins.filter((account) => !accounts.has(account))
+  if (newAdmins.length > vendorLimits.admins) {
     throw new VendorApiError(100020, `a room has at most ${vendorLimits.admins} admins`)
   }
-  room.admins = after
-  // Mind the small o of `opType`: the command spells it OpType.
-  sendCallback(world, actor, room, callbackCommands.adminsChanged, { RoomId: room.roomId, Admin_Account: changed, opType: change })
+  room.admins = newAdmins
+  // The callback spells the field `opType`, although the command spells it `OpType`.
+  sendCallback(context, actor, room, callbackCommands.adminsChanged, { RoomId: room.roomId, Admin_Account: changed, opType: change })
 })

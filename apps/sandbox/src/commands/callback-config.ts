@@ -4,9 +4,9 @@ import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import { isHttpUrl } from '../settings.js'
 import { isStringArray } from '../read-json.js'
 
-type Config = (target: CallbackTarget, body: Record<string, unknown>) => object | void
+type ConfigHandler = (target: CallbackTarget, body: Record<string, unknown>) => object | void
 
-const configure: Config = (target, { Url: url, CallbackCommandList: commands }) => {
+const configure: ConfigHandler = (target, { Url: url, CallbackCommandList: commands }) => {
   if (typeof url !== 'string' || !isHttpUrl(url)) {
     throw invalidParameterError('Url must begin with http:// or https://')
   }
@@ -21,10 +21,10 @@ const assertConfigured = ({ url }: CallbackTarget): void => {
   }
 }
 
-/** The commands of `v4/live_config/`, by the last part of their path. */
-export const configCommandHandlers: ReadonlyMap<string, Config> = new Map(
-  Object.entries<Config>({
-    // The first time only.
+/** The handlers for `v4/live_config/`, keyed by the last path segment. */
+export const configCommandHandlers: ReadonlyMap<string, ConfigHandler> = new Map(
+  Object.entries<ConfigHandler>({
+    // This command is only for the initial setup.
     set_callback: (target, body) => {
       if (target.url !== undefined) {
         throw new VendorApiError(100300, 'callback configuration already exists')
@@ -39,10 +39,10 @@ export const configCommandHandlers: ReadonlyMap<string, Config> = new Map(
       assertConfigured(target)
       return { Url: target.url, CallbackCommandList: target.commands }
     },
-    // May be repeated, and replaces the token at once; only the first time both fields are required (tc 647/69528).
+    // This command can be repeated and replaces the token immediately. Only the first call needs both fields (tc 647/69528).
     set_callback_token: (target, body) => {
-      const kept = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
-      const { Token: token, IsTokenEnable: tokenEnabled } = { ...kept, ...body }
+      const current = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
+      const { Token: token, IsTokenEnable: tokenEnabled } = { ...current, ...body }
       if (typeof token !== 'string' || token === '' || !fitsByteLimit(token, vendorLimits.callbackTokenBytes)) {
         throw invalidParameterError(`Token must be a string of 1 to ${vendorLimits.callbackTokenBytes} bytes`)
       }

@@ -7,70 +7,70 @@ import { withRoom, assertOperator, readAccount, sendCallback, type CommandHandle
 import { isJsonObject } from '../read-json.js'
 
 /**
- * `update_room_info`: the fields that are there, the others stay (tc 1071/76886). The vendor does not document an update that
- * changes nothing; the sandbox sends no callback for it, so that clients cannot come to rely on one.
+ * `update_room_info`: updates the fields in the request and leaves the others unchanged (tc 1071/76886). The vendor does not document
+ * what happens if nothing changes. The sandbox sends no callback in that case, so that clients cannot come to rely on one.
  */
-export const updateRoom: CommandHandler = (world, actor, { RoomInfo: given }) => {
-  if (!isJsonObject(given)) {
+export const updateRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo }) => {
+  if (!isJsonObject(roomInfo)) {
     throw invalidParameterError('RoomInfo is missing')
   }
-  updateInfo(world, actor, given)
+  updateInfo(context, actor, roomInfo)
 }
 
 /**
- * The documentation does not say whether the callback's RoomInfo holds the changed fields or a snapshot. Its sample shows every
- * field, so the sandbox sends all of them. Notice is in no edition of it, though the command accepts one.
+ * The vendor does not document whether the callback's RoomInfo contains only the changed fields or a snapshot. Its sample shows every
+ * field, so the sandbox sends them all. No version of the sample includes Notice, although the command accepts it.
  */
-const shownByUpdate = `RoomId RoomName MaxMemberCount IsMessageDisabled CoverURL Category ActivityStatus IsPublicVisible TakeSeatMode
+const updateCallbackFields = `RoomId RoomName MaxMemberCount IsMessageDisabled CoverURL Category ActivityStatus IsPublicVisible TakeSeatMode
   CustomInfo`
 
-const updateInfo = withRoom((world, actor, room, given) => {
-  const after = { ...room.info, ...readRoomInfoFields(given, updatableFields) }
-  assertOperator(world, actor, room)
-  if (isDeepStrictEqual(after, room.info)) {
+const updateInfo = withRoom((context, actor, room, roomInfo) => {
+  const updatedInfo = { ...room.info, ...readRoomInfoFields(roomInfo, updatableFields) }
+  assertOperator(context, actor, room)
+  if (isDeepStrictEqual(updatedInfo, room.info)) {
     return
   }
-  room.info = after
-  sendCallback(world, actor, room, callbackCommands.updated, { RoomInfo: toVendorRoomInfo(room, shownByUpdate) })
+  room.info = updatedInfo
+  sendCallback(context, actor, room, callbackCommands.updated, { RoomInfo: toVendorRoomInfo(room, updateCallbackFields) })
 })
 
-/** `change_room_owner` (tc 1071/76884). The same owner again is no change, and causes no callback. */
-export const changeOwner = withRoom((world, actor, room, body) => {
-  const next = readAccount(world, body['NewOwner_Account'], 'NewOwner_Account')
-  assertOperator(world, actor, room)
-  if (next === room.owner) {
+/** `change_room_owner` (tc 1071/76884). Assigning the current owner changes nothing and sends no callback. */
+export const changeOwner = withRoom((context, actor, room, body) => {
+  const newOwner = readAccount(context, body['NewOwner_Account'], 'NewOwner_Account')
+  assertOperator(context, actor, room)
+  if (newOwner === room.owner) {
     return
   }
-  const owners = { CurrentOwner_Account: next, OriginalOwner_Account: room.owner }
-  room.owner = next
-  // The waits of rules 2 and 3 are about the owner, and that is somebody else now.
+  const owners = { CurrentOwner_Account: newOwner, OriginalOwner_Account: room.owner }
+  room.owner = newOwner
+  // The owner-left and owner-offline timers applied to the previous owner.
   room.ownerLeftAt = room.ownerLostAt = null
-  sendCallback(world, actor, room, callbackCommands.ownerChanged, { RoomId: room.roomId, ...owners })
+  sendCallback(context, actor, room, callbackCommands.ownerChanged, { RoomId: room.roomId, ...owners })
 })
 
-/** `destroy_room`, with the totals that newer editions return (cn 647/110040). Again: 100004. */
-export const destroyRoom = withRoom((world, actor, room) => {
-  assertOperator(world, actor, room)
-  return endRoom(world, actor, room, 'DestroyByUser')
+/** `destroy_room`: returns the room's totals, as newer API versions do (cn 647/110040). A second call fails with 100004. */
+export const destroyRoom = withRoom((context, actor, room) => {
+  assertOperator(context, actor, room)
+  return endRoom(context, actor, room, 'DestroyByUser')
 })
 
-const shownByDestroy = `RoomName RoomType Owner_Account IsSeatEnabled TakeSeatMode MaxMemberCount MaxSeatCount Category CustomInfo
+const destroyCallbackFields = `RoomName RoomType Owner_Account IsSeatEnabled TakeSeatMode MaxMemberCount MaxSeatCount Category CustomInfo
   IsMessageDisabled CoverURL ActivityStatus IsPublicVisible ViewCount BackgroundURL IsUnlimitedRoomEnabled`
 
 /**
- * Ends a room's life. No member callbacks follow for those still inside (trtc 64424).
- * @param cause `DestroyByUser` (a client or the REST API) or `DestroyBySystem`; no third value is documented
+ * Destroys a room. No member callbacks are sent for users who are still in it (trtc 64424).
+ * @param cause `DestroyByUser` (a client or the REST API) or `DestroyBySystem`. The vendor documents no other value.
  */
-export function endRoom(world: SandboxContext, actor: SandboxActor, room: SandboxRoom, cause: string) {
-  const at = world.rooms.nextEventTime(room.roomId)
+export function endRoom(context: SandboxContext, actor: SandboxActor, room: SandboxRoom, cause: string) {
+  const at = context.rooms.nextEventTime(room.roomId)
   room.destroyed = { at, cause, operator: actor.account }
-  world.rooms.markDestroyed(room)
+  context.rooms.markDestroyed(room)
   const fields = {
     RoomId: room.roomId,
     EventType: cause,
-    RoomInfo: toVendorRoomInfo(room, shownByDestroy),
+    RoomInfo: toVendorRoomInfo(room, destroyCallbackFields),
     Statistic: getRoomStatistics(room),
   }
-  sendCallback(world, actor, room, callbackCommands.destroyed, fields, at)
+  sendCallback(context, actor, room, callbackCommands.destroyed, fields, at)
   return { Statistic: fields.Statistic }
 }

@@ -5,34 +5,34 @@ import { toVendorRoomInfo, type SandboxActor, type SandboxRoom, type SandboxRoom
 import { readAccount, sendCallback, type CommandHandler, type SandboxContext } from '../rooms/context.js'
 import { isJsonObject } from '../read-json.js'
 
-const shownByCreate = `RoomId RoomName RoomType Owner_Account MaxMemberCount IsMessageDisabled CustomInfo IsSeatEnabled TakeSeatMode
+const createCallbackFields = `RoomId RoomName RoomType Owner_Account MaxMemberCount IsMessageDisabled CustomInfo IsSeatEnabled TakeSeatMode
   MaxSeatCount CreateTime IsPublicVisible CoverURL Category`
 
 /** `create_room` (tc 1071/76885). */
-export const createRoom: CommandHandler = (world, actor, { RoomInfo: given }) => {
-  if (!isJsonObject(given)) {
+export const createRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo }) => {
+  if (!isJsonObject(roomInfo)) {
     throw invalidParameterError('RoomInfo is missing')
   }
-  const roomId = readRoomId(given['RoomId'])
-  if (typeof given['RoomType'] !== 'string') {
+  const roomId = readRoomId(roomInfo['RoomId'])
+  if (typeof roomInfo['RoomType'] !== 'string') {
     throw invalidParameterError('RoomType is missing')
   }
-  if (given['RoomType'] !== 'Live') {
+  if (roomInfo['RoomType'] !== 'Live') {
     throw new VendorApiError(100015, 'RoomType must be Live')
   }
-  if (given['SeatTemplate'] === undefined || given['SeatTemplate'] === '') {
+  if (roomInfo['SeatTemplate'] === undefined || roomInfo['SeatTemplate'] === '') {
     throw invalidParameterError('SeatTemplate is missing')
   }
-  const info = readRoomInfoFields(given, creatableFields)
-  const owner = readAccount(world, given['Owner_Account'] === undefined ? actor.account : given['Owner_Account'], 'Owner_Account')
-  assertIdFree(world, actor, roomId, owner)
-  const at = world.rooms.nextEventTime(roomId)
+  const info = readRoomInfoFields(roomInfo, creatableFields)
+  const owner = readAccount(context, roomInfo['Owner_Account'] === undefined ? actor.account : roomInfo['Owner_Account'], 'Owner_Account')
+  assertRoomIdAvailable(context, actor, roomId, owner)
+  const at = context.rooms.nextEventTime(roomId)
   const room: SandboxRoom = {
     roomId,
-    life: world.rooms.nextLife(roomId),
+    life: context.rooms.nextLife(roomId),
     createdAt: at,
     owner,
-    info: { ...defaults(roomId, info.SeatTemplate ?? ''), ...info },
+    info: { ...getDefaultInfo(roomId, info.SeatTemplate ?? ''), ...info },
     admins: [],
     metadata: [],
     members: [],
@@ -44,21 +44,21 @@ export const createRoom: CommandHandler = (world, actor, { RoomInfo: given }) =>
     ownerLostAt: null,
     destroyed: null,
   }
-  world.rooms.add(room)
-  // EventTime stands at top level, as the table has it; the vendor's samples also show it left out or inside RoomInfo.
-  sendCallback(world, actor, room, callbackCommands.created, { RoomInfo: toVendorRoomInfo(room, shownByCreate) }, at)
+  context.rooms.add(room)
+  // EventTime is at the top level, as in the vendor's reference table. Some vendor samples omit it or put it inside RoomInfo.
+  sendCallback(context, actor, room, callbackCommands.created, { RoomInfo: toVendorRoomInfo(room, createCallbackFields) }, at)
 }
 
 /**
- * The id's guard (100012) stands before all else: two creates within a second are too frequent whatever stands at the id.
- * The documents do not say if 100010 means the caller or the requested owner: either will do here.
+ * The rate limit per room ID (100012) is checked first, so a second create within one second fails even if the ID is free. The vendor
+ * does not document whether 100010 refers to the caller or to the requested owner, so the sandbox accepts either.
  */
-function assertIdFree(world: SandboxContext, actor: SandboxActor, roomId: string, owner: string): void {
-  const last = world.rooms.lastCreatedAt(roomId)
-  if (last !== undefined && world.now() - last < world.settings.createIntervalMs) {
+function assertRoomIdAvailable(context: SandboxContext, actor: SandboxActor, roomId: string, owner: string): void {
+  const lastCreatedAt = context.rooms.lastCreatedAt(roomId)
+  if (lastCreatedAt !== undefined && context.now() - lastCreatedAt < context.settings.createIntervalMs) {
     throw new VendorApiError(100012, 'room is created too frequently')
   }
-  const room = world.rooms.get(roomId)
+  const room = context.rooms.get(roomId)
   if (!room) {
     return
   }
@@ -68,8 +68,8 @@ function assertIdFree(world: SandboxContext, actor: SandboxActor, roomId: string
   throw new VendorApiError(100003, 'room id already exists')
 }
 
-/** Defaults of the create page where it names one; 300 members is the figure of the vendor's sample. */
-const defaults = (roomId: string, seatTemplate: string): SandboxRoomInfo => ({
+/** Returns the defaults that the vendor documents for `create_room`. The member limit of 300 comes from the vendor's sample. */
+const getDefaultInfo = (roomId: string, seatTemplate: string): SandboxRoomInfo => ({
   RoomName: roomId,
   MaxMemberCount: 300,
   IsMessageDisabled: false,
@@ -83,7 +83,7 @@ const defaults = (roomId: string, seatTemplate: string): SandboxRoomInfo => ({
   BackgroundURL: '',
   SeatTemplate: seatTemplate,
   IsSeatEnabled: true,
-  // The template's name says its number of seats (VideoDynamicGrid9Seats); the audio ones take a figure and have none by name.
+  // Video templates have the seat count in their name (VideoDynamicGrid9Seats). Audio templates take it as a parameter instead.
   MaxSeatCount: Number(/(\d+)Seats?$/.exec(seatTemplate)?.[1] ?? 10),
   IsUnlimitedRoomEnabled: false,
 })

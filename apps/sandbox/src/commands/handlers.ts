@@ -6,7 +6,7 @@ import { createRoom } from './create-room.js'
 import { deleteMetadata, getMetadata, setMetadata } from './metadata.js'
 import { getRoomInfo, getRoomList } from './read-rooms.js'
 
-/** The commands of `v4/live_engine_http_srv/`, by the last part of their path. */
+/** The handlers for `v4/live_engine_http_srv/`, keyed by the last path segment. */
 export const roomCommandHandlers: ReadonlyMap<string, CommandHandler> = new Map([
   [commands.createRoom, createRoom],
   [commands.updateRoomInfo, updateRoom],

@@ -3,49 +3,49 @@ import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import { withRoom, assertOperator, sendCallback } from '../rooms/context.js'
 import { isJsonObject, isStringArray } from '../read-json.js'
 
-/** `set_room_metadata`: existing keys are replaced, others added, all or nothing. */
-export const setMetadata = withRoom((world, actor, room, { Metadata: given }) => {
-  if (!Array.isArray(given) || given.length === 0) {
+/** `set_room_metadata`: atomically replaces existing keys and adds new ones. */
+export const setMetadata = withRoom((context, actor, room, { Metadata: rawEntries }) => {
+  if (!Array.isArray(rawEntries) || rawEntries.length === 0) {
     throw invalidParameterError('Metadata must be an array of Key and Value')
   }
-  const entries = given.map(readEntry)
+  const entries = rawEntries.map(readEntry)
   const before = new Map(room.metadata.map(({ Key, Value }) => [Key, Value]))
   const after = new Map([...before, ...entries.map(({ Key, Value }) => [Key, Value] as const)])
   if (after.size > vendorLimits.metadataKeys) {
     throw new VendorApiError(100500, `more than ${vendorLimits.metadataKeys} keys`)
   }
-  const total = [...after.values()].reduce((sum, value) => sum + byteLength(value), 0)
-  if (total > vendorLimits.metadataTotalBytes) {
+  const totalBytes = [...after.values()].reduce((sum, value) => sum + byteLength(value), 0)
+  if (totalBytes > vendorLimits.metadataTotalBytes) {
     throw new VendorApiError(100502, `all values together are longer than ${vendorLimits.metadataTotalBytes} bytes`)
   }
-  assertOperator(world, actor, room)
+  assertOperator(context, actor, room)
   if ([...after].every(([key, value]) => before.get(key) === value)) {
     return
   }
   room.metadata = [...after].map(([Key, Value]) => ({ Key, Value }))
-  sendCallback(world, actor, room, callbackCommands.metadataSet, { RoomId: room.roomId, Metadata: entries })
+  sendCallback(context, actor, room, callbackCommands.metadataSet, { RoomId: room.roomId, Metadata: entries })
 })
 
-/** `get_room_metadata`: an empty list of keys stands for all. */
-export const getMetadata = withRoom((_world, _actor, room, { Keys: keys }) => {
+/** `get_room_metadata`: an empty list of keys returns all entries. */
+export const getMetadata = withRoom((_context, _actor, room, { Keys: keys }) => {
   if (!isStringArray(keys)) {
     throw invalidParameterError('Keys must be an array of strings')
   }
   return { Metadata: room.metadata.filter(({ Key }) => keys.length === 0 || keys.includes(Key)) }
 })
 
-/** `del_room_metadata`: 100503 when none of the keys is there. The callback names those that were. */
-export const deleteMetadata = withRoom((world, actor, room, { Keys: keys }) => {
+/** `del_room_metadata`: fails with 100503 if none of the keys exists. The callback lists only the keys that were deleted. */
+export const deleteMetadata = withRoom((context, actor, room, { Keys: keys }) => {
   if (!isStringArray(keys)) {
     throw invalidParameterError('Keys must be an array of strings')
   }
-  const gone = room.metadata.map(({ Key }) => Key).filter((key) => keys.includes(key))
-  if (gone.length === 0) {
+  const deletedKeys = room.metadata.map(({ Key }) => Key).filter((key) => keys.includes(key))
+  if (deletedKeys.length === 0) {
     throw new VendorApiError(100503, 'none of the keys exists')
   }
-  assertOperator(world, actor, room)
+  assertOperator(context, actor, room)
   room.metadata = room.metadata.filter(({ Key }) => !keys.includes(Key))
-  sendCallback(world, actor, room, callbackCommands.metadataDeleted, { RoomId: room.roomId, Keys: gone })
+  sendCallback(context, actor, room, callbackCommands.metadataDeleted, { RoomId: room.roomId, Keys: deletedKeys })
 })
 
 function readEntry(item: unknown) {

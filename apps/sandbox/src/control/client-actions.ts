@@ -5,46 +5,46 @@ import { addBot, enterRoom, leaveRoom, loseHeartbeat, removeBot, resumeHeartbeat
 import type { CommandHandler, SandboxContext } from '../rooms/context.js'
 import { toLedgerFieldName } from '../rooms/room.js'
 
-type Act = Record<string, unknown>
+type Fields = Record<string, unknown>
 
-/** Fields of a room that a client gives in our spelling, in the wire's. */
-const info = (act: Act): Act => ({
-  RoomId: act['roomId'],
-  ...Object.fromEntries(updatableFields.map((name) => [name, act[toLedgerFieldName(name)]])),
+/** Converts the room fields of an action from the ledger's names to the vendor's. */
+const toRoomInfo = (body: Fields): Fields => ({
+  RoomId: body['roomId'],
+  ...Object.fromEntries(updatableFields.map((name) => [name, body[toLedgerFieldName(name)]])),
 })
-const newRoom = (act: Act): Act => ({
-  RoomInfo: { ...info(act), RoomType: 'Live', SeatTemplate: act['seatTemplate'] ?? 'VideoDynamicGrid9Seats' },
+const toCreateBody = (body: Fields): Fields => ({
+  RoomInfo: { ...toRoomInfo(body), RoomType: 'Live', SeatTemplate: body['seatTemplate'] ?? 'VideoDynamicGrid9Seats' },
 })
-const bot = (act: Act): Act => ({ Robot_Account: act['bot'] ?? act['account'] })
+const toBotBody = (body: Fields): Fields => ({ Robot_Account: body['bot'] ?? body['account'] })
 
-/** Actions of a client, with the fields that the vendor's own client would send beside the room's id. */
-const actions = new Map<unknown, readonly [CommandHandler, ((act: Act) => Act)?]>([
-  ['create', [createRoom, newRoom]],
+/** Maps each client action to its handler and to the fields, other than the room ID, that the vendor's client would send. */
+const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fields)?]>([
+  ['create', [createRoom, toCreateBody]],
   ['enter', [enterRoom]],
   ['leave', [leaveRoom]],
   ['loseHeartbeat', [loseHeartbeat]],
   ['resumeHeartbeat', [resumeHeartbeat]],
-  ['addBot', [addBot, bot]],
-  ['removeBot', [removeBot, bot]],
-  ['transferOwner', [changeOwner, (act) => ({ NewOwner_Account: act['newOwner'] })]],
+  ['addBot', [addBot, toBotBody]],
+  ['removeBot', [removeBot, toBotBody]],
+  ['transferOwner', [changeOwner, (body) => ({ NewOwner_Account: body['newOwner'] })]],
   ['rename', [updateRoom, ({ roomId, roomName }) => ({ RoomInfo: { RoomId: roomId, RoomName: roomName } })]],
-  ['update', [updateRoom, (act) => ({ RoomInfo: info(act) })]],
+  ['update', [updateRoom, (body) => ({ RoomInfo: toRoomInfo(body) })]],
   ['dissolve', [destroyRoom]],
 ])
 
 /**
- * Plays a client's action: `{roomId, account, action, platform?, clientIp?, …}`. The account is the operator of what follows, the
- * platform (default Android) its OptPlatform. `bot` names a bot; without it the account itself is one. `action` was once called
- * `deed`, which is still taken.
- * @returns the vendor's response, or what is wrong with the request itself
- * @throws Refusal
+ * Simulates a client action: `{roomId, account, action, platform?, clientIp?, …}`. `account` becomes the operator of the resulting
+ * callbacks, and `platform` (default: Android) becomes their OptPlatform. For bot actions, `bot` defaults to `account`. `deed` is
+ * accepted as an alias of `action`.
+ * @returns the vendor's response, or the validation errors of the request
+ * @throws VendorApiError if the vendor would reject the action
  */
-export function runClientAction(world: SandboxContext, body: Act): { response: object | void } | { errors: Record<string, string> } {
+export function runClientAction(context: SandboxContext, body: Fields): { response: object | void } | { errors: Record<string, string> } {
   const { account, platform = 'Android', clientIp = '127.0.0.1' } = body
   const name = body['action'] ?? body['deed']
-  const known = actions.get(name)
+  const definition = actions.get(name)
   const errors: Record<string, string> = {}
-  if (!known) {
+  if (!definition) {
     errors['action'] = `must be one of ${[...actions.keys()].join(', ')}`
   }
   for (const [field, value] of Object.entries({ account, platform, clientIp })) {
@@ -55,11 +55,11 @@ export function runClientAction(world: SandboxContext, body: Act): { response: o
   if (name === 'rename' && body['roomName'] === undefined) {
     errors['roomName'] = 'is missing'
   }
-  if (!known || Object.keys(errors).length > 0) {
+  if (!definition || Object.keys(errors).length > 0) {
     return { errors }
   }
-  const [action, wireBody] = known
+  const [handler, toVendorBody] = definition
   const actor = { account: String(account), platform: String(platform), clientIp: String(clientIp), responseSent: Promise.resolve() }
-  world.markChanged()
-  return { response: action(world, actor, { RoomId: body['roomId'], ...wireBody?.(body) }) }
+  context.markChanged()
+  return { response: handler(context, actor, { RoomId: body['roomId'], ...toVendorBody?.(body) }) }
 }

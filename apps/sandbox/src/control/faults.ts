@@ -1,33 +1,33 @@
 import { createHash } from 'node:crypto'
 import { isJsonObject, isStringArray } from '../read-json.js'
 
-/** Deliberate faults. Everything but `delayMs`, `retry` and the code is a probability from 0 to 1. */
+/** The faults to inject. Every number is a probability from 0 to 1, except `seed`, `delayMs`, `retry`, and the error code. */
 interface FaultSettings {
   readonly seed: number
   readonly callbacks: {
     /** The callback is never sent. */
     readonly drop: number
-    /** It is sent twice. */
+    /** The callback is sent twice. */
     readonly duplicate: number
-    /** Every callback leaves this many ms late, in order. */
+    /** Every callback is delayed by this many milliseconds. The order is preserved. */
     readonly delayMs: number
-    /** It is held back half a second, overtaken by what follows, and mixed with others of its room that are held. */
+    /** The callback is buffered for 500 ms while later ones overtake it, and is shuffled with the room's other buffered callbacks. */
     readonly shuffle: number
-    /** How often a callback that failed is sent again; the vendor's default is never. */
+    /** How many times a failed callback is retried. By default, the vendor does not retry. */
     readonly retry: number
   }
   readonly rest: {
-    /** The call is refused with this code, nothing done. */
+    /** The call fails with this error code and has no effect. */
     readonly failWith: { readonly code: number; readonly probability: number } | null
-    /** No answer, nothing done. */
+    /** The call gets no response and has no effect. */
     readonly timeout: number
-    /** Done, and no answer. Reads are spared: they accept nothing. */
+    /** The call takes effect but gets no response. Applies only to writes. */
     readonly acceptThenTimeout: number
-    /** Answered as a success (or refused as ever), and nothing done, no callback. Reads are spared. */
+    /** The call gets its normal response, but has no effect and sends no callback. Applies only to writes. */
     readonly acceptWithoutEffect: number
-    /** A gateway's 502 with HTML, nothing done. */
+    /** The call gets an HTML 502 response, as if from a gateway, and has no effect. */
     readonly http502: number
-    /** Only these commands suffer; null = all of `live_engine_http_srv`. */
+    /** Limits the faults to these commands. Null means all commands of `live_engine_http_srv`. */
     readonly commands: readonly string[] | null
   }
 }
@@ -41,65 +41,65 @@ export const noFaults: FaultSettings = {
 type RestFault = { kind: 'none' | 'timeout' | 'acceptThenTimeout' | 'acceptWithoutEffect' | 'http502' } | { kind: 'failWith'; code: number }
 
 export function createFaultInjector() {
-  let present = noFaults
-  let roll = createDice(present.seed)
+  let current = noFaults
+  let random = createSeededRandom(current.seed)
   return {
-    settings: () => present,
-    /** Replaces the settings and starts the dice again. */
+    settings: () => current,
+    /** Replaces the settings and reseeds the random number generator. */
     replace(settings: FaultSettings): FaultSettings {
-      roll = createDice(settings.seed)
-      present = settings
-      return present
+      random = createSeededRandom(settings.seed)
+      current = settings
+      return current
     },
-    // All dice are cast each time, so that setting one fault does not change whom another one hits.
+    // Every fault draws a random number each time, so that enabling one fault does not change which requests another one hits.
     forCallback(roomId: string) {
-      const strikes = (fault: 'drop' | 'duplicate' | 'shuffle') => roll(`callback:${roomId}`) < present.callbacks[fault]
-      return { drop: strikes('drop'), duplicate: strikes('duplicate'), shuffle: strikes('shuffle') }
+      const isTriggered = (fault: 'drop' | 'duplicate' | 'shuffle') => random(`callback:${roomId}`) < current.callbacks[fault]
+      return { drop: isTriggered('drop'), duplicate: isTriggered('duplicate'), shuffle: isTriggered('shuffle') }
     },
-    forCall(command: string, roomId: string, writes: boolean): RestFault {
+    forCall(command: string, roomId: string, isWrite: boolean): RestFault {
       const stream = `call:${command}:${roomId}`
-      const [bad, refused, silent, lost] = [roll(stream), roll(stream), roll(stream), roll(stream)]
-      // A stream of its own: it was added later, and must not change the numbers of the others.
-      const idle = roll(`effect:${command}:${roomId}`)
-      const { rest } = present
+      const [http502Roll, failureRoll, timeoutRoll, lostResponseRoll] = [random(stream), random(stream), random(stream), random(stream)]
+      // This fault uses a separate sequence, so that it does not shift the numbers that a given seed produces for the others.
+      const noEffectRoll = random(`effect:${command}:${roomId}`)
+      const { rest } = current
       if (rest.commands && !rest.commands.includes(command)) {
         return { kind: 'none' }
       }
-      if (bad < rest.http502) {
+      if (http502Roll < rest.http502) {
         return { kind: 'http502' }
       }
-      if (silent < rest.timeout) {
+      if (timeoutRoll < rest.timeout) {
         return { kind: 'timeout' }
       }
-      if (rest.failWith && refused < rest.failWith.probability) {
+      if (rest.failWith && failureRoll < rest.failWith.probability) {
         return { kind: 'failWith', code: rest.failWith.code }
       }
-      if (writes && lost < rest.acceptThenTimeout) {
+      if (isWrite && lostResponseRoll < rest.acceptThenTimeout) {
         return { kind: 'acceptThenTimeout' }
       }
-      if (writes && idle < rest.acceptWithoutEffect) {
+      if (isWrite && noEffectRoll < rest.acceptWithoutEffect) {
         return { kind: 'acceptWithoutEffect' }
       }
       return { kind: 'none' }
     },
-    /** A random order for what was held back; never the old one if there are two or more. */
+    /** Returns the items in random order. With two or more items, the order always differs from the original. */
     shuffle<Item>(items: readonly Item[], roomId: string): Item[] {
-      const mixed = items
-        .map((item) => ({ item, order: roll(`mix:${roomId}`) }))
+      const shuffled = items
+        .map((item) => ({ item, order: random(`mix:${roomId}`) }))
         .toSorted((a, b) => a.order - b.order)
         .map(({ item }) => item)
-      const [first, ...others] = mixed
-      return first !== undefined && mixed.every((item, index) => item === items[index]) ? [...others, first] : mixed
+      const [first, ...others] = shuffled
+      return first !== undefined && shuffled.every((item, index) => item === items[index]) ? [...others, first] : shuffled
     },
   }
 }
 export type FaultInjector = ReturnType<typeof createFaultInjector>
 
 /**
- * Random numbers in [0, 1) that repeat for the same seed (mulberry32). Each named stream runs by itself: the faults of one room do not
- * depend on the requests for other rooms, so a concurrent run repeats too.
+ * Creates a seeded generator (mulberry32) of random numbers in [0, 1). Each named stream is independent. The faults of one room
+ * therefore do not depend on requests for other rooms, and concurrent runs are reproducible too.
  */
-function createDice(seed: number) {
+function createSeededRandom(seed: number) {
   const states = new Map<string, number>()
   return (stream: string): number => {
     const before = states.get(stream) ?? createHash('sha256').update(`${seed}:${stream}`).digest().readInt32LE(0)
@@ -111,72 +111,82 @@ function createDice(seed: number) {
   }
 }
 
-/** @returns the value as it is kept; undefined for one of another kind */
-type Read = (value: unknown) => unknown
+/** Returns the normalized value, or undefined if the value is invalid. */
+type FieldParser = (value: unknown) => unknown
 
-/** A yes or no is 1 or 0: always or never. */
-const probability: Read = (value) =>
-  typeof value === 'boolean' ? Number(value) : typeof value === 'number' && value >= 0 && value <= 1 ? value : undefined
-const whole =
-  (highest: number, lowest = 0): Read =>
+/** Also accepts `true` for 1 (always) and `false` for 0 (never). */
+const parseProbability: FieldParser = (value) => {
+  if (typeof value === 'boolean') {
+    return Number(value)
+  }
+  return typeof value === 'number' && value >= 0 && value <= 1 ? value : undefined
+}
+const integerParser =
+  (max: number, min = 0): FieldParser =>
   (value) =>
-    Number.isSafeInteger(value) && Number(value) >= lowest && Number(value) <= highest ? value : undefined
-const code = whole(Number.MAX_SAFE_INTEGER, 1)
-const refusal: Read = (value) => {
+    Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max ? value : undefined
+const parseErrorCode = integerParser(Number.MAX_SAFE_INTEGER, 1)
+const parseFailWith: FieldParser = (value) => {
   if (value === null) {
     return null
   }
-  const { code: given, probability: share = 1, ...more } = isJsonObject(value) ? value : { code: value }
-  const read = { code: code(given), probability: probability(share) }
-  return Object.keys(more).length > 0 || Object.values(read).includes(undefined) ? undefined : read
+  const { code: rawCode, probability: rawProbability = 1, ...unknownFields } = isJsonObject(value) ? value : { code: value }
+  const parsed = { code: parseErrorCode(rawCode), probability: parseProbability(rawProbability) }
+  return Object.keys(unknownFields).length > 0 || Object.values(parsed).includes(undefined) ? undefined : parsed
 }
 
-const groups: Readonly<Record<'callbacks' | 'rest', Readonly<Record<string, Read>>>> = {
-  callbacks: { drop: probability, duplicate: probability, shuffle: probability, delayMs: whole(600_000), retry: whole(10) },
+const groups: Readonly<Record<'callbacks' | 'rest', Readonly<Record<string, FieldParser>>>> = {
+  callbacks: {
+    drop: parseProbability,
+    duplicate: parseProbability,
+    shuffle: parseProbability,
+    delayMs: integerParser(600_000),
+    retry: integerParser(10),
+  },
   rest: {
-    timeout: probability,
-    acceptThenTimeout: probability,
-    acceptWithoutEffect: probability,
-    http502: probability,
-    failWith: refusal,
+    timeout: parseProbability,
+    acceptThenTimeout: parseProbability,
+    acceptWithoutEffect: parseProbability,
+    http502: parseProbability,
+    failWith: parseFailWith,
     commands: (value) => (value === null || isStringArray(value) ? value : undefined),
   },
 }
-const topLevel = { seed: whole(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER), ...groups.callbacks, ...groups.rest }
+const topLevel = { seed: integerParser(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER), ...groups.callbacks, ...groups.rest }
 
 /**
- * Reads the body of `PUT /_sandbox/faults`. Names may stand in their group (`callbacks` or `callback`, `rest`) or at the
- * top; other faults are off.
- * @returns the settings, or what is wrong, by name
+ * Parses the body of `PUT /_sandbox/faults`. A fault can be set in its group (`callbacks`, `callback`, or `rest`) or at the top level.
+ * Omitted faults are disabled.
+ * @returns the settings, or an error message for each invalid field
  */
 export function parseFaultSettings(body: Record<string, unknown>): { settings: FaultSettings } | { errors: Record<string, string> } {
   const errors: Record<string, string> = {}
   const values = new Map<string, unknown>()
-  const take = (from: unknown, readers: Readonly<Record<string, Read>>, group = '') => {
+  const parseGroup = (from: unknown, parsers: Readonly<Record<string, FieldParser>>, group = '') => {
     if (!isJsonObject(from)) {
       return void (errors[group] = 'must be an object')
     }
     for (const [name, value] of Object.entries(from)) {
       const path = group === '' ? name : `${group}.${name}`
-      const read = Object.hasOwn(readers, name) ? readers[name]!(value) : undefined
-      if (!Object.hasOwn(readers, name)) {
+      const parsed = Object.hasOwn(parsers, name) ? parsers[name]!(value) : undefined
+      if (!Object.hasOwn(parsers, name)) {
         errors[path] = 'is not a known fault'
-      } else if (read === undefined) {
-        errors[path] = 'has no value of that kind'
+      } else if (parsed === undefined) {
+        errors[path] = 'has an invalid value'
       } else {
-        values.set(name, read)
+        values.set(name, parsed)
       }
     }
   }
   const { callback = {}, callbacks = callback, rest = {}, ...flat } = body
-  take(callbacks, groups.callbacks, 'callbacks')
-  take(rest, groups.rest, 'rest')
-  take(flat, topLevel)
-  const chosen = <Group extends object>(defaults: Group): Group =>
+  parseGroup(callbacks, groups.callbacks, 'callbacks')
+  parseGroup(rest, groups.rest, 'rest')
+  parseGroup(flat, topLevel)
+  const withOverrides = <Group extends object>(defaults: Group): Group =>
     Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, values.get(name) ?? value])) as Group
   if (Object.keys(errors).length > 0) {
     return { errors }
   }
-  const { seed } = chosen({ seed: noFaults.seed })
-  return { settings: { seed, callbacks: chosen(noFaults.callbacks), rest: chosen(noFaults.rest) } }
+  const { seed } = withOverrides({ seed: noFaults.seed })
+  return { settings: { seed, callbacks: withOverrides(noFaults.callbacks), rest: withOverrides(noFaults.rest) } }
 }

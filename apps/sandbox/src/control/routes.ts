@@ -7,31 +7,34 @@ import type { SandboxContext } from '../rooms/context.js'
 import { runClientAction } from './client-actions.js'
 import { noFaults, parseFaultSettings } from './faults.js'
 
-/** The stand-in's own paths, `/_sandbox/…`: plain JSON, no credential, real status codes. Nothing of this exists at the vendor. */
-export function registerControlRoutes(app: FastifyInstance, world: SandboxContext, timers: AutoDestroyTimers): void {
-  const { faults, sender, markChanged: changed } = world
+/**
+ * Registers the `/_sandbox/…` routes, which the real vendor does not have. They use plain JSON and real status codes, and need no
+ * credentials.
+ */
+export function registerControlRoutes(app: FastifyInstance, context: SandboxContext, timers: AutoDestroyTimers): void {
+  const { faults, sender, markChanged: changed } = context
   app.get('/_sandbox/faults', async () => faults.settings())
   app.put('/_sandbox/faults', async (request, reply) => {
-    const read = withObject(request.body, parseFaultSettings)
-    return 'errors' in read ? malformed(reply, read.errors) : faults.replace(read.settings)
+    const parsed = withJsonBody(request.body, parseFaultSettings)
+    return 'errors' in parsed ? sendBadRequest(reply, parsed.errors) : faults.replace(parsed.settings)
   })
   app.delete('/_sandbox/faults', async () => faults.replace(noFaults))
 
   app.get('/_sandbox/timers', async () => timers)
   app.put('/_sandbox/timers', async (request, reply) => {
-    const read = withObject(request.body, parseTimers)
-    if ('errors' in read) {
-      return malformed(reply, read.errors)
+    const parsed = withJsonBody(request.body, parseTimers)
+    if ('errors' in parsed) {
+      return sendBadRequest(reply, parsed.errors)
     }
-    Object.assign(timers, read.timers)
+    Object.assign(timers, parsed.timers)
     changed()
-    return read.timers
+    return parsed.timers
   })
 
   app.post('/_sandbox/act', async (request, reply) => {
     try {
-      const result = withObject(request.body, (body) => runClientAction(world, body))
-      return 'errors' in result ? malformed(reply, result.errors) : { ok: true, ...result.response }
+      const result = withJsonBody(request.body, (body) => runClientAction(context, body))
+      return 'errors' in result ? sendBadRequest(reply, result.errors) : { ok: true, ...result.response }
     } catch (error) {
       if (!(error instanceof VendorApiError)) {
         throw error
@@ -40,24 +43,24 @@ export function registerControlRoutes(app: FastifyInstance, world: SandboxContex
     }
   })
 
-  app.get('/_sandbox/rooms', async () => ({ items: [...world.rooms.active(), ...world.rooms.destroyed()].map(describeSandboxRoom) }))
+  app.get('/_sandbox/rooms', async () => ({ items: [...context.rooms.active(), ...context.rooms.destroyed()].map(describeSandboxRoom) }))
   app.delete('/_sandbox/rooms', async (_request, reply) => {
     sender.cancel()
-    world.rooms.clear()
+    context.rooms.clear()
     changed()
     return reply.code(204).send()
   })
   app.delete<{ Params: { account: string } }>('/_sandbox/accounts/:account', async (request, reply) => {
-    world.rooms.deleteAccount(request.params.account)
+    context.rooms.deleteAccount(request.params.account)
     changed()
     return reply.code(204).send()
   })
   app.get('/_sandbox/callbacks', async () => ({ items: sender.deliveries() }))
 }
 
-const withObject = <Result>(text: unknown, read: (body: Record<string, unknown>) => Result) => {
+const withJsonBody = <Result>(text: unknown, parsed: (body: Record<string, unknown>) => Result) => {
   const body = parseJsonObject(text)
-  return body ? read(body) : { errors: { body: 'must be a JSON object' } }
+  return body ? parsed(body) : { errors: { body: 'must be a JSON object' } }
 }
 
-const malformed = (reply: FastifyReply, errors: Record<string, string>) => reply.code(400).send({ ok: false, errors })
+const sendBadRequest = (reply: FastifyReply, errors: Record<string, string>) => reply.code(400).send({ ok: false, errors })

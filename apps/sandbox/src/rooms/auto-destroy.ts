@@ -3,81 +3,85 @@ import { endRoom } from '../commands/change-room.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import type { SandboxContext } from './context.js'
 
-/** The three waits of live-engine §6 in ms; null = that rule is off. The vendor's own ranges are not enforced, so that a test need not wait. */
+/**
+ * The delays, in milliseconds, after which a room is destroyed automatically. Null disables a timer. The vendor's allowed ranges are
+ * not enforced, so that tests can use short delays.
+ */
 export interface AutoDestroyTimers {
-  /** Rule 1: somebody had entered, then the room is empty for so long. Vendor: on, 30 minutes. */
+  /** How long a room may stay empty after its last user has left. The vendor's default is 30 minutes. */
   readonly afterNoUsersMs: number | null
-  /** Rule 2: the owner left and did not come back. Vendor: off. */
+  /** How long the owner may stay away after leaving. The vendor disables this by default. */
   readonly afterOwnerLeaveMs: number | null
-  /** Rule 3: the owner's heartbeat was lost and did not resume. Vendor: off. */
+  /** How long the owner's heartbeat may be lost. The vendor disables this by default. */
   readonly afterOwnerOfflineMs: number | null
 }
 
 export const defaultTimers: AutoDestroyTimers = { afterNoUsersMs: 30 * 60_000, afterOwnerLeaveMs: null, afterOwnerOfflineMs: null }
 
-/** Reads the body of `PUT /_sandbox/timers`; other timers get their default. */
+/** Parses the body of `PUT /_sandbox/timers`. Omitted timers are reset to their defaults. */
 export function parseTimers(body: Record<string, unknown>): { timers: AutoDestroyTimers } | { errors: Record<string, string> } {
   const errors: Record<string, string> = {}
   for (const [name, value] of Object.entries(body)) {
     if (!Object.hasOwn(defaultTimers, name)) {
       errors[name] = 'is not a known timer'
     } else if (value !== null && !(Number.isSafeInteger(value) && Number(value) >= 0)) {
-      errors[name] = 'must be milliseconds, or null for off'
+      errors[name] = 'must be a number of milliseconds, or null to disable the timer'
     }
   }
   return Object.keys(errors).length > 0 ? { errors } : { timers: { ...defaultTimers, ...body } }
 }
 
-/** The limit of setTimeout. */
+/** The longest delay that `setTimeout` supports. */
 const MAX_TIMER_MS = 2 ** 31 - 1
 
 /**
- * When the platform ends a room by itself (live-engine §6), in Unix ms; Infinity = not foreseen. A room that nobody ever
- * entered stays. Bots in a room exempt it from rule 1, an owner who is a bot from rules 2 and 3.
+ * Returns when the room will be destroyed automatically (Unix milliseconds), or Infinity if no timer is running. A room that nobody
+ * has ever entered is never destroyed. Any bot in the room suspends the empty-room timer, and a bot as the owner suspends both owner
+ * timers.
  */
-function dueAt(room: SandboxRoom, timers: AutoDestroyTimers): number {
+function getDestroyTime(room: SandboxRoom, timers: AutoDestroyTimers): number {
   const ownerIsBot = room.bots.includes(room.owner)
-  const waits: (readonly [since: number | null, wait: number | null, exempt: boolean])[] = [
+  const countdowns: (readonly [since: number | null, wait: number | null, exempt: boolean])[] = [
     [room.emptySince, timers.afterNoUsersMs, room.bots.length > 0],
     [room.ownerLeftAt, timers.afterOwnerLeaveMs, ownerIsBot],
     [room.ownerLostAt, timers.afterOwnerOfflineMs, ownerIsBot],
   ]
-  return Math.min(...waits.map(([since, wait, exempt]) => (since === null || wait === null || exempt ? Infinity : since + wait)))
+  return Math.min(...countdowns.map(([since, wait, exempt]) => (since === null || wait === null || exempt ? Infinity : since + wait)))
 }
 
-/** Ends rooms as they fall due. All three causes look alike from outside: DestroyBySystem by @TIM#SYSTEM. */
-export function createAutoDestroy(world: SandboxContext, timers: AutoDestroyTimers, ended: () => void) {
-  let alarm: NodeJS.Timeout | undefined
-  let alarmAt = Infinity
+/** Destroys rooms when their timers expire. All three timers produce the same callback: DestroyBySystem by @TIM#SYSTEM. */
+export function createAutoDestroy(context: SandboxContext, timers: AutoDestroyTimers, onDestroyed: () => void) {
+  let sweepTimer: NodeJS.Timeout | undefined
+  let nextSweepAt = Infinity
 
-  const set = (at: number) => {
-    if (at >= alarmAt) {
+  const scheduleSweepAt = (at: number) => {
+    if (at >= nextSweepAt) {
       return
     }
-    clearTimeout(alarm)
-    alarmAt = at
-    alarm = setTimeout(sweep, Math.min(Math.max(at - world.now(), 0), MAX_TIMER_MS)).unref()
+    clearTimeout(sweepTimer)
+    nextSweepAt = at
+    sweepTimer = setTimeout(sweep, Math.min(Math.max(at - context.now(), 0), MAX_TIMER_MS)).unref()
   }
 
   const sweep = () => {
-    alarmAt = Infinity
-    for (const room of world.rooms.active()) {
-      const due = dueAt(room, timers)
-      if (due > world.now()) {
-        set(due)
+    nextSweepAt = Infinity
+    for (const room of context.rooms.active()) {
+      const destroyAt = getDestroyTime(room, timers)
+      if (destroyAt > context.now()) {
+        scheduleSweepAt(destroyAt)
       } else {
-        endRoom(world, platform, room, 'DestroyBySystem')
-        ended()
+        endRoom(context, systemActor, room, 'DestroyBySystem')
+        onDestroyed()
       }
     }
   }
 
   return {
-    /** Something changed (a room or the timers): looks again soon when the next room falls due. Thousands of changes are one sweep. */
-    scheduleSweep: () => set(world.now() + 5),
-    stop: () => clearTimeout(alarm),
+    /** Schedules a sweep after a room or a timer has changed. The short delay lets thousands of changes share one sweep. */
+    scheduleSweep: () => scheduleSweepAt(context.now() + 5),
+    stop: () => clearTimeout(sweepTimer),
   }
 }
 
-/** ClientIP and OptPlatform of a system destroy are not documented; the list of platforms has `Unknown` for such cases. */
-const platform: SandboxActor = { account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', responseSent: Promise.resolve() }
+/** The vendor does not document ClientIP and OptPlatform for automatic destruction. `Unknown` is its platform value for such cases. */
+const systemActor: SandboxActor = { account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', responseSent: Promise.resolve() }

@@ -6,7 +6,7 @@ import { readRoomId } from './info-rules.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import type { RoomStore } from './room-store.js'
 
-/** The state of one application at the vendor, which commands and routes work on. */
+/** The state of the simulated vendor application, shared by all commands and routes. */
 export interface SandboxContext {
   readonly settings: SandboxSettings
   readonly rooms: RoomStore
@@ -14,47 +14,54 @@ export interface SandboxContext {
   readonly faults: FaultInjector
   readonly sender: CallbackSender
   now(): number
-  /** Schedules the write of the state and the check for rooms that are due. Both run later, so it may precede the change. */
+  /** Schedules a state file write and an auto-destroy sweep. Both run later, so it is safe to call this before making the change. */
   markChanged(): void
 }
 
 type Body = Readonly<Record<string, unknown>>
 
-/** A vendor command: reads its own body and changes the world. @returns the `Response` of the answer, if it has one @throws Refusal */
-export type CommandHandler = (world: SandboxContext, actor: SandboxActor, body: Body) => object | void
+/**
+ * Validates the request body of a vendor command and executes the command.
+ * @returns the envelope's `Response` object, if the command has one
+ * @throws VendorApiError
+ */
+export type CommandHandler = (context: SandboxContext, actor: SandboxActor, body: Body) => object | void
 
-/** An action on the room that the body names. */
+/** Wraps a handler that needs the room named by the body's `RoomId`. The wrapper fails with 100004 if that room does not exist. */
 export const withRoom =
-  (act: (world: SandboxContext, actor: SandboxActor, room: SandboxRoom, body: Body) => object | void): CommandHandler =>
-  (world, actor, body) => {
-    const room = world.rooms.get(readRoomId(body['RoomId']))
+  (handler: (context: SandboxContext, actor: SandboxActor, room: SandboxRoom, body: Body) => object | void): CommandHandler =>
+  (context, actor, body) => {
+    const room = context.rooms.get(readRoomId(body['RoomId']))
     if (!room) {
       throw new VendorApiError(100004, 'room does not exist or has been dissolved')
     }
-    return act(world, actor, room, body)
+    return handler(context, actor, room, body)
   }
 
-/** Sends the callback of something that happens to a room now. @param at its EventTime, where that is known already */
+/**
+ * Sends the callback for a room event.
+ * @param at the EventTime, if it has already been assigned
+ */
 export function sendCallback(
-  world: SandboxContext,
+  context: SandboxContext,
   actor: SandboxActor,
   room: SandboxRoom,
   command: string,
   fields: object,
-  at = world.rooms.nextEventTime(room.roomId),
+  at = context.rooms.nextEventTime(room.roomId),
 ) {
-  world.sender.send({ CallbackCommand: command, Operator_Account: actor.account, ...fields, EventTime: at }, room.roomId, actor)
+  context.sender.send({ CallbackCommand: command, Operator_Account: actor.account, ...fields, EventTime: at }, room.roomId, actor)
 }
 
-/** 100006 is for operators that are neither the owner nor a root admin, and every REST caller is a root admin. */
-export function assertOperator(world: SandboxContext, actor: SandboxActor, room: SandboxRoom): void {
-  if (actor.account === room.owner || world.settings.adminAccounts.includes(actor.account)) {
+/** Fails with 100006 unless the operator is the room's owner or an App admin. Every REST caller is an App admin. */
+export function assertOperator(context: SandboxContext, actor: SandboxActor, room: SandboxRoom): void {
+  if (actor.account === room.owner || context.settings.adminAccounts.includes(actor.account)) {
     return
   }
   throw new VendorApiError(100006, 'operator is neither the owner of the room nor an App admin')
 }
 
-/** An account that may own a room: a string (60015), not empty, and imported (70107) where imports are kept. */
+/** Validates an account. It must be a non-empty string (60015) and, if `importedAccounts` is set, an imported account (70107). */
 export function readAccount({ settings }: SandboxContext, value: unknown, name: string): string {
   if (value === undefined || value === null) {
     throw invalidParameterError(`${name} is missing`)
@@ -65,23 +72,23 @@ export function readAccount({ settings }: SandboxContext, value: unknown, name: 
   if (value === '') {
     throw invalidParameterError(`${name} is empty`)
   }
-  const imported = settings.importedAccounts
-  if (imported && !imported.includes(value) && !settings.adminAccounts.includes(value)) {
+  const importedAccounts = settings.importedAccounts
+  if (importedAccounts && !importedAccounts.includes(value) && !settings.adminAccounts.includes(value)) {
     throw new VendorApiError(70107, `${name} has not been imported`)
   }
   return value
 }
 
-/** The same world, in which nothing lasts: a command answers as ever (its refusals too), and no room changes and no callback leaves. */
-export const withoutSideEffects = (world: SandboxContext): SandboxContext => ({
-  ...world,
+/** Returns a context in which commands succeed or fail as usual, but change no rooms and send no callbacks. */
+export const withoutSideEffects = (context: SandboxContext): SandboxContext => ({
+  ...context,
   rooms: {
-    ...world.rooms,
-    get: (roomId) => structuredClone(world.rooms.get(roomId)),
+    ...context.rooms,
+    get: (roomId) => structuredClone(context.rooms.get(roomId)),
     add: () => {},
     markDestroyed: () => {},
-    // The real one dates the room's last event.
-    nextEventTime: () => world.now(),
+    // The real method would update the room's `lastEventAt`.
+    nextEventTime: () => context.now(),
   },
-  sender: { ...world.sender, send: () => {} },
+  sender: { ...context.sender, send: () => {} },
 })

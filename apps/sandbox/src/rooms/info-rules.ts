@@ -2,10 +2,10 @@ import { fitsByteLimit, vendorLimits } from '#live-engine/wire'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import type { SandboxRoomInfo } from './room.js'
 
-/** Throws the refusal of a value that does not fit. */
+/** Throws a `VendorApiError` if the value is invalid. */
 type Rule = (value: unknown, name: string) => void
 
-const text =
+const stringRule =
   (limit: number): Rule =>
   (value, name) => {
     if (typeof value !== 'string') {
@@ -15,35 +15,35 @@ const text =
       throw invalidParameterError(`${name} is longer than ${limit} bytes`)
     }
   }
-const flag: Rule = (value, name) => {
+const booleanRule: Rule = (value, name) => {
   if (typeof value !== 'boolean') {
     throw invalidParameterError(`${name} must be a boolean`)
   }
 }
-const integer =
-  (lowest: number): Rule =>
+const integerRule =
+  (min: number): Rule =>
   (value, name) => {
-    if (!Number.isSafeInteger(value) || Number(value) < lowest) {
-      throw invalidParameterError(`${name} must be an integer of at least ${lowest}`)
+    if (!Number.isSafeInteger(value) || Number(value) < min) {
+      throw invalidParameterError(`${name} must be an integer of at least ${min}`)
     }
   }
 
-/** Limits in bytes as the create and update pages print them (tc 647/63401, cn 647/110037); none is printed for CustomInfo. */
+/** The byte limits come from the vendor's create and update pages (tc 647/63401, cn 647/110037), which give none for CustomInfo. */
 const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
-  RoomName: text(vendorLimits.roomNameBytes),
-  CoverURL: text(vendorLimits.coverUrlBytes),
-  BackgroundURL: text(200),
-  Notice: text(vendorLimits.noticeBytes),
-  CustomInfo: text(4096),
-  SeatTemplate: text(64),
-  MaxMemberCount: integer(1),
-  MaxSeatCount: integer(0),
-  ActivityStatus: integer(Number.MIN_SAFE_INTEGER),
-  IsMessageDisabled: flag,
-  IsPublicVisible: flag,
-  IsSeatEnabled: flag,
-  IsUnlimitedRoomEnabled: flag,
-  IsCloudRecordEnabled: flag,
+  RoomName: stringRule(vendorLimits.roomNameBytes),
+  CoverURL: stringRule(vendorLimits.coverUrlBytes),
+  BackgroundURL: stringRule(200),
+  Notice: stringRule(vendorLimits.noticeBytes),
+  CustomInfo: stringRule(4096),
+  SeatTemplate: stringRule(64),
+  MaxMemberCount: integerRule(1),
+  MaxSeatCount: integerRule(0),
+  ActivityStatus: integerRule(Number.MIN_SAFE_INTEGER),
+  IsMessageDisabled: booleanRule,
+  IsPublicVisible: booleanRule,
+  IsSeatEnabled: booleanRule,
+  IsUnlimitedRoomEnabled: booleanRule,
+  IsCloudRecordEnabled: booleanRule,
   TakeSeatMode: (value, name) => {
     if (value !== 'FreeToTake' && value !== 'ApplyToTake') {
       throw invalidParameterError(`${name} must be FreeToTake or ApplyToTake`)
@@ -61,19 +61,25 @@ const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
 
 const allFields = Object.keys(rules) as (keyof SandboxRoomInfo)[]
 export const creatableFields = allFields.filter((name) => name !== 'Notice')
-const fixed: readonly (keyof SandboxRoomInfo)[] = ['BackgroundURL', 'SeatTemplate', 'MaxSeatCount', 'IsSeatEnabled', 'IsCloudRecordEnabled']
-export const updatableFields = allFields.filter((name) => !fixed.includes(name))
+const createOnlyFields: readonly (keyof SandboxRoomInfo)[] = [
+  'BackgroundURL',
+  'SeatTemplate',
+  'MaxSeatCount',
+  'IsSeatEnabled',
+  'IsCloudRecordEnabled',
+]
+export const updatableFields = allFields.filter((name) => !createOnlyFields.includes(name))
 
-/** Takes the named fields that are there, checked. Fields of other names are passed over, as the vendor does with what it does not know. */
+/** Validates and returns the listed fields that are present. Like the vendor, it ignores all other fields. */
 export function readRoomInfoFields(source: Record<string, unknown>, names: readonly (keyof SandboxRoomInfo)[]): Partial<SandboxRoomInfo> {
-  const given = names.filter((name) => source[name] !== undefined)
-  for (const name of given) {
+  const presentNames = names.filter((name) => source[name] !== undefined)
+  for (const name of presentNames) {
     rules[name](source[name], name)
   }
-  return Object.fromEntries(given.map((name) => [name, source[name]]))
+  return Object.fromEntries(presentNames.map((name) => [name, source[name]]))
 }
 
-/** RoomId: 1 to 48 bytes of printable ASCII (trtc 60027, code -2105). */
+/** Validates a room ID, which must be 1 to 48 bytes of printable ASCII (trtc 60027, code -2105). */
 export function readRoomId(value: unknown): string {
   if (typeof value !== 'string') {
     throw invalidParameterError('RoomId must be a string')

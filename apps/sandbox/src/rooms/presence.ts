@@ -3,17 +3,17 @@ import { VendorApiError } from '../vendor-api-error.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import { withRoom, readAccount, sendCallback, type SandboxContext } from './context.js'
 
-const member = (room: SandboxRoom, account: string) => room.members.find((one) => one.account === account)
-const notMember = () => new VendorApiError(100005, 'not a member of the room')
+const findMember = (room: SandboxRoom, account: string) => room.members.find((entry) => entry.account === account)
+const notMemberError = () => new VendorApiError(100005, 'not a member of the room')
 
-/** Every entry counts as a view, repeated ones too. Entering once more while inside is a second entry (another device). */
-export const enterRoom = withRoom((world, actor, room) => {
-  const known = member(room, actor.account)
-  if (!known && room.members.length >= room.info.MaxMemberCount) {
+/** Adds a user to a room. Every entry counts as a view, even if the user is already in the room on another device. */
+export const enterRoom = withRoom((context, actor, room) => {
+  const member = findMember(room, actor.account)
+  if (!member && room.members.length >= room.info.MaxMemberCount) {
     throw new VendorApiError(100008, 'room is full')
   }
-  if (known) {
-    known.online = true
+  if (member) {
+    member.online = true
   } else {
     room.members.push({ account: actor.account, online: true })
   }
@@ -21,53 +21,53 @@ export const enterRoom = withRoom((world, actor, room) => {
   if (actor.account === room.owner) {
     room.ownerLeftAt = room.ownerLostAt = null
   }
-  announce(world, actor, room, 'Enter')
+  reportMemberState(context, actor, room, 'Enter')
 })
 
-export const leaveRoom = withRoom((world, actor, room) => {
-  if (!member(room, actor.account)) {
-    throw notMember()
+export const leaveRoom = withRoom((context, actor, room) => {
+  if (!findMember(room, actor.account)) {
+    throw notMemberError()
   }
-  room.members = room.members.filter((one) => one.account !== actor.account)
+  room.members = room.members.filter((entry) => entry.account !== actor.account)
   if (actor.account === room.owner) {
-    room.ownerLeftAt = world.now()
+    room.ownerLeftAt = context.now()
     room.ownerLostAt = null
   }
-  announce(world, actor, room, 'Leave')
+  reportMemberState(context, actor, room, 'Leave')
 })
 
-const heartbeat = (isHeard: boolean) =>
-  withRoom((world, actor, room) => {
-    const known = member(room, actor.account)
-    if (!known) {
-      throw notMember()
+const createHeartbeatHandler = (isAlive: boolean) =>
+  withRoom((context, actor, room) => {
+    const member = findMember(room, actor.account)
+    if (!member) {
+      throw notMemberError()
     }
-    if (known.online === isHeard) {
+    if (member.online === isAlive) {
       return
     }
-    known.online = isHeard
+    member.online = isAlive
     if (actor.account === room.owner) {
-      room.ownerLostAt = isHeard ? null : world.now()
+      room.ownerLostAt = isAlive ? null : context.now()
     }
-    announce(world, actor, room, isHeard ? 'HeartbeatRecover' : 'HeartbeatInterrupt')
+    reportMemberState(context, actor, room, isAlive ? 'HeartbeatRecover' : 'HeartbeatInterrupt')
   })
 
-/** The moment at which the vendor notices; in real life 90 to 110 s after the connection is gone (cn 269/125793). */
-export const loseHeartbeat = heartbeat(false)
-export const resumeHeartbeat = heartbeat(true)
+/** Simulates the vendor noticing a lost heartbeat. In production, that happens 90 to 110 s after the disconnect (cn 269/125793). */
+export const loseHeartbeat = createHeartbeatHandler(false)
+export const resumeHeartbeat = createHeartbeatHandler(true)
 
-const announce = (
-  world: SandboxContext,
+const reportMemberState = (
+  context: SandboxContext,
   actor: SandboxActor,
   room: SandboxRoom,
   cause: 'Enter' | 'Leave' | 'HeartbeatInterrupt' | 'HeartbeatRecover',
 ) => {
-  // A room in which only lost members are left counts as empty.
-  const someone = room.members.some((one) => one.online)
-  room.emptySince = someone ? null : (room.emptySince ?? world.now())
+  // A room whose members have all lost their heartbeat counts as empty.
+  const hasOnlineMember = room.members.some((entry) => entry.online)
+  room.emptySince = hasOnlineMember ? null : (room.emptySince ?? context.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
-  sendCallback(world, actor, room, memberStateChangedCommand, {
-    // The one callback without an operator.
+  sendCallback(context, actor, room, memberStateChangedCommand, {
+    // This is the only callback without an operator.
     Operator_Account: undefined,
     RoomId: room.roomId,
     EventType: isOnline ? 'Online' : 'Offline',
@@ -76,17 +76,17 @@ const announce = (
   })
 }
 
-/** Bots come and go without a callback (trtc 69079 names none). */
-const bot = (change: (bots: string[], account: string) => string[]) =>
-  withRoom((world, _actor, room, body) => {
-    const account = readAccount(world, body['Robot_Account'], 'Robot_Account')
-    const exempt = room.bots.length > 0
+/** Creates a handler that adds or removes a bot. The vendor documents no callback for this (trtc 69079). */
+const createBotHandler = (change: (bots: string[], account: string) => string[]) =>
+  withRoom((context, _actor, room, body) => {
+    const account = readAccount(context, body['Robot_Account'], 'Robot_Account')
+    const hadBots = room.bots.length > 0
     room.bots = change(room.bots, account)
-    // The wait of rule 1 begins when nothing exempts the room any more, not when people left.
-    if (exempt && room.bots.length === 0 && room.emptySince !== null) {
-      room.emptySince = world.now()
+    // The empty-room timer starts when the last bot is removed, not when the last user left.
+    if (hadBots && room.bots.length === 0 && room.emptySince !== null) {
+      room.emptySince = context.now()
     }
   })
 
-export const addBot = bot((bots, account) => (bots.includes(account) ? bots : [...bots, account]))
-export const removeBot = bot((bots, account) => bots.filter((one) => one !== account))
+export const addBot = createBotHandler((bots, account) => (bots.includes(account) ? bots : [...bots, account]))
+export const removeBot = createBotHandler((bots, account) => bots.filter((bot) => bot !== account))

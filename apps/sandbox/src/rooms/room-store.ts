@@ -1,17 +1,17 @@
 import type { SandboxRoom } from './room.js'
 
-/** Destroyed rooms that stay readable for the control plane; older ones are forgotten. */
-const DESTROYED_KEPT = 10_000
+/** The number of destroyed rooms that `GET /_sandbox/rooms` keeps listing. Older ones are dropped. */
+const MAX_DESTROYED_ROOMS = 10_000
 
-/** The vendor-side truth: the living rooms by id, and those that were destroyed. */
-export function createRoomStore(now: () => number, kept: readonly SandboxRoom[] = []) {
+/** Creates the simulated vendor's room store, which holds the active rooms by ID and the recently destroyed rooms. */
+export function createRoomStore(now: () => number, savedRooms: readonly SandboxRoom[] = []) {
   const rooms = new Map<string, SandboxRoom>()
   let destroyed: SandboxRoom[] = []
-  const newest = new Map<string, SandboxRoom>()
+  const latestById = new Map<string, SandboxRoom>()
 
-  for (const room of kept) {
-    if ((newest.get(room.roomId)?.life ?? 0) <= room.life) {
-      newest.set(room.roomId, room)
+  for (const room of savedRooms) {
+    if ((latestById.get(room.roomId)?.life ?? 0) <= room.life) {
+      latestById.set(room.roomId, room)
     }
     if (room.destroyed) {
       destroyed.push(room)
@@ -26,54 +26,54 @@ export function createRoomStore(now: () => number, kept: readonly SandboxRoom[] 
     destroyed: (): readonly SandboxRoom[] => destroyed,
     add(room: SandboxRoom): void {
       rooms.set(room.roomId, room)
-      newest.set(room.roomId, room)
+      latestById.set(room.roomId, room)
     },
     markDestroyed(room: SandboxRoom): void {
       rooms.delete(room.roomId)
       destroyed.push(room)
-      if (destroyed.length <= DESTROYED_KEPT * 1.1) {
+      if (destroyed.length <= MAX_DESTROYED_ROOMS * 1.1) {
         return
       }
-      for (const old of destroyed.slice(0, -DESTROYED_KEPT)) {
-        if (newest.get(old.roomId) === old) {
-          newest.delete(old.roomId)
+      for (const old of destroyed.slice(0, -MAX_DESTROYED_ROOMS)) {
+        if (latestById.get(old.roomId) === old) {
+          latestById.delete(old.roomId)
         }
       }
-      destroyed = destroyed.slice(-DESTROYED_KEPT)
+      destroyed = destroyed.slice(-MAX_DESTROYED_ROOMS)
     },
-    /** Life number that a new room of this id would have: 1, 2, … */
-    nextLife: (roomId: string): number => (newest.get(roomId)?.life ?? 0) + 1,
-    /** When the id was last created, in Unix ms. */
-    lastCreatedAt: (roomId: string): number | undefined => newest.get(roomId)?.createdAt,
+    /** Returns the life number, starting at 1, that a new room with this ID would get. */
+    nextLife: (roomId: string): number => (latestById.get(roomId)?.life ?? 0) + 1,
+    /** Returns when a room with this ID was last created, in Unix milliseconds. */
+    lastCreatedAt: (roomId: string): number | undefined => latestById.get(roomId)?.createdAt,
     /**
-     * The EventTime for something that happens to this room id now. Never the same twice for one id, so that the order of
-     * events can always be read from their times, also when two fall into one millisecond.
+     * Returns the EventTime for a new event in this room. Times strictly increase for each room ID, so they show the order of events
+     * even if two happen within the same millisecond.
      */
     nextEventTime(roomId: string): number {
-      const at = Math.max(now(), (newest.get(roomId)?.lastEventAt ?? 0) + 1)
+      const at = Math.max(now(), (latestById.get(roomId)?.lastEventAt ?? 0) + 1)
       const room = rooms.get(roomId)
       if (room) {
         room.lastEventAt = at
       }
       return at
     },
-    /** Forgets an account as the vendor does with one that is deleted: it leaves the rooms there are, and those that it was in are gone. */
+    /** Deletes an account as the vendor would: it is removed from all active rooms, and destroyed rooms that mention it are dropped. */
     deleteAccount(account: string): void {
       for (const room of rooms.values()) {
         room.admins = room.admins.filter((admin) => admin !== account)
         room.members = room.members.filter((member) => member.account !== account)
       }
-      const isGone = (room: SandboxRoom): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
-      for (const { roomId } of destroyed.filter(isGone)) {
+      const mentionsAccount = (room: SandboxRoom): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
+      for (const { roomId } of destroyed.filter(mentionsAccount)) {
         if (!rooms.has(roomId)) {
-          newest.delete(roomId)
+          latestById.delete(roomId)
         }
       }
-      destroyed = destroyed.filter((room) => !isGone(room))
+      destroyed = destroyed.filter((room) => !mentionsAccount(room))
     },
     clear(): void {
       rooms.clear()
-      newest.clear()
+      latestById.clear()
       destroyed = []
     },
   }

@@ -1,28 +1,19 @@
 import type { VendorRoomInfo } from '#live-engine/wire'
 
 type NotSettable = 'RoomId' | 'RoomType' | 'Owner_Account' | 'CreateTime' | 'ViewCount'
-/**
- * The attributes of a room, in the wire's own names and units.
- * @schemaName RoomInfo
- */
+/** A room's attributes, with the vendor's field names and units. */
 export type SandboxRoomInfo = Required<Omit<VendorRoomInfo, NotSettable>> & { readonly IsCloudRecordEnabled?: boolean }
 
-/**
- * The account that does something, and its client. `platform` is the callback's OptPlatform.
- * @schemaName Actor
- */
+/** The account that performs an action, and its client. `platform` becomes the callback's OptPlatform. */
 export interface SandboxActor {
   readonly account: string
   readonly platform: string
   readonly clientIp: string
-  /** Settles when the caller has its answer: no callback leaves before it. */
+  /** Resolves once the REST response has been sent. Callbacks wait for it. */
   readonly responseSent: Promise<void>
 }
 
-/**
- * One life of a room id. Moments are Unix milliseconds. Plain JSON, so that it can be kept in a file.
- * @schemaName Room
- */
+/** One life of a room ID. Times are Unix milliseconds. The object is plain JSON, so that it can be saved to the state file. */
 export interface SandboxRoom {
   readonly roomId: string
   readonly life: number
@@ -31,29 +22,32 @@ export interface SandboxRoom {
   info: SandboxRoomInfo
   admins: string[]
   metadata: { Key: string; Value: string }[]
-  /** `online` is false from the moment the vendor notices a lost heartbeat until it is back. */
+  /** `online` is false from the time the vendor notices a lost heartbeat until the heartbeat resumes. */
   members: { readonly account: string; online: boolean }[]
   bots: string[]
-  /** Entries, those of the same person counted again (`ViewCount`, `TotalViewers`). */
+  /** How many times users have entered the room, including repeat visits (`ViewCount`, `TotalViewers`). */
   entries: number
-  /** EventTime of the newest event. */
+  /** The EventTime of the room's latest event. */
   lastEventAt: number
-  /** Since when the three waits of live-engine §6 run; null while they do not. */
+  /** This field and the next two are the start times of the auto-destroy timers. Each is null while its timer is not running. */
   emptySince: number | null
   ownerLeftAt: number | null
   ownerLostAt: number | null
   destroyed: { at: number; cause: string; operator: string } | null
 }
 
-/** A room's totals, as `destroy_room` and its callback report them. The sandbox has neither gifts nor likes. */
+/** Returns a room's totals, as `destroy_room` and its callback report them. The sandbox does not simulate gifts or likes. */
 export function getRoomStatistics(room: SandboxRoom) {
   return { TotalViewers: room.entries, TotalGiftsSent: 0, TotalGiftCoins: 0, TotalUniqueGiftSenders: 0, TotalLikesReceived: 0 }
 }
 
-/** The part of a room that an answer or a callback shows. @param fields their names on the wire, in the order of the vendor's page */
+/**
+ * Selects the room fields for a response or callback.
+ * @param fields the vendor's field names, separated by whitespace, in the order of the vendor's documentation
+ */
 export function toVendorRoomInfo(room: SandboxRoom, fields: string): VendorRoomInfo {
   const { roomId, info, owner, createdAt, entries } = room
-  const all = {
+  const allFields = {
     ...info,
     RoomId: roomId,
     RoomType: 'Live',
@@ -61,15 +55,15 @@ export function toVendorRoomInfo(room: SandboxRoom, fields: string): VendorRoomI
     CreateTime: Math.floor(createdAt / 1000),
     ViewCount: entries,
   }
-  return Object.fromEntries(fields.split(/\s+/).map((field) => [field, all[field as keyof VendorRoomInfo]]))
+  return Object.fromEntries(fields.split(/\s+/).map((field) => [field, allFields[field as keyof VendorRoomInfo]]))
 }
 
-const time = (at: number) => new Date(at).toISOString()
+const toIsoTime = (at: number) => new Date(at).toISOString()
 
-/** Our spelling of an attribute's name on the wire. */
+/** Converts a vendor field name to the ledger's: `CoverURL` becomes `coverUrl`. */
 export const toLedgerFieldName = (name: string): string => name[0]!.toLowerCase() + name.slice(1).replace('URL', 'Url')
 
-/** Everything the sandbox knows of a room, in the spelling of our own API, so that it can be laid beside the ledger's answer. */
+/** Returns a room's full state with the ledger's field names, so that it can be compared with the ledger's response. */
 export function describeSandboxRoom(room: SandboxRoom) {
   const { roomId, life, owner, admins, info, metadata, members, bots, entries, destroyed } = room
   return {
@@ -84,9 +78,9 @@ export function describeSandboxRoom(room: SandboxRoom) {
     bots,
     viewCount: entries,
     statistics: getRoomStatistics(room),
-    createdAt: time(room.createdAt),
-    updatedAt: time(room.lastEventAt),
-    destroyedAt: destroyed && time(destroyed.at),
+    createdAt: toIsoTime(room.createdAt),
+    updatedAt: toIsoTime(room.lastEventAt),
+    destroyedAt: destroyed && toIsoTime(destroyed.at),
     destroyCause: destroyed && destroyed.cause,
     destroyedBy: destroyed && destroyed.operator,
   }

@@ -8,12 +8,12 @@ export interface ReceivedRequest {
   headers: IncomingMessage['headers']
   body: Record<string, unknown>
   at: number
-  /** Number of the connection it came over. */
+  /** The sequence number of the connection that carried the request. */
   connection: number
 }
 
-/** A server that takes callbacks, as the service would. */
-export async function startReceiver(answer: (received: ReceivedRequest) => number | Promise<number> = () => 200) {
+/** Starts a server that receives callbacks in place of the service. */
+export async function startReceiver(getStatus: (received: ReceivedRequest) => number | Promise<number> = () => 200) {
   const received: ReceivedRequest[] = []
   const connections = new Map<unknown, number>()
   const server = createServer((request, response) => {
@@ -24,7 +24,7 @@ export async function startReceiver(answer: (received: ReceivedRequest) => numbe
       if (!connections.has(request.socket)) {
         connections.set(request.socket, connections.size + 1)
       }
-      const one: ReceivedRequest = {
+      const callback: ReceivedRequest = {
         path: url.pathname,
         query: Object.fromEntries(url.searchParams),
         headers: request.headers,
@@ -32,8 +32,8 @@ export async function startReceiver(answer: (received: ReceivedRequest) => numbe
         at: Date.now(),
         connection: connections.get(request.socket) ?? 0,
       }
-      received.push(one)
-      const status = await answer(one)
+      received.push(callback)
+      const status = await getStatus(callback)
       response.writeHead(status, { 'content-type': 'application/json' })
       response.end('{"ActionStatus":"OK","ErrorInfo":"","ErrorCode":0}')
     })
@@ -42,7 +42,7 @@ export async function startReceiver(answer: (received: ReceivedRequest) => numbe
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     received,
-    commands: () => received.map((one) => String(one.body['CallbackCommand'])),
+    commands: () => received.map((callback) => String(callback.body['CallbackCommand'])),
     close: () => {
       server.closeAllConnections()
       return new Promise((resolve) => server.close(resolve))
@@ -52,15 +52,15 @@ export async function startReceiver(answer: (received: ReceivedRequest) => numbe
 
 export type TestReceiver = Awaited<ReturnType<typeof startReceiver>>
 
-/** Asks again and again until the answer is there. */
-export async function eventually<T>(ask: () => T | undefined | false | Promise<T | undefined | false>, deadlineMs = 60_000): Promise<T> {
+/** Polls until the function returns a truthy value, and returns that value. */
+export async function eventually<T>(poll: () => T | undefined | false | Promise<T | undefined | false>, deadlineMs = 60_000): Promise<T> {
   for (const end = Date.now() + deadlineMs; ; await sleep(10)) {
-    const answer = await ask()
-    if (answer) {
-      return answer
+    const value = await poll()
+    if (value) {
+      return value
     }
     if (Date.now() > end) {
-      throw new Error('it did not come to pass')
+      throw new Error('Timed out waiting for the condition')
     }
   }
 }

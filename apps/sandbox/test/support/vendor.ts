@@ -10,28 +10,28 @@ export interface VendorEnvelope {
 }
 
 export interface CallOptions {
-  /** Query parameters to put in place; null leaves one out. */
+  /** Overrides query parameters. Null omits a parameter. */
   query?: Record<string, string | null>
   service?: string
-  /** Sent as it is, instead of the body as JSON. */
+  /** A raw body to send instead of the JSON body. */
   raw?: string
   method?: string
   signal?: AbortSignal
 }
 
 export function createUserSig(
-  parts: { sdkAppId?: number; identifier?: string; key?: string; issuedAt?: number; lifetime?: number } = {},
+  claims: { sdkAppId?: number; identifier?: string; key?: string; issuedAt?: number; lifetime?: number } = {},
 ): string {
   return signUserSig({
-    sdkAppId: parts.sdkAppId ?? 1400000000,
-    identifier: parts.identifier ?? 'administrator',
-    secretKey: parts.key ?? SANDBOX_SECRET_KEY,
-    time: parts.issuedAt ?? Math.floor(Date.now() / 1000),
-    expire: parts.lifetime ?? 3600,
+    sdkAppId: claims.sdkAppId ?? 1400000000,
+    identifier: claims.identifier ?? 'administrator',
+    secretKey: claims.key ?? SANDBOX_SECRET_KEY,
+    time: claims.issuedAt ?? Math.floor(Date.now() / 1000),
+    expire: claims.lifetime ?? 3600,
   })
 }
 
-/** A client of the vendor's wire, with a signature of its own. */
+/** Creates a minimal client that signs its own calls to the sandbox. */
 export function createVendorClient(url: string) {
   const usersig = createUserSig()
   const raw = (command: string, body: unknown, options: CallOptions = {}): Promise<Response> => {
@@ -71,15 +71,15 @@ export function createVendorClient(url: string) {
       call('create_room', { RoomInfo: { RoomId: roomId, RoomType: 'Live', SeatTemplate: 'VideoDynamicGrid9Seats', ...info } }),
     info: async (roomId: string) =>
       (await call('get_room_info', { RoomId: roomId })).Response?.['RoomInfo'] as Record<string, unknown> | undefined,
-    act: (roomId: string, account: string, action: string, more: Record<string, unknown> = {}) =>
-      control('POST', 'act', { roomId, account, action, ...more }),
+    act: (roomId: string, account: string, action: string, extraFields: Record<string, unknown> = {}) =>
+      control('POST', 'act', { roomId, account, action, ...extraFields }),
     rooms: async () => (await control('GET', 'rooms')).body['items'] as Record<string, unknown>[],
   }
 }
 
 export type VendorClient = ReturnType<typeof createVendorClient>
 
-/** A sandbox on a free port, and its client. */
+/** Starts a sandbox on a free port and returns it with a client. */
 export async function startSandbox(options: SandboxOptions = {}): Promise<{ sandbox: Sandbox; vendor: VendorClient }> {
   const sandbox = createSandbox({ createIntervalMs: 0, ...options })
   const url = await sandbox.listen(0)
