@@ -114,7 +114,7 @@ it(
     const { code, stdout, stderr } = await runMigration(`sqlite:${file}`, target.url).ended
     const seconds = (performance.now() - began) / 1_000
 
-    const [found, copied] = [/(\d+) were there before/, /(\d+) events copied/].map((number) => Number(number.exec(stdout)?.[1]))
+    const [found, copied] = [/(\d+) already present/, /(\d+) events? copied/].map((number) => Number(number.exec(stdout)?.[1]))
     expect({ code, stderr, found: found! + copied! }).toMatchObject({ code: 0, found: events })
     expect(found).toBeGreaterThan(events * 0.5)
     expect(copied).toBeGreaterThan(0)

@@ -1,27 +1,28 @@
 interface BatchLimits<Item> {
-  /** Items, and the sum of their sizes. One item may be larger. */
+  /** The maximum number of items in a batch. */
   readonly count: number
+  /** The maximum total size of a batch. A larger item gets a batch of its own. */
   readonly size: number
   readonly sizeOf: (item: Item) => number
-  /** True if an item may follow the last one of a batch. Default: always. */
+  /** Returns true if `item` may join a batch that ends with `last`. Defaults to always true. */
   readonly follows?: (item: Item, last: Item) => boolean
 }
 
 export async function* groupIntoBatches<Item>(
   items: AsyncIterable<Item>,
-  { count, size: max, sizeOf, follows = () => true }: BatchLimits<Item>,
+  { count, size: maxSize, sizeOf, follows = () => true }: BatchLimits<Item>,
 ): AsyncGenerator<readonly Item[]> {
   let batch: Item[] = []
   let size = 0
   for await (const item of items) {
-    const added = sizeOf(item)
-    if (batch.length > 0 && (batch.length === count || size + added > max || !follows(item, batch.at(-1)!))) {
+    const itemSize = sizeOf(item)
+    if (batch.length > 0 && (batch.length === count || size + itemSize > maxSize || !follows(item, batch.at(-1)!))) {
       yield batch
       batch = []
       size = 0
     }
     batch.push(item)
-    size += added
+    size += itemSize
   }
   if (batch.length > 0) {
     yield batch

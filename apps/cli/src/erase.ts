@@ -12,23 +12,27 @@ interface EraseOptions {
   readonly dryRun?: boolean
 }
 
-/** The command: does what `POST /v1/erasures` does, while no service runs. @throws Refused */
+/**
+ * Runs `room-ledger erase`, the equivalent of `POST /v1/erasures` for when the service is stopped.
+ * @throws UserError
+ */
 export const eraseAccount = async (account: string, { reason, dryRun = false }: EraseOptions): Promise<void> => {
   const settings = loadServeSettings()
-  const missing = checkStoreExists(settings.eventStore)
-  if (missing) {
-    throw new UserError(missing)
+  const storeProblem = checkStoreExists(settings.eventStore)
+  if (storeProblem) {
+    throw new UserError(storeProblem)
   }
-  const { store, now } = await openLocalLedger(settings, 'can erase it: POST /v1/erasures.')
+  const { store, now } = await openLocalLedger(settings, 'To erase the account through the running service, call POST /v1/erasures.')
   const exiting = new AbortController()
   try {
     const feed = createFeed({ store })
-    // The service computes these files again when it starts.
-    const forget = async (): Promise<void> => ['directory', 'audit'].forEach((name) => removeDerivedFile(settings.dataDir, name))
+    // The service rebuilds these files when it starts.
+    const removeDerivedFiles = async (): Promise<void> =>
+      ['directory', 'audit'].forEach((name) => removeDerivedFile(settings.dataDir, name))
     const erasures = createErasures({
       store,
       stamp: { sdkAppId: settings.live.sdkAppId, now },
-      derivedFiles: [{ rewrite: forget, rebuild: forget, compact: async () => undefined }],
+      derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
       loadCursorEncoder: feed.getCursorEncoder,
       onRewritten: () => undefined,
       // The command exits instead of retrying. Running it again, or starting the service, continues a failed erasure.
@@ -43,24 +47,25 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
         webhooks: consumers(webhookStreams),
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
-    const show = async (answer: object): Promise<void> => print(`${JSON.stringify({ ...answer, remaining: await remaining() }, null, 2)}\n`)
+    const printResult = async (result: object): Promise<void> =>
+      print(`${JSON.stringify({ ...result, remaining: await remaining() }, null, 2)}\n`)
     if (dryRun) {
-      return await show(await erasures.count(account))
+      return await printResult(await erasures.count(account))
     }
     const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
     // Even a rejected request first finishes interrupted erasures.
     await erasures.waitForCompaction()
     if (isRefusal(erasure)) {
-      throw new UserError(explain(erasure))
+      throw new UserError(explainRejection(erasure))
     }
-    await show((await erasures.list()).find(({ erasureId }) => erasureId === erasure.erasureId)!)
+    await printResult((await erasures.list()).find(({ erasureId }) => erasureId === erasure.erasureId)!)
   } finally {
     exiting.abort()
     await store.close()
   }
 }
 
-const explain = (refusal: { readonly refused: string; readonly roomIds?: readonly string[] }): string =>
+const explainRejection = (refusal: { readonly refused: string; readonly roomIds?: readonly string[] }): string =>
   refusal.roomIds
-    ? `The account is in use in ${refusal.roomIds.join(', ')}: give these rooms to another account or destroy them first.`
-    : '--reason must not hold the account: it is kept for good.'
+    ? `The account is in use in ${refusal.roomIds.join(', ')}. Transfer these rooms to another account or destroy them first.`
+    : '--reason must not contain the account name, because the reason is stored permanently.'

@@ -11,7 +11,7 @@ if (process.argv[2] === 'serve') {
 // Only the owner may read the files that the program creates, including those of SQLite.
 process.umask(0o077)
 
-// Caches compiled code, which makes every command start a third faster. The variable is for threads and the sandbox.
+// The compile cache makes every command start a third faster. The variable passes it on to worker threads and the sandbox.
 const { directory } = module.enableCompileCache()
 if (directory !== undefined) {
   process.env['NODE_COMPILE_CACHE'] ??= dirname(directory)

@@ -5,14 +5,14 @@ import type { VerifyOptions } from './verify.js'
 import type * as Webhooks from './webhooks.js'
 
 /**
- * Loads the code of a command when it runs: most need no framework, no store and no vendor.
- * @param refused exit code if the command cannot be carried out
+ * Imports a command's code only when it runs, because most commands need neither Nest, the store, nor the vendor client.
+ * @param userErrorExitCode the exit code if the command throws a `UserError`
  */
 const lazy =
-  <Given extends readonly unknown[]>(load: () => Promise<(...given: Given) => unknown>, refused?: number) =>
-  async (...given: Given): Promise<void> => {
+  <Args extends readonly unknown[]>(load: () => Promise<(...args: Args) => unknown>, userErrorExitCode?: number) =>
+  async (...args: Args): Promise<void> => {
     const { runCommand } = await import('./run-command.js')
-    await runCommand(async () => (await load())(...given), refused)
+    await runCommand(async () => (await load())(...args), userErrorExitCode)
   }
 
 const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url)!, 'utf8')) as { readonly version: string }
@@ -22,153 +22,164 @@ export const createProgram = (): Command => {
 
   program
     .command('serve')
-    .description('Run the service. Without LIVE_BASE_URL, also run a sandbox of the vendor. Settings: docs/reference/settings.md')
+    .description('Run the service. If LIVE_BASE_URL is not set, also run a vendor sandbox. See docs/reference/settings.md')
     .action(lazy(async () => (await import('./serve/serve.js')).serve))
 
   program
     .command('doctor')
-    .description('Check settings, store, keys, vendor and clock, and say what to fix. Changes nothing')
-    .option('--callback [url]', 'send a signed test callback to the public address of the service: docs/how-to/find-a-missing-callback.md')
+    .description('Check the settings, store, keys, vendor, and clock, and report what to fix')
+    .option('--callback [url]', 'send a signed test callback to the public URL of the service. See docs/how-to/find-a-missing-callback.md')
     .action(lazy(async () => (await import('./doctor/doctor.js')).runDoctor))
 
   program
     .command('connect')
-    .description('Configure the vendor to send its callbacks to this ledger. Shows the changes first: docs/how-to/go-to-production.md')
-    .requiredOption('--url <url>', 'how the vendor reaches the service, such as https://ledger.example.org')
-    .option('--dry-run', 'only show what would change')
-    .option('--yes', 'change it without asking')
-    .option('--non-blocking', 'let gifts through while the ledger is down; only if no callbacks are forwarded')
+    .description('Configure the vendor to send callbacks to this ledger, after showing the changes. See docs/how-to/go-to-production.md')
+    .requiredOption('--url <url>', 'the public URL of the service, such as https://ledger.example.org')
+    .option('--dry-run', 'show the changes without applying them')
+    .option('--yes', 'apply the changes without asking for confirmation')
+    .option('--non-blocking', 'let gifts through while the ledger is down (not allowed if callbacks are forwarded)')
     .option('--wait <seconds>', 'how long to wait for the first callback', '180')
     .action(lazy(async () => (await import('./connect/connect.js')).connectVendor))
 
-  const store = 'sqlite:PATH, or an EventStoreDB connection string'
+  const storeFormats = 'sqlite:PATH, or an EventStoreDB connection string'
   program
     .command('migrate')
-    .description('Copy every event to another store, and verify the copy. Resumable: docs/how-to/migrate-to-eventstoredb.md')
-    .requiredOption('--from <store>', `the store to copy, not in use by a service: ${store}`)
-    .addOption(new Option('--to <store>', `the store to copy to: ${store}`).env('EVENT_STORE_URL').makeOptionMandatory())
+    .description('Copy all events to another store and verify the copy (resumable). See docs/how-to/migrate-to-eventstoredb.md')
+    .requiredOption('--from <store>', `the source store, which no service may be using: ${storeFormats}`)
+    .addOption(new Option('--to <store>', `the target store: ${storeFormats}`).env('EVENT_STORE_URL').makeOptionMandatory())
     .action(lazy(async () => (await import('./migrate/migrate.js')).migrateStore))
 
   program
     .command('adopt')
-    .description('Add rooms that existed before the ledger: docs/how-to/complete-the-record.md')
-    .argument('[file]', 'room ids, one a line or in the first column of a table')
-    .option('--public', "adopt the vendor's public rooms instead of a list")
-    .option('--service <url>', 'let the service that runs there do it')
-    .option('--key-file <file>', 'holds the secret of an API key of that service with the scope admin')
+    .description('Add rooms that existed before the ledger. See docs/how-to/complete-the-record.md')
+    .argument('[file]', 'a file of room IDs, one per line or in the first column of a table')
+    .option('--public', "adopt the vendor's public rooms instead of reading a file")
+    .option('--service <url>', 'go through the running service at this URL instead of opening the store')
+    .option('--key-file <file>', 'a file that contains an API key with the admin scope, for use with --service')
     .action(lazy(async () => (await import('./adopt/adopt.js')).adoptRooms))
 
   program
     .command('import')
-    .description('Import past callbacks, from JSON or logs. Resumable: docs/how-to/complete-the-record.md')
-    .argument('<file>', 'callbacks, or lines {"body": …, "command"?, "receivedAt"?, "clientIp"?, "optPlatform"?}')
-    .option('--service <url>', 'let the service that runs there do it')
-    .option('--key-file <file>', 'holds the secret of an API key of that service with the scope admin')
+    .description('Import past callbacks from a JSON or log file (resumable). See docs/how-to/complete-the-record.md')
+    .argument(
+      '<file>',
+      'a file of callback bodies, or of lines in the form {"body": …, "command"?, "receivedAt"?, "clientIp"?, "optPlatform"?}',
+    )
+    .option('--service <url>', 'go through the running service at this URL instead of opening the store')
+    .option('--key-file <file>', 'a file that contains an API key with the admin scope, for use with --service')
     .action(lazy(async () => (await import('./import/import.js')).importCallbacks))
 
   program
     .command('erase')
-    .description('Erase an account from all that was recorded, while no service runs: docs/how-to/erase-a-person.md')
-    .argument('<account>', 'the account, as the vendor names it')
-    .requiredOption('--reason <text>', 'why. It is kept for good, so it must not hold the account')
-    .option('--dry-run', 'only count what names the account')
+    .description('Erase an account from the ledger while the service is stopped. See docs/how-to/erase-a-person.md')
+    .argument('<account>', 'the account ID at the vendor')
+    .requiredOption('--reason <text>', 'the reason for the erasure (stored permanently; do not include the account name)')
+    .option('--dry-run', 'count the affected rooms and events without erasing anything')
     .action(lazy(async () => (await import('./erase.js')).eraseAccount))
 
   program
     .command('rotate-key')
-    .description('Replace the key that signs checkpoints. The old key signs the new one: docs/how-to/rotate-the-audit-key.md')
-    .option('--key <file>', 'the key file. Default: AUDIT_SIGNING_KEY_FILE')
-    .option('--remove-old', 'keep only the public half of the old key')
+    .description('Replace the key that signs checkpoints. The old key signs the new one. See docs/how-to/rotate-the-audit-key.md')
+    .option('--key <file>', 'the key file (default: AUDIT_SIGNING_KEY_FILE)')
+    .option('--remove-old', 'delete the old private key and keep only its public key')
     .action(lazy(async () => (await import('./rotate-key.js')).rotateKey))
 
-  /** Exit code of a command that cannot be carried out. 1 means that an export is not what the ledger wrote. */
-  const unusable = 2
+  /** The exit code of `export` and `verify` for invalid input. For `verify`, exit code 1 means that verification failed. */
+  const invalidInputExitCode = 2
 
   program
     .command('export')
-    .description('Save the record of a running service to a file. Resumable: docs/how-to/verify-an-export.md')
-    .requiredOption('--url <url>', 'where the service is')
-    .requiredOption('--out <file>', 'the file. Until it is complete it is called FILE.part')
-    .option('--key-file <file>', 'holds the secret of an API key with the scope audit:read')
-    .option('--key-env <name>', 'the environment variable that holds it')
+    .description('Export events from a running service to a file (resumable). See docs/how-to/verify-an-export.md')
+    .requiredOption('--url <url>', 'the URL of the service')
+    .requiredOption('--out <file>', 'the output file, which is named FILE.part until it is complete')
+    .option('--key-file <file>', 'a file that contains an API key with the audit:read scope')
+    .option('--key-env <name>', 'an environment variable that contains the API key')
     .addOption(
-      new Option('--format <format>', 'ndjson can be verified, csv is for spreadsheets').choices(['ndjson', 'csv']).default('ndjson'),
+      new Option('--format <format>', 'ndjson for a verifiable export, or csv for spreadsheets')
+        .choices(['ndjson', 'csv'])
+        .default('ndjson'),
     )
-    .option('--bom', 'write a byte order mark (csv)')
+    .option('--bom', 'write a byte order mark (csv only)')
     .option('--room <id>', 'only events of this room')
-    .option('--account <id>', 'only events that name this account')
-    .option('--from <time>', 'only events that happened at or after this time, RFC 3339')
-    .option('--to <time>', 'only events that happened before this time')
-    .option('--types <names>', 'types of event, comma separated')
-    .option('--max-size <size>', 'stop at this size, such as 500M or 2G')
-    .exitOverride(({ exitCode }) => process.exit(exitCode && unusable))
-    .action(lazy(async () => (await import('./export/export.js')).exportEvents, unusable))
+    .option('--account <id>', 'only events that mention this account')
+    .option('--from <time>', 'only events that happened at or after this time (RFC 3339)')
+    .option('--to <time>', 'only events that happened before this time (RFC 3339)')
+    .option('--types <names>', 'only these event types, separated by commas')
+    .option('--max-size <size>', 'stop if the export exceeds this size, such as 500M or 2G')
+    .exitOverride(({ exitCode }) => process.exit(exitCode && invalidInputExitCode))
+    .action(lazy(async () => (await import('./export/export.js')).exportEvents, invalidInputExitCode))
 
   program
     .command('verify')
-    .description('Check whether an export is what the ledger wrote. Needs no service and no network: docs/how-to/verify-an-export.md')
-    .argument('<export>', 'the file (NDJSON), or - for standard input')
-    .requiredOption('--key <key>', "the ledger's public key: a file with PEM or a verifier string, or that string itself")
-    .option('--checkpoint <file>', 'an older checkpoint that the export must continue')
-    .option('--rotations <file>', 'the answer of GET /v1/audit/public-keys, which links an old key to the current one')
-    .option('--origin <name>', 'the ledger that a PEM key belongs to')
-    .option('--allow-unsealed', 'accept an export without its seal. Events may be missing from it')
-    .exitOverride(({ exitCode }) => process.exit(exitCode && unusable))
+    .description('Verify offline that an export is authentic and unmodified. See docs/how-to/verify-an-export.md')
+    .argument('<export>', 'the NDJSON export file, or - for standard input')
+    .requiredOption('--key <key>', "the ledger's public key: a verifier string, or a file that contains one or a PEM key")
+    .option('--checkpoint <file>', 'an older checkpoint that the export must be consistent with')
+    .option('--rotations <file>', 'the response of GET /v1/audit/public-keys, which links an old key to the current one')
+    .option('--origin <name>', 'the origin of the ledger that a PEM key belongs to')
+    .option('--allow-unsealed', 'accept an export that has no seal, even though events may be missing from it')
+    .exitOverride(({ exitCode }) => process.exit(exitCode && invalidInputExitCode))
     .action(
       lazy(async () => {
         const [{ verifyExportFile }, { createProgressReporter }] = await Promise.all([import('./verify.js'), import('./progress.js')])
         return (file: string, options: VerifyOptions) => verifyExportFile(file, options, createProgressReporter(process.stderr, 'kB', 1024))
-      }, unusable),
+      }, invalidInputExitCode),
     )
 
   const projections = program
     .command('projections')
-    .description('The projections of the ledger at EVENT_STORE_URL: docs/reference/command-line.md')
+    .description('Inspect or rebuild the projections of the ledger at EVENT_STORE_URL. See docs/reference/command-line.md')
   projections
     .command('list')
-    .description('Print the names')
+    .description('List the projection names')
     .action(lazy(async () => (await import('./projections.js')).listProjections))
   projections
     .command('status')
-    .description('Show status and position of each. Exit code 1 if one is faulted or stopped')
+    .description('Show the status and position of each projection. Exits with code 1 if any is faulted or stopped')
     .option('--json', 'print JSON')
     .action(lazy(async () => (await import('./projections.js')).showProjectionStatus))
   projections
     .command('rebuild')
-    .argument('<name>', 'a name that list prints')
-    .description('Rebuild a projection from the beginning of the log, and wait until it is done')
+    .argument('<name>', 'a name from "projections list"')
+    .description('Rebuild a projection from the beginning of the log and wait until it has caught up')
     .action(lazy(async () => (await import('./projections.js')).rebuildProjection))
 
   const webhooks = program
     .command('webhooks')
-    .description('Manage the webhooks of a running service: docs/reference/command-line.md#webhooks')
-  const onWebhooks = (usage: string, description: string): Command =>
+    .description('Manage the webhooks of a running service. See docs/reference/command-line.md#webhooks')
+  const addWebhookCommand = (usage: string, description: string): Command =>
     webhooks
       .command(usage)
       .description(description)
-      .requiredOption('--service <url>', 'where the service is')
-      .requiredOption('--key-file <file>', 'holds the secret of an API key with the scope events:read')
-      .option('--json', 'print the answer as JSON')
-  const call = (name: keyof typeof Webhooks) => lazy(async () => (await import('./webhooks.js'))[name] as (...given: unknown[]) => unknown)
-  onWebhooks('list', 'List the webhooks of the key').action(call('listWebhooks'))
-  onWebhooks('show <name>', 'Show state, waiting rooms and last answers').action(call('showWebhook'))
-  onWebhooks('set <name>', 'Create a webhook, and print the secret that signs its deliveries')
-    .requiredOption('--url <url>', 'where events are sent, such as https://example.com/events')
-    .option('--from <place>', 'where to begin: start, now, a cursor or a time', 'now')
-    .option('--types <names>', 'types of event, comma separated')
+      .requiredOption('--service <url>', 'the URL of the service')
+      .requiredOption('--key-file <file>', 'a file that contains an API key with the events:read scope')
+      .option('--json', 'print the response as JSON')
+  const webhookAction = (name: keyof typeof Webhooks) =>
+    lazy(async () => (await import('./webhooks.js'))[name] as (...args: unknown[]) => unknown)
+  addWebhookCommand('list', 'List the webhooks that the API key can access').action(webhookAction('listWebhooks'))
+  addWebhookCommand('show <name>', 'Show the state, blocked rooms, and recent responses of a webhook').action(webhookAction('showWebhook'))
+  addWebhookCommand('set <name>', 'Create a webhook and print its signing secret')
+    .requiredOption('--url <url>', 'the URL to send events to, such as https://example.com/events')
+    .option('--from <position>', 'where to start: start, now, a cursor, or a time', 'now')
+    .option('--types <names>', 'only these event types, separated by commas')
     .option('--room <id>', 'only events of this room')
-    .option('--batch <number>', 'maximum events in one delivery, 1 to 500')
-    .action(call('setWebhook'))
-  onWebhooks('test <name>', 'Send a test event. Exit code 1 if it is not taken').action(call('testWebhook'))
-  onWebhooks('pause <name>', 'Pause deliveries').action(call('pauseWebhook'))
-  onWebhooks('resume <name>', 'Resume deliveries, and retry at once what failed').action(call('resumeWebhook'))
-  onWebhooks('seek <name> <place>', 'Continue from another place: start, now, a cursor or a time').action(call('seekWebhook'))
-  onWebhooks('skip <name> [room]', 'Skip the event that a room waits for. Default: the room that has waited longest').action(
-    call('skipWebhookEvent'),
+    .option('--batch <number>', 'the maximum number of events per delivery, from 1 to 500')
+    .action(webhookAction('setWebhook'))
+  addWebhookCommand('test <name>', 'Send a test event. Exits with code 1 if the delivery fails').action(webhookAction('testWebhook'))
+  addWebhookCommand('pause <name>', 'Pause deliveries').action(webhookAction('pauseWebhook'))
+  addWebhookCommand('resume <name>', 'Resume deliveries and retry failed ones immediately').action(webhookAction('resumeWebhook'))
+  addWebhookCommand('seek <name> <position>', 'Move to another position: start, now, a cursor, or a time').action(
+    webhookAction('seekWebhook'),
   )
-  onWebhooks('secret <name>', 'Create a new secret. The old one stays valid for 24 hours').action(call('rotateWebhookSecret'))
-  onWebhooks('attempts <name>', 'Show the last attempts, newest first').action(call('listWebhookAttempts'))
-  onWebhooks('delete <name>', 'Delete a webhook').action(call('deleteWebhook'))
+  addWebhookCommand(
+    'skip <name> [room]',
+    'Skip the failing event that blocks a room (default: the room that has been blocked longest)',
+  ).action(webhookAction('skipWebhookEvent'))
+  addWebhookCommand('secret <name>', 'Create a new secret. The old one stays valid for 24 hours').action(
+    webhookAction('rotateWebhookSecret'),
+  )
+  addWebhookCommand('attempts <name>', 'Show recent delivery attempts, newest first').action(webhookAction('listWebhookAttempts'))
+  addWebhookCommand('delete <name>', 'Delete a webhook').action(webhookAction('deleteWebhook'))
 
   return program
 }

@@ -1,57 +1,64 @@
 import { SingleBar } from 'cli-progress'
 
-/** Counts what is done; default 1. */
+/** Reports that more items are done. `count` defaults to 1. */
 export type AdvanceProgress = (count?: number) => void
 
-/** Does a part of the work and shows how far it is, from the first thing that is done. @param total undefined when it is not known */
+/**
+ * Runs one step of a command and shows its progress, starting with the first completed item.
+ * @param total the number of items, or undefined if it is unknown
+ */
 export type RunWithProgress = <Result>(
   name: string,
   total: number | undefined,
   work: (advance: AdvanceProgress) => Promise<Result>,
 ) => Promise<Result>
 
-const linesEveryMs = 5_000
+const lineIntervalMs = 5_000
 
 /**
- * A bar on a terminal, a line now and then anywhere else. It is for standard error: standard output holds the result alone.
- * @param what is shown, and how many of what is counted make one of it
+ * Shows a progress bar on a terminal, and otherwise prints a line periodically. Pass standard error, because standard output is
+ * reserved for results.
+ * @param unit the unit to display
+ * @param unitSize how many counted items make up one unit, such as 1024 for kB
  */
 export const createProgressReporter =
-  (stream: NodeJS.WriteStream, what = 'events', size = 1): RunWithProgress =>
+  (stream: NodeJS.WriteStream, unit = 'events', unitSize = 1): RunWithProgress =>
   async (name, total, work) => {
-    const began = performance.now()
-    const inAll = total === undefined ? undefined : Math.ceil(total / size)
+    const startedAt = performance.now()
+    const totalUnits = total === undefined ? undefined : Math.ceil(total / unitSize)
     let bar: SingleBar | undefined
     let done: number | undefined
-    let saidAt = began
-    const shown = (): number => Math.ceil((done ?? 0) / size)
-    const say = (): void => {
-      saidAt = performance.now()
-      const rate = Math.round((shown() * 1000) / Math.max(1, saidAt - began))
-      stream.write(`${name}: ${shown()}${inAll === undefined ? '' : ` of ${inAll}`} ${what}, ${rate}/s\n`)
+    let lastPrintedAt = startedAt
+    const getDoneUnits = (): number => Math.ceil((done ?? 0) / unitSize)
+    const printLine = (): void => {
+      lastPrintedAt = performance.now()
+      const rate = Math.round((getDoneUnits() * 1000) / Math.max(1, lastPrintedAt - startedAt))
+      stream.write(`${name}: ${getDoneUnits()}${totalUnits === undefined ? '' : ` of ${totalUnits}`} ${unit}, ${rate}/s\n`)
     }
     try {
       return await work((count = 1) => {
         done = (done ?? 0) + count
         if (stream.isTTY) {
-          ;(bar ??= startBar(stream, name, what, inAll)).update(shown())
-        } else if (performance.now() - saidAt >= linesEveryMs) {
-          say()
+          bar ??= startBar(stream, name, unit, totalUnits)
+          bar.update(getDoneUnits())
+        } else if (performance.now() - lastPrintedAt >= lineIntervalMs) {
+          printLine()
         }
       })
     } finally {
       if (bar) {
         bar.stop()
       } else if (done !== undefined) {
-        say()
+        printLine()
       }
     }
   }
 
-const startBar = (stream: NodeJS.WriteStream, name: string, what: string, total: number | undefined): SingleBar => {
-  const counted = total === undefined ? `{value} ${what}` : `[{bar}] {percentage}% | {value} of {total} ${what} | {eta_formatted} left`
-  // The terminal's wrapping stays as it is: Ctrl-C would leave the user without.
-  const bar = new SingleBar({ stream, format: `${name.padEnd(20)} ${counted}`, etaBuffer: 500, barsize: 30, linewrap: true })
+const startBar = (stream: NodeJS.WriteStream, name: string, unit: string, total: number | undefined): SingleBar => {
+  const counterFormat =
+    total === undefined ? `{value} ${unit}` : `[{bar}] {percentage}% | {value} of {total} ${unit} | {eta_formatted} left`
+  // Leave line wrapping enabled. If the bar disabled it, Ctrl-C would leave the terminal in that state.
+  const bar = new SingleBar({ stream, format: `${name.padEnd(20)} ${counterFormat}`, etaBuffer: 500, barsize: 30, linewrap: true })
   bar.start(total ?? 0, 0)
   return bar
 }

@@ -7,56 +7,62 @@ import { print, UserError, formatTable } from './run-command.js'
 import { readEnv } from './settings.js'
 import { createStoreErrorHandler, checkStoreExists } from './stores.js'
 
-const names = projectionDefinitions.map(({ name }) => name)
+const projectionNames = projectionDefinitions.map(({ name }) => name)
 
-/** Prints the names of the projections that this version has; needs no store. */
-export const listProjections = (): void => print(`${names.join('\n')}\n`)
+/** Prints the names of all projections, without opening the store. */
+export const listProjections = (): void => print(`${projectionNames.join('\n')}\n`)
 
-/** Exit code 0 when all run, 1 when one is faulted or stopped. */
+/** Prints each projection's status. Returns exit code 0 if all are running, and 1 if any is faulted or stopped. */
 export const showProjectionStatus = async ({ json = false }: { readonly json?: boolean }): Promise<number> => {
   const states = await withProjections((projections) => projections.status())
-  print(json ? jsonOf(states) : formatTable(headings, states.map(cellsOf)))
+  print(json ? formatJson(states) : formatTable(headings, states.map(toTableRow)))
   return states.every(({ status }) => status === 'Running') ? 0 : 1
 }
 
-/** Resolves when the projection has read the log from the beginning, however long that takes. */
+/** Rebuilds a projection and waits, without a timeout, until it has processed the whole log. */
 export const rebuildProjection = async (name: string): Promise<void> => {
-  if (!names.includes(name)) {
-    throw new UserError(`There is no projection "${name}". There are: ${names.join(', ')}`)
+  if (!projectionNames.includes(name)) {
+    throw new UserError(`Unknown projection "${name}". Available projections: ${projectionNames.join(', ')}`)
   }
   await withProjections(async (projections, { engine }) => {
-    const where = engine === 'sqlite' ? 'here' : 'at the server'
+    const where = engine === 'sqlite' ? 'locally' : 'on the server'
     print(`Rebuilding ${name} ${where}: its old output is discarded, and the log is read from the beginning.\n`)
-    const began = performance.now()
+    const startedAt = performance.now()
     await projections.rebuild(name)
-    print(`Done: ${name} has caught up with the log, after ${((performance.now() - began) / 1000).toFixed(1)} s.\n`)
+    print(`Done: ${name} has caught up with the log after ${((performance.now() - startedAt) / 1000).toFixed(1)} s.\n`)
   })
 }
 
 const headings = ['name', 'status', 'version', 'epoch', 'position', 'head', 'lag', 'reason'] as const
 
-/** How many events are still to be read; 0 = none. (EventStoreDB counts the entries of the category that is read.) */
-const lagOf = ({ position, head, caughtUp }: ProjectionStatus): bigint => (caughtUp || position >= head ? 0n : head - position)
+/** Returns the number of events that the projection has yet to process. On EventStoreDB, only the events of its input category count. */
+const getLag = ({ position, head, caughtUp }: ProjectionStatus): bigint => (caughtUp || position >= head ? 0n : head - position)
 
-const cellsOf = (state: ProjectionStatus): readonly string[] => {
+const toTableRow = (state: ProjectionStatus): readonly string[] => {
   const { name, status, version, epoch, position, head, stateReason } = state
-  // Before the first event there is no position.
-  return [name, status, version, epoch, position < 0n ? '-' : position, head < 0n ? '-' : head, lagOf(state), stateReason ?? ''].map(String)
+  // A negative position means that there is no event yet.
+  return [name, status, version, epoch, position < 0n ? '-' : position, head < 0n ? '-' : head, getLag(state), stateReason ?? ''].map(
+    String,
+  )
 }
 
-/** The same for programs: positions as text, since they may not fit into a number. */
-const jsonOf = (states: readonly ProjectionStatus[]): string => {
-  const items = states.map((state) => ({ ...state, position: String(state.position), head: String(state.head), lag: Number(lagOf(state)) }))
+/** Formats the statuses as JSON. Positions are strings, because they may exceed the safe integer range. */
+const formatJson = (states: readonly ProjectionStatus[]): string => {
+  const items = states.map((state) => ({
+    ...state,
+    position: String(state.position),
+    head: String(state.head),
+    lag: Number(getLag(state)),
+  }))
   return `${JSON.stringify(items, undefined, 2)}\n`
 }
 
-const instead = 'runs the projections itself: ask it with GET /v1/projections, or stop it first.'
+const inUseHint = 'To check the projections through the running service, call GET /v1/projections. Otherwise, stop the service first.'
 
 /**
- * Opens the projections where they run, and closes them after the work: at EventStoreDB's server, where this deploys nothing, or
- * over a SQLite file that no service has open. Of the settings only `EVENT_STORE_URL` and `DATA_DIR` count: neither vendor nor
- * keys are needed.
- * @throws Refused
+ * Opens the projections, runs `work`, and closes them. On EventStoreDB, it uses the server's projections and deploys nothing. On
+ * SQLite, no service may have the file open. The only settings needed are `EVENT_STORE_URL` and `DATA_DIR`.
+ * @throws UserError
  */
 const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {
   const { settings, problems } = readSettings(readEnv())
@@ -65,16 +71,18 @@ const withProjections = async <Result>(work: (projections: Projections, store: E
     throw new UserError(`${problem.variable} ${problem.message}`)
   }
   const { eventStore } = settings
-  const flaw = checkStoreExists(eventStore)
-  if (flaw !== undefined) {
-    throw new UserError(`EVENT_STORE_URL: ${flaw}`)
+  const storeProblem = checkStoreExists(eventStore)
+  if (storeProblem !== undefined) {
+    throw new UserError(`EVENT_STORE_URL: ${storeProblem}`)
   }
 
-  const { store, projections: at } = await openStore(eventStore, { logger }).catch(createStoreErrorHandler(instead, 'EVENT_STORE_URL'))
+  const { store, projections: createProjections } = await openStore(eventStore, { logger }).catch(
+    createStoreErrorHandler(inUseHint, 'EVENT_STORE_URL'),
+  )
   try {
-    const projections = at(logger)
+    const projections = createProjections(logger)
     if (store.engine === 'sqlite') {
-      await projections.start().catch(createStoreErrorHandler(instead, 'DATA_DIR'))
+      await projections.start().catch(createStoreErrorHandler(inUseHint, 'DATA_DIR'))
     }
     return await work(projections, store).finally(() => projections.stop())
   } finally {

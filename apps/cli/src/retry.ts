@@ -1,25 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Backoff } from '#async'
 
-const firstWaitMs = 500
-const maxWaitMs = 60_000
+const initialDelayMs = 500
+const maxDelayMs = 60_000
 
 /**
- * Asks again while another attempt may help, after a longer wait each time, or the one that the answer asks for.
- * @param retryAfter milliseconds that the answer asks for, 0 where it says nothing; undefined: the answer is final
+ * Retries a request with exponential backoff, or after the delay that the response asks for if that is longer.
+ * @param getRetryDelay returns the requested delay in milliseconds, 0 if the response specifies none, or undefined if the response is
+ * final
  */
-export const retryRequest = async <Answer>(
-  ask: () => Promise<Answer>,
-  retryAfter: (answer: Answer) => number | undefined,
-  tries: number,
-): Promise<Answer> => {
-  const backoff = new Backoff({ initialMs: firstWaitMs, maxMs: maxWaitMs })
-  for (let tried = 1; ; tried += 1) {
-    const answer = await ask()
-    const asked = retryAfter(answer)
-    if (asked === undefined || tried === tries) {
-      return answer
+export const retryRequest = async <Result>(
+  sendRequest: () => Promise<Result>,
+  getRetryDelay: (result: Result) => number | undefined,
+  maxAttempts: number,
+): Promise<Result> => {
+  const backoff = new Backoff({ initialMs: initialDelayMs, maxMs: maxDelayMs })
+  for (let attempt = 1; ; attempt += 1) {
+    const result = await sendRequest()
+    const requestedDelayMs = getRetryDelay(result)
+    if (requestedDelayMs === undefined || attempt === maxAttempts) {
+      return result
     }
-    await sleep(Math.min(maxWaitMs, Math.max(asked, backoff.next())))
+    await sleep(Math.min(maxDelayMs, Math.max(requestedDelayMs, backoff.next())))
   }
 }

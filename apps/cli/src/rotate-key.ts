@@ -2,7 +2,10 @@ import { rotateKeyFile } from '#audit'
 import { print, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
 
-/** The command. It uses no store, so it can run beside the service, which keeps the old key until it is restarted. */
+/**
+ * Runs `room-ledger rotate-key`. The command does not open the store, so it is safe while the service is running. The service keeps
+ * using the old key until it restarts.
+ */
 export const rotateKey = async ({ key, removeOld = false }: { readonly key?: string; readonly removeOld?: boolean }): Promise<void> => {
   const { audit, ledgerOrigin } = loadServeSettings()
   const file = key ?? audit.signingKeyFile
@@ -11,12 +14,12 @@ export const rotateKey = async ({ key, removeOld = false }: { readonly key?: str
     throw new UserError(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)
   }
   const { from, to, rotationFile, oldPublicFile, oldPrivateFile } = rotated
-  const oldPrivate = oldPrivateFile && `old private  ${oldPrivateFile}: remove it once every instance runs with the new key`
+  const oldPrivate = oldPrivateFile && `old private  ${oldPrivateFile}: delete it once every instance uses the new key`
   print(`new key      ${file}  ${to.vkey}
 old key      ${from.vkey}
-statement    ${rotationFile}: must lie beside the new key when the service starts
+statement    ${rotationFile}: must be next to the new key when the service starts
 old public   ${oldPublicFile}
-${oldPrivate ?? 'The old private key is gone.'}
-Restart every instance of the service: it adopts the new key and lists it at GET /v1/audit/public-keys.
+${oldPrivate ?? 'The old private key was deleted.'}
+Restart every instance of the service. Each one then adopts the new key and lists it at GET /v1/audit/public-keys.
 `)
 }

@@ -1,54 +1,64 @@
 import { escapeControlCharacters } from '#platform/settings'
 
-/** The request cannot be carried out, for a reason that the user can remove. The message is meant for the user and holds no secret. */
+/** An error that the user can fix. Its message is shown to the user and must not contain secrets. */
 export class UserError extends Error {
-  override readonly name = 'Refused'
+  override readonly name = 'UserError'
 }
 
-/** Runs a command, which returns its exit code (none: 0). @param refused exit code when it throws `Refused`; any other error is 1 */
-export const runCommand = async (command: () => unknown, refused = 1): Promise<void> => {
+/**
+ * Runs a command and sets the exit code that it returns, or 0 if it returns none.
+ * @param userErrorExitCode the exit code for a `UserError`. Any other error exits with code 1.
+ */
+export const runCommand = async (command: () => unknown, userErrorExitCode = 1): Promise<void> => {
   try {
     const exitCode = await command()
     if (typeof exitCode === 'number') {
       process.exitCode = exitCode
     }
   } catch (error) {
-    reportFailure(error, error instanceof UserError ? refused : 1)
+    reportFailure(error, error instanceof UserError ? userErrorExitCode : 1)
   }
 }
 
-/** Reports why a command fails, without a stack trace, and sets the exit code. */
+/** Prints an error's message without a stack trace, and sets the exit code. */
 export const reportFailure = (error: unknown, exitCode: number): void => {
-  // Indentation is kept. Text from other programs may hold anything.
+  // Sanitize each line but keep its indentation, because the message may include text from other programs.
   const lines = (error as Error).message.split('\n').map((line) => `${/^ */.exec(line)![0]}${toSingleLine(line)}`)
   printError(lines.join('\n'))
   process.exitCode = exitCode
 }
 
-/** Work that the same command continues after an error: the message says so. A refusal would only be repeated. */
+/**
+ * If the work fails, tells the user that running the command again will resume it. A `UserError` is left as is, because it would
+ * recur.
+ */
 export const withResumeHint = <Result>(work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {
     if (error instanceof UserError) {
       throw error
     }
-    throw new Error(`${(error as Error).message}\nRun the same command again: it continues where it stopped.`, { cause: error })
+    throw new Error(`${(error as Error).message}\nRun the same command again to resume where it stopped.`, { cause: error })
   })
 
+/** Returns a short identifier for an error, such as `ENOENT`, or the error's name if it has no code. */
 export const getErrorCode = (error: unknown): string => {
   const { code, name, cause } = error as { code?: unknown; name?: string; cause?: { code?: unknown } }
   return String(cause?.code ?? (typeof code === 'string' ? code : name))
 }
 
-/** Prints a result. Control characters from files, stores or answers do not reach the terminal. */
+/** Writes to standard output. Control characters are escaped, because the text may come from files, stores, or responses. */
 export const print = (text: string): void => void process.stdout.write(escapeControlCharacters(text))
 
-/** The same on standard error, with a line break. */
+/** Writes a line to standard error, with control characters escaped. */
 export const printError = (message: string): void => void process.stderr.write(`${escapeControlCharacters(message)}\n`)
 
-/** Text from outside may hold line breaks; within a line it must not. */
+/** Collapses line breaks, control characters, and repeated whitespace, so that untrusted text fits on one line. */
 export const toSingleLine = (text: string): string => text.replace(/[\p{Cc}\s]+/gu, ' ').trim()
 
-/** A table for people: one line each, the last column as long as it is. */
+/** Formats a count with a regular noun, such as "1 room" or "2 rooms". */
+export const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
+
+/** Formats a table with aligned columns and one line per row. The last column is not padded. */
 export const formatTable = (headings: readonly string[], rows: readonly (readonly string[])[]): string => {
   const lines = [headings, ...rows.map((row) => row.map(toSingleLine))]
   const widths = headings.map((_, column) => Math.max(...lines.map((line) => line[column]!.length)))

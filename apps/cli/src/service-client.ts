@@ -1,59 +1,65 @@
 import { readFileSync } from 'node:fs'
 import { getErrorCode, UserError } from './run-command.js'
 
-/** An answer other than 2xx. */
+/** A request that got no response, or a response with a status other than 2xx. */
 export interface ServiceFailure {
-  /** 0: there was no answer. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number
-  /** Of the problem, such as `/problems/room-not-known`. */
+  /** The problem type, such as `/problems/room-not-known`. */
   readonly type?: string | undefined
-  readonly why: string
-  /** Milliseconds to wait before the next attempt, 0 where the service does not say; undefined: another attempt does not help. */
+  readonly message: string
+  /** The delay before a retry: 0 if the service did not specify one, or undefined if a retry cannot help. */
   readonly retryAfterMs: number | undefined
 }
 
+/** A command-line value together with the name of its option, which error messages need. */
 export type OptionValue<Option extends string> = readonly [option: Option, value: string]
 
 export type ServiceClient = ReturnType<typeof createServiceClient>
 
 type Problem = { readonly type?: string; readonly title?: string; readonly detail?: string; readonly vendor?: { errorCode?: number } }
 
-/** @param key what holds the secret of an API key @throws Refused when address or key cannot be used; nothing is called yet */
+/**
+ * Creates a client for a running service, without sending a request.
+ * @param key the file or environment variable that contains the API key
+ * @param scope the scope that the key needs, for error messages
+ * @throws UserError if the URL or the key is invalid
+ */
 export const createServiceClient = (
   url: OptionValue<'--url' | '--service'>,
   key: OptionValue<'--key-file' | '--key-env'>,
   scope: string,
 ) => {
-  const address = parseUrlOption(url)
-  const secret = secretOf(key)
+  const baseUrl = parseUrlOption(url)
+  const secret = readSecret(key)
 
-  const failureOf = async (answer: Response): Promise<ServiceFailure> => {
-    const { status, headers } = answer
-    const { type, title = `HTTP ${status}`, detail = '', vendor } = (await answer.json().catch(() => ({}))) as Problem
-    const mayPass = status === 429 || status >= 500
-    const retryAfterMs = mayPass ? Number(headers.get('retry-after')) * 1000 || 0 : undefined
-    const failure = (why: string): ServiceFailure => ({ status, type, why, retryAfterMs })
+  const toFailure = async (response: Response): Promise<ServiceFailure> => {
+    const { status, headers } = response
+    const { type, title = `HTTP ${status}`, detail = '', vendor } = (await response.json().catch(() => ({}))) as Problem
+    const isTransient = status === 429 || status >= 500
+    const retryAfterMs = isTransient ? Number(headers.get('retry-after')) * 1000 || 0 : undefined
+    const failure = (message: string): ServiceFailure => ({ status, type, message, retryAfterMs })
     if (status === 401) {
-      return failure(`${key[0]}: the service does not take the key in ${key[1]}`)
+      return failure(`${key[0]}: the service rejected the key in ${key[1]}`)
     }
     if (status === 403) {
-      return failure(`${key[0]}: the key in ${key[1]} lacks the scope ${scope}`)
+      return failure(`${key[0]}: the key in ${key[1]} does not have the ${scope} scope`)
     }
-    if (type === undefined && !mayPass) {
-      return failure(`${url[0]}: there is no Room Ledger at ${address} (HTTP ${status})`)
+    if (type === undefined && !isTransient) {
+      return failure(`${url[0]}: ${baseUrl} is not a Room Ledger service (HTTP ${status})`)
     }
     return failure(`${title}: ${detail}${vendor?.errorCode === undefined ? '' : ` (${vendor.errorCode})`}`)
   }
 
   return {
-    /** Such as `http://127.0.0.1:3000`, without a slash at the end. */
-    address,
+    /** The service's base URL without a trailing slash, such as `http://127.0.0.1:3000`. */
+    baseUrl,
     call: async (path: string, request?: RequestInit): Promise<Response | ServiceFailure> => {
       try {
-        const answer = await sendJsonRequest(`${address}${path}`, secret, request)
-        return answer.ok ? answer : await failureOf(answer)
+        const response = await sendJsonRequest(`${baseUrl}${path}`, secret, request)
+        return response.ok ? response : await toFailure(response)
       } catch (error) {
-        return { status: 0, why: `${url[0]}: ${address} does not answer (${getErrorCode(error)})`, retryAfterMs: 0 }
+        return { status: 0, message: `${url[0]}: no response from ${baseUrl} (${getErrorCode(error)})`, retryAfterMs: 0 }
       }
     },
   }
@@ -64,23 +70,26 @@ export interface ServiceOptions {
   readonly keyFile?: string
 }
 
-/** The service that shall do the work in place of this process, if the options name one. @throws Refused when it does not take the key */
+/**
+ * Connects to the service given by `--service`, or returns undefined if the command should open the store itself.
+ * @throws UserError if the service is unreachable or rejects the key
+ */
 export const connectToService = async ({ service, keyFile }: ServiceOptions): Promise<ServiceClient | undefined> => {
   if (service === undefined && keyFile === undefined) {
     return undefined
   }
   if (service === undefined || keyFile === undefined) {
-    throw new UserError('--service and --key-file go together.')
+    throw new UserError('--service and --key-file must be used together.')
   }
-  const found = createServiceClient(['--service', service], ['--key-file', keyFile], 'admin')
-  const answer = await found.call('/v1/projections')
-  if (!(answer instanceof Response) && (answer.status === 0 || answer.retryAfterMs === undefined)) {
-    throw new UserError(answer.why)
+  const client = createServiceClient(['--service', service], ['--key-file', keyFile], 'admin')
+  const response = await client.call('/v1/projections')
+  if (!(response instanceof Response) && (response.status === 0 || response.retryAfterMs === undefined)) {
+    throw new UserError(response.message)
   }
-  return found
+  return client
 }
 
-/** Sends JSON, with a credential that is for this address alone: redirects are not followed. */
+/** Sends a JSON request. Redirects are not followed, so that the credential never reaches another URL. */
 export const sendJsonRequest = (
   url: string | URL,
   secret: string | undefined,
@@ -96,29 +105,35 @@ export const sendJsonRequest = (
     },
   })
 
-/** @throws Refused naming the option when it holds no address */
+/**
+ * Parses an option's value as an HTTP URL and removes trailing slashes.
+ * @throws UserError that names the option if the URL is invalid
+ */
 export const parseUrlOption = ([option, text]: OptionValue<string>): string => {
   const url = URL.parse(text)
   if (!url || !/^https?:$/.test(url.protocol) || url.username || url.password || url.search || url.hash) {
-    throw new UserError(`${option} must be an address such as http://127.0.0.1:3000`)
+    throw new UserError(`${option} must be a URL such as http://127.0.0.1:3000`)
   }
   return url.href.replace(/\/+$/, '')
 }
 
-const secretOf = ([option, holder]: OptionValue<string>): string => {
-  const text = (option === '--key-env' ? (process.env[holder] ?? '') : readFileOption([option, holder])).trim()
-  // The file of API keys is easily taken for it, and holds hashes.
+const readSecret = ([option, source]: OptionValue<string>): string => {
+  const text = (option === '--key-env' ? (process.env[source] ?? '') : readFileOption([option, source])).trim()
+  // Users often pass `API_KEYS_FILE` by mistake. It is a JSON array that contains hashes, not secrets.
   if (!/^[\x21-\x7e]+$/.test(text) || text.startsWith('[')) {
-    throw new UserError(`${option}: ${holder} must hold the secret of an API key, and nothing else`)
+    throw new UserError(`${option}: ${source} must contain only the secret of an API key`)
   }
   return text
 }
 
-/** The text of a file that an option names. @throws Refused naming the option */
+/**
+ * Reads the text file that an option refers to.
+ * @throws UserError that names the option if the file cannot be read
+ */
 export const readFileOption = ([option, file]: OptionValue<string>): string => {
   try {
     const bytes = readFileSync(file)
-    // PowerShell saves text in UTF-16; no UTF-8 begins with this byte.
+    // PowerShell saves text as UTF-16. Its byte order mark starts with 0xff, which never occurs in UTF-8.
     return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)
   } catch (error) {
     throw new UserError(`${option}: ${file} cannot be read (${getErrorCode(error)})`, { cause: error })

@@ -2,10 +2,13 @@ import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { loadSettings, isVendorConfigured, withEnvFile, type Environment, type Settings } from '#platform/settings'
 
-/** The environment of the process, with `.env` beneath it. @throws SettingsError */
+/**
+ * Returns the process environment merged with `.env`. The process environment takes precedence.
+ * @throws SettingsError
+ */
 export const readEnv = (): Environment => withEnvFile(process.env, '.env')
 
-/** The settings of sandbox mode. `LIVE_BASE_URL` and the default of `API_KEYS_FILE` are placeholders until it has started. */
+/** Adds the settings for sandbox mode. `LIVE_BASE_URL` and the default `API_KEYS_FILE` are placeholders until the sandbox has started. */
 export const withSandboxDefaults = (env: Environment) => ({
   ...env,
   SANDBOX: env['SANDBOX'] || 'beside',
@@ -15,10 +18,13 @@ export const withSandboxDefaults = (env: Environment) => ({
   LIVE_SECRET_KEY: randomBytes(32).toString('hex'),
   LIVE_CALLBACK_TOKEN: randomBytes(32).toString('hex'),
   LOG_LEVEL: env['LOG_LEVEL'] || 'warn',
-  // For trying out, one instance is enough, and its own key with it.
+  // A sandbox runs as a single instance, so the signing key can be local to it.
   AUDIT_SIGNING_KEY_FILE: env['AUDIT_SIGNING_KEY_FILE'] || join(env['DATA_DIR'] || 'data', 'audit-key.pem'),
   API_KEYS_FILE: env['API_KEYS_FILE'] || join(env['DATA_DIR'] || 'data', 'made later'),
 })
 
-/** Reads the settings as `serve` would: where they name no vendor, those of sandbox mode. @throws SettingsError */
+/**
+ * Loads the settings the way `serve` does, with the sandbox defaults if no vendor is configured.
+ * @throws SettingsError
+ */
 export const loadServeSettings = (env = readEnv()): Settings => loadSettings(isVendorConfigured(env) ? env : withSandboxDefaults(env))

@@ -7,33 +7,36 @@ import { logger } from './logger.js'
 import { UserError } from './run-command.js'
 
 /**
- * Opens the ledger that the settings name in this process: while no service has it, or beside services where it is on EventStoreDB.
- * @param instead what the service can do that has the file open
- * @throws Refused
+ * Opens the configured ledger in this process. With SQLite, no service may be running. With EventStoreDB, services can keep running.
+ * @param inUseHint tells the user what to do instead if a service has the file open
+ * @throws UserError
  */
-export const openLocalLedger = async (settings: Settings, instead: string) => {
-  const { store } = await openLedger(settings, logger).catch(createStoreErrorHandler(instead))
+export const openLocalLedger = async (settings: Settings, inUseHint: string) => {
+  const { store } = await openLedger(settings, logger).catch(createStoreErrorHandler(inUseHint))
   const { timestamp: now } = createClock()
   return { store, now, ledger: createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now }) }
 }
 
-/** Explains why a store cannot be opened: only one process at a time has a SQLite file open. */
+/** Returns a handler that rethrows a failure to open the store as a `UserError`. Only one process at a time can open a SQLite file. */
 export const createStoreErrorHandler =
-  (instead: string, setting?: string) =>
+  (inUseHint: string, setting?: string) =>
   (error: unknown): never => {
     const message = `${setting === undefined ? '' : `${setting}: `}${(error as Error).message}`
     const isInUse = /in use by another process/.test(message)
-    throw new UserError(isInUse ? `${message}.\nThe service that has it open ${instead}` : message, { cause: error })
+    throw new UserError(isInUse ? `${message}.\n${inUseHint}` : message, { cause: error })
   }
 
-/** Why there is nothing to read in a store. To be asked before it is opened: that would make the file, or a store of an empty one. */
+/**
+ * Returns an error message if the SQLite file is missing or empty. Call this before opening the store, which would create or
+ * initialize the file.
+ */
 export const checkStoreExists = (store: EventStoreSettings): string | undefined => {
   if (store.kind === 'eventstoredb') {
     return undefined
   }
-  const found = statSync(store.path, { throwIfNoEntry: false })
-  if (!found) {
-    return `${describeEventStore(store)}: there is no such file. The service makes it when it first starts`
+  const stats = statSync(store.path, { throwIfNoEntry: false })
+  if (!stats) {
+    return `${describeEventStore(store)}: there is no such file. The service creates it when it first starts`
   }
-  return found.isFile() && found.size === 0 ? `${describeEventStore(store)}: the file is empty, there is no store in it` : undefined
+  return stats.isFile() && stats.size === 0 ? `${describeEventStore(store)}: the file is empty and contains no store` : undefined
 }

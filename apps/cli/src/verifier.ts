@@ -2,24 +2,30 @@ import { parseArgs } from 'node:util'
 import { UserError, runCommand } from './run-command.js'
 import { verifyExportFile } from './verify.js'
 
-// `room-ledger verify` as a program of its own: `npm run verifier` makes one file of it, which needs nothing but Node.
+// The standalone version of `room-ledger verify`. `npm run verifier` bundles it into one file that needs only Node.
 
 const usage = `node verify.mjs EXPORT.ndjson --key KEY [options]
   EXPORT.ndjson: the export, or - for standard input
-  --key KEY: the ledger's public key, as a file with PEM or a verifier string, or as that string itself
-  --checkpoint FILE: an older checkpoint, of which the export must be the continuation
-  --rotations FILE: what GET /v1/audit/public-keys answered; leads from an old key to the one of today
-  --origin NAME: the ledger that the key is of, where the key does not say so (PEM)
-  --allow-unsealed: take an export whose seal is missing, of which anything may have been taken away
-Exit code 0: the export is what the ledger wrote; 1: it is not; 2: nothing was verified.`
+  --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key
+  --checkpoint FILE: an older checkpoint that the export must be consistent with
+  --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one
+  --origin NAME: the origin of the ledger that a PEM key belongs to
+  --allow-unsealed: accept an export that has no seal, even though events may be missing from it
+Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.`
 
-const text = { type: 'string' } as const
+const stringOption = { type: 'string' } as const
 
-const read = () => {
+const parseCommandLine = () => {
   try {
     return parseArgs({
       allowPositionals: true,
-      options: { key: text, checkpoint: text, rotations: text, origin: text, 'allow-unsealed': { type: 'boolean' } },
+      options: {
+        key: stringOption,
+        checkpoint: stringOption,
+        rotations: stringOption,
+        origin: stringOption,
+        'allow-unsealed': { type: 'boolean' },
+      },
     })
   } catch (error) {
     throw new UserError(`${(error as Error).message}\n${usage}`, { cause: error })
@@ -28,10 +34,10 @@ const read = () => {
 
 await runCommand(() => {
   const {
-    positionals: [file, ...more],
+    positionals: [file, ...extraArguments],
     values: { key, 'allow-unsealed': allowUnsealed, ...options },
-  } = read()
-  if (file === undefined || more.length > 0 || key === undefined) {
+  } = parseCommandLine()
+  if (file === undefined || extraArguments.length > 0 || key === undefined) {
     throw new UserError(usage)
   }
   return verifyExportFile(file, { key, allowUnsealed, ...options })

@@ -21,66 +21,67 @@ export interface VerifyOptions {
   readonly allowUnsealed?: boolean | undefined
 }
 
-const silently: RunWithProgress = (_name, _total, work) => work(() => {})
+const withoutProgress: RunWithProgress = (_name, _total, work) => work(() => {})
 
 /**
- * The command. Exit code 0: the export is what the ledger wrote; 1: it is not. @throws Refused when nothing can be verified
- * @param inStep shows the progress in kB. Default: not at all
+ * Runs `room-ledger verify`. Returns exit code 0 if the export is verified, and 1 if verification fails.
+ * @param runWithProgress reports progress in bytes. By default, no progress is shown.
+ * @throws UserError if the export cannot be checked at all
  */
-export const verifyExportFile = async (file: string, options: VerifyOptions, inStep = silently): Promise<number> => {
+export const verifyExportFile = async (file: string, options: VerifyOptions, runWithProgress = withoutProgress): Promise<number> => {
   const { checkpoint, allowUnsealed } = options
   const old = checkpoint === undefined ? undefined : readFileOption(['--checkpoint', checkpoint])
-  const trust = trustIn(options)
+  const trust = loadTrustedKeys(options)
   const size = file === '-' ? undefined : statSync(file, { throwIfNoEntry: false })?.size
-  const verdict = await inStep('Verifying', size, (advance) =>
-    verifyExport(readExportLines(bytesOf(file, advance)), { trust, old, allowUnsealed }),
+  const verdict = await runWithProgress('Verifying', size, (advance) =>
+    verifyExport(readExportLines(readChunks(file, advance)), { trust, old, allowUnsealed }),
   )
   if (!verdict.isExport) {
     throw new UserError(formatVerifierMessage({ code: 'not-an-export', values: { file: file === '-' ? 'Standard input' : file } }))
   }
-  print(textOf(verdict))
+  print(formatVerdict(verdict))
   return verdict.ok ? 0 : 1
 }
 
-const trustIn = ({ key, rotations, origin }: VerifyOptions): TrustedKeyLookup => {
-  // A verifier string may stand on the command line itself.
-  const isText = /^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key)
-  const read = createTrustedKeyLookup(
-    isText ? key : readFileOption(['--key', key]),
-    rotations === undefined ? [] : rotationsIn(rotations),
+const loadTrustedKeys = ({ key, rotations, origin }: VerifyOptions): TrustedKeyLookup => {
+  // `--key` can be a verifier string instead of a file name.
+  const isVerifierString = /^[^+\s]+\+[\da-f]{8}\+\S+$/.test(key) && !existsSync(key)
+  const result = createTrustedKeyLookup(
+    isVerifierString ? key : readFileOption(['--key', key]),
+    rotations === undefined ? [] : readRotations(rotations),
     origin,
   )
-  if (!read.ok) {
-    throw new UserError(`--key: ${read.why}`)
+  if (!result.ok) {
+    throw new UserError(`--key: ${result.why}`)
   }
-  return read.trust
+  return result.trust
 }
 
-const rotationsIn = (file: string): readonly string[] => {
+const readRotations = (file: string): readonly string[] => {
   const statements = parseRotationStatements(readFileOption(['--rotations', file]))
   if (!statements) {
-    throw new UserError(`--rotations: ${file} is not what GET /v1/audit/public-keys answers`)
+    throw new UserError(`--rotations: ${file} is not a response from GET /v1/audit/public-keys`)
   }
   return statements
 }
 
-/** @param file `-` is standard input */
-async function* bytesOf(file: string, advance: AdvanceProgress): AsyncGenerator<Buffer> {
-  const pieces: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file)
+/** @param file a path, or `-` for standard input */
+async function* readChunks(file: string, advance: AdvanceProgress): AsyncGenerator<Buffer> {
+  const chunks: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file)
   try {
-    for await (const piece of pieces) {
-      yield piece
-      advance(piece.length)
+    for await (const chunk of chunks) {
+      yield chunk
+      advance(chunk.length)
     }
   } catch (error) {
     throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   }
 }
 
-const textOf = (verdict: ExportVerdict): string => {
+const formatVerdict = (verdict: ExportVerdict): string => {
   const sentences = describeVerdict(verdict).map(
-    (sentence, n) => `${n === 0 || verdict.ok || sentence.code === 'more' ? '' : '- '}${formatVerifierMessage(sentence)}`,
+    (sentence, index) => `${index === 0 || verdict.ok || sentence.code === 'more' ? '' : '- '}${formatVerifierMessage(sentence)}`,
   )
-  // The file may hold anything.
+  // The report can quote untrusted text from the export.
   return `${sentences.map(toSingleLine).join('\n')}\n`
 }

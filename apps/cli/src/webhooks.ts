@@ -2,7 +2,7 @@ import type { DeliveryAttempt } from '#feed/deliveries'
 import { toSingleLine, formatTable, print, UserError } from './run-command.js'
 import { createServiceClient } from './service-client.js'
 
-/** Of `GET /v1/webhooks`, as far as it is shown. */
+/** The fields of a webhook that the CLI displays. */
 interface Webhook {
   readonly name: string
   readonly url: string
@@ -17,44 +17,49 @@ interface Webhook {
   readonly lastAnswers: readonly DeliveryAttempt[]
 }
 
-const behind = ({ lag }: Webhook): string => (lag === null ? 'unknown' : lag >= 10_000 ? '10000 or more' : String(lag))
-
-const listText = (webhooks: readonly Webhook[]): string => {
-  const rows = webhooks.map((webhook) => {
-    const { name, state, waitingRooms, url } = webhook
-    return [name, state, behind(webhook), String(waitingRooms.length), waitingRooms[0]?.answer ?? '-', url]
-  })
-  return formatTable(['name', 'state', 'behind', 'rooms waiting', 'failing', 'url'], rows)
+const formatLag = ({ lag }: Webhook): string => {
+  if (lag === null) {
+    return 'unknown'
+  }
+  return lag >= 10_000 ? '10000 or more' : String(lag)
 }
 
-const attemptsText = (attempts: readonly DeliveryAttempt[]): string =>
+const formatWebhookList = (webhooks: readonly Webhook[]): string => {
+  const rows = webhooks.map((webhook) => {
+    const { name, state, waitingRooms, url } = webhook
+    return [name, state, formatLag(webhook), String(waitingRooms.length), waitingRooms[0]?.answer ?? '-', url]
+  })
+  return formatTable(['name', 'state', 'lag', 'blocked rooms', 'error', 'url'], rows)
+}
+
+const formatAttempts = (attempts: readonly DeliveryAttempt[]): string =>
   formatTable(
-    ['at', 'taken', 'events', 'ms', 'first event', 'answer'],
+    ['at', 'delivered', 'events', 'ms', 'first event', 'response'],
     attempts.map(({ at, ok, events, ms, eventId, answer }) => [at, ok ? 'yes' : 'no', String(events), String(ms), eventId, answer]),
   )
 
-const webhookText = (webhook: Webhook): string => {
+const formatWebhook = (webhook: Webhook): string => {
   const { name, url, types, roomId, batch, state, why, position, waitingRooms, lastAnswers } = webhook
-  const pace = batch === null ? 'one at a time' : `up to ${batch} at a time`
+  const batching = batch === null ? 'one at a time' : `up to ${batch} at a time`
   const lines = [
     ['name', name],
     ['url', url],
-    ['events', `${types?.join(', ') ?? 'all types'}${roomId === null ? '' : ` of ${roomId}`}, ${pace}`],
+    ['events', `${types?.join(', ') ?? 'all types'}${roomId === null ? '' : ` of ${roomId}`}, ${batching}`],
     ['state', why === null ? state : `${state}: ${why}`],
-    ['place', position],
-    ['behind', behind(webhook)],
-    ...waitingRooms.map((room) => ['waits', `${room.roomId}: ${room.answer} since ${room.since}, next attempt ${room.retryAt}`]),
+    ['cursor', position],
+    ['lag', formatLag(webhook)],
+    ...waitingRooms.map((room) => ['blocked', `${room.roomId}: ${room.answer} since ${room.since}, next attempt ${room.retryAt}`]),
   ]
   const text = lines.map(([field, value]) => `${field!.padEnd(7)}  ${toSingleLine(value!)}\n`).join('')
-  return lastAnswers.length === 0 ? text : `${text}\n${attemptsText(lastAnswers)}`
+  return lastAnswers.length === 0 ? text : `${text}\n${formatAttempts(lastAnswers)}`
 }
 
-interface Options {
+interface WebhookOptions {
   readonly service: string
   readonly keyFile: string
   readonly json?: true
 }
-interface SetOptions extends Options {
+interface SetOptions extends WebhookOptions {
   readonly url: string
   readonly from: string
   readonly types?: string
@@ -62,83 +67,88 @@ interface SetOptions extends Options {
   readonly batch?: string
 }
 
-/** @returns the answer; undefined if it is empty @throws Refused with the reason that the service gives */
-const ask = async <Answer>({ service, keyFile }: Options, method: string, path: string, body?: object): Promise<Answer> => {
+/**
+ * Calls the service and returns the response body, or undefined if it is empty.
+ * @throws UserError with the service's error message
+ */
+const callService = async <Body>({ service, keyFile }: WebhookOptions, method: string, path: string, body?: object): Promise<Body> => {
   const { call } = createServiceClient(['--service', service], ['--key-file', keyFile], 'events:read')
-  const answer = await call(path, { method, ...(body && { body: JSON.stringify(body) }) })
-  if (!(answer instanceof Response)) {
-    throw new UserError(answer.why)
+  const response = await call(path, { method, ...(body && { body: JSON.stringify(body) }) })
+  if (!(response instanceof Response)) {
+    throw new UserError(response.message)
   }
-  return (answer.status === 204 ? undefined : await answer.json()) as Answer
+  return (response.status === 204 ? undefined : await response.json()) as Body
 }
-const show = (options: Options, answer: unknown, text: string): void =>
-  print(options.json ? `${JSON.stringify(answer, undefined, 2)}\n` : text)
-const at = (name: string, more = ''): string => `/v1/webhooks/${encodeURIComponent(name)}${more}`
+const printResult = (options: WebhookOptions, json: unknown, text: string): void =>
+  print(options.json ? `${JSON.stringify(json, undefined, 2)}\n` : text)
+const webhookPath = (name: string, suffix = ''): string => `/v1/webhooks/${encodeURIComponent(name)}${suffix}`
 
-export const listWebhooks = async (options: Options): Promise<void> => {
-  const { items } = await ask<{ items: Webhook[] }>(options, 'GET', '/v1/webhooks?limit=500')
-  show(options, items, listText(items))
-}
-
-/** Sends a request that is answered with the webhook, and prints that. */
-const askAndShow = async (options: Options, method: string, path: string, body?: object): Promise<void> => {
-  const webhook = await ask<Webhook>(options, method, path, body)
-  show(options, webhook, webhookText(webhook))
+export const listWebhooks = async (options: WebhookOptions): Promise<void> => {
+  const { items } = await callService<{ items: Webhook[] }>(options, 'GET', '/v1/webhooks?limit=500')
+  printResult(options, items, formatWebhookList(items))
 }
 
-export const showWebhook = (name: string, options: Options) => askAndShow(options, 'GET', at(name))
-export const pauseWebhook = (name: string, options: Options) => askAndShow(options, 'POST', at(name, '/pause'))
-export const resumeWebhook = (name: string, options: Options) => askAndShow(options, 'POST', at(name, '/resume'))
-export const seekWebhook = (name: string, to: string, options: Options) => askAndShow(options, 'POST', at(name, '/seek'), { to })
+/** Sends a request that returns a webhook, and prints the webhook. */
+const callAndPrintWebhook = async (options: WebhookOptions, method: string, path: string, body?: object): Promise<void> => {
+  const webhook = await callService<Webhook>(options, method, path, body)
+  printResult(options, webhook, formatWebhook(webhook))
+}
+
+export const showWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'GET', webhookPath(name))
+export const pauseWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'POST', webhookPath(name, '/pause'))
+export const resumeWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'POST', webhookPath(name, '/resume'))
+export const seekWebhook = (name: string, to: string, options: WebhookOptions) =>
+  callAndPrintWebhook(options, 'POST', webhookPath(name, '/seek'), { to })
 
 export const setWebhook = async (name: string, options: SetOptions): Promise<void> => {
   const { url, from, types, room: roomId, batch } = options
   const body = { url, from, roomId, types: types?.split(','), batch: batch === undefined ? undefined : Number(batch) }
-  const webhook = await ask<Webhook & { secret?: string }>(options, 'PUT', at(name), body)
-  show(options, webhook, webhookText(webhook) + (webhook.secret ? secretText(webhook.secret) + bodyText : ''))
+  const webhook = await callService<Webhook & { secret?: string }>(options, 'PUT', webhookPath(name), body)
+  printResult(options, webhook, formatWebhook(webhook) + (webhook.secret ? formatSecret(webhook.secret) + expressHint : ''))
 }
 
-const bodyText = `The body is application/cloudevents+json: Express reads it with express.raw({ type: '*/*' }), and not with express.json().\n`
-const secretText = (secret: string): string => `secret   ${secret}\nThe receiver checks signatures with it. It is not shown again.\n`
+const expressHint = `Deliveries are sent as application/cloudevents+json. In Express, read them with express.raw({ type: '*/*' }), not express.json().\n`
+const formatSecret = (secret: string): string =>
+  `secret   ${secret}\nUse this secret to verify signatures in your receiver. It will not be shown again.\n`
 
-export const rotateWebhookSecret = async (name: string, options: Options): Promise<void> => {
-  const answer = await ask<{ secret: string }>(options, 'POST', at(name, '/secret'), {})
-  show(options, answer, `${secretText(answer.secret)}The old one stays valid for 24 hours.\n`)
+export const rotateWebhookSecret = async (name: string, options: WebhookOptions): Promise<void> => {
+  const result = await callService<{ secret: string }>(options, 'POST', webhookPath(name, '/secret'), {})
+  printResult(options, result, `${formatSecret(result.secret)}The old secret stays valid for 24 hours.\n`)
 }
 
-/** @returns exit code 1 if the event was not taken */
-export const testWebhook = async (name: string, options: Options): Promise<number> => {
-  const attempt = await ask<DeliveryAttempt>(options, 'POST', at(name, '/test'))
-  show(options, attempt, `${attempt.ok ? 'Taken' : 'Not taken'}: ${attempt.answer}, after ${attempt.ms} ms\n`)
+/** Sends a test event. Returns exit code 1 if the delivery fails. */
+export const testWebhook = async (name: string, options: WebhookOptions): Promise<number> => {
+  const attempt = await callService<DeliveryAttempt>(options, 'POST', webhookPath(name, '/test'))
+  printResult(options, attempt, `${attempt.ok ? 'Delivered' : 'Not delivered'}: ${attempt.answer}, after ${attempt.ms} ms\n`)
   return attempt.ok ? 0 : 1
 }
 
-export const listWebhookAttempts = async (name: string, options: Options): Promise<void> => {
-  const { items } = await ask<{ items: DeliveryAttempt[] }>(options, 'GET', at(name, '/attempts'))
-  show(options, items, attemptsText(items))
+export const listWebhookAttempts = async (name: string, options: WebhookOptions): Promise<void> => {
+  const { items } = await callService<{ items: DeliveryAttempt[] }>(options, 'GET', webhookPath(name, '/attempts'))
+  printResult(options, items, formatAttempts(items))
 }
 
-/** Skips the event that a room waits for. Default: the room that has waited longest. */
-export const skipWebhookEvent = async (name: string, roomId: string | undefined, options: Options): Promise<void> => {
-  const webhook = await ask<Webhook>(options, 'GET', at(name))
+/** Skips the failing event that blocks a room. Without a room ID, it picks the room that has been blocked longest. */
+export const skipWebhookEvent = async (name: string, roomId: string | undefined, options: WebhookOptions): Promise<void> => {
+  const webhook = await callService<Webhook>(options, 'GET', webhookPath(name))
   const waiting = webhook.waitingRooms.find((room) => roomId === undefined || room.roomId === roomId)
   const where = roomId === undefined ? '' : ` in ${roomId}`
   if (!waiting) {
-    throw new UserError(`No event is waiting${where}: 'webhooks show ${name}' lists the rooms that wait`)
+    throw new UserError(`No event is waiting${where}. Run 'webhooks show ${name}' to list the blocked rooms.`)
   }
   const query = new URLSearchParams({ after: waiting.position, limit: '1', roomId: waiting.roomId })
   if (webhook.types) {
     query.set('types', webhook.types.join(','))
   }
-  const { events } = await ask<{ events: readonly { cursor: string }[] }>(options, 'GET', `/v1/events?${query}`)
-  // None: it was taken a moment ago.
+  const { events } = await callService<{ events: readonly { cursor: string }[] }>(options, 'GET', `/v1/events?${query}`)
+  // The event was delivered in the meantime.
   if (!events[0]) {
     return showWebhook(name, options)
   }
-  await askAndShow(options, 'POST', at(name, '/skip'), { cursor: events[0].cursor })
+  await callAndPrintWebhook(options, 'POST', webhookPath(name, '/skip'), { cursor: events[0].cursor })
 }
 
-export const deleteWebhook = async (name: string, options: Options): Promise<void> => {
-  await ask(options, 'DELETE', at(name))
+export const deleteWebhook = async (name: string, options: WebhookOptions): Promise<void> => {
+  await callService(options, 'DELETE', webhookPath(name))
   print(`Deleted: ${name}\n`)
 }

@@ -7,7 +7,7 @@ import { callProgram } from '../../../test/support/call-program.js'
 import { adminAccount, sdkAppId, secretKey, writeKey } from '../../../test/support/settings-for.js'
 
 const secrets = [secretKey, 'a-secret-callback-token', 'a-secret-callback-path', 'a-password']
-let folder: string
+let directory: string
 let sandbox: Sandbox
 beforeAll(async () => {
   sandbox = createSandbox({
@@ -22,12 +22,12 @@ beforeAll(async () => {
 afterAll(async () => {
   await sandbox.close()
 })
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'room-ledger-doctor-'))))
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-doctor-'))))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-/** Runs `room-ledger doctor`; whatever it says, it is no stack trace and no secret, and each finding is one line. */
+/** Runs `room-ledger doctor` and checks that the output contains no stack trace or secret. */
 const run = async (env: Readonly<Record<string, string>> = {}, ...options: readonly string[]) => {
-  const { code, stdout, stderr } = await callProgram(['doctor', ...options], env, folder)
+  const { code, stdout, stderr } = await callProgram(['doctor', ...options], env, directory)
   expect(stdout + stderr).not.toMatch(/^\s+at /m)
   for (const secret of secrets) {
     expect(stdout + stderr).not.toContain(secret)
@@ -35,75 +35,75 @@ const run = async (env: Readonly<Record<string, string>> = {}, ...options: reado
   const [findings = '', conclusion = ''] = stdout.split('\n\n')
   return { code, lines: findings.split('\n'), conclusion, stderr }
 }
-const configured = async () => ({
-  DATA_DIR: folder,
-  EVENT_STORE_URL: `sqlite:${join(folder, 'ledger.db')}`,
+const createValidEnv = async () => ({
+  DATA_DIR: directory,
+  EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
   LIVE_BASE_URL: sandbox.url,
   LIVE_SDK_APP_ID: '1400000000',
   LIVE_ADMIN_ACCOUNT: 'administrator',
   LIVE_SECRET_KEY: secretKey,
   LIVE_CALLBACK_TOKEN: 'a-secret-callback-token',
   LIVE_CALLBACK_PATH_SECRET: 'a-secret-callback-path',
-  API_KEYS_FILE: (await writeKey(folder)).file,
+  API_KEYS_FILE: (await writeKey(directory)).file,
 })
 
 describe('room-ledger doctor', () => {
-  it('given no settings at all, then it speaks of the sandbox, all is well, and nothing has been made', async () => {
+  it('passes in sandbox mode without any settings, and creates no files', async () => {
     const { code, lines, conclusion } = await run()
     expect([code, conclusion]).toEqual([0, 'Nothing to fix.\n'])
     expect(lines.map((line) => line.slice(0, 18).trim())).toEqual([
       'ok    settings',
-      'ok    data folder',
+      'ok    data dir',
       'ok    API keys',
       'ok    audit key',
       'skip  sink',
       'ok    store',
       'skip  vendor',
     ])
-    expect(readdirSync(folder)).toEqual([])
+    expect(readdirSync(directory)).toEqual([])
   })
 
-  it('given no settings, or no address, when a test callback is asked for, then it says why there is none', async () => {
-    expect((await run({}, '--callback')).lines.at(-1)).toMatch(/^skip {2}test .*is for a real vendor/)
+  it('explains why no test callback is sent in sandbox mode or to an invalid URL', async () => {
+    expect((await run({}, '--callback')).lines.at(-1)).toMatch(/^skip {2}test .*requires a real vendor/)
     expect(await run({}, '--callback', 'nonsense')).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^--callback must be an address/),
+      stderr: expect.stringMatching(/^--callback must be a URL/),
     })
   })
 
-  it('given a vendor that takes the signature, then every line is ok, but that of the sink, which is not set', async () => {
-    const { code, lines, stderr } = await run(await configured())
+  it('passes every check with valid settings, and skips the unconfigured sink', async () => {
+    const { code, lines, stderr } = await run(await createValidEnv())
     expect([code, stderr]).toEqual([0, ''])
     const [notes, others] = [true, false].map((isNote) => lines.filter((line) => line.startsWith('note') === isNote))
     expect(others!.map((line) => line.slice(0, 18).trim())).toEqual(
-      ['settings', 'data folder', 'API keys', 'audit key', 'sink', 'store', 'callbacks', 'vendor', 'clock', 'connection'].map(
-        (what) => `${what === 'sink' ? 'skip' : 'ok  '}  ${what}`,
+      ['settings', 'data dir', 'API keys', 'audit key', 'sink', 'store', 'callbacks', 'vendor', 'clock', 'connection'].map(
+        (topic) => `${topic === 'sink' ? 'skip' : 'ok  '}  ${topic}`,
       ),
     )
-    expect(existsSync(join(folder, 'ledger.db'))).toBe(false)
+    expect(existsSync(join(directory, 'ledger.db'))).toBe(false)
     const decisions = ['LEDGER_ORIGIN', 'AUDIT_CHECKPOINT_SINK', 'AUDIT_SIGNING_KEY_FILE', 'REQUIRE_REASON', 'LIVE_CALLBACK_ALLOWED_IPS']
     expect(notes!.map((line) => /^note {2}production {4}(\w+)/.exec(line)?.[1])).toEqual([...decisions, 'PUBLIC_URL', 'TRUSTED_PROXIES'])
   })
 
-  it.runIf(process.platform !== 'win32')('given files that others can use, then each is named, with what closes it', async () => {
-    const env = await configured()
-    chmodSync(folder, 0o755)
-    writeFileSync(join(folder, 'directory.db'), '')
-    chmodSync(join(folder, 'directory.db'), 0o640)
+  it.runIf(process.platform !== 'win32')('lists each file that other users can access, with the chmod command that fixes it', async () => {
+    const env = await createValidEnv()
+    chmodSync(directory, 0o755)
+    writeFileSync(join(directory, 'directory.db'), '')
+    chmodSync(join(directory, 'directory.db'), 0o640)
     const files = (await run(env)).lines.filter((line) => line.startsWith('note  files'))
     expect(files).toEqual([
-      expect.stringContaining(`(mode 755): chmod 700 ${folder}`),
-      expect.stringContaining(`(mode 640): chmod 600 ${join(folder, 'directory.db')}`),
+      expect.stringContaining(`(mode 755): chmod 700 ${directory}`),
+      expect.stringContaining(`(mode 640): chmod 600 ${join(directory, 'directory.db')}`),
     ])
   })
 
-  it('given several faults, of the vendor, the keys and the store, then each is reported with what to fix, and the exit code is 1', async () => {
-    writeFileSync(join(folder, 'ledger.db'), 'a letter to my aunt, which is longer than the header of a database'.repeat(10))
-    writeFileSync(join(folder, 'wrong.json'), '[{"id":"a"}]')
-    writeFileSync(join(folder, '.env'), 'LIVE_ADMIN_ACCOUNT=somebody\nAPI_KEYS_FILE=wrong.json\n')
-    const { LIVE_ADMIN_ACCOUNT: _, API_KEYS_FILE: __, ...env } = await configured()
+  it('reports vendor, key, and store problems together and exits with code 1', async () => {
+    writeFileSync(join(directory, 'ledger.db'), 'a letter to my aunt, which is longer than the header of a database'.repeat(10))
+    writeFileSync(join(directory, 'wrong.json'), '[{"id":"a"}]')
+    writeFileSync(join(directory, '.env'), 'LIVE_ADMIN_ACCOUNT=somebody\nAPI_KEYS_FILE=wrong.json\n')
+    const { LIVE_ADMIN_ACCOUNT: _, API_KEYS_FILE: __, ...env } = await createValidEnv()
     const { code, lines, conclusion } = await run(env)
-    expect([code, conclusion]).toEqual([1, '3 to fix. Settings: docs/reference/settings.md\n'])
+    expect([code, conclusion]).toEqual([1, '3 problems to fix. See docs/reference/settings.md\n'])
     expect(lines.filter((line) => line.startsWith('fix '))).toEqual([
       expect.stringMatching(/^fix {3}API keys .*wrong\.json, entry 1: sha256 must/),
       expect.stringMatching(/^fix {3}store .*EVENT_STORE_URL.*not a SQLite database/),
@@ -111,9 +111,9 @@ describe('room-ledger doctor', () => {
     ])
   })
 
-  it('given settings that cannot be used, then each variable has its line, and the rest waits', async () => {
+  it('lists each invalid setting and skips the remaining checks', async () => {
     const { code, lines } = await run({
-      ...(await configured()),
+      ...(await createValidEnv()),
       PORT: 'high',
       EVENT_STORE_URL: 'postgres://admin:a-password@host/db',
       RECONCILE_RATE: '1e9',

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../../test/support/call-program.js'
 
-const change = (roomId: string, owner: string, EventTime: number) =>
+const ownerChange = (roomId: string, owner: string, EventTime: number) =>
   JSON.stringify({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId: roomId,
@@ -13,13 +13,13 @@ const change = (roomId: string, owner: string, EventTime: number) =>
     EventTime,
   })
 
-it('given a ledger that no service has open, when an account is erased, then it prints what was done, and no file holds the account', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'room-ledger-erase-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const run = (...args: readonly string[]) => callProgram(args, { DATA_DIR: folder }, folder)
-  const holding = (text: string) => readdirSync(folder).filter((name) => readFileSync(join(folder, name)).includes(text))
-  const callbacks = join(folder, 'callbacks.ndjson')
-  writeFileSync(callbacks, [change('a', 'xyzzy', 1774546156000), change('b', 'carla', 1774546157000)].join('\n'))
+it('erases an account from every file while the service is stopped, and prints the result', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'room-ledger-erase-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const run = (...args: readonly string[]) => callProgram(args, { DATA_DIR: directory }, directory)
+  const filesContaining = (text: string) => readdirSync(directory).filter((name) => readFileSync(join(directory, name)).includes(text))
+  const callbacks = join(directory, 'callbacks.ndjson')
+  writeFileSync(callbacks, [ownerChange('a', 'xyzzy', 1774546156000), ownerChange('b', 'carla', 1774546157000)].join('\n'))
   expect(await run('import', callbacks)).toMatchObject({ code: 0 })
   rmSync(callbacks)
 
@@ -27,10 +27,10 @@ it('given a ledger that no service has open, when an account is erased, then it 
   expect(JSON.parse(counted.stdout)).toEqual({ rooms: 1, events: 1, remaining: [expect.stringContaining('Backups')] })
   expect(await run('erase', 'xyzzy', '--reason', 'xyzzy asked')).toMatchObject({ code: 1, stderr: expect.stringContaining('--reason') })
   expect(await run('erase', 'ben', '--reason', 'x')).toMatchObject({ code: 1, stderr: expect.stringContaining('in use in a, b') })
-  expect(holding('xyzzy')).not.toEqual([])
+  expect(filesContaining('xyzzy')).not.toEqual([])
 
   const erased = await run('erase', 'xyzzy', '--reason', 'Asked for')
   expect(JSON.parse(erased.stdout)).toMatchObject({ status: 'done', rooms: 1, events: 1, reason: 'Asked for' })
-  expect(holding('xyzzy')).toEqual([])
+  expect(filesContaining('xyzzy')).toEqual([])
   expect(JSON.parse((await run('erase', 'xyzzy', '--reason', 'x', '--dry-run')).stdout)).toMatchObject({ rooms: 0, events: 0 })
 })

@@ -4,18 +4,18 @@ import { text } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
 
 const module = new URL('../src/serve/exit-with-npm.ts', import.meta.url).href
-/** Ends by itself after a minute, so that a failing test leaves nothing behind. */
+/** The fake service exits after a minute, so that a failing test leaves no process behind. */
 const service = `
-  const { endWithNpm } = await import(${JSON.stringify(module)})
+  const { exitWhenNpmExits } = await import(${JSON.stringify(module)})
   process.on('SIGTERM', () => process.stdout.write('stopped', () => process.exit()))
-  endWithNpm()
+  exitWhenNpmExits()
   console.log('started')
   setTimeout(() => undefined, 60_000)`
 const npm = `
   process.title = 'npm start'
   require('node:child_process').spawn(process.execPath, ['--input-type=module', '--eval', ${JSON.stringify(service)}], { stdio: 'inherit' })`
 
-it('given a service that npm started, when npm ends without passing on a signal, then the service stops', async () => {
+it('stops the service if npm exits without forwarding a signal', async () => {
   const starter = spawn(process.execPath, ['--eval', npm], { env: { npm_lifecycle_event: 'start' }, stdio: ['ignore', 'pipe', 'ignore'] })
   await once(starter.stdout, 'readable')
   starter.kill('SIGKILL')

@@ -13,20 +13,20 @@ import { callWith, secretKey, settingsFor, writeKey } from '../../../test/suppor
 import { runProgram, serve, urlOf, type Program } from '../../../test/support/program.js'
 import { readLogOf } from '../../../test/support/test-store.js'
 
-const begun = Date.parse('2026-03-01T10:00:00.000Z')
-let folder: string
+const startedAt = Date.parse('2026-03-01T10:00:00.000Z')
+let directory: string
 let env: Record<string, string>
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'room-ledger-import-'))
-  await writeKey(folder)
+  directory = mkdtempSync(join(tmpdir(), 'room-ledger-import-'))
+  await writeKey(directory)
   env = {
-    ...settingsFor(folder),
-    EVENT_STORE_URL: `sqlite:${join(folder, 'ledger.db')}`,
+    ...settingsFor(directory),
+    EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
     LIVE_CALLBACK_TOKEN: '',
     LIVE_CALLBACK_UNSIGNED: 'allow',
   }
 })
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
 const create = (roomId: string, owner: string, at: number): object => ({
   CallbackCommand: 'Live.CallbackAfterCreateRoom',
@@ -34,42 +34,44 @@ const create = (roomId: string, owner: string, at: number): object => ({
   EventTime: at,
   RoomInfo: { RoomName: 'Morning', Owner_Account: owner, CreateTime: Math.floor(at / 1000) },
 })
-const handOver = (roomId: string, from: string, to: string, at: number): object => ({
+const changeOwner = (roomId: string, from: string, to: string, at: number): object => ({
   CallbackCommand: 'Live.CallbackAfterChangeOwner',
   RoomId: roomId,
   EventTime: at,
   OriginalOwner_Account: from,
   CurrentOwner_Account: to,
 })
-/** Each room is created, and given on three times. */
-const livesOf = (rooms: number): string[] =>
+/** Builds callback lines in which each room is created and then changes owner three times. */
+const callbackLines = (rooms: number): string[] =>
   Array.from({ length: rooms }, (_, n) => `room-${n}`).flatMap((roomId) => [
-    JSON.stringify({ body: create(roomId, 'a', begun) }),
-    ...['a', 'b', 'c'].map((from, n, all) => JSON.stringify({ body: handOver(roomId, from, all[n + 1] ?? 'd', begun + (n + 1) * 1_000) })),
+    JSON.stringify({ body: create(roomId, 'a', startedAt) }),
+    ...['a', 'b', 'c'].map((from, n, all) =>
+      JSON.stringify({ body: changeOwner(roomId, from, all[n + 1] ?? 'd', startedAt + (n + 1) * 1_000) }),
+    ),
   ])
 const write = (content: string | Buffer): string => {
-  const file = join(folder, 'past.ndjson')
+  const file = join(directory, 'past.ndjson')
   writeFileSync(file, content)
   return file
 }
-const rejectedOf = (file: string): { line: number; why: string; text: string }[] =>
+const readRejected = (file: string): { line: number; why: string; text: string }[] =>
   readFileSync(`${file}.rejected`, 'utf8')
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line))
 
-/** Starts it at a low priority: on a busy machine it must not be done before somebody looks. */
+/** Starts the import at a low priority, so that it cannot finish before the test observes it on a busy machine. */
 const start = (...args: string[]): Program => {
-  const program = runProgram(['import', ...args], env, folder)
+  const program = runProgram(['import', ...args], env, directory)
   setPriority(program.pid, constants.priority.PRIORITY_BELOW_NORMAL)
   return program
 }
-/** Runs `room-ledger import ...`; whatever it says, it is no stack trace and no secret. */
+/** Runs `room-ledger import` and checks that the output contains no stack trace or secret. */
 const run = async (...args: string[]) => {
-  const ran = await callProgram(['import', ...args], env, folder)
-  expect(ran.stdout + ran.stderr).not.toMatch(/^\s+at /m)
-  expect(ran.stdout + ran.stderr).not.toContain(secretKey)
-  return ran
+  const result = await callProgram(['import', ...args], env, directory)
+  expect(result.stdout + result.stderr).not.toMatch(/^\s+at /m)
+  expect(result.stdout + result.stderr).not.toContain(secretKey)
+  return result
 }
 const withService = async (work: (url: string) => Promise<void>): Promise<void> => {
   const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
@@ -79,9 +81,9 @@ const withService = async (work: (url: string) => Promise<void>): Promise<void> 
     await service.stop()
   }
 }
-/** A process of its own holds the file against the command. */
+/** Runs the service in a separate process, so that it locks the SQLite file against the command. */
 const withProgram = async (work: (url: string) => Promise<void>): Promise<void> => {
-  const service = serve(folder, env)
+  const service = serve(directory, env)
   try {
     await work(await urlOf(service))
   } finally {
@@ -94,9 +96,9 @@ const ownersAt = async (url: string, roomId: string): Promise<unknown> => {
   const { body } = await call(`${url}/v1/rooms/${roomId}/owners`, 'GET')
   return [body.continuous, body.items.map(({ to }: { to: string }) => to)]
 }
-const whole = [true, ['a', 'b', 'c', 'd']]
+const completeTrail = [true, ['a', 'b', 'c', 'd']]
 const eventsInStore = async (): Promise<number> => {
-  const store = await openSqliteEventStore(join(folder, 'ledger.db'))
+  const store = await openSqliteEventStore(join(directory, 'ledger.db'))
   let count = 0
   for await (const _ of store.readAll({ prefixes: ['room-'] })) {
     count += 1
@@ -105,16 +107,16 @@ const eventsInStore = async (): Promise<number> => {
   return count
 }
 const counts = (recorded: number, duplicate: number, rejected = 0, quarantined = 0): string =>
-  `${recorded} recorded, ${duplicate} in the ledger already, ${quarantined} not recognised and kept in quarantine, 0 kept, 0 of no room's facts, ${rejected} rejected.\n`
+  `${recorded} recorded, ${duplicate} duplicates, ${quarantined} quarantined, 0 stored, 0 ignored, ${rejected} rejected.\n`
 
 describe('importing before-hooks', () => {
   it('stores identical lines separately across batches, and adds nothing when the file is imported again', async () => {
     const command = 'Live.CallbackBeforeSendGift'
     env['LIVE_CALLBACK_KEEP'] = command
-    const line = JSON.stringify({ body: { CallbackCommand: command, RoomId: 'gifts' }, receivedAt: new Date(begun).toISOString() })
+    const line = JSON.stringify({ body: { CallbackCommand: command, RoomId: 'gifts' }, receivedAt: new Date(startedAt).toISOString() })
     // An import through the service sends 500 lines per request, and a direct import takes all of them at once.
     const file = write(`${line}\n`.repeat(501))
-    const keyFile = join(folder, 'admin.key')
+    const keyFile = join(directory, 'admin.key')
     writeFileSync(keyFile, 'a-key-for-trying')
     const countGifts = async (): Promise<number> => (await readLogOf(env['EVENT_STORE_URL']!, 'callbackKept-')).length
 
@@ -127,25 +129,25 @@ describe('importing before-hooks', () => {
   })
 })
 
-describe('importing while no service runs', () => {
-  it('given lines in any order, then the rooms are as if the callbacks had come; a second run adds nothing, nor does a live duplicate', async () => {
-    const file = write(`${livesOf(20).toReversed().join('\n')}\n`)
+describe('importing while the service is stopped', () => {
+  it('rebuilds rooms from lines in any order, and ignores a second import and a live duplicate', async () => {
+    const file = write(`${callbackLines(20).toReversed().join('\n')}\n`)
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(80, 0) })
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(0, 80) })
     expect([existsSync(`${file}.progress`), existsSync(`${file}.rejected`)]).toEqual([false, false])
     await withService(async (url) => {
       for (const roomId of ['room-0', 'room-19']) {
-        expect(await ownersAt(url, roomId)).toEqual(whole)
+        expect(await ownersAt(url, roomId)).toEqual(completeTrail)
       }
       const query = 'SdkAppid=1400000000&CallbackCommand=Live.CallbackAfterCreateRoom&contenttype=json'
-      const live = await call(`${url}/callbacks/live?${query}`, 'POST', create('room-3', 'a', begun))
+      const live = await call(`${url}/callbacks/live?${query}`, 'POST', create('room-3', 'a', startedAt))
       expect(live).toMatchObject({ status: 200, body: { ActionStatus: 'OK' } })
       expect((await call(`${url}/v1/rooms/room-3/history`, 'GET')).body.items).toHaveLength(4)
     })
   })
 
-  it('given lines of every bad kind between good ones, then those are in a file with number and reason, the others in the ledger', async () => {
-    const good = livesOf(1)
+  it('imports the valid lines, and writes invalid ones to a file with their line numbers and reasons', async () => {
+    const good = callbackLines(1)
     const bad: [line: string | Buffer, why: RegExp][] = [
       ['{"body":', /not JSON/],
       ['[]', /must be a JSON object/],
@@ -165,7 +167,7 @@ describe('importing while no service runs', () => {
     const { code, stdout } = await run(file)
     expect([code, stdout]).toEqual([1, expect.stringContaining(counts(4, 0, bad.length))])
     expect(stdout).toContain(`${file}.rejected`)
-    const rejected = rejectedOf(file)
+    const rejected = readRejected(file)
     expect(rejected.map(({ line }) => line)).toEqual(bad.map((_, n) => 2 + 2 * n))
     for (const [n, [, why]] of bad.entries()) {
       expect(rejected[n]!.why).toMatch(why)
@@ -177,12 +179,12 @@ describe('importing while no service runs', () => {
       code: 1,
       stdout: expect.stringContaining(counts(0, 4, bad.length)),
     })
-    expect(rejectedOf(file)).toEqual(rejected)
+    expect(readRejected(file)).toEqual(rejected)
   })
 
-  it('given accounts of many digits, as numbers and as text, then no digit is lost', async () => {
+  it('keeps every digit of a long numeric account ID', async () => {
     const file = write(
-      `\uFEFF{"body":{"CallbackCommand":"Live.CallbackAfterCreateRoom","RoomId":"r","EventTime":${begun},"RoomInfo":{"Owner_Account":144115216631667826}}}`,
+      `\uFEFF{"body":{"CallbackCommand":"Live.CallbackAfterCreateRoom","RoomId":"r","EventTime":${startedAt},"RoomInfo":{"Owner_Account":144115216631667826}}}`,
     )
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(1, 0) })
     await withService(async (url) => {
@@ -195,64 +197,64 @@ describe('importing while no service runs', () => {
   it.each([
     [['missing.ndjson'], 'missing.ndjson cannot be read (ENOENT)'],
     [['.'], 'is a directory'],
-    [['past.zip'], 'is compressed. Unpack it first: unzip -p past.zip > past.zip.ndjson'],
-    [['cut-off.json'], 'is cut off'],
-    [['past.ndjson', '--service', 'http://127.0.0.1:9'], 'go together'],
-    [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'keys.json'], 'must hold the secret'],
-    [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'secret'], 'does not answer'],
-  ])('given the arguments %j, then it says what is wrong, and nothing is begun', async (args, message) => {
-    write(livesOf(1).join('\n'))
-    writeFileSync(join(folder, 'past.zip'), 'PK\u0003\u0004')
-    writeFileSync(join(folder, 'cut-off.json'), `[${livesOf(1).join(',')}`)
-    writeFileSync(join(folder, 'secret'), 'a-key-for-trying')
+    [['past.zip'], 'is compressed. Decompress it first: unzip -p past.zip > past.zip.ndjson'],
+    [['cut-off.json'], 'is truncated'],
+    [['past.ndjson', '--service', 'http://127.0.0.1:9'], 'must be used together'],
+    [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'keys.json'], 'must contain only the secret'],
+    [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'secret'], 'no response from'],
+  ])('explains what is wrong with the arguments %j and imports nothing', async (args, message) => {
+    write(callbackLines(1).join('\n'))
+    writeFileSync(join(directory, 'past.zip'), 'PK\u0003\u0004')
+    writeFileSync(join(directory, 'cut-off.json'), `[${callbackLines(1).join(',')}`)
+    writeFileSync(join(directory, 'secret'), 'a-key-for-trying')
     expect(await run(...args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) })
-    expect(existsSync(join(folder, 'past.ndjson.progress'))).toBe(false)
+    expect(existsSync(join(directory, 'past.ndjson.progress'))).toBe(false)
   })
 
-  it('given an array in gzip, printed, with a callback in it whose time nobody knows, then that one is rejected, and the others are recorded', async () => {
-    const callbacks = [...livesOf(20).map((line) => JSON.parse(line).body), handOver('room-0', 'd', 'e', 0)]
+  it('imports a gzipped, pretty-printed array and rejects only the callback without a time', async () => {
+    const callbacks = [...callbackLines(20).map((line) => JSON.parse(line).body), changeOwner('room-0', 'd', 'e', 0)]
     const file = write(gzipSync(JSON.stringify(callbacks, null, 2)))
     expect(await run(file)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(80, 0, 1)) })
-    expect(rejectedOf(file)).toEqual([{ line: 81, why: expect.stringMatching(/without a time/), text: expect.stringContaining('"e"') }])
+    expect(readRejected(file)).toEqual([{ line: 81, why: expect.stringMatching(/without a time/), text: expect.stringContaining('"e"') }])
     expect(await eventsInStore()).toBe(80)
   })
 
-  it('given EventStoreDB, then the lines are in it', async () => {
+  it('imports into EventStoreDB', async () => {
     const double = await startDouble()
     onTestFinished(() => double.close())
     Object.assign(env, { EVENT_STORE_URL: double.url, AUDIT_SIGNING_KEY_FILE: keyForTests() })
-    expect(await run(write(livesOf(20).join('\n')))).toMatchObject({ code: 0, stdout: counts(80, 0) })
-    await withService(async (url) => expect(await ownersAt(url, 'room-7')).toEqual(whole))
+    expect(await run(write(callbackLines(20).join('\n')))).toMatchObject({ code: 0, stdout: counts(80, 0) })
+    await withService(async (url) => expect(await ownersAt(url, 'room-7')).toEqual(completeTrail))
   })
 })
 
-describe('an import that is cut off', () => {
-  const lines = livesOf(6_000)
+describe('an interrupted import', () => {
+  const lines = callbackLines(6_000)
   const bad = Array.from({ length: 10 }, (_, n) => `{"bad":${n}}`)
-  /** A bad line in front of every 2,400. */
+  /** An invalid line precedes every 2,400 valid lines. */
   const mixed = bad.flatMap((line, n) => [line, ...lines.slice(n * 2_400, (n + 1) * 2_400)]).join('\n')
-  const underWay = (file: string) =>
+  const waitForProgress = (file: string) =>
     eventually(() => existsSync(`${file}.progress`) && JSON.parse(readFileSync(`${file}.progress`, 'utf8')).tally.recorded > 0)
 
-  it('given it is killed, and killed again, then it goes on where it was, and each event and each bad line is there once', async () => {
+  it('resumes after being killed twice, and records each event and each rejected line once', async () => {
     const file = write(mixed)
     for (let n = 0; n < 2; n += 1) {
       const program = start(file)
-      await underWay(file)
+      await waitForProgress(file)
       program.kill('SIGKILL')
       await program.ended
     }
     const last = await run(file)
-    expect(last.stderr).toMatch(/^Going on behind line \d+\.\n/)
+    expect(last.stderr).toMatch(/^Resuming after line \d+\.\n/)
     expect(last.code).toBe(1)
-    expect(rejectedOf(file).map(({ text }) => text)).toEqual(bad)
+    expect(readRejected(file).map(({ text }) => text)).toEqual(bad)
     expect(await eventsInStore()).toBe(lines.length)
   })
 
-  it('given it is interrupted, then it says how to go on; when the file has changed or the ledger is another, then it says so', async () => {
+  it('explains how to resume after SIGINT, and does not resume with a changed file or a different ledger', async () => {
     const file = write(mixed)
     const program = start(file)
-    await underWay(file)
+    await waitForProgress(file)
     program.kill('SIGINT')
     expect((await program.ended).code).toBe(1)
     expect(program.stdout()).toMatch(/\nStopped after line \d+\. Run the same command again to continue\.\n$/)
@@ -264,27 +266,31 @@ describe('an import that is cut off', () => {
       stderr: expect.stringMatching(/has changed since[^]*Delete .*\.progress/),
     })
     writeFileSync(file, mixed)
-    const here = { ...env }
-    const elsewhere = join(folder, 'elsewhere')
+    const originalEnv = { ...env }
+    const elsewhere = join(directory, 'elsewhere')
     Object.assign(env, { DATA_DIR: elsewhere, EVENT_STORE_URL: `sqlite:${join(elsewhere, 'other.db')}` })
-    expect(await run(file)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/begun into sqlite:.*ledger\.db\. Delete/) })
-    Object.assign(env, here)
+    expect(await run(file)).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/started with a different ledger, sqlite:.*ledger\.db\. Delete/),
+    })
+    Object.assign(env, originalEnv)
     for (const end of ['', '-wal', '-shm', '-head']) {
-      rmSync(join(folder, `ledger.db${end}`), { force: true })
+      rmSync(join(directory, `ledger.db${end}`), { force: true })
     }
-    expect(await run(file)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/is not the one that the import/) })
+    expect(await run(file)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/has been replaced since the import/) })
     rmSync(`${file}.progress`)
-    writeFileSync(file, [bad[0], ...livesOf(10)].join('\n'))
+    writeFileSync(file, [bad[0], ...callbackLines(10)].join('\n'))
     const fresh = await run(file)
-    expect([fresh.stderr, fresh.stdout]).toEqual([expect.not.stringContaining('Going on'), expect.stringContaining(counts(40, 0, 1))])
+    expect([fresh.stderr, fresh.stdout]).toEqual([expect.not.stringContaining('Resuming'), expect.stringContaining(counts(40, 0, 1))])
   })
 })
 
-describe('importing while the service runs', () => {
-  it('given its SQLite file, then the command says how to go through the service, and that way works', async () => {
-    const file = write([...livesOf(300), 'no line', `{"body":"${'\\u0001'.repeat(50_000)}"}`].join('\n'))
-    writeFileSync(join(folder, 'secret'), 'a-key-for-trying\n')
-    writeFileSync(join(folder, 'other'), 'no-such-key\n')
+describe('importing while the service is running', () => {
+  it('suggests --service if the SQLite file is in use, and imports through the service', async () => {
+    const file = write([...callbackLines(300), 'no line', `{"body":"${'\\u0001'.repeat(50_000)}"}`].join('\n'))
+    writeFileSync(join(directory, 'secret'), 'a-key-for-trying\n')
+    writeFileSync(join(directory, 'other'), 'no-such-key\n')
     await withProgram(async (url) => {
       expect(await run(file)).toMatchObject({
         code: 1,
@@ -293,16 +299,16 @@ describe('importing while the service runs', () => {
       })
       expect(await run(file, '--service', url, '--key-file', 'other')).toMatchObject({
         code: 1,
-        stderr: expect.stringMatching(/does not take the key in other/),
+        stderr: expect.stringMatching(/rejected the key in other/),
       })
-      const through = ['--service', url, '--key-file', 'secret']
-      expect(await run(file, ...through)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(1_200, 0, 2)) })
-      expect(rejectedOf(file).map(({ line, why }) => [line, why])).toEqual([
+      const serviceArgs = ['--service', url, '--key-file', 'secret']
+      expect(await run(file, ...serviceArgs)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(1_200, 0, 2)) })
+      expect(readRejected(file).map(({ line, why }) => [line, why])).toEqual([
         [1_201, 'the line is not JSON'],
         [1_202, expect.stringMatching(/more than 250000 bytes as JSON/)],
       ])
-      expect(await run(file, ...through)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(0, 1_200, 2)) })
-      expect(await ownersAt(url, 'room-299')).toEqual(whole)
+      expect(await run(file, ...serviceArgs)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(0, 1_200, 2)) })
+      expect(await ownersAt(url, 'room-299')).toEqual(completeTrail)
     })
   })
 })

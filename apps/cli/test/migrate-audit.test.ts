@@ -19,43 +19,49 @@ const now = () => new Date().toISOString()
 const { privateKey } = generateKeyPairSync('ed25519')
 const verifier = createNoteVerifier(origin, createPublicKey(privateKey))
 
-let folder: string
+let directory: string
 let double: Double
 let server: EventStore
 const opened: { stop(): Promise<void> }[] = []
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
+  directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
   double = await startDouble()
   server = await openEsdbEventStore({ connectionString: double.url })
 })
 afterEach(async () => {
-  for (const one of opened.splice(0)) {
-    await one.stop()
+  for (const resource of opened.splice(0)) {
+    await resource.stop()
   }
   await server.close()
   await double.close()
-  rmSync(folder, { recursive: true, force: true })
+  rmSync(directory, { recursive: true, force: true })
 })
 
-const auditOf = async (store: EventStore, name: string) => {
-  const auditLog = await openAuditLog({ store, streams: evidenceStreams, file: join(folder, `audit-${name}.db`) })
+const openAudit = async (store: EventStore, name: string) => {
+  const auditLog = await openAuditLog({ store, streams: evidenceStreams, file: join(directory, `audit-${name}.db`) })
   opened.push(auditLog)
   await auditLog.start()
   expect(await auditLog.catchUp(10_000)).toBe(true)
   const auditor = createCheckpointSigner({ auditLog, store, privateKey, verifier, intervalMs: 60_000, now, logger: silentLogger })
   return { auditLog, auditor }
 }
-const rootsOf = (auditLog: AuditLog): string[] =>
+const listRoots = (auditLog: AuditLog): string[] =>
   Array.from({ length: auditLog.status().size + 1 }, (_, size) => auditLog.root(size).toString('hex'))
 
-it('given a log with checkpoints, when it is taken to EventStoreDB and back, then every root is the same, and signing goes on from where it was', async () => {
-  const source = await openSqliteEventStore(join(folder, 'source.db'))
-  const before = await auditOf(source, 'before')
+it('preserves every Merkle root and continues signing after a round trip through EventStoreDB', async () => {
+  const source = await openSqliteEventStore(join(directory, 'source.db'))
+  const before = await openAudit(source, 'before')
   expect(await adoptKey({ store: source, verifier, statements: undefined, now })).toMatchObject({ ok: true })
   const kinds = ['room-a', 'room-b', 'callbackKept-x', 'auditAccess', 'consumers-1', 'callbackQuarantine-y']
-  const odd = { text: 'lone \ud800, \u0000, "quotes", 名', big: 9_007_199_254_740_991, small: 1e-7, deep: [{ b: [], a: {} }], '': null }
+  const edgeCaseData = {
+    text: 'lone \ud800, \u0000, "quotes", 名',
+    big: 9_007_199_254_740_991,
+    small: 1e-7,
+    deep: [{ b: [], a: {} }],
+    '': null,
+  }
   for (let n = 0; n < 60; n += 1) {
-    await source.append(kinds[(n * 5) % kinds.length]!, [createTestEvent(n, n % 7 === 0 ? { data: odd } : {})], 'any')
+    await source.append(kinds[(n * 5) % kinds.length]!, [createTestEvent(n, n % 7 === 0 ? { data: edgeCaseData } : {})], 'any')
     if (n % 20 === 10) {
       await before.auditor.checkpointNow()
     }
@@ -63,19 +69,19 @@ it('given a log with checkpoints, when it is taken to EventStoreDB and back, the
   const last = await before.auditor.checkpointNow()
 
   expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ difference: undefined })
-  const back = await openSqliteEventStore(join(folder, 'back.db'))
+  const back = await openSqliteEventStore(join(directory, 'back.db'))
   expect(await migrateLog(server, back, withoutProgress)).toMatchObject({ difference: undefined })
-  const roots = rootsOf(before.auditLog)
+  const roots = listRoots(before.auditLog)
   for (const [name, store] of Object.entries({ server, back })) {
-    const after = await auditOf(store, name)
-    expect(rootsOf(after.auditLog)).toEqual(roots)
+    const after = await openAudit(store, name)
+    expect(listRoots(after.auditLog)).toEqual(roots)
     expect((await after.auditor.checkpointNow()).note).toBe(last.note)
     await store.append('room-a', [createTestEvent(100)], 'any')
     expect((await after.auditor.checkpointNow()).size).toBe(last.size + 1)
     expect(await openCheckpointStream(store).page(10)).toHaveLength(5)
   }
-  for (const one of opened.splice(0)) {
-    await one.stop()
+  for (const resource of opened.splice(0)) {
+    await resource.stop()
   }
   await Promise.all([source.close(), back.close()])
 })

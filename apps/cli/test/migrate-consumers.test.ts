@@ -11,13 +11,13 @@ import { startDouble } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { withoutProgress } from './migrate-fixture.js'
 
-const on = (store: EventStore) => {
+const openFeed = (store: EventStore) => {
   const feed = createFeed({ store })
   const consumers = createConsumerStore({ store, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' })
   return {
     feed,
     consumers,
-    /** Reads what waits for a consumer, and acknowledges so many of it. */
+    /** Reads a consumer's pending events and acknowledges the given number of them. */
     read: async (name: string, acknowledged: number): Promise<string[]> => {
       const { registration, progress } = (await consumers.find(name))!
       const from = await feed.locate(progress.acked)
@@ -37,12 +37,12 @@ const on = (store: EventStore) => {
   }
 }
 
-it('given consumers of a file, when it is migrated to a server, then they are there, each where it was', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-'))
+it('preserves consumers and their positions when migrating from SQLite to EventStoreDB', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const double = await startDouble()
-  const file = await openSqliteEventStore(join(folder, 'ledger.db'))
+  const file = await openSqliteEventStore(join(directory, 'ledger.db'))
   const server = await openEsdbEventStore({ connectionString: double.url })
-  const before = on(file)
+  const before = openFeed(file)
   await appendEvents(file, ledgerStream, buildEvent('LedgerBegun'))
   for (const n of [1, 2, 3, 4, 5, 6]) {
     await appendEvents(file, `room-${n % 2}`, buildEvent(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
@@ -57,7 +57,7 @@ it('given consumers of a file, when it is migrated to a server, then they are th
   await appendEvents(server, 'unrelated', buildEvent('Noted'))
 
   expect(await migrateLog(file, server, withoutProgress)).toMatchObject({ difference: undefined })
-  const after = on(server)
+  const after = openFeed(server)
   expect(await after.consumers.list()).toEqual(await before.consumers.list())
   for (const name of ['all', 'some']) {
     expect(await after.consumers.find(name)).toEqual(await before.consumers.find(name))
@@ -71,5 +71,5 @@ it('given consumers of a file, when it is migrated to a server, then they are th
   }
   await Promise.all([file.close(), server.close()])
   await double.close()
-  await rm(folder, { recursive: true })
+  await rm(directory, { recursive: true })
 })

@@ -10,14 +10,14 @@ import { feedStart, createFeed } from '#feed'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
 
-let folder: string
+let directory: string
 let double: Double
 let source: EventStore
 let server: EventStore
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
+  directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
   double = await startDouble()
-  source = await openSqliteEventStore(join(folder, 'source.db'))
+  source = await openSqliteEventStore(join(directory, 'source.db'))
   server = await openEsdbEventStore({ connectionString: double.url })
   await appendToStreams(
     source,
@@ -28,31 +28,37 @@ afterEach(async () => {
   await source.close()
   await server.close()
   await double.close()
-  rmSync(folder, { recursive: true, force: true })
+  rmSync(directory, { recursive: true, force: true })
 })
 
-it('given a log that EventStoreDB took over, when it is brought back into a new file, then it is the same again', async () => {
-  const odd = { text: 'lone \ud800, \u0000, "quotes", 名', big: 9_007_199_254_740_991, small: 1e-7, deep: [{ b: [], a: {} }], '': null }
-  await source.append('room-%2F -"é', [createTestEvent(0, { data: odd }), createTestEvent(1, { metadata: {} })], 'noStream')
+it('preserves the log on a round trip through EventStoreDB', async () => {
+  const edgeCaseData = {
+    text: 'lone \ud800, \u0000, "quotes", 名',
+    big: 9_007_199_254_740_991,
+    small: 1e-7,
+    deep: [{ b: [], a: {} }],
+    '': null,
+  }
+  await source.append('room-%2F -"é', [createTestEvent(0, { data: edgeCaseData }), createTestEvent(1, { metadata: {} })], 'noStream')
   expect(await migrateLog(source, server, withoutProgress)).toMatchObject({ copied: 122, difference: undefined })
 
-  const back = await openSqliteEventStore(join(folder, 'back.db'))
+  const back = await openSqliteEventStore(join(directory, 'back.db'))
   expect(await migrateLog(server, back, withoutProgress)).toMatchObject({ copied: 122, difference: undefined })
   expect(await readLogContent(back)).toEqual(await readLogContent(source))
   await back.close()
 })
 
-it('given a stream that was deleted for good as the last thing at the server, then all events of the log are copied, its own too', async () => {
+it('copies every event even if the last entry in the log is a stream tombstone', async () => {
   await migrateLog(source, server, withoutProgress)
   double.log.tombstone('room-0', 'any')
 
-  const back = await openSqliteEventStore(join(folder, 'back.db'))
+  const back = await openSqliteEventStore(join(directory, 'back.db'))
   expect(await migrateLog(server, back, withoutProgress)).toMatchObject({ copied: 120, difference: undefined })
   expect(await readLogContent(back)).toEqual(await readLogContent(source))
   await back.close()
 })
 
-it('given a line that breaks before and after the server has committed, then nothing is lost, doubled or out of order', async () => {
+it('loses, duplicates, and reorders nothing if the connection drops before or after a commit', async () => {
   const on = 'append'
   double.faults.random({
     seed: 4,
@@ -72,9 +78,9 @@ it('given a line that breaks before and after the server has committed, then not
   expect(await readLogContent(server)).toEqual(await readLogContent(source))
 })
 
-it('given cursors out of a log, when EventStoreDB has taken it over, then each leads to the same place, and the feed gives the same ones', async () => {
+it('keeps feed cursors valid and identical after a migration to EventStoreDB', async () => {
   await migrateLog(source, server, withoutProgress)
-  const cursorsOf = async (store: EventStore) => {
+  const listCursors = async (store: EventStore) => {
     const feed = createFeed({ store })
     const cursors: string[] = []
     for (let place = feedStart, count = -1; count !== 0;) {
@@ -88,9 +94,9 @@ it('given cursors out of a log, when EventStoreDB has taken it over, then each l
     feed.stop()
     return cursors
   }
-  const cursors = await cursorsOf(source)
+  const cursors = await listCursors(source)
   expect(cursors).toHaveLength(107)
-  expect(await cursorsOf(server)).toEqual(cursors)
+  expect(await listCursors(server)).toEqual(cursors)
   const inLog = await Array.fromAsync(server.readAll({ prefixes: ['room-'] }))
   const feed = createFeed({ store: server })
   for (const [index, cursor] of cursors.entries()) {

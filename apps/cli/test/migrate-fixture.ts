@@ -12,7 +12,7 @@ export const createTestEvent = (n: number, extra: Partial<EventToAppend> = {}): 
   ...extra,
 })
 
-/** Writes one event for each name, in this order. */
+/** Appends one event to each listed stream, in order. */
 export const appendToStreams = async (store: EventStore, streams: readonly string[]): Promise<readonly EventToAppend[]> => {
   const events = streams.map((_, n) => createTestEvent(n))
   for (const [n, stream] of streams.entries()) {
@@ -21,7 +21,7 @@ export const appendToStreams = async (store: EventStore, streams: readonly strin
   return events
 }
 
-/** The log without what each store counts in its own way. */
+/** Reads the whole log without positions, which differ between stores. */
 export const readLogContent = async (store: EventStore): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
   const content: Omit<RecordedEvent, 'position'>[] = []
   for await (const { position: _, ...event } of store.readAll()) {

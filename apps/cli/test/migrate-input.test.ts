@@ -8,20 +8,20 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { describeEventStore } from '#platform/settings'
 import { parseStoreOption, withStores } from '../src/migrate/migrate.js'
 
-describe('where a store is', () => {
+describe('parseStoreOption', () => {
   it.each([
     ['sqlite:data/room-ledger.db', 'sqlite', 'sqlite:data/room-ledger.db'],
     ['esdb://127.0.0.1:2113?tls=false', 'eventstoredb', 'esdb://127.0.0.1:2113'],
     ['esdb+discover://admin:hidden@one:2113,two:2113/?tls=true', 'eventstoredb', 'esdb+discover://one:2113,two:2113'],
     ['esdb://admin:hid/den?pass@word@one:2113?tls=true', 'eventstoredb', 'esdb://one:2113'],
     ['esdb://admin:hidden@one?tlsCAFile=/etc/a@b/ca.crt', 'eventstoredb', 'esdb://b'],
-  ])('given %s, then it is %s, shown as %s', (text, kind, label) => {
+  ])('parses %s as %s and displays it as %s', (text, kind, label) => {
     const store = parseStoreOption('--to', text)
     expect([store.kind, describeEventStore(store)]).toEqual([kind, label])
   })
 
   it.each(['', 'data/room-ledger.db', 'sqlite:', 'sqlite::memory:', 'esdb://', 'postgres://admin:hidden@host/db', 'kurrentdb://hidden'])(
-    'given "%s", then the option is named and the text not repeated',
+    'rejects "%s" and names the option without echoing the value',
     (text) => {
       const read = () => parseStoreOption('--from', text)
       expect(read).toThrow(/^--from must be sqlite:PATH, or an EventStoreDB connection string/)
@@ -31,75 +31,77 @@ describe('where a store is', () => {
 })
 
 describe('stores that cannot be opened', () => {
-  let folder: string
-  beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))))
-  afterEach(() => rmSync(folder, { recursive: true, force: true }))
+  let directory: string
+  beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))))
+  afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-  const file = (name: string) => join(folder, name)
+  const file = (name: string) => join(directory, name)
   const open = (from: string, to: string) =>
     withStores(parseStoreOption('--from', from), parseStoreOption('--to', to), async () => undefined)
-  const makeStore = async (name: string) => (await openSqliteEventStore(file(name))).close()
-  const exists = (name: string) => open(`sqlite:${file(name)}`, `sqlite:${file('another.db')}`)
+  const createStore = async (name: string) => (await openSqliteEventStore(file(name))).close()
+  const openAsSource = (name: string) => open(`sqlite:${file(name)}`, `sqlite:${file('another.db')}`)
 
-  it('given no file, then it says so and makes none', async () => {
-    await expect(exists('missing.db')).rejects.toThrow(`--from sqlite:${file('missing.db')}: there is no such file`)
-    await expect(exists('missing.db')).rejects.toThrow(/no such file/)
+  it('reports a missing source file without creating it', async () => {
+    await expect(openAsSource('missing.db')).rejects.toThrow(`--from sqlite:${file('missing.db')}: there is no such file`)
+    await expect(openAsSource('missing.db')).rejects.toThrow(/no such file/)
   })
 
-  it('given an empty file, then it is no store', async () => {
+  it('rejects an empty source file', async () => {
     writeFileSync(file('empty.db'), '')
-    await expect(exists('empty.db')).rejects.toThrow(/--from .*empty\.db: the file is empty/)
+    await expect(openAsSource('empty.db')).rejects.toThrow(/--from .*empty\.db: the file is empty/)
   })
 
-  it('given a file of something else, then it says so', async () => {
+  it('rejects a file that is not a ledger', async () => {
     writeFileSync(file('notes.txt'), 'not a database, however long it may be. '.repeat(20))
-    await expect(exists('notes.txt')).rejects.toThrow(/--from .*notes\.txt is not a SQLite database/)
+    await expect(openAsSource('notes.txt')).rejects.toThrow(/--from .*notes\.txt is not a SQLite database/)
     new DatabaseSync(file('other.db')).exec('CREATE TABLE t (x)')
-    await expect(exists('other.db')).rejects.toThrow(/not a Room Ledger store/)
+    await expect(openAsSource('other.db')).rejects.toThrow(/not a Room Ledger store/)
   })
 
-  it('given a service that has the source open, then it says to stop it', async () => {
+  it('tells the user to stop a service that has the source open', async () => {
     const service = await openSqliteEventStore(file('busy.db'))
-    await expect(exists('busy.db')).rejects.toThrow(/--from .*in use by another process.*Stop the service first/)
+    await expect(openAsSource('busy.db')).rejects.toThrow(/--from .*in use by another process.*Stop the service first/)
     await service.close()
-    await exists('busy.db')
+    await openAsSource('busy.db')
   })
 
-  it('given one store under two names, then it is refused, and also before it is there', async () => {
-    await makeStore('store.db')
+  it('rejects two paths to the same store, even if it does not exist yet', async () => {
+    await createStore('store.db')
     symlinkSync(file('store.db'), file('symbolic.db'))
     linkSync(file('store.db'), file('hard.db'))
     for (const other of ['store.db', './store.db', 'symbolic.db', 'hard.db']) {
-      await expect(open(`sqlite:${file('store.db')}`, `sqlite:${folder}/${other}`)).rejects.toThrow(/--from and --to name the same store/)
+      await expect(open(`sqlite:${file('store.db')}`, `sqlite:${directory}/${other}`)).rejects.toThrow(
+        /--from and --to refer to the same store/,
+      )
     }
-    await expect(open(`sqlite:${file('new.db')}`, `sqlite:${folder}/./new.db`)).rejects.toThrow(/same store/)
+    await expect(open(`sqlite:${file('new.db')}`, `sqlite:${directory}/./new.db`)).rejects.toThrow(/same store/)
     const esdb = 'esdb://admin:hidden@one:2113'
-    await expect(open(esdb, esdb)).rejects.toThrow('--from and --to name the same store: esdb://one:2113')
+    await expect(open(esdb, esdb)).rejects.toThrow('--from and --to refer to the same store: esdb://one:2113')
   })
 
-  it('given a server that does not answer, then within 15 s the option and the address are named, and the source is free again', async () => {
-    await makeStore('store.db')
-    const silent = createServer(() => undefined).listen(0, '127.0.0.1')
-    await new Promise((resolve) => silent.once('listening', resolve))
-    const { port } = silent.address() as AddressInfo
-    const began = performance.now()
+  it('names the option and URL of a server that does not respond in time, and releases the source', async () => {
+    await createStore('store.db')
+    const silentServer = createServer(() => undefined).listen(0, '127.0.0.1')
+    await new Promise((resolve) => silentServer.once('listening', resolve))
+    const { port } = silentServer.address() as AddressInfo
+    const startedAt = performance.now()
     const opening = [1, port].map(async (port, n) => {
-      await makeStore(`${n}.db`)
+      await createStore(`${n}.db`)
       const error: Error = await open(`sqlite:${file(`${n}.db`)}`, `esdb://admin:hidden@127.0.0.1:${port}?tls=false`).then(
         () => expect.fail('it opened'),
         (error: Error) => error,
       )
       expect(error.message).toMatch(new RegExp(`^--to esdb://127.0.0.1:${port}: .*the server is not responding`))
       expect(error.message).not.toContain('hidden')
-      await exists(`${n}.db`)
+      await openAsSource(`${n}.db`)
     })
     await Promise.all(opening)
-    expect(performance.now() - began).toBeLessThan(30_000)
-    silent.close()
+    expect(performance.now() - startedAt).toBeLessThan(30_000)
+    silentServer.close()
   })
 
-  it('given a connection string that cannot be right, then the message tells why and no password', async () => {
-    await makeStore('store.db')
+  it('explains an invalid connection string without revealing the password', async () => {
+    await createStore('store.db')
     const to = 'esdb://admin:hidden@one:2113?tlsVerifyCert=false'
     await expect(open(`sqlite:${file('store.db')}`, to)).rejects.toThrow(/--to esdb:\/\/one:2113: .*tlsCAFile/)
     await expect(open(`sqlite:${file('store.db')}`, to)).rejects.not.toThrow(/hidden/)

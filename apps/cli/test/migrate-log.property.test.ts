@@ -6,7 +6,7 @@ import { migrateLog } from '../src/migrate/migrate-log.js'
 import { readLogContent, withoutProgress } from './migrate-fixture.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** Any log: appends of one or several events, to streams of several kinds that take turns in any way. */
+/** Generates logs with appends of one or more events, interleaved across several kinds of streams. */
 const logs = fc.array(
   fc.record({
     stream: fc.constantFrom('room-a', 'room-b', 'room-a-b', 'callbackQuarantine-x', 'erasures', 'idempotency-1', 'other'),
@@ -23,7 +23,7 @@ const logs = fc.array(
   { maxLength: 25 },
 )
 
-/** A process that is killed at an append: before it reached the store, or when it was written but not acknowledged. */
+/** Simulates a crash during an append, either before it reaches the store or after it is written but not acknowledged. */
 const killedAt = (store: EventStore, appends: number, written: boolean): EventStore => {
   let left = appends
   return {
@@ -43,7 +43,7 @@ const killedAt = (store: EventStore, appends: number, written: boolean): EventSt
 
 const kills = fc.array(fc.record({ appends: fc.nat(12), written: fc.boolean() }), { maxLength: 4 })
 
-it('given any log and a target with other streams, when it is killed again and again, then the target ends with the same log', async () => {
+it('copies any log exactly, despite repeated crashes and unrelated streams in the target', async () => {
   await fc.assert(
     fc.asyncProperty(logs, kills, async (log, kills) => {
       const [source, target] = [createMemoryStore(), createMemoryStore()]

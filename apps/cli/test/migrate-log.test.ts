@@ -5,15 +5,15 @@ import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { batchByStream, migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
 
-const inTurns = ['room-a', 'room-b', 'room-a', 'erasures', 'room-a', 'room-a', 'room-b']
+const interleavedStreams = ['room-a', 'room-b', 'room-a', 'erasures', 'room-a', 'room-a', 'room-b']
 
-describe('a migration', () => {
+describe('migrateLog', () => {
   let source: EventStore
   let target: EventStore
   beforeEach(async () => {
     source = createMemoryStore()
     target = createMemoryStore()
-    await appendToStreams(source, inTurns)
+    await appendToStreams(source, interleavedStreams)
   })
 
   const copyFirst = async (count: number, change: (event: RecordedEvent) => Partial<RecordedEvent> = () => ({})) => {
@@ -23,13 +23,13 @@ describe('a migration', () => {
     }
   }
 
-  it('given nothing in the source, then the target stays empty and is verified', async () => {
+  it('verifies an empty source and leaves the target empty', async () => {
     const migrated = await migrateLog(createMemoryStore(), target, withoutProgress)
     expect(migrated).toMatchObject({ found: 0, copied: 0, difference: undefined, source: { count: 0 } })
     expect(await readLogContent(target)).toEqual([])
   })
 
-  it('given steps whose size is known, then the progress of each reaches it', async () => {
+  it('reports full progress for each step with a known total', async () => {
     const steps: Record<string, readonly [done: number, of: number]> = {}
     await migrateLog(source, target, async (name, total, work) => {
       let done = 0
@@ -42,14 +42,14 @@ describe('a migration', () => {
     expect(steps).toEqual({ Copying: [7, 7], Verifying: [14, 14] })
   })
 
-  it('given it is done, when it runs again, then nothing is written and it is verified again', async () => {
+  it('writes nothing on a second run and verifies again', async () => {
     const first = await migrateLog(source, target, withoutProgress)
     const head = await target.head()
     expect(await migrateLog(source, target, withoutProgress)).toEqual({ ...first, found: 7, copied: 0 })
     expect(await target.head()).toBe(head)
   })
 
-  it('given a service wrote to the source after a migration, when it runs again, then it brings what is new', async () => {
+  it('copies only the new events on a second run', async () => {
     await migrateLog(source, target, withoutProgress)
     await appendToStreams(source, ['room-c', 'room-a'])
     expect(await migrateLog(source, target, withoutProgress)).toMatchObject({ found: 7, copied: 2, difference: undefined })
@@ -62,16 +62,16 @@ describe('a migration', () => {
     ['data', () => ({ data: { n: -1 } })],
     ['metadata', ({ metadata }: RecordedEvent) => ({ metadata: { ...metadata, recordedAt: '1999-01-01T00:00:00.000Z' } })],
     ['stream', () => ({ stream: 'room-z' })],
-  ] as const)('given an event with another %s at the same place, then it names the place and writes nothing', async (field, change) => {
+  ] as const)('names the event whose %s differs in the target, and writes nothing', async (field, change) => {
     await copyFirst(3, (event) => (event.position === 3n ? change(event) : {}))
     const before = await readLogContent(target)
     const refused = migrateLog(source, target, withoutProgress)
-    await expect(refused).rejects.toThrow(/^The target holds events of the ledger that are not the source's.*Event 3 of the log/)
+    await expect(refused).rejects.toThrow(/^The target contains ledger events that do not match the source.*Event 3 of the log/)
     await expect(refused).rejects.toThrow(new RegExp(`room-a revision 1.*different: .*${field}`))
     expect(await readLogContent(target)).toEqual(before)
   })
 
-  it.each(['room-of-others', 'room-a', 'auditAccess'])('given more than the source in %s, then it is refused', async (stream) => {
+  it.each(['room-of-others', 'room-a', 'auditAccess'])('rejects a target with an extra event in %s', async (stream) => {
     await migrateLog(source, target, withoutProgress)
     await appendToStreams(target, [stream])
     await expect(migrateLog(source, target, withoutProgress)).rejects.toThrow(
@@ -79,7 +79,7 @@ describe('a migration', () => {
     )
   })
 
-  it('given the same events in another order, then it is refused', async () => {
+  it('rejects a target with the same events in a different order', async () => {
     const events: RecordedEvent[] = []
     for await (const event of source.readAll()) {
       events.push(event)
@@ -90,7 +90,7 @@ describe('a migration', () => {
     await expect(migrateLog(source, target, withoutProgress)).rejects.toThrow(/Event 1 of the log/)
   })
 
-  it('given a service that writes to the target meanwhile, then it stops and says so', async () => {
+  it('stops if a service writes to the target during the copy', async () => {
     const busy: EventStore = {
       ...target,
       append: async (stream, events, expected) => {
@@ -100,29 +100,29 @@ describe('a migration', () => {
         return target.append(stream, events, expected)
       },
     }
-    await expect(migrateLog(source, busy, withoutProgress)).rejects.toThrow(/room-a: the target has 3 events, though only 2 were copied/)
+    await expect(migrateLog(source, busy, withoutProgress)).rejects.toThrow(/room-a: the target has 3 events, but only 2 were copied/)
   })
 
   it.each([
     ['loses its salt', ({ recordedAt }: RecordedEvent['metadata']) => ({ recordedAt: recordedAt! })],
-    ['is stamped anew', (metadata: RecordedEvent['metadata']) => ({ ...metadata, recordedAt: 'now' })],
-  ])('given a target in which metadata %s, then it is not verified and the first difference is named', async (_, spoil) => {
-    const spoiling: EventStore = {
+    ['gets a new timestamp', (metadata: RecordedEvent['metadata']) => ({ ...metadata, recordedAt: 'now' })],
+  ])('fails verification and names the first difference if metadata in the target %s', async (_, corrupt) => {
+    const corruptingStore: EventStore = {
       ...target,
       append: (stream, events, expected) =>
         target.append(
           stream,
-          events.map((event) => (event.data['n'] === 4 ? { ...event, metadata: spoil(event.metadata) } : event)),
+          events.map((event) => (event.data['n'] === 4 ? { ...event, metadata: corrupt(event.metadata) } : event)),
           expected,
         ),
     }
-    const migrated = await migrateLog(source, spoiling, withoutProgress)
+    const migrated = await migrateLog(source, corruptingStore, withoutProgress)
     expect(migrated.difference).toMatch(/Event 5 of the log.*room-a revision 2.*different: metadata/)
     expect(migrated.source.sha256).not.toBe(migrated.target.sha256)
   })
 
-  it('given a target that forgets an event, then it is not verified', async () => {
-    const forgetful: EventStore = {
+  it('fails verification if the target loses an event', async () => {
+    const lossyStore: EventStore = {
       ...target,
       async *readAll(options) {
         for await (const event of target.readAll(options)) {
@@ -132,35 +132,35 @@ describe('a migration', () => {
         }
       },
     }
-    const migrated = await migrateLog(source, forgetful, withoutProgress)
+    const migrated = await migrateLog(source, lossyStore, withoutProgress)
     expect([migrated.source.count, migrated.target.count]).toEqual([7, 6])
     expect(migrated.difference).toMatch(/Event 4 of the log/)
   })
 
-  it('given a log without any stream of the ledger, then it may come beside a ledger', async () => {
+  it('copies a log without ledger streams into a store that already has a ledger', async () => {
     const notes = createMemoryStore()
     await appendToStreams(notes, ['notes-a', 'notes-b'])
     await migrateLog(source, target, withoutProgress)
     expect(await migrateLog(notes, target, withoutProgress)).toMatchObject({ copied: 2, difference: undefined })
   })
 
-  it('given an empty source and a ledger as the target, then they are not called the same', async () => {
+  it('rejects an empty source if the target has a ledger', async () => {
     await expect(migrateLog(createMemoryStore(), source, withoutProgress)).rejects.toThrow(/Event 1 of the log.*source has ended/)
   })
 
-  it('given a stream that was deleted at the target, where numbers go on, then it stops and says so', async () => {
+  it('stops if a stream was previously deleted in the target', async () => {
     const append: EventStore['append'] = async (...append) => {
       const result = await target.append(...append)
       return result.ok ? { ...result, revision: result.revision + 7 } : result
     }
     await expect(migrateLog(source, { ...target, append }, withoutProgress)).rejects.toThrow(
-      'Stream room-a was deleted at the target before.',
+      'Stream room-a was previously deleted in the target.',
     )
   })
 
-  it('given a server in which appends that are under way overtake each other, then the order is kept all the same', async () => {
+  it('preserves the order even if the target would reorder concurrent appends', async () => {
     let sent = 0
-    const unruly: EventStore = {
+    const reorderingStore: EventStore = {
       ...target,
       append: async (...append) => {
         // The first of each pair takes longer than the second.
@@ -171,40 +171,40 @@ describe('a migration', () => {
       },
     }
     await appendToStreams(source, ['room-c', 'room-d', 'room-e', 'room-f'])
-    expect(await migrateLog(source, unruly, withoutProgress)).toMatchObject({ difference: undefined })
+    expect(await migrateLog(source, reorderingStore, withoutProgress)).toMatchObject({ difference: undefined })
     expect(await readLogContent(target)).toEqual(await readLogContent(source))
   })
 
-  it('given a log whose beginning was removed, then it stops and says what is missing', async () => {
+  it('stops and reports the gap if the start of the source was removed', async () => {
     const shortened: EventStore = { ...source, readAll: (options = {}) => source.readAll({ ...options, after: 1n }) }
-    await expect(migrateLog(shortened, target, withoutProgress)).rejects.toThrow(/room-a: .*revision 1, but the target has 0 events.*holes/)
+    await expect(migrateLog(shortened, target, withoutProgress)).rejects.toThrow(/room-a: .*revision 1, but the target has 0 events.*gaps/)
   })
 
   it.each([
-    ['a stream of the server', '$settings', createTestEvent(0), /names that begin with \$/],
-    ['a type of the server', 'room-x', createTestEvent(0, { type: '$>' }), /names that begin with \$/],
-    ['an id that is no UUID', 'room-x', createTestEvent(0, { id: 'e-1' }), /lower-case UUIDs.*revision 0 of stream room-x: e-1/],
-    ['an upper-case UUID', 'room-x', createTestEvent(0, { id: 'AAAAAAAA-0000-4000-8000-000000000000' }), /lower-case UUIDs/],
-  ])('given %s, when the target is EventStoreDB, then it is refused before anything is written', async (_, stream, event, message) => {
+    ['a system stream name', '$settings', createTestEvent(0), /names that begin with \$/],
+    ['a system event type', 'room-x', createTestEvent(0, { type: '$>' }), /names that begin with \$/],
+    ['an ID that is not a UUID', 'room-x', createTestEvent(0, { id: 'e-1' }), /lowercase UUIDs.*revision 0 of stream room-x: e-1/],
+    ['an uppercase UUID', 'room-x', createTestEvent(0, { id: 'AAAAAAAA-0000-4000-8000-000000000000' }), /lowercase UUIDs/],
+  ])('rejects %s before writing anything to EventStoreDB', async (_, stream, event, message) => {
     await source.append(stream, [event], 'any')
     await expect(migrateLog(source, { ...target, engine: 'eventstoredb' }, withoutProgress)).rejects.toThrow(message)
     expect(await readLogContent(target)).toEqual([])
   })
 
-  it('given an event that is too large for the target, then it names the stream', async () => {
+  it('names the stream of an event that is too large for the target', async () => {
     const small: EventStore = { ...target, append: () => Promise.reject(new RangeError('above the size limit')) }
     await expect(migrateLog(source, small, withoutProgress)).rejects.toThrow('Stream room-a, from revision 0: above the size limit')
   })
 
-  it('given what projections of EventStoreDB emitted, then it is not taken along: the target makes its own', async () => {
+  it('does not copy streams that projections emitted', async () => {
     await appendToStreams(source, ['roomHistory-a', 'ownerTrail-a'])
     await appendToStreams(target, ['roomHistory-a'])
     expect(await migrateLog(source, target, withoutProgress)).toMatchObject({ copied: 7, difference: undefined })
   })
 })
 
-describe('batches', () => {
-  async function* logOf(streams: readonly string[], size = 1): AsyncGenerator<RecordedEvent> {
+describe('batchByStream', () => {
+  async function* generateLog(streams: readonly string[], size = 1): AsyncGenerator<RecordedEvent> {
     const revisions = new Map<string, number>()
     for (const [n, stream] of streams.entries()) {
       const revision = (revisions.get(stream) ?? -1) + 1
@@ -220,13 +220,13 @@ describe('batches', () => {
     return found
   }
 
-  it('hold neighbours of one stream only, so that the order of the log is kept', async () => {
-    expect(await sizes(logOf(inTurns))).toEqual(['room-a 1', 'room-b 1', 'room-a 1', 'erasures 1', 'room-a 2', 'room-b 1'])
+  it('batches only consecutive events of one stream, to preserve the log order', async () => {
+    expect(await sizes(generateLog(interleavedStreams))).toEqual(['room-a 1', 'room-b 1', 'room-a 1', 'erasures 1', 'room-a 2', 'room-b 1'])
   })
 
-  it('stay below what one append may hold, in events and in bytes', async () => {
-    expect(await sizes(logOf(Array.from({ length: 1_200 }, () => 'room-a')))).toEqual(['room-a 500', 'room-a 500', 'room-a 200'])
-    expect(await sizes(logOf(['room-a', 'room-a', 'room-a'], 250_000))).toEqual(['room-a 2', 'room-a 1'])
-    expect(await sizes(logOf(['room-a', 'room-a'], 900_000))).toEqual(['room-a 1', 'room-a 1'])
+  it('keeps each batch within the event and byte limits of one append', async () => {
+    expect(await sizes(generateLog(Array.from({ length: 1_200 }, () => 'room-a')))).toEqual(['room-a 500', 'room-a 500', 'room-a 200'])
+    expect(await sizes(generateLog(['room-a', 'room-a', 'room-a'], 250_000))).toEqual(['room-a 2', 'room-a 1'])
+    expect(await sizes(generateLog(['room-a', 'room-a'], 900_000))).toEqual(['room-a 1', 'room-a 1'])
   })
 })

@@ -2,7 +2,7 @@ import { Writable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { createProgressReporter } from '../src/progress.js'
 
-/** Standard error, with or without a terminal behind it. */
+/** Creates a fake standard error stream that may or may not be a terminal. */
 const output = (isTTY: boolean) => {
   let text = ''
   const stream = new Writable({
@@ -16,7 +16,7 @@ const output = (isTTY: boolean) => {
 }
 
 describe('progress', () => {
-  it('given a terminal, then it shows a bar that ends full', async () => {
+  it('shows a bar that reaches 100% on a terminal', async () => {
     const { stream, text } = output(true)
     await createProgressReporter(stream)('Copying', 2_000, async (advance) => {
       for (let n = 0; n < 2_000; n += 500) {
@@ -27,18 +27,18 @@ describe('progress', () => {
     expect(text()).toMatch(/Copying\s+\[[^-\]]+\] 100% \| 2000 of 2000 events/)
   })
 
-  it('given a terminal and no known total, then it counts', async () => {
+  it('shows a counter on a terminal if the total is unknown', async () => {
     const { stream, text } = output(true)
     await createProgressReporter(stream)('Counting', undefined, async (advance) => advance(3))
     expect(text()).toMatch(/Counting\s+3 events/)
     expect(text()).not.toMatch(/NaN|%/)
   })
 
-  it('given no terminal, then each step ends in one plain line', async () => {
+  it('prints one plain line per step if the output is not a terminal', async () => {
     const { stream, text } = output(false)
-    const inStep = createProgressReporter(stream)
-    await inStep('Counting', undefined, async (advance) => advance())
-    await inStep('Copying', 3, async (advance) => advance(2))
+    const runWithProgress = createProgressReporter(stream)
+    await runWithProgress('Counting', undefined, async (advance) => advance())
+    await runWithProgress('Copying', 3, async (advance) => advance(2))
     expect(text()).toMatch(/^Counting: 1 events, \d+\/s\nCopying: 2 of 3 events, \d+\/s\n$/)
   })
 })

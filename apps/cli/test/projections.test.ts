@@ -10,15 +10,15 @@ import { validateProjection, projectionDefinitions } from '#store/projections'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { callProgram } from '../../../test/support/call-program.js'
 
-let folder: string
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'room-ledger-projections-'))))
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+let directory: string
+beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-projections-'))))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-/** Runs `room-ledger projections ...`; whatever it says, it is no stack trace. */
+/** Runs `room-ledger projections` and checks that the output contains no stack trace. */
 const run = async (env: Readonly<Record<string, string>>, ...args: string[]) => {
-  const ran = await callProgram(['projections', ...args], env, folder)
-  expect(ran.stdout + ran.stderr).not.toMatch(/^\s+at /m)
-  return ran
+  const result = await callProgram(['projections', ...args], env, directory)
+  expect(result.stdout + result.stderr).not.toMatch(/^\s+at /m)
+  return result
 }
 
 const anEvent = (type: string, data: JsonObject) => ({
@@ -27,7 +27,7 @@ const anEvent = (type: string, data: JsonObject) => ({
   data,
   metadata: { occurredAt: '2026-01-01T00:00:00.000Z', recordedAt: '2026-01-01T00:00:00.000Z', source: 'callback' },
 })
-/** Facts of one room, of which the last one may be a thing that no projection can take. */
+/** Writes the facts of one room. With `poisoned`, the last fact makes a projection throw. */
 const write = async (store: EventStore, { poisoned = false } = {}) => {
   const facts = [anEvent('RoomCreated', { owner: 'anna' }), anEvent('OwnerChanged', { to: 'ben' })]
   const written = await store.append('room-one', [...facts, ...(poisoned ? [anEvent('RoomUpdated', { admins: 5 })] : [])], 'noStream')
@@ -35,31 +35,31 @@ const write = async (store: EventStore, { poisoned = false } = {}) => {
 }
 const names = ['room-history', 'owner-trail']
 
-describe('without any store', () => {
-  it('given list, then the names', async () => {
+describe('room-ledger projections without a store', () => {
+  it('lists the projection names', async () => {
     expect(await run({}, 'list')).toEqual({ code: 0, stdout: 'room-history\nowner-trail\n', stderr: '' })
   })
 
-  it('given no file yet, then it says so and makes none', async () => {
+  it('reports a missing file without creating it', async () => {
     const { code, stderr } = await run({}, 'status')
     expect([code, stderr]).toEqual([1, expect.stringContaining('data/room-ledger.db: there is no such file')])
-    expect(existsSync(join(folder, 'data'))).toBe(false)
+    expect(existsSync(join(directory, 'data'))).toBe(false)
   })
 
-  it('given an empty file, then it is no store and stays empty', async () => {
-    writeFileSync(join(folder, 'empty.db'), '')
+  it('rejects an empty file and leaves it empty', async () => {
+    writeFileSync(join(directory, 'empty.db'), '')
     const { code, stderr } = await run({ EVENT_STORE_URL: 'sqlite:empty.db' }, 'status')
     expect([code, stderr]).toEqual([1, expect.stringContaining('empty.db: the file is empty')])
-    expect(statSync(join(folder, 'empty.db')).size).toBe(0)
+    expect(statSync(join(directory, 'empty.db')).size).toBe(0)
   })
 
-  it('given an unknown name, then the names are listed', async () => {
+  it('lists the available projections if the name is unknown', async () => {
     const { code, stderr } = await run({}, 'rebuild', 'nobody')
-    expect([code, stderr]).toEqual([1, 'There is no projection "nobody". There are: room-history, owner-trail\n'])
+    expect([code, stderr]).toEqual([1, 'Unknown projection "nobody". Available projections: room-history, owner-trail\n'])
   })
 
   it.each(['postgres://admin:hidden@host/db', 'esdb://admin:hidden@127.0.0.1:1?tls=maybe', 'esdb://admin:hidden@127.0.0.1:1?tls=false'])(
-    'given the address %s, then the variable is named, and no password',
+    'names the variable but not the password for the unusable URL %s',
     async (url) => {
       const { code, stdout, stderr } = await run({ EVENT_STORE_URL: url }, 'status')
       expect([code, stdout]).toEqual([1, ''])
@@ -69,17 +69,17 @@ describe('without any store', () => {
   )
 })
 
-describe('on SQLite', () => {
-  const env = () => ({ EVENT_STORE_URL: `sqlite:${join(folder, 'ledger.db')}`, DATA_DIR: folder })
-  const open = () => openSqliteEventStore(join(folder, 'ledger.db'))
-  const ledger = async () => {
+describe('room-ledger projections on SQLite', () => {
+  const env = () => ({ EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`, DATA_DIR: directory })
+  const open = () => openSqliteEventStore(join(directory, 'ledger.db'))
+  const createLedger = async () => {
     const store = await open()
     await write(store)
     await store.close()
   }
 
-  it('given events, when asked, then a table in which all run and nothing is left to read', async () => {
-    await ledger()
+  it('prints a table in which every projection is running with no lag', async () => {
+    await createLedger()
     const { code, stdout, stderr } = await run(env(), 'status')
     expect([code, stderr]).toEqual([0, ''])
     expect(stdout).toMatch(/^name +status +version +epoch +position +head +lag +reason\n/)
@@ -88,21 +88,21 @@ describe('on SQLite', () => {
     }
   })
 
-  it('given the settings in .env, then they count, and JSON can be asked for', async () => {
-    await ledger()
-    writeFileSync(join(folder, '.env'), 'EVENT_STORE_URL=sqlite:ledger.db\nDATA_DIR=.\n')
+  it('reads settings from .env and supports --json', async () => {
+    await createLedger()
+    writeFileSync(join(directory, '.env'), 'EVENT_STORE_URL=sqlite:ledger.db\nDATA_DIR=.\n')
     const { code, stdout } = await run({}, 'status', '--json')
     expect(code).toBe(0)
     expect(JSON.parse(stdout)).toMatchObject(names.map((name) => ({ name, status: 'Running', lag: 0, epoch: 1, stateReason: null })))
   })
 
-  it('given a rebuild, then it says what it does and when it is done', async () => {
-    await ledger()
+  it('reports the start and the end of a rebuild', async () => {
+    await createLedger()
     const { code, stdout } = await run(env(), 'rebuild', 'owner-trail')
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/^Rebuilding owner-trail here.*\nDone: owner-trail has caught up/)])
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^Rebuilding owner-trail locally.*\nDone: owner-trail has caught up/)])
   })
 
-  it('given a service that has the file open, then it is said plainly, with the way to ask it', async () => {
+  it('suggests the HTTP endpoint if a service has the file open', async () => {
     const service = await open()
     for (const args of [['status'], ['rebuild', 'owner-trail']]) {
       const { code, stdout, stderr } = await run(env(), ...args)
@@ -113,21 +113,21 @@ describe('on SQLite', () => {
   })
 })
 
-describe('on EventStoreDB', () => {
+describe('room-ledger projections on EventStoreDB', () => {
   let double: Double
   const env = () => ({ EVENT_STORE_URL: double.url })
   beforeEach(async () => void (double = await startDouble()))
   afterEach(() => double.close())
-  /** As a service leaves it behind. */
-  const ledger = async (how?: { poisoned: boolean }) => {
+  /** Deploys the projections and writes events, as a service would have done. */
+  const createLedger = async (options?: { poisoned: boolean }) => {
     const { store, projections } = await openEventStoreDb({ connectionString: double.url })
     await projections(projectionDefinitions, { check: validateProjection }).start()
-    await write(store, how)
+    await write(store, options)
     await store.close()
   }
   const json = async () => JSON.parse((await run(env(), 'status', '--json')).stdout)
 
-  it('given that no service was ever there, then they are not deployed, also not by asking', async () => {
+  it('reports undeployed projections without deploying them', async () => {
     for (let time = 0; time < 2; time += 1) {
       const { code, stdout } = await run(env(), 'status')
       expect([code, stdout]).toEqual([1, expect.stringMatching(/^owner-trail +Stopped .*the projection is not deployed$/m)])
@@ -136,23 +136,23 @@ describe('on EventStoreDB', () => {
     expect([rebuilt.code, rebuilt.stderr]).toEqual([1, expect.stringMatching(/does not exist\. Restart the service/)])
   })
 
-  it('given events, then all run; given a rebuild, then the epoch is the next', async () => {
-    await ledger()
+  it('reports running projections, and increments the epoch on a rebuild', async () => {
+    await createLedger()
     await expect.poll(json).toMatchObject(names.map((name) => ({ name, status: 'Running', lag: 0, position: '1' })))
     expect((await run(env(), 'status')).code).toBe(0)
     const { code, stdout } = await run(env(), 'rebuild', 'owner-trail')
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/^Rebuilding owner-trail at the server.*\nDone: /)])
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^Rebuilding owner-trail on the server.*\nDone: /)])
     expect(await json()).toMatchObject([{ epoch: 1 }, { epoch: 2 }])
   })
 
-  it('given an event that a projection cannot take, then exit code 1 and its error', async () => {
-    await ledger({ poisoned: true })
+  it('exits with code 1 and prints the error of a faulted projection', async () => {
+    await createLedger({ poisoned: true })
     await expect.poll(async () => (await json())[0].status).toBe('Faulted')
     const { code, stdout } = await run(env(), 'status')
     expect([code, stdout]).toEqual([1, expect.stringMatching(/^room-history +Faulted .+TypeError.*$/m)])
   })
 
-  it('given a server that does not let the projections be managed, then it is said', async () => {
+  it('reports missing permission to manage projections', async () => {
     double.faults.always({ on: 'projections', kind: 'denied' })
     const { code, stderr } = await run(env(), 'status')
     expect([code, stderr]).toEqual([1, expect.stringMatching(/^EVENT_STORE_URL: .*\$admins/)])

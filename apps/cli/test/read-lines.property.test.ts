@@ -6,15 +6,15 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readLines, readRecords, type InputRecord } from '../src/import/read-records.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-let folder: string
+let directory: string
 let file: string
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'room-ledger-lines-'))
-  file = join(folder, 'lines')
+  directory = mkdtempSync(join(tmpdir(), 'room-ledger-lines-'))
+  file = join(directory, 'lines')
 })
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
-const linesOf = async (content: Buffer | string, from = { bytes: 0, lines: 0 }): Promise<InputRecord[]> => {
+const writeAndReadLines = async (content: Buffer | string, from = { bytes: 0, lines: 0 }): Promise<InputRecord[]> => {
   writeFileSync(file, content)
   const lines: InputRecord[] = []
   for await (const line of readLines(file, from)) {
@@ -25,10 +25,10 @@ const linesOf = async (content: Buffer | string, from = { bytes: 0, lines: 0 }):
 const limit = 2 * 1024 * 1024
 
 describe('reading a file line by line', () => {
-  it('given any texts, then each comes as it was, and from any line on the rest comes', async () => {
+  it('returns every line unchanged and can resume after any line', async () => {
     const text = fc.oneof(
       fc.string({ unit: 'grapheme' }).filter((each) => !/[\n\r\uFEFF]/.test(each)),
-      // Around the size in which the file is read.
+      // These lengths are close to the chunk size in which the file is read.
       fc.integer({ min: 262_140, max: 262_148 }).map((length) => 'é'.repeat(length / 2)),
     )
     await fc.assert(
@@ -37,16 +37,16 @@ describe('reading a file line by line', () => {
         fc.constantFrom('\n', '\r\n'),
         fc.boolean(),
         fc.boolean(),
-        async (texts, end, ends, marked) => {
-          const content = (marked ? '\uFEFF' : '') + texts.join(end) + (ends ? end : '')
-          const lines = await linesOf(content)
-          // Behind the last line end there is a line if there is anything; the mark is something.
-          const endsEmpty = !ends && texts.at(-1) === '' && !(marked && texts.length === 1)
+        async (texts, lineEnding, hasFinalLineEnding, hasBom) => {
+          const content = (hasBom ? '\uFEFF' : '') + texts.join(lineEnding) + (hasFinalLineEnding ? lineEnding : '')
+          const lines = await writeAndReadLines(content)
+          // Text after the last line break counts as a line only if it is not empty. A byte order mark counts as text.
+          const endsEmpty = !hasFinalLineEnding && texts.at(-1) === '' && !(hasBom && texts.length === 1)
           expect(lines.map((line) => line.text)).toEqual(endsEmpty ? texts.slice(0, -1) : texts)
           expect(lines.map(({ number }) => number)).toEqual(lines.map((_, index) => index + 1))
           expect(lines.at(-1)?.end ?? 0).toBe(Buffer.byteLength(content))
           for (const [index, line] of lines.entries()) {
-            const rest = await linesOf(content, { bytes: line.end, lines: line.number })
+            const rest = await writeAndReadLines(content, { bytes: line.end, lines: line.number })
             expect(rest).toEqual(lines.slice(index + 1))
           }
         },
@@ -55,8 +55,8 @@ describe('reading a file line by line', () => {
     )
   })
 
-  it('given a line at the limit and one beyond, then the first comes whole, and of the other its beginning and why', async () => {
-    const lines = await linesOf(`${'a'.repeat(limit)}\n${'b'.repeat(limit + 1)}\nlast`)
+  it('returns a line at the size limit in full, and only the start of a longer one with the reason', async () => {
+    const lines = await writeAndReadLines(`${'a'.repeat(limit)}\n${'b'.repeat(limit + 1)}\nlast`)
     expect(lines.map(({ text, why }) => [text.length, why])).toEqual([
       [limit, undefined],
       [1_000, `the line is longer than ${limit} bytes`],
@@ -64,8 +64,8 @@ describe('reading a file line by line', () => {
     ])
   })
 
-  it('given bytes that are no text, then that line says why, and the next comes', async () => {
-    const lines = await linesOf(Buffer.concat([Buffer.from('one\n'), Buffer.from([0xff, 0xfe, 0x41, 0x0a]), Buffer.from('two')]))
+  it('flags a line with invalid UTF-8 and continues with the next', async () => {
+    const lines = await writeAndReadLines(Buffer.concat([Buffer.from('one\n'), Buffer.from([0xff, 0xfe, 0x41, 0x0a]), Buffer.from('two')]))
     expect(lines.map(({ text, why }) => [text, why])).toEqual([
       ['one', undefined],
       ['\uFFFD\uFFFDA', 'the line is not valid UTF-8'],
@@ -74,10 +74,10 @@ describe('reading a file line by line', () => {
   })
 })
 
-it('given objects in an array, then each says at which byte it ends: the progress of an import is counted by that', async () => {
+it('reports the end offset of each object in an array, which is used for import progress', async () => {
   writeFileSync(file, '[{"a":"é"},\n {"b":2}]')
   const records = await Array.fromAsync(await readRecords(file, { bytes: 0, lines: 0 }))
-  expect(records.map(({ text, end }) => [text, end])).toEqual([
+  expect(records.map(({ text, end: lineEnding }) => [text, lineEnding])).toEqual([
     ['{"a":"é"}', 11],
     ['{"b":2}', 21],
   ])

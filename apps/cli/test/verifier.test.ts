@@ -5,7 +5,7 @@ import { build, type Rolldown } from 'vite'
 it.each([
   ['verify.mjs', 'apps/cli/verifier.config.ts'],
   ['verify.html', 'apps/console/verifier.config.ts'],
-])('given the source of %s, then the file that auditors get is made of it (else: npm run verifier)', async (name, configFile) => {
+])('keeps %s up to date with its source (to fix, run npm run verifier)', async (name, configFile) => {
   const built = (await build({ configFile, build: { write: false } })) as Rolldown.RolldownOutput
   const [file] = built.output as readonly (Rolldown.OutputChunk | Rolldown.OutputAsset)[]
   expect(await readFile(`libs/audit/${name}`, 'utf8')).toBe(file!.type === 'chunk' ? file!.code : file!.source)

@@ -47,7 +47,7 @@ needing(['sqlite3'], 'the drill of the page on backups', () => {
       const url = await start()
       expect((await open(url, 'before')).status).toBe(202)
       const said = await run(`${await codeOf(page, 'VACUUM INTO')}${await codeOf(page, 'doctor')}`)
-      expect(said).toMatch(/^ok {4}store .*backup\/\S+ opens and can be written; its last position is \d+$/m)
+      expect(said).toMatch(/^ok {4}store .*backup\/\S+ is accessible and writable; its last position is \d+$/m)
       expect(said).toMatch(/^ok {4}signing /m)
       expect((await open(url, 'after')).status).toBe(202)
       program.kill('SIGKILL')

@@ -164,7 +164,7 @@ describe('the signing key', () => {
     chmodSync(own, 0o600)
     expect(await rotate('--key', own, '--remove-old')).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('The old private key is gone.'),
+      stdout: expect.stringContaining('The old private key was deleted.'),
     })
     expect(
       readdirSync(folder)

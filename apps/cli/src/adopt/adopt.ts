@@ -1,41 +1,45 @@
 import { forEachConcurrent } from '#async'
 import { createProgressReporter, type AdvanceProgress } from '../progress.js'
 import { retryRequest } from '../retry.js'
-import { printError, toSingleLine, print, UserError } from '../run-command.js'
+import { printError, toSingleLine, print, UserError, formatCount } from '../run-command.js'
 import { connectToService, type ServiceOptions } from '../service-client.js'
 import { readEnv } from '../settings.js'
 import { createLocalAdopter, createRemoteAdopter, type Adopter, type AdoptionResult, type RoomListResult } from './adopters.js'
 import { readRoomIds } from './read-room-ids.js'
 
-/** The command. Exit code 0 when every room has had a clear answer, be it that the vendor has none of that id; but not of all of them. */
+/**
+ * Runs `room-ledger adopt`. Returns exit code 0 if every room was adopted, already known, or not found at the vendor. Returns 1 if any
+ * room failed or if the vendor has none of the rooms.
+ */
 export const adoptRooms = async (file: string | undefined, options: ServiceOptions & { readonly public?: boolean }): Promise<number> => {
-  if ((file === undefined) === !options.public) {
-    throw new UserError('Name a file of room ids, or say --public: one of the two.')
+  const hasOneSource = (file !== undefined) !== Boolean(options.public)
+  if (!hasOneSource) {
+    throw new UserError('Specify either a file of room IDs or --public, but not both.')
   }
-  const given = file === undefined ? undefined : await readRoomIds(file)
+  const idsFromFile = file === undefined ? undefined : await readRoomIds(file)
   const service = await connectToService(options)
   const adopter = service ? createRemoteAdopter(service) : await createLocalAdopter(readEnv())
-  const inStep = createProgressReporter(process.stderr, 'rooms')
+  const runWithProgress = createProgressReporter(process.stderr, 'rooms')
   try {
-    const roomIds = given ?? (await inStep('Listing', undefined, (advance) => listPublicRooms(adopter, advance)))
-    const { adopted, known, absent, failed, untried } = await inStep('Adopting', roomIds.length, (advance) =>
+    const roomIds = idsFromFile ?? (await runWithProgress('Listing', undefined, (advance) => listPublicRooms(adopter, advance)))
+    const { adopted, known, absent, failed, untried } = await runWithProgress('Adopting', roomIds.length, (advance) =>
       adoptAllRooms(adopter, roomIds, advance),
     )
     for (const roomId of absent) {
-      printError(`absent: ${toSingleLine(roomId)}`)
+      printError(`not found: ${toSingleLine(roomId)}`)
     }
     for (const { roomId, reason } of failed) {
       printError(`failed: ${toSingleLine(roomId)}: ${toSingleLine(reason)}`)
     }
     print(
-      `${roomIds.length} rooms: ${adopted} adopted, ${known} known before, ${absent.length} absent at the vendor, ${failed.length} failed.\n`,
+      `${formatCount(roomIds.length, 'room')}: ${adopted} adopted, ${known} already known, ${absent.length} not found at the vendor, ${failed.length} failed.\n`,
     )
     if (untried > 0) {
-      print(`Stopped: ${untried} not tried. What is adopted stays so; fix the cause and run the same command again.\n`)
+      print(`Stopped: ${untried} not attempted. Adopted rooms stay in the ledger. Fix the cause and run the same command again.\n`)
     }
     if (absent.length > 0 && absent.length === roomIds.length) {
       printError(
-        `The vendor has none of these rooms. Check that ${file ?? 'the list'} holds room ids, and that they are of this application.`,
+        `The vendor has none of these rooms. Check that ${file ?? 'the list'} contains room IDs and that they belong to this application.`,
       )
       return 1
     }
@@ -45,29 +49,30 @@ export const adoptRooms = async (file: string | undefined, options: ServiceOptio
   }
 }
 
-const tries = 4
-const atOnce = 8
-/** Gives up after this many rooms in a row without a clear answer: the vendor is down, and the rest would only fail slowly. */
-const maxUnclear = 8
+const maxAttempts = 4
+const concurrency = 8
+/** After this many consecutive transient failures, the vendor is assumed to be down, and the remaining rooms would only fail slowly. */
+const maxConsecutiveFailures = 8
 
-const retryAfter = (answer: AdoptionResult | RoomListResult): number | undefined =>
-  'reason' in answer && answer.outcome === 'unclear' ? (answer.retryAfterMs ?? 0) : undefined
+const getRetryDelay = (result: AdoptionResult | RoomListResult): number | undefined =>
+  'reason' in result && result.outcome === 'transient' ? (result.retryAfterMs ?? 0) : undefined
 
-/** Adopts room by room, several at a time. `untried`: the rooms that are left when it gives up. */
+/** Adopts the rooms concurrently. If it stops early, `untried` is the number of rooms that were not attempted. */
 export const adoptAllRooms = async (adopter: Adopter, roomIds: readonly string[], advance: AdvanceProgress) => {
   const counts = { adopted: 0, known: 0, untried: 0 }
   const absent: string[] = []
   const failed: { roomId: string; reason: string }[] = []
-  let unclear = 0
-  let isHopeless = false
+  let consecutiveFailures = 0
+  let shouldStop = false
 
-  const adopt = async (roomId: string): Promise<void> => {
-    if (isHopeless) {
-      return void (counts.untried += 1)
+  const adoptRoom = async (roomId: string): Promise<void> => {
+    if (shouldStop) {
+      counts.untried += 1
+      return
     }
-    const result = await retryRequest(() => adopter.adopt(roomId), retryAfter, tries)
-    unclear = result.outcome === 'unclear' ? unclear + 1 : 0
-    isHopeless ||= result.outcome === 'hopeless' || unclear >= maxUnclear
+    const result = await retryRequest(() => adopter.adopt(roomId), getRetryDelay, maxAttempts)
+    consecutiveFailures = result.outcome === 'transient' ? consecutiveFailures + 1 : 0
+    shouldStop ||= result.outcome === 'fatal' || consecutiveFailures >= maxConsecutiveFailures
     if ('reason' in result) {
       failed.push({ roomId, reason: result.reason })
     } else if (result.outcome === 'absent') {
@@ -77,30 +82,31 @@ export const adoptAllRooms = async (adopter: Adopter, roomIds: readonly string[]
     }
     advance()
   }
-  await forEachConcurrent(roomIds, adopt, atOnce)
+  await forEachConcurrent(roomIds, adoptRoom, concurrency)
   return { ...counts, absent, failed }
 }
 
 /**
- * The ids of the vendor's public rooms, each once. The vendor counts places in a list that moves: a room can be missed.
- * @throws Refused when a page cannot be read
+ * Lists the distinct IDs of the vendor's public rooms. The vendor pages by offset through a list that can change, so a room may be
+ * missed.
+ * @throws UserError if a page cannot be read
  */
 export const listPublicRooms = async (adopter: Adopter, advance: AdvanceProgress): Promise<readonly string[]> => {
   const ids = new Set<string>()
-  const asked = new Set<string>()
-  let next = ''
+  const visitedCursors = new Set<string>()
+  let cursor = ''
   do {
-    asked.add(next)
-    const page = await retryRequest(() => adopter.list(next), retryAfter, tries)
+    visitedCursors.add(cursor)
+    const page = await retryRequest(() => adopter.list(cursor), getRetryDelay, maxAttempts)
     if ('reason' in page) {
-      throw new UserError(`The list of public rooms cannot be read: ${page.reason}`)
+      throw new UserError(`Cannot list the public rooms: ${page.reason}`)
     }
     advance(page.roomIds.filter((id) => !ids.has(id)).length)
     for (const id of page.roomIds) {
       ids.add(id)
     }
-    next = page.next
-    // A list that leads back to its beginning would never end.
-  } while (next !== '' && !asked.has(next))
+    cursor = page.next
+    // Stop if a cursor repeats, or the loop would never end.
+  } while (cursor !== '' && !visitedCursors.has(cursor))
   return [...ids]
 }

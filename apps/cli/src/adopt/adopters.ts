@@ -7,47 +7,59 @@ import { UserError } from '../run-command.js'
 import type { ServiceFailure, ServiceClient } from '../service-client.js'
 import { openLocalLedger } from '../stores.js'
 
-/** `unclear`: another attempt may bring an answer; `hopeless`: no room will have one. */
-interface Failed {
-  readonly outcome: 'failed' | 'unclear' | 'hopeless'
+/** `failed` affects only this room. `transient` may succeed on a retry. `fatal` means that every other room would fail too. */
+interface AdoptionFailure {
+  readonly outcome: 'failed' | 'transient' | 'fatal'
   readonly reason: string
   readonly retryAfterMs?: number | undefined
 }
 
-export type AdoptionResult = { readonly outcome: 'adopted' | 'known' | 'absent' } | Failed
+export type AdoptionResult = { readonly outcome: 'adopted' | 'known' | 'absent' } | AdoptionFailure
 
-export type RoomListResult = { readonly roomIds: readonly string[]; readonly next: string } | Failed
+export type RoomListResult = { readonly roomIds: readonly string[]; readonly next: string } | AdoptionFailure
 
 export interface Adopter {
   adopt(roomId: string): Promise<AdoptionResult>
-  /** @param next empty for the first page, and after the last */
+  /**
+   * Lists one page of the vendor's public rooms.
+   * @param next an empty string for the first page. The last page also returns an empty string.
+   */
   list(next: string): Promise<RoomListResult>
   close(): Promise<void>
 }
 
-/** Adopts rooms into the ledger that the settings name. @throws Refused, SettingsError */
+/**
+ * Creates an adopter that opens the configured ledger in this process.
+ * @throws UserError, SettingsError
+ */
 export const createLocalAdopter = async (env: Environment): Promise<Adopter> => {
   if (!env['LIVE_BASE_URL']) {
     throw new UserError(
-      'LIVE_BASE_URL is not set: name the vendor. The sandbox of `npm start` is known to the service alone: let that do it, with\n' +
+      'LIVE_BASE_URL is not set. To adopt rooms from the sandbox of `npm start`, go through the running service by adding:\n' +
         `  --service http://127.0.0.1:${env['PORT'] || 3000} --key-file ${join(env['DATA_DIR'] || 'data', 'sandbox-api-key')}`,
     )
   }
   const settings = loadSettings(env)
-  const { store, ledger, now } = await openLocalLedger(settings, 'can adopt them: name it with --service URL and --key-file FILE.')
+  const { store, ledger, now } = await openLocalLedger(
+    settings,
+    'To adopt rooms through the running service, add --service URL and --key-file FILE.',
+  )
   const live = createLiveEngine(settings.live)
-  const parts = { live, now, ledger, roomMutex: new KeyedMutex() }
+  const deps = { live, now, ledger, roomMutex: new KeyedMutex() }
   return {
     adopt: async (roomId) => {
-      const result = await reconcileRoom(parts, roomId)
+      const result = await reconcileRoom(deps, roomId)
       if (result.outcome !== 'checked') {
-        return failedHere(result.failure)
+        return fromVendorFailure(result.failure)
       }
-      return { outcome: !result.exists ? 'absent' : result.adopted ? 'adopted' : 'known' }
+      if (!result.exists) {
+        return { outcome: 'absent' }
+      }
+      return { outcome: result.adopted ? 'adopted' : 'known' }
     },
     list: async (next) => {
       const page = await live.getRoomList({ next, count: 20 })
-      return page.outcome === 'ok' ? { roomIds: page.rooms.map(({ roomId }) => roomId), next: page.next } : failedHere(page)
+      return page.outcome === 'ok' ? { roomIds: page.rooms.map(({ roomId }) => roomId), next: page.next } : fromVendorFailure(page)
     },
     close: async () => {
       await live.close()
@@ -56,44 +68,54 @@ export const createLocalAdopter = async (env: Environment): Promise<Adopter> => 
   }
 }
 
-const failedHere = (failure: VendorFailure): Failed => {
+const fromVendorFailure = (failure: VendorFailure): AdoptionFailure => {
   const { errorCode, errorInfo = '' } = failure.vendor ?? {}
   const cause = 'cause' in failure ? ` (${failure.cause})` : ''
   const retryAfterMs = 'retryAfterMs' in failure ? failure.retryAfterMs : undefined
   if (!errorCode) {
-    return { outcome: 'unclear', reason: `the vendor gave no clear answer${cause}`, retryAfterMs }
+    return { outcome: 'transient', reason: `no usable response from the vendor${cause}`, retryAfterMs }
   }
   const { type } = problemForVendorCode(errorCode)
-  const outcome = type === 'vendor-configuration' ? 'hopeless' : failure.outcome === 'refused' ? 'failed' : 'unclear'
-  return { outcome, reason: `the vendor says ${errorCode} ${errorInfo}` }
+  const reason = `the vendor returned error ${errorCode} ${errorInfo}`
+  if (type === 'vendor-configuration') {
+    return { outcome: 'fatal', reason }
+  }
+  return { outcome: failure.outcome === 'refused' ? 'failed' : 'transient', reason }
 }
 
-/** Milliseconds of one call: the service itself waits for the vendor, and for its turn. */
+/** The timeout is long because the service itself has to wait for its rate limiter and for the vendor. */
 const timeoutMs = 120_000
 
+/** Creates an adopter that asks a running service to adopt the rooms. */
 export const createRemoteAdopter = ({ call }: ServiceClient): Adopter => ({
   adopt: async (roomId) => {
     const request = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) }
-    const answer = await call(`/v1/rooms/${encodeURIComponent(roomId)}/reconcile`, request)
-    if (!(answer instanceof Response)) {
-      return answer.status === 404 ? { outcome: 'absent' } : failedThere(answer)
+    const response = await call(`/v1/rooms/${encodeURIComponent(roomId)}/reconcile`, request)
+    if (!(response instanceof Response)) {
+      return response.status === 404 ? { outcome: 'absent' } : fromServiceFailure(response)
     }
-    const { reconciliation } = (await answer.json()) as { reconciliation: { outcome: string; exists: boolean } }
-    return { outcome: !reconciliation.exists ? 'absent' : reconciliation.outcome === 'adopted' ? 'adopted' : 'known' }
+    const { reconciliation } = (await response.json()) as { reconciliation: { outcome: string; exists: boolean } }
+    if (!reconciliation.exists) {
+      return { outcome: 'absent' }
+    }
+    return { outcome: reconciliation.outcome === 'adopted' ? 'adopted' : 'known' }
   },
   list: async (next) => {
     const query = next === '' ? '' : `?cursor=${encodeURIComponent(next)}`
-    const answer = await call(`/v1/vendor/rooms${query}`, { signal: AbortSignal.timeout(timeoutMs) })
-    if (!(answer instanceof Response)) {
-      return failedThere(answer)
+    const response = await call(`/v1/vendor/rooms${query}`, { signal: AbortSignal.timeout(timeoutMs) })
+    if (!(response instanceof Response)) {
+      return fromServiceFailure(response)
     }
-    const { items, nextCursor } = (await answer.json()) as { items: { roomId: string }[]; nextCursor: string | null }
+    const { items, nextCursor } = (await response.json()) as { items: { roomId: string }[]; nextCursor: string | null }
     return { roomIds: items.map(({ roomId }) => roomId), next: nextCursor ?? '' }
   },
   close: async () => undefined,
 })
 
-const failedThere = ({ status, type, why, retryAfterMs }: ServiceFailure): Failed => {
-  const isHopeless = type === '/problems/vendor-configuration' || status === 401 || status === 403
-  return { outcome: isHopeless ? 'hopeless' : retryAfterMs === undefined ? 'failed' : 'unclear', reason: why, retryAfterMs }
+const fromServiceFailure = ({ status, type, message: reason, retryAfterMs }: ServiceFailure): AdoptionFailure => {
+  const isFatal = type === '/problems/vendor-configuration' || status === 401 || status === 403
+  if (isFatal) {
+    return { outcome: 'fatal', reason, retryAfterMs }
+  }
+  return { outcome: retryAfterMs === undefined ? 'failed' : 'transient', reason, retryAfterMs }
 }

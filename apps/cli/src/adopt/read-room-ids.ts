@@ -4,57 +4,63 @@ import { byteLength, vendorLimits } from '#live-engine'
 import { readTextChunks } from '../import/read-text.js'
 import { printError, getErrorCode, UserError } from '../run-command.js'
 
-const maxShown = 20
+const maxReportedErrors = 20
 
 /**
- * Reads room ids, one a line or in the first column of a table; blank lines and lines that begin with `#` are skipped, and duplicates
- * count once.
- * @throws Refused naming the lines that hold no room id
+ * Reads the distinct room IDs from a file that has one per line, or from the first column of a table. Blank lines and lines that start
+ * with `#` are skipped.
+ * @throws UserError that lists the lines without a valid room ID
  */
 export const readRoomIds = async (file: string): Promise<readonly string[]> => {
   const ids = new Set<string>()
-  const bad: string[] = []
-  for (const { line, id } of withoutTitle(cellsIn(await textIn(file)))) {
-    const flaw = checkRoomId(id)
-    if (flaw === undefined) {
+  const errors: string[] = []
+  for (const { line, id } of skipHeader(readFirstColumn(await readUtf8File(file)))) {
+    const problem = checkRoomId(id)
+    if (problem === undefined) {
       ids.add(id)
     } else {
-      bad.push(`  line ${line}: ${shown(id)} ${flaw}`)
+      errors.push(`  line ${line}: ${quoteId(id)} ${problem}`)
     }
   }
-  if (bad.length === 0 && ids.size === 0) {
-    throw new UserError(`${file} holds no room id.`)
+  if (errors.length === 0 && ids.size === 0) {
+    throw new UserError(`${file} contains no room IDs.`)
   }
-  if (bad.length === 0) {
+  if (errors.length === 0) {
     return [...ids]
   }
-  const more = bad.length > maxShown ? [`  and ${bad.length - maxShown} more`] : []
-  throw new UserError([`${file}: not every line holds a room id, so nothing was begun.`, ...bad.slice(0, maxShown), ...more].join('\n'))
+  const overflowNote = errors.length > maxReportedErrors ? [`  and ${errors.length - maxReportedErrors} more`] : []
+  throw new UserError(
+    [`${file} contains invalid room IDs, so nothing was adopted:`, ...errors.slice(0, maxReportedErrors), ...overflowNote].join('\n'),
+  )
 }
 
 interface Cell {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number
   readonly id: string
 }
 
-/** The first cell of each row; of a file that is no table, its lines. */
-const cellsIn = (text: string): readonly Cell[] => {
+/** Returns the first cell of each row, or the whole lines if the file is not a table. */
+const readFirstColumn = (text: string): readonly Cell[] => {
   const lines = text.split(/\r\n|[\r\n\u0085]/)
-  const table = [',', ';', '\t', '|'].map((delimiter) => rowsIn(lines.join('\n'), delimiter)).find((rows) => rows)
+  const table = [',', ';', '\t', '|'].map((delimiter) => parseTable(lines.join('\n'), delimiter)).find((rows) => rows)
   if (table) {
-    printError('The file is read as a table: room ids are in its first column.')
+    printError('Reading the file as a table with room IDs in the first column.')
   }
   return table ?? lines.map((line, index) => ({ line: index + 1, id: line.trim() })).filter(({ id }) => id !== '' && !id.startsWith('#'))
 }
 
-/** Undefined where it is no table with this delimiter: its rows are not of one width, or it is one line or column without quotes. */
-const rowsIn = (text: string, delimiter: string): readonly Cell[] | undefined => {
+/**
+ * Parses the text as a table with this delimiter. Returns undefined if the rows differ in width, if there are several columns but only
+ * one row, or if there is one column without quotes.
+ */
+const parseTable = (text: string, delimiter: string): readonly Cell[] | undefined => {
   try {
     const options = { delimiter, info: true, skip_empty_lines: true, trim: true, comment: '#', comment_no_infix: true }
     const rows = parse(text, options) as unknown as { info: { lines: number }; record: string[] }[]
     const width = rows[0]?.record.length ?? 0
-    if (width < 2 ? !/^\s*"/m.test(text) : rows.length < 2) {
+    const isTable = width < 2 ? /^\s*"/m.test(text) : rows.length >= 2
+    if (!isTable) {
       return undefined
     }
     return rows.map(({ info, record }) => ({ line: info.lines, id: decodeCsvCell(record[0]!).trim() })).filter(({ id }) => id !== '')
@@ -63,33 +69,33 @@ const rowsIn = (text: string, delimiter: string): readonly Cell[] | undefined =>
   }
 }
 
-/** The title of a column is no room; it is named, since nothing else shows that a room is not called so. */
-const withoutTitle = (cells: readonly Cell[]): readonly Cell[] => {
+/** Drops the first cell if it looks like a column header. The user is told, because a room could really have that ID. */
+const skipHeader = (cells: readonly Cell[]): readonly Cell[] => {
   const [first, ...others] = cells
   if (!first || others.length === 0 || !/^(live)?[ _-]?(room|房间)?[ _-]?(id|号)$|^rooms?$/i.test(first.id)) {
     return cells
   }
-  printError(`Line ${first.line}, ${shown(first.id)}, is taken for the title of the column.`)
+  printError(`Skipping line ${first.line} (${quoteId(first.id)}), which looks like a column header.`)
   return others
 }
 
-const textIn = async (file: string): Promise<string> => {
+const readUtf8File = async (file: string): Promise<string> => {
   try {
-    // A byte order mark in front is not part of the text; bytes that are not UTF-8 would name other rooms.
+    // The decoder strips a byte order mark. Invalid UTF-8 is an error, because replacement characters would change the IDs.
     return new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(await Array.fromAsync(readTextChunks(file))))
   } catch (error) {
     const code = getErrorCode(error)
-    const why = code === 'ERR_ENCODING_INVALID_ENCODED_DATA' ? 'it is no text in UTF-8' : code
-    throw new UserError(`${file} cannot be read (${why})`, { cause: error })
+    const reason = code === 'ERR_ENCODING_INVALID_ENCODED_DATA' ? 'it is not valid UTF-8' : code
+    throw new UserError(`${file} cannot be read (${reason})`, { cause: error })
   }
 }
 
 const checkRoomId = (id: string): string | undefined => {
   if (/\p{Cc}/u.test(id)) {
-    return 'holds control characters'
+    return 'contains control characters'
   }
   const bytes = byteLength(id)
-  return bytes > vendorLimits.roomIdBytes ? `has ${bytes} bytes; the vendor allows ${vendorLimits.roomIdBytes}` : undefined
+  return bytes > vendorLimits.roomIdBytes ? `has ${bytes} bytes, but the vendor allows at most ${vendorLimits.roomIdBytes}` : undefined
 }
 
-const shown = (id: string): string => JSON.stringify(id.length > 60 ? `${id.slice(0, 60)}…` : id)
+const quoteId = (id: string): string => JSON.stringify(id.length > 60 ? `${id.slice(0, 60)}…` : id)

@@ -26,11 +26,14 @@ interface ConnectOptions {
   readonly yes?: boolean
   /** Turns on the vendor's switch that allows a gift when its before-hook fails. */
   readonly nonBlocking?: boolean
-  /** Seconds. */
+  /** How many seconds to wait for the first callback. */
   readonly wait: string
 }
 
-/** The command: has the vendor send its callbacks to the service at `url`. Exit code 0 when they can arrive there, else 1. */
+/**
+ * Runs `room-ledger connect`, which configures the vendor to send callbacks to the service at `url`. Returns exit code 0 if a test
+ * callback reaches the service, and 1 otherwise.
+ */
 export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlocking = false, wait }: ConnectOptions): Promise<number> => {
   const publicUrl = parseUrlOption(['--url', url])
   if (!/^\d{1,6}$/.test(wait)) {
@@ -44,53 +47,55 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
   }
   const vendor = createLiveEngine(live)
   try {
-    const found = await vendor.getCallbackConfig()
-    if (found.outcome !== 'ok') {
-      throw new UserError(messageOf(found, live))
+    const current = await vendor.getCallbackConfig()
+    if (current.outcome !== 'ok') {
+      throw new UserError(describeFailure(current, live))
     }
-    const { config } = found
-    const wanted = {
+    const { config } = current
+    const desired = {
       url: buildCallbackUrl(publicUrl, live.callbackPathSecret),
-      // Commands that others have chosen do no harm here.
+      // Keep the commands that are already enabled, because extra callbacks are harmless.
       commands: [
         ...new Set([...config.commands, ...findMissingCommands(config.commands, live), ...(nonBlocking ? [nonBlockingSwitch] : [])]),
       ],
       token: live.callbackTokens[0] ?? config.token,
     }
-    const isForeign = findCallbackConfigProblems(config, { ...live, publicUrl }).includes('other-address')
-    print(describe(config, wanted, live.callbackTokens))
-    if (isForeign) {
-      print(`\n${takenFrom(config.url!, live.callbackForwardUrls)}\n`)
+    const replacesOtherBackend = findCallbackConfigProblems(config, { ...live, publicUrl }).includes('other-address')
+    print(formatChanges(config, desired, live.callbackTokens))
+    if (replacesOtherBackend) {
+      print(`\n${describeTakeover(config.url!, live.callbackForwardUrls)}\n`)
     }
-    const takeoverWarnings = isForeign ? checkHookTakeover(config.commands, live.callbackForwardUrls) : []
-    for (const finding of [...takeoverWarnings, ...checkBeforeHooks(wanted.commands, live.callbackForwardUrls)]) {
+    const takeoverWarnings = replacesOtherBackend ? checkHookTakeover(config.commands, live.callbackForwardUrls) : []
+    for (const finding of [...takeoverWarnings, ...checkBeforeHooks(desired.commands, live.callbackForwardUrls)]) {
       print(`\n${formatFinding(finding)}`)
     }
-    const test = await sendTestCallback(publicUrl, live)
-    print(`\n${formatFinding(test)}`)
-    const isSame = hasUrlAndCommands(config, wanted) && hasSameToken(config, wanted)
-    if (isSame) {
+    const testResult = await sendTestCallback(publicUrl, live)
+    print(`\n${formatFinding(testResult)}`)
+    const isUpToDate = hasUrlAndCommands(config, desired) && hasSameToken(config, desired)
+    if (isUpToDate) {
       print('Nothing to change at the vendor.\n')
     } else if (!dryRun) {
-      if (isForeign && test.verdict === 'fix') {
+      if (replacesOtherBackend && testResult.verdict === 'fix') {
         throw new UserError(
-          'Nothing was changed. The test failed, so this ledger would get no callbacks, and the other address would lose them.',
+          'Nothing was changed. The test callback failed, so neither this ledger nor the current backend would receive callbacks after the change.',
         )
       }
-      if (!yes && !(await isConfirmed())) {
+      if (!yes && !(await askForConfirmation())) {
         throw new UserError('Nothing was changed.')
       }
-      const failed = await updateCallbackConfig(vendor, config, wanted)
-      if (failed) {
-        throw new UserError(`${messageOf(failed.failure, live)}\n${failed.isUndone ? 'Nothing was changed.' : halfDone}`)
+      const updateError = await updateCallbackConfig(vendor, config, desired)
+      if (updateError) {
+        throw new UserError(
+          `${describeFailure(updateError.failure, live)}\n${updateError.isUndone ? 'Nothing was changed.' : partialUpdateMessage}`,
+        )
       }
-      print('Changed at the vendor. A new address takes effect after about two minutes.\n')
+      print('Updated the vendor configuration. A new URL takes effect after about two minutes.\n')
     }
-    if (test.verdict === 'fix') {
+    if (testResult.verdict === 'fix') {
       return 1
     }
     if (!dryRun) {
-      print(formatFinding(await waitForVendorCallback(publicUrl, Number(wait) * 1000, isSame)))
+      print(formatFinding(await waitForVendorCallback(publicUrl, Number(wait) * 1000, isUpToDate)))
     }
     return 0
   } finally {
@@ -98,59 +103,64 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
   }
 }
 
-/** The check of the vendor ignores credentials and the store. @throws SettingsError */
+/**
+ * Reads the vendor settings. Problems with other settings, such as API keys and the store, are ignored.
+ * @throws SettingsError
+ */
 const readVendorSettings = (): Settings['live'] => {
   const { settings, problems } = readSettings(readEnv())
-  const concerned = problems.filter(({ variable }) => variable.startsWith('LIVE_'))
-  if (concerned.length > 0) {
-    throw new SettingsError(concerned)
+  const vendorProblems = problems.filter(({ variable }) => variable.startsWith('LIVE_'))
+  if (vendorProblems.length > 0) {
+    throw new SettingsError(vendorProblems)
   }
   return settings.live
 }
 
-const halfDone = 'The vendor may have a part of the changes, and callbacks may be refused: run the same command again.'
+const partialUpdateMessage = 'The configuration may be only partly updated, so callbacks may be rejected. Run the same command again.'
 
-/** The vendor's error message, without the tokens that were sent. */
-const messageOf = (failure: VendorFailure, live: Settings['live']): string => {
+/** Describes a vendor failure, with the callback tokens redacted. */
+const describeFailure = (failure: VendorFailure, live: Settings['live']): string => {
   const { errorCode, errorInfo } = failure.vendor ?? {}
-  const says = explainVendorFailure(failure, live) ?? `the vendor refuses: ${errorCode} ${errorInfo}`
-  return live.callbackTokens.reduce((text, token) => text.replaceAll(token, '[hidden]'), says)
+  const message = explainVendorFailure(failure, live) ?? `The vendor rejected the request: ${errorCode} ${errorInfo}`
+  return live.callbackTokens.reduce((text, token) => text.replaceAll(token, '[hidden]'), message)
 }
 
-/** Compares the present configuration with the new one. Tokens are named, never shown. */
-const describe = (config: CallbackConfig, wanted: CallbackConfig, tokens: readonly string[]): string => {
+/** Formats the current configuration and the planned changes. Tokens appear by name, never by value. */
+const formatChanges = (config: CallbackConfig, desired: CallbackConfig, tokens: readonly string[]): string => {
   const tokenName = ({ token }: CallbackConfig): string => {
     if (token === undefined) {
       return 'none'
     }
     return tokens.includes(token)
       ? `LIVE_CALLBACK_TOKEN${tokens.length > 1 ? ` (${tokens.indexOf(token) + 1} of ${tokens.length})` : ''}`
-      : 'another'
+      : 'a different token'
   }
-  const added = wanted.commands.filter((command) => !config.commands.includes(command))
-  const rows: readonly (readonly [what: string, now: string, change: string | false])[] = [
+  const added = desired.commands.filter((command) => !config.commands.includes(command))
+  const rows: readonly (readonly [label: string, currentValue: string, change: string | false])[] = [
     [
-      'address',
+      'url',
       config.url === undefined ? 'none' : redactCallbackUrl(config.url),
-      config.url !== wanted.url && redactCallbackUrl(wanted.url!),
+      config.url !== desired.url && redactCallbackUrl(desired.url!),
     ],
     ['commands', config.commands.join(', ') || 'none', added.length > 0 && `add ${added.join(', ')}`],
-    ['token', tokenName(config), config.token !== wanted.token && tokenName(wanted)],
+    ['token', tokenName(config), config.token !== desired.token && tokenName(desired)],
   ]
   return rows
-    .map(([what, now, change]) => `${what.padEnd(10)}${now}\n${change === false ? '' : `${'  ->'.padEnd(10)}${change}\n`}`)
+    .map(
+      ([label, currentValue, change]) => `${label.padEnd(10)}${currentValue}\n${change === false ? '' : `${'  ->'.padEnd(10)}${change}\n`}`,
+    )
     .join('')
 }
 
-const takenFrom = (url: string, forwardUrls: readonly string[]): string =>
+const describeTakeover = (url: string, forwardUrls: readonly string[]): string =>
   forwardUrls.includes(url)
-    ? `An application has one address. The ledger passes callbacks on to ${redactCallbackUrl(url)} (LIVE_CALLBACK_FORWARD_URL).`
-    : `An application has one address: ${redactCallbackUrl(url)} will get no callbacks any more.
-If a backend there needs them, set LIVE_CALLBACK_FORWARD_URL to its address, and the ledger will forward them: docs/how-to/keep-your-own-backend.md`
+    ? `An application has only one callback URL. The ledger will forward callbacks to ${redactCallbackUrl(url)} (LIVE_CALLBACK_FORWARD_URL).`
+    : `An application has only one callback URL, so ${redactCallbackUrl(url)} will no longer receive callbacks.
+If that backend needs them, set LIVE_CALLBACK_FORWARD_URL to its URL, and the ledger will forward them. See docs/how-to/keep-your-own-backend.md`
 
-/** An end of the input is no consent. */
-const isConfirmed = async (): Promise<boolean> => {
-  print('Change this at the vendor? [y/N] ')
+/** Asks the user to confirm. End of input counts as "no". */
+const askForConfirmation = async (): Promise<boolean> => {
+  print('Apply these changes at the vendor? [y/N] ')
   for await (const line of createInterface({ input: process.stdin })) {
     return /^y(es)?$/i.test(line.trim())
   }

@@ -5,60 +5,65 @@ import { getErrorCode } from '../run-command.js'
 import { sendJsonRequest } from '../service-client.js'
 
 const timeoutMs = 5_000
-const page = 'docs/how-to/find-a-missing-callback.md'
+const helpPage = 'docs/how-to/find-a-missing-callback.md'
 
-/** The service's answer to a test, or a problem. Any other answer comes from another program in its place. */
-interface Said {
+/** The service's response to a test callback, or a problem document. Any other body comes from another program, such as a proxy. */
+interface TestResponseBody {
   readonly ReceivedFrom?: string
   readonly type?: string
   readonly detail?: string
 }
 
 /**
- * Sends a callback of ours the way that the vendor's take, signed as theirs are, and finds out what became of it. It adds nothing to the
- * ledger.
- * @param publicUrl of the service, without a slash at the end
+ * Sends a test callback to the URL that the vendor uses, signed the same way, and reports whether it arrived. The service records
+ * nothing for it.
+ * @param publicUrl the service's URL, without a trailing slash
  */
 export const sendTestCallback = async (publicUrl: string, live: Settings['live']): Promise<DoctorFinding> => {
   const { sdkAppId, callbackTokens, callbackPathSecret } = live
   const signing = { token: callbackTokens[0], requestTime: Math.floor(Date.now() / 1000) }
-  const broken = (says: string): DoctorFinding => fixFinding('test', `a callback to ${publicUrl} does not arrive: ${says}. See ${page}`)
+  const failure = (message: string): DoctorFinding =>
+    fixFinding('test', `the test callback to ${publicUrl} failed: ${message}. See ${helpPage}`)
   try {
-    const address = addCallbackQuery(buildCallbackUrl(publicUrl, callbackPathSecret), {
+    const url = addCallbackQuery(buildCallbackUrl(publicUrl, callbackPathSecret), {
       sdkAppId,
       command: testCallbackCommand,
       ...signing,
     })
     const body = JSON.stringify({ CallbackCommand: testCallbackCommand })
-    const answer = await sendJsonRequest(address, undefined, {
+    const response = await sendJsonRequest(url, undefined, {
       method: 'POST',
       body,
       redirect: 'manual',
       signal: AbortSignal.timeout(timeoutMs),
     })
-    const { ReceivedFrom: client, type = '', detail = '' } = (await answer.json().catch(() => ({}))) as Said
-    if (answer.ok && client !== undefined) {
-      return okFinding('test', `a callback to ${publicUrl} arrives; the service sees it come from ${client}`)
+    const { ReceivedFrom: clientIp, type = '', detail = '' } = (await response.json().catch(() => ({}))) as TestResponseBody
+    if (response.ok && clientIp !== undefined) {
+      return okFinding('test', `the test callback to ${publicUrl} arrived; the service saw the client IP ${clientIp}`)
     }
     if (/from this address/.test(detail)) {
       return noteFinding(
         'test',
-        `${publicUrl} answers, but refuses callbacks from this machine: LIVE_CALLBACK_ALLOWED_IPS must name the vendor's addresses. GET /v1/callbacks shows whether it does`,
+        `${publicUrl} is reachable, but rejects callbacks from this machine. LIVE_CALLBACK_ALLOWED_IPS must list the vendor's IP addresses: check GET /v1/callbacks for rejected callbacks`,
       )
     }
     if (type.startsWith('/problems/')) {
-      return broken(`the service refuses it (HTTP ${answer.status}): ${detail.replace(/\.$/, '')}`)
+      return failure(`the service rejected it (HTTP ${response.status}): ${detail.replace(/\.$/, '')}`)
     }
-    const moved = answer.headers.get('location')
-    if (moved !== null) {
-      return broken(`HTTP ${answer.status} redirects to ${moved}, which the vendor treats as a failure: connect with that address`)
+    const redirectUrl = response.headers.get('location')
+    if (redirectUrl !== null) {
+      return failure(`HTTP ${response.status} redirects to ${redirectUrl}, which the vendor treats as a failure: run connect with that URL`)
     }
-    return broken(`HTTP ${answer.status} does not come from the service: check the proxy, its target and its paths`)
+    return failure(`HTTP ${response.status} did not come from the service: check the upstream and the paths of your proxy`)
   } catch (error) {
     const reason = getErrorCode(error)
     if (/CERT|SSL|TLS|SIGNATURE|EPROTO/.test(reason)) {
-      return broken(`TLS fails (${reason}): the certificate must be valid for the host, from a public authority, and served with its chain`)
+      return failure(
+        `TLS error (${reason}): the certificate must be valid for the host, issued by a public CA, and served with its full chain`,
+      )
     }
-    return broken(`there is no connection (${reason}): check the name, the port, firewalls, and that proxy and service run`)
+    return failure(
+      `cannot connect (${reason}): check the host name, the port, and any firewalls, and that the proxy and the service are running`,
+    )
   }
 }

@@ -1,37 +1,39 @@
 import type { CallbackConfig, LiveEngine, VendorFailure, VendorResult } from '#live-engine'
 
 /**
- * Changes what the vendor does with callbacks, wholly or not at all. The token goes first: callbacks to a new address that are signed
- * with another token would all be refused.
- * @returns undefined when the configuration is as wanted. `isUndone`: it is as it was before; false: it may not be
+ * Updates the vendor's callback configuration, and tries to roll back if a step fails. The token is set first, because the new URL
+ * would reject every callback that is signed with the old token.
+ * @returns undefined on success. On failure, `isUndone` is true if the previous configuration is known to be in place.
  */
 export const updateCallbackConfig = async (
   vendor: Pick<LiveEngine, 'getCallbackConfig' | 'setCallback' | 'setCallbackToken'>,
-  before: CallbackConfig,
-  wanted: CallbackConfig & { readonly url: string },
+  previous: CallbackConfig,
+  desired: CallbackConfig & { readonly url: string },
 ): Promise<{ readonly failure: VendorFailure; readonly isUndone: boolean } | undefined> => {
-  const signed = hasSameToken(before, wanted) ? undefined : await vendor.setCallbackToken(wanted.token)
-  const failure =
-    failureOf(signed) ?? failureOf(hasUrlAndCommands(before, wanted) ? undefined : await vendor.setCallback(wanted, !before.url))
+  const tokenResult = hasSameToken(previous, desired) ? undefined : await vendor.setCallbackToken(desired.token)
+  let failure = toFailure(tokenResult)
+  if (!failure && !hasUrlAndCommands(previous, desired)) {
+    failure = toFailure(await vendor.setCallback(desired, !previous.url))
+  }
   if (!failure) {
     return undefined
   }
-  // The answer may be lost and the change made.
-  const found = await vendor.getCallbackConfig()
-  if (found.outcome !== 'ok') {
+  // The change may have taken effect even though its response was lost.
+  const current = await vendor.getCallbackConfig()
+  if (current.outcome !== 'ok') {
     return { failure, isUndone: false }
   }
-  if (hasSameToken(found.config, wanted) && hasUrlAndCommands(found.config, wanted)) {
+  if (hasSameToken(current.config, desired) && hasUrlAndCommands(current.config, desired)) {
     return undefined
   }
-  const undone = hasSameToken(found.config, before) ? undefined : await vendor.setCallbackToken(before.token)
-  return { failure, isUndone: !failureOf(undone) }
+  const rollbackResult = hasSameToken(current.config, previous) ? undefined : await vendor.setCallbackToken(previous.token)
+  return { failure, isUndone: !toFailure(rollbackResult) }
 }
 
-export const hasSameToken = (config: CallbackConfig, wanted: CallbackConfig): boolean => config.token === wanted.token
+export const hasSameToken = (config: CallbackConfig, desired: CallbackConfig): boolean => config.token === desired.token
 
-/** Commands included. */
-export const hasUrlAndCommands = (config: CallbackConfig, wanted: CallbackConfig): boolean =>
-  config.url === wanted.url && wanted.commands.every((command) => config.commands.includes(command))
+/** Returns true if the configuration has the desired URL and includes all desired commands. */
+export const hasUrlAndCommands = (config: CallbackConfig, desired: CallbackConfig): boolean =>
+  config.url === desired.url && desired.commands.every((command) => config.commands.includes(command))
 
-const failureOf = (result: VendorResult | undefined): VendorFailure | undefined => (result?.outcome === 'ok' ? undefined : result)
+const toFailure = (result: VendorResult | undefined): VendorFailure | undefined => (result?.outcome === 'ok' ? undefined : result)

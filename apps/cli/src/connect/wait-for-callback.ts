@@ -2,46 +2,51 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type DoctorFinding, noteFinding, okFinding } from '../doctor/finding.js'
 import { printError } from '../run-command.js'
 
-const askEveryMs = 1_000
+const pollIntervalMs = 1_000
 
 /**
- * Waits until the service has received a callback of the vendor's.
- * @param orEarlier one that came before will do too
+ * Polls the service until it has received a callback from the vendor or the timeout expires.
+ * @param acceptEarlier also accept a callback that arrived before this call
  */
-export const waitForVendorCallback = async (publicUrl: string, timeoutMs: number, orEarlier: boolean): Promise<DoctorFinding> => {
-  const began = performance.now()
-  let first = await readState(publicUrl)
-  if (orEarlier && first?.lastReceivedAt) {
-    return okFinding('vendor', `its newest callback has arrived at ${first.lastReceivedAt}`)
+export const waitForVendorCallback = async (publicUrl: string, timeoutMs: number, acceptEarlier: boolean): Promise<DoctorFinding> => {
+  const startedAt = performance.now()
+  let initialState = await fetchCallbackState(publicUrl)
+  if (acceptEarlier && initialState?.lastReceivedAt) {
+    return okFinding('vendor', `its most recent callback arrived at ${initialState.lastReceivedAt}`)
   }
-  printError('Waiting for the first callback: change something in a room. Ctrl-C stops only the waiting.')
-  for (let state = first; ; state = await readState(publicUrl)) {
-    first ??= state
-    if (first && state?.lastReceivedAt && isNew(state.lastReceivedAt, first)) {
-      return okFinding('vendor', `its first callback has arrived, at ${state.lastReceivedAt}`)
+  printError(
+    'Waiting for the first callback. Change a room to trigger one, or press Ctrl-C to stop waiting (the configuration stays in place).',
+  )
+  for (let state = initialState; ; state = await fetchCallbackState(publicUrl)) {
+    initialState ??= state
+    if (initialState && state?.lastReceivedAt && isNew(state.lastReceivedAt, initialState)) {
+      return okFinding('vendor', `its first callback arrived at ${state.lastReceivedAt}`)
     }
-    if (performance.now() - began >= timeoutMs) {
-      return noteFinding('vendor', 'none of its callbacks has been seen yet: GET /v1/callbacks shows the first, and what is refused')
+    if (performance.now() - startedAt >= timeoutMs) {
+      return noteFinding('vendor', 'no callback has arrived yet: check GET /v1/callbacks later for received and rejected callbacks')
     }
-    await sleep(askEveryMs)
+    await sleep(pollIntervalMs)
   }
 }
 
-interface State {
+interface CallbackState {
   readonly lastReceivedAt: string | null
-  /** By the service's clock, since ours may differ. Unix milliseconds, cut to the second. */
-  readonly askedAt: number
+  /** The time of the response on the service's clock, which may differ from ours. Unix milliseconds, truncated to the second. */
+  readonly serviceTime: number
 }
 
-/** `askedAt` rules out the old callbacks of other instances. It is too coarse for one that came within the same second. */
-const isNew = (receivedAt: string, { lastReceivedAt, askedAt }: State): boolean =>
-  receivedAt > (lastReceivedAt ?? '') && Date.parse(receivedAt) >= askedAt
+/**
+ * Comparing with `serviceTime` rules out old callbacks reported by other instances. It has only one-second precision, so
+ * `lastReceivedAt` is needed to rule out an earlier callback within the same second.
+ */
+const isNew = (receivedAt: string, { lastReceivedAt, serviceTime }: CallbackState): boolean =>
+  receivedAt > (lastReceivedAt ?? '') && Date.parse(receivedAt) >= serviceTime
 
-type Health = { readonly details?: { readonly callbacks?: Pick<State, 'lastReceivedAt'> } }
+type HealthResponse = { readonly details?: { readonly callbacks?: Pick<CallbackState, 'lastReceivedAt'> } }
 
-const readState = async (publicUrl: string): Promise<State | undefined> => {
-  const answer = await fetch(`${publicUrl}/health/ready`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
-  const health = (await answer?.json().catch(() => undefined)) as Health | undefined
-  const askedAt = Date.parse(answer?.headers.get('date') ?? '')
-  return health?.details?.callbacks && { lastReceivedAt: health.details.callbacks.lastReceivedAt, askedAt }
+const fetchCallbackState = async (publicUrl: string): Promise<CallbackState | undefined> => {
+  const response = await fetch(`${publicUrl}/health/ready`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
+  const health = (await response?.json().catch(() => undefined)) as HealthResponse | undefined
+  const serviceTime = Date.parse(response?.headers.get('date') ?? '')
+  return health?.details?.callbacks && { lastReceivedAt: health.details.callbacks.lastReceivedAt, serviceTime }
 }

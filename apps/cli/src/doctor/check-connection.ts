@@ -5,56 +5,64 @@ import { checkBeforeHooks } from './check-before-hooks.js'
 import { fixFinding, noteFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
 
 /**
- * Checks that the vendor is configured to call this ledger, and that a callback gets through.
- * @param test where to send one: an address of the service without a slash at the end, true for the one that is known, or nothing at all
+ * Checks that the vendor is configured to send callbacks to this ledger, and optionally sends a test callback.
+ * @param testTarget the service URL to test, without a trailing slash, or true for the configured URL. Undefined sends no test.
  */
-export async function* checkConnection({ live, publicUrl, host, port }: Settings, test?: string | true): AsyncGenerator<DoctorFinding> {
+export async function* checkConnection(
+  { live, publicUrl, host, port }: Settings,
+  testTarget?: string | true,
+): AsyncGenerator<DoctorFinding> {
   const vendor = createLiveEngine(live)
-  const found = await vendor.getCallbackConfig().finally(vendor.close)
-  const config = found.outcome === 'ok' ? found.config : undefined
+  const result = await vendor.getCallbackConfig().finally(vendor.close)
+  const config = result.outcome === 'ok' ? result.config : undefined
   if (config) {
-    yield* findingsOf(config, live, publicUrl, test !== undefined)
+    yield* checkCallbackConfig(config, live, publicUrl, testTarget !== undefined)
   } else {
-    yield skipFinding('connection', 'cannot be checked: the vendor does not say where it sends callbacks')
+    yield skipFinding('connection', 'not checked: cannot read the callback configuration from the vendor')
   }
-  if (test === undefined) {
+  if (testTarget === undefined) {
     return
   }
-  const [configured, ...path] = config?.url?.split(callbackPath) ?? []
-  const known = publicUrl ?? (path.length > 0 ? configured : undefined) ?? getLocalUrl(host, port)
-  yield await sendTestCallback(test === true ? known : test, live)
+  const [registeredBaseUrl, ...path] = config?.url?.split(callbackPath) ?? []
+  const defaultTarget = publicUrl ?? (path.length > 0 ? registeredBaseUrl : undefined) ?? getLocalUrl(host, port)
+  yield await sendTestCallback(testTarget === true ? defaultTarget : testTarget, live)
 }
 
-/** An address without the parts that can hold a secret. */
+/** Redacts the parts of a callback URL that can contain a secret: credentials, the query, and the path secret. */
 export const redactCallbackUrl = (url: string): string =>
   url
     .replace(/\/\/[^/]*@/, '//…@')
     .replace(/[?#].*$/s, '?…')
     .replace(/(\/callbacks\/live)\/.*$/s, '$1/…')
 
-/** @param isMissed callbacks are expected to arrive by now */
-const findingsOf = (config: CallbackConfig, live: Settings['live'], publicUrl: string | undefined, isMissed: boolean): DoctorFinding[] => {
+/** @param expectsCallbacks true if callbacks should already be arriving */
+const checkCallbackConfig = (
+  config: CallbackConfig,
+  live: Settings['live'],
+  publicUrl: string | undefined,
+  expectsCallbacks: boolean,
+): DoctorFinding[] => {
   const { url = '', commands } = config
   const missing = findMissingCommands(commands, live)
-  const says = {
-    off: 'the vendor sends no callbacks yet',
-    'other-address': `the vendor sends callbacks to ${redactCallbackUrl(url)}, and not to this ledger`,
-    'other-path-secret':
-      'the address that the vendor calls has another path secret than LIVE_CALLBACK_PATH_SECRET, so that they are refused',
+  const messages = {
+    off: 'callbacks are not enabled at the vendor yet',
+    'other-address': `the vendor sends callbacks to ${redactCallbackUrl(url)}, not to this ledger`,
+    'other-path-secret': 'callbacks are rejected because the path secret in the callback URL does not match LIVE_CALLBACK_PATH_SECRET',
     'commands-missing': `the vendor does not send ${missing.join(', ')}`,
-    unsigned: 'the vendor does not sign callbacks, and LIVE_CALLBACK_TOKEN is set: they are refused',
-    'other-token': 'the vendor signs callbacks with another token than LIVE_CALLBACK_TOKEN: they are refused',
+    unsigned: 'callbacks are rejected because LIVE_CALLBACK_TOKEN is set but the vendor does not sign them',
+    'other-token': 'callbacks are rejected because the vendor signs them with a token that is not in LIVE_CALLBACK_TOKEN',
   }
-  const flaws = findCallbackConfigProblems(config, { ...live, publicUrl })
-  const isSentHere = !flaws.includes('off') && !flaws.includes('other-address')
+  const problems = findCallbackConfigProblems(config, { ...live, publicUrl })
+  const isSentHere = !problems.includes('off') && !problems.includes('other-address')
   const hookFindings = isSentHere ? checkBeforeHooks(commands, live.callbackForwardUrls) : []
-  if (flaws.length === 0) {
-    return [okFinding('connection', `the vendor sends all that is needed to ${redactCallbackUrl(url)}`), ...hookFindings]
+  if (problems.length === 0) {
+    return [okFinding('connection', `the vendor sends all required callbacks to ${redactCallbackUrl(url)}`), ...hookFindings]
   }
   const remedy = `room-ledger connect --url ${publicUrl ?? 'https://YOUR-HOST'}`
-  // Before the first start nothing is wrong with callbacks that are off.
-  const flawFindings = flaws.map((flaw) =>
-    (flaw === 'off' && !isMissed ? noteFinding : fixFinding)('connection', `${says[flaw]}: ${remedy}`),
-  )
-  return [...flawFindings, ...hookFindings]
+  // Disabled callbacks are normal before the service's first start, so they only get a note.
+  const problemFindings = problems.map((problem) => {
+    const createFinding = problem === 'off' && !expectsCallbacks ? noteFinding : fixFinding
+    return createFinding('connection', `${messages[problem]}. Run: ${remedy}`)
+  })
+  return [...problemFindings, ...hookFindings]
 }

@@ -12,71 +12,71 @@ import type { EventStore } from '#store'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { fixFinding, okFinding, type DoctorFinding } from './finding.js'
 
-type Parts = Pick<Settings, 'audit' | 'ledgerOrigin'>
+type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
 
-/** Checks that the key in the file belongs to the ledger, and that the sink holds the same ledger. Writes nothing. */
-export const checkSigning = async (settings: Parts, store: EventStore): Promise<readonly DoctorFinding[]> => {
+/** Checks that the signing key belongs to this ledger and that the checkpoint sink matches it. This check is read-only. */
+export const checkSigning = async (settings: SigningSettings, store: EventStore): Promise<readonly DoctorFinding[]> => {
   const keys = (await readAdoptedKeys(store)).map(({ verifier }) => verifier)
-  const adopted = keys.at(-1)
-  const last = await openCheckpointStream(store).last()
+  const currentKey = keys.at(-1)
+  const lastCheckpoint = await openCheckpointStream(store).last()
   const { checkpointSink } = settings.audit
   return [
-    ...(adopted ? [checkAdopted(settings, adopted)] : []),
-    ...(checkpointSink === undefined ? [] : [await checkSink(checkpointSink, settings.ledgerOrigin, keys, last?.size)]),
+    ...(currentKey ? [checkCurrentKey(settings, currentKey)] : []),
+    ...(checkpointSink === undefined ? [] : [await checkSink(checkpointSink, settings.ledgerOrigin, keys, lastCheckpoint?.size)]),
   ]
 }
 
-const checkAdopted = ({ audit: { signingKeyFile: file }, ledgerOrigin }: Parts, adopted: NoteVerifier): DoctorFinding => {
-  if (adopted.name !== ledgerOrigin) {
+const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: SigningSettings, currentKey: NoteVerifier): DoctorFinding => {
+  if (currentKey.name !== ledgerOrigin) {
     return fixFinding(
       'signing',
-      `LEDGER_ORIGIN is ${ledgerOrigin}, but the checkpoints of this ledger bear the name ${adopted.name}: set that`,
+      `LEDGER_ORIGIN is ${ledgerOrigin}, but this ledger's checkpoints use ${currentKey.name}: set LEDGER_ORIGIN to that value`,
     )
   }
-  const broken = (says: string): DoctorFinding => fixFinding('signing', `AUDIT_SIGNING_KEY_FILE: ${file} ${says}`)
-  const read = readKeyFile(file)
-  if (!read.ok) {
-    return broken(`${read.why}, and this ledger is signed with ${adopted.keyId}: restore that key`)
+  const failure = (message: string): DoctorFinding => fixFinding('signing', `AUDIT_SIGNING_KEY_FILE: ${file} ${message}`)
+  const keyFile = readKeyFile(file)
+  if (!keyFile.ok) {
+    return failure(`${keyFile.why}, and this ledger is signed with ${currentKey.keyId}: restore that key`)
   }
-  const { keyId, vkey } = createNoteVerifier(ledgerOrigin, createPublicKey(read.privateKey))
-  if (vkey === adopted.vkey) {
+  const { keyId, vkey } = createNoteVerifier(ledgerOrigin, createPublicKey(keyFile.privateKey))
+  if (vkey === currentKey.vkey) {
     return okFinding('signing', `${file} is the key that signs this ledger (${keyId})`)
   }
-  return broken(
-    `holds ${keyId}, this ledger is signed with ${adopted.keyId}: the service starts only with that one, or with a statement of it beside the new one (docs/how-to/rotate-the-audit-key.md)`,
+  return failure(
+    `contains key ${keyId}, but this ledger is signed with ${currentKey.keyId}: restore that key, or put its rotation statement next to the new key. See docs/how-to/rotate-the-audit-key.md`,
   )
 }
 
-/** @param signed size of the last checkpoint in the store */
+/** @param signedSize the size of the latest checkpoint in the store */
 const checkSink = async (
-  place: string,
+  location: string,
   origin: string,
   keys: readonly NoteVerifier[],
-  signed: number | undefined,
+  signedSize: number | undefined,
 ): Promise<DoctorFinding> => {
-  const broken = (says: string): DoctorFinding => fixFinding('sink', `AUDIT_CHECKPOINT_SINK: ${says}`)
-  const folderFlaw = /^https:/i.test(place) ? undefined : checkDirectoryWritable(place)
-  if (folderFlaw !== undefined) {
-    return broken(folderFlaw)
+  const failure = (message: string): DoctorFinding => fixFinding('sink', `AUDIT_CHECKPOINT_SINK: ${message}`)
+  const directoryProblem = /^https:/i.test(location) ? undefined : checkDirectoryWritable(location)
+  if (directoryProblem !== undefined) {
+    return failure(directoryProblem)
   }
-  const sink = openCheckpointSink(place)
+  const sink = openCheckpointSink(location)
   try {
-    const note = await sink.latest(signed !== undefined)
+    const note = await sink.latest(signedSize !== undefined)
     if (note === undefined) {
-      return okFinding('sink', `${sink.name} holds no checkpoint yet`)
+      return okFinding('sink', `${sink.name} has no checkpoint yet`)
     }
     const opened = verifyCheckpoint(note, keys)
     if (!opened.ok || opened.checkpoint.origin !== origin) {
-      return broken(`${sink.name} holds a checkpoint that is not of this ledger: name a place of its own`)
+      return failure(`${sink.name} has a checkpoint from another ledger: give each ledger its own sink`)
     }
     const { size } = opened.checkpoint
-    if (size <= (signed ?? -1)) {
-      return okFinding('sink', `${sink.name} holds a checkpoint of ${size} events, the store one of ${signed}`)
+    if (size <= (signedSize ?? -1)) {
+      return okFinding('sink', `${sink.name} has a checkpoint of ${size} events, and the store has one of ${signedSize}`)
     }
-    return broken(
-      `${sink.name} holds a checkpoint of ${size} events, the store none so large: it is a restored backup. The service signs nothing unless the events are back`,
+    return failure(
+      `${sink.name} has a checkpoint of ${size} events, which is ahead of the store, so the store is a restored backup. The service will not sign checkpoints until the missing events are restored`,
     )
   } catch (error) {
-    return broken((error as Error).message)
+    return failure((error as Error).message)
   }
 }

@@ -8,36 +8,36 @@ import { findOtherLedger, openStore } from '#ledger/open'
 import { checkSigning } from './check-signing.js'
 import { fixFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
 
-type Place = Pick<Settings, 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'>
+type StoreCheckSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'>
 
-/** Opens the store as the service would, and writes nothing of its own. */
-export const checkEventStore = async (settings: Place): Promise<readonly DoctorFinding[]> => {
+/** Opens the store the way the service would, without writing any events. */
+export const checkEventStore = async (settings: StoreCheckSettings): Promise<readonly DoctorFinding[]> => {
   const { eventStore } = settings
   const path = eventStore.kind === 'sqlite' ? eventStore.path : undefined
   if (path !== undefined) {
-    const locked = checkDirectoryWritable(dirname(path)) ?? checkFileAccess(path)
-    if (locked !== undefined) {
-      return [fixFinding('store', `EVENT_STORE_URL: ${locked}`)]
+    const accessProblem = checkDirectoryWritable(dirname(path)) ?? checkFileAccess(path)
+    if (accessProblem !== undefined) {
+      return [fixFinding('store', `EVENT_STORE_URL: ${accessProblem}`)]
     }
-    // Opening a file that is not there would make it; one that was there has left another beside it.
+    // Opening a missing file would create it. A leftover `-head` file means that the store used to exist, so let the open report that.
     if (!existsSync(path) && !existsSync(`${path}-head`)) {
-      const other = await findOtherLedger(settings)
-      if (other) {
-        return [fixFinding('store', `${other.variable} ${other.message}`)]
+      const otherLedger = await findOtherLedger(settings)
+      if (otherLedger) {
+        return [fixFinding('store', `${otherLedger.variable} ${otherLedger.message}`)]
       }
-      return [okFinding('store', `there is no ${path} yet; the service makes it when it first starts`)]
+      return [okFinding('store', `${path} does not exist yet; the service creates it when it first starts`)]
     }
   }
   try {
     const { store, projections } = await openStore(eventStore)
     try {
       const head = await store.head()
-      const begun = await readLedgerIdentity(store)
-      const problem = begun && validateLedgerApp(begun, settings)
+      const identity = await readLedgerIdentity(store)
+      const problem = identity && validateLedgerApp(identity, settings)
       return [
         okFinding(
           'store',
-          `${path ?? 'EventStoreDB'} opens and can be written; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`,
+          `${path ?? 'EventStoreDB'} is accessible and writable; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`,
         ),
         ...(problem ? [fixFinding('store', `${problem.variable} ${problem.message}`)] : []),
         ...(path === undefined ? await checkProjections(projections()) : []),
@@ -49,52 +49,52 @@ export const checkEventStore = async (settings: Place): Promise<readonly DoctorF
   } catch (error) {
     const reason = error instanceof UnusableStoreFile ? error.reason : undefined
     if (reason === 'inUse') {
-      return [await checkUser(path!, settings)]
+      return [await checkLockHolder(path!, settings)]
     }
     const remedy = reason && remedies[reason]
     return [
       fixFinding('store', `EVENT_STORE_URL: ${(error as Error).message}${remedy === undefined ? '' : `: ${remedy}`}`),
-      ...(path === undefined ? [skipFinding('projections', 'are checked when the store can be opened')] : []),
+      ...(path === undefined ? [skipFinding('projections', 'not checked until the store can be opened')] : []),
     ]
   }
 }
 
-/** Remedies for messages that do not name one. */
+/** Remedies for the errors whose message does not already include one. */
 const remedies: Partial<Record<StoreFileErrorReason, string>> = {
-  notADatabase: 'name another file, or restore a backup of it',
-  notOurs: 'name another file',
-  inaccessible: 'check the disk, and who owns the file',
+  notADatabase: 'use another file, or restore this one from a backup',
+  notOurs: 'use another file',
+  inaccessible: 'check the disk and the owner of the file',
 }
 
-/** A file that is in use is as it should be, if the service uses it. */
-const checkUser = async (path: string, { host, port }: Place): Promise<DoctorFinding> => {
+/** A locked store file is fine if the process that uses it is the service. */
+const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings): Promise<DoctorFinding> => {
   const url = getLocalUrl(host, port)
-  const answer = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
-  return answer?.ok
-    ? okFinding('store', `${path} is in use by the service that answers at ${url}; its state is at ${url}/health/ready`)
+  const response = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
+  return response?.ok
+    ? okFinding('store', `${path} is in use by the service at ${url}; see ${url}/health/ready for its status`)
     : fixFinding(
         'store',
-        `EVENT_STORE_URL: ${path} is in use by another process, and no service answers at ${url}: find and stop that process`,
+        `EVENT_STORE_URL: ${path} is in use by another process, and no service responds at ${url}: find and stop that process`,
       )
 }
 
 const checkProjections = async (projections: Projections): Promise<readonly DoctorFinding[]> => {
   try {
-    return (await projections.status()).map(findingOf)
+    return (await projections.status()).map(toProjectionFinding)
   } catch (error) {
     const { name, message } = error as Error
-    // A refusal names the setting itself.
+    // This error's message already names the setting.
     return [fixFinding('projections', name === 'ProjectionRequestRejected' ? message : `EVENT_STORE_URL: ${message}`)]
   }
 }
 
-const findingOf = ({ name, status, stateReason }: ProjectionStatus): DoctorFinding => {
+const toProjectionFinding = ({ name, status, stateReason }: ProjectionStatus): DoctorFinding => {
   if (status === 'Running') {
-    return okFinding('projections', `${name} runs`)
+    return okFinding('projections', `${name} is running`)
   }
   if (/not deployed/.test(stateReason ?? '')) {
-    return okFinding('projections', `${name} is deployed when the service first starts`)
+    return okFinding('projections', `${name} will be deployed when the service first starts`)
   }
-  const remedy = `room-ledger projections rebuild ${name}, once its cause is fixed`
-  return fixFinding('projections', `${name} is ${status.toLowerCase()} (${stateReason ?? 'no reason is given'}): ${remedy}`)
+  const remedy = `fix the cause, then run room-ledger projections rebuild ${name}`
+  return fixFinding('projections', `${name} is ${status.toLowerCase()} (${stateReason ?? 'no reason given'}): ${remedy}`)
 }

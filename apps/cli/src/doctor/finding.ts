@@ -1,19 +1,17 @@
 import { toSingleLine } from '../run-command.js'
 
-/**
- * The result of a check. `note`: a decision that an operator should take; `skip`: it cannot be checked, and there is nothing to fix here.
- */
+/** The result of one check. `fix` is a problem, `note` is a decision for the operator, and `skip` means that the check could not run. */
 export interface DoctorFinding {
   readonly verdict: 'ok' | 'fix' | 'note' | 'skip'
   readonly topic: string
-  /** The message; with `fix`, the remedy too. Never holds a secret. */
+  /** The message, which includes the remedy if the verdict is `fix`. It never contains a secret. */
   readonly message: string
 }
 
-export const okFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'ok', topic: what, message: says })
-export const fixFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'fix', topic: what, message: says })
-export const noteFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'note', topic: what, message: says })
-export const skipFinding = (what: string, says: string): DoctorFinding => ({ verdict: 'skip', topic: what, message: says })
+export const okFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'ok', topic, message })
+export const fixFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'fix', topic, message })
+export const noteFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'note', topic, message })
+export const skipFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'skip', topic, message })
 
-export const formatFinding = ({ verdict, topic: what, message: says }: DoctorFinding): string =>
-  `${verdict.padEnd(4)}  ${what.padEnd(12)}  ${toSingleLine(says)}\n`
+export const formatFinding = ({ verdict, topic, message }: DoctorFinding): string =>
+  `${verdict.padEnd(4)}  ${topic.padEnd(12)}  ${toSingleLine(message)}\n`

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { rename, rm, type FileHandle } from 'node:fs/promises'
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { ExportFilter } from '#audit/export'
 import { createProgressReporter, type AdvanceProgress } from '../progress.js'
 import { print, UserError, withResumeHint, getErrorCode } from '../run-command.js'
@@ -22,43 +22,43 @@ interface ExportOptions {
   readonly maxSize?: string
 }
 
-/** The command. It returns when the file is complete. */
+/** Runs `room-ledger export`, and resolves when the file is complete. */
 export const exportEvents = async (options: ExportOptions): Promise<void> => {
   const { out, format, bom } = options
   if (existsSync(out)) {
-    throw new UserError(`--out: ${out} exists already`)
+    throw new UserError(`--out: ${out} already exists`)
   }
   if (bom && format !== 'csv') {
-    throw new UserError('--bom goes with --format csv')
+    throw new UserError('--bom requires --format csv')
   }
-  const inStep = createProgressReporter(process.stderr, 'lines')
-  // The file has another name until it is complete.
-  const part = `${out}.part`
-  const count = await withResumeHint(inStep('Exporting', undefined, (advance) => fetchExport(options, part, advance)))
-  await withResumeHint(rename(part, out))
+  const runWithProgress = createProgressReporter(process.stderr, 'lines')
+  // Write to a temporary name, so that an incomplete export is never mistaken for a complete one.
+  const partPath = `${out}.part`
+  const count = await withResumeHint(runWithProgress('Exporting', undefined, (advance) => fetchExport(options, partPath, advance)))
+  await withResumeHint(rename(partPath, out))
   print(`${out}: ${count} ${format === 'csv' ? 'lines.' : `events. Verify it: room-ledger verify ${out} --key PUBLIC-KEY`}\n`)
 }
 
-const keyIn = ({ keyFile, keyEnv }: ExportOptions): OptionValue<'--key-file' | '--key-env'> => {
+const getKeyOption = ({ keyFile, keyEnv }: ExportOptions): OptionValue<'--key-file' | '--key-env'> => {
   if (keyFile !== undefined && keyEnv === undefined) {
     return ['--key-file', keyFile]
   }
   if (keyEnv !== undefined && keyFile === undefined) {
     return ['--key-env', keyEnv]
   }
-  throw new UserError('Give the API key by --key-file or by --key-env: one of the two.')
+  throw new UserError('Specify the API key with either --key-file or --key-env, but not both.')
 }
 
-/** As the service writes it into the first line of the export. */
-const filterOf = ({ room, account, from, to, types }: ExportOptions): ExportFilter => ({
+/** Builds the filter in the normalized form that the service writes to the export's header line. */
+const buildFilter = ({ room, account, from, to, types }: ExportOptions): ExportFilter => ({
   ...(room !== undefined && { roomId: room }),
   ...(account !== undefined && { account }),
-  ...(from !== undefined && { from: timeOf('--from', from) }),
-  ...(to !== undefined && { to: timeOf('--to', to) }),
+  ...(from !== undefined && { from: parseTimeOption('--from', from) }),
+  ...(to !== undefined && { to: parseTimeOption('--to', to) }),
   ...(types !== undefined && { types: [...new Set(types.split(','))].toSorted() }),
 })
 
-const timeOf = (option: string, text: string): string => {
+const parseTimeOption = (option: string, text: string): string => {
   const time = Date.parse(text)
   if (Number.isNaN(time)) {
     throw new UserError(`${option} must be a time such as 2026-03-01T00:00:00Z`)
@@ -66,107 +66,118 @@ const timeOf = (option: string, text: string): string => {
   return new Date(time).toISOString()
 }
 
-const factors: Readonly<Record<string, number>> = { '': 1, k: 1e3, M: 1e6, G: 1e9, T: 1e12 }
+const unitFactors: Readonly<Record<string, number>> = { '': 1, k: 1e3, M: 1e6, G: 1e9, T: 1e12 }
 
-const bytesOf = (size: string): number => {
+const parseSize = (size: string): number => {
   const [, digits, unit = ''] = /^(\d{1,12})([kMGT]?)B?$/.exec(size) ?? []
-  const bytes = Number(digits) * factors[unit]!
+  const bytes = Number(digits) * unitFactors[unit]!
   if (!(bytes > 0)) {
-    throw new UserError('--max-size must be a size such as 500M or 2G (k, M, G, T: thousands)')
+    throw new UserError('--max-size must be a size such as 500M or 2G (the units k, M, G, and T are powers of 1000)')
   }
   return bytes
 }
 
-/** The answer did not come, or not to the end; asking again may help. */
-class BrokenOff extends Error {
-  override readonly name = 'BrokenOff'
+/** The response was missing or incomplete, and a retry may succeed. */
+class DownloadInterrupted extends Error {
+  override readonly name = 'DownloadInterrupted'
 }
 
-/** Attempts in a row that bring no line. */
-const maxTries = 5
-const pauseMs = 1_000
+/** The maximum number of consecutive attempts without progress. */
+const maxAttempts = 5
+const retryDelayMs = 1_000
 
 /**
- * Fetches an export into a file, behind what an earlier run has left there.
- * @returns how many events it has, or lines of CSV
- * @throws Refused when the same call cannot continue it
+ * Downloads an export to the partial file, and resumes where an earlier run stopped.
+ * @returns the number of events, or the number of lines for CSV
+ * @throws UserError if running the same command again cannot succeed
  */
-const fetchExport = async (options: ExportOptions, part: string, advance: AdvanceProgress): Promise<number> => {
+const fetchExport = async (options: ExportOptions, partPath: string, advance: AdvanceProgress): Promise<number> => {
   const { url, format, bom, maxSize } = options
-  const service = createServiceClient(['--url', url], keyIn(options), 'audit:read')
-  const maxBytes = maxSize === undefined ? Infinity : bytesOf(maxSize)
-  const filter = filterOf(options)
+  const service = createServiceClient(['--url', url], getKeyOption(options), 'audit:read')
+  const maxBytes = maxSize === undefined ? Infinity : parseSize(maxSize)
+  const filter = buildFilter(options)
 
-  /** Asks for what is missing and writes it down. @returns how many lines came */
-  const append = async (file?: FileHandle, left?: PartialExport): Promise<number> => {
-    const query = new URLSearchParams({ format, ...(bom && { bom: 'true' }), ...(left && { size: `${left.size}`, after: left.after! }) })
+  /** Downloads the rest of the export and appends it to the file. Returns the number of lines received. */
+  const downloadRest = async (file?: FileHandle, partial?: PartialExport): Promise<number> => {
+    const query = new URLSearchParams({
+      format,
+      ...(bom && { bom: 'true' }),
+      ...(partial && { size: `${partial.size}`, after: partial.after! }),
+    })
     for (const [name, value] of Object.entries(filter)) {
       query.set(name, String(value))
     }
-    let bytes = left?.bytes ?? 0
+    let bytes = partial?.bytes ?? 0
     let lines = 0
-    // No file is made before the service has agreed.
-    let target = left && file
+    // A new file is created only after the service has accepted the request.
+    let target = partial && file
     try {
-      for await (const piece of ask(service, query)) {
-        bytes += piece.length
+      for await (const chunk of streamExport(service, query)) {
+        bytes += chunk.length
         if (bytes > maxBytes) {
-          throw new Error(`The export is larger than --max-size allows (${maxBytes} bytes). Allow more, or remove ${part}.`)
+          throw new Error(
+            `The export is larger than --max-size allows (${maxBytes} bytes). Raise the limit to continue, or remove ${partPath}.`,
+          )
         }
-        target ??= await createPartFile(part)
-        await target.writeFile(piece)
-        const came = piece.toString('latin1').split('\n').length - 1
-        lines += came
-        advance(came)
+        target ??= await createPartFile(partPath)
+        await target.writeFile(chunk)
+        const linesInChunk = chunk.toString('latin1').split('\n').length - 1
+        lines += linesInChunk
+        advance(linesInChunk)
       }
       await target?.sync()
       return lines
     } catch (error) {
-      throw left && error instanceof UserError ? new UserError(`${error.message} Remove ${part} to begin again.`) : error
+      throw partial && error instanceof UserError ? new UserError(`${error.message} Remove ${partPath} to start over.`) : error
     } finally {
       await target?.close()
     }
   }
 
-  let reached = 0
-  for (let tries = 1; tries <= maxTries; tries += 1) {
-    // CSV begins again: its lines do not say where they stand.
-    await using file = format === 'ndjson' ? await openPartFile(part) : undefined
-    const left = file && (await readPartFile(file, part, filter))
-    if (left && left.after === undefined) {
-      return left.events
+  let savedBytes = 0
+  for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
+    // A CSV export always starts over, because its rows do not record a position to resume from.
+    await using file = format === 'ndjson' ? await openPartFile(partPath) : undefined
+    const partial = file && (await readPartFile(file, partPath, filter))
+    if (partial && partial.after === undefined) {
+      return partial.events
     }
-    if (!left) {
-      await rm(part, { force: true })
-    } else if (left.bytes > reached) {
-      ;[tries, reached] = [1, left.bytes]
+    if (!partial) {
+      await rm(partPath, { force: true })
+    } else if (partial.bytes > savedBytes) {
+      // The previous attempt made progress, so restart the count.
+      attempt = 1
+      savedBytes = partial.bytes
     }
     try {
-      const lines = await append(file, left)
+      const lines = await downloadRest(file, partial)
       if (format === 'csv') {
         return lines
       }
     } catch (error) {
-      if (!(error instanceof BrokenOff) || tries === maxTries) {
+      if (!(error instanceof DownloadInterrupted) || attempt === maxAttempts) {
         throw error
       }
-      await pause(pauseMs)
+      await sleep(retryDelayMs)
     }
   }
-  throw new BrokenOff(`${part} has no last line.`)
+  throw new DownloadInterrupted(`${partPath} is incomplete: the final line of the export is missing.`)
 }
 
-/** @throws Refused when asking again does not help, BrokenOff when it may */
-async function* ask({ call }: ServiceClient, query: URLSearchParams): AsyncGenerator<Buffer> {
-  const answer = await call(`/v1/audit/export?${query}`)
-  if (!(answer instanceof Response)) {
-    throw answer.retryAfterMs === undefined ? new UserError(answer.why) : new BrokenOff(answer.why)
+/**
+ * Streams the body of the export.
+ * @throws UserError if a retry cannot help, or DownloadInterrupted if it might
+ */
+async function* streamExport({ call }: ServiceClient, query: URLSearchParams): AsyncGenerator<Buffer> {
+  const response = await call(`/v1/audit/export?${query}`)
+  if (!(response instanceof Response)) {
+    throw response.retryAfterMs === undefined ? new UserError(response.message) : new DownloadInterrupted(response.message)
   }
   try {
-    for await (const piece of answer.body!) {
-      yield Buffer.from(piece as Uint8Array)
+    for await (const chunk of response.body!) {
+      yield Buffer.from(chunk as Uint8Array)
     }
   } catch (error) {
-    throw new BrokenOff(`the answer broke off (${getErrorCode(error)})`, { cause: error })
+    throw new DownloadInterrupted(`The download was interrupted (${getErrorCode(error)})`, { cause: error })
   }
 }

@@ -5,58 +5,71 @@ import { tryParseJson } from '#formats'
 import { splitLines, type ExportFooter, type ExportHeader, type ExportRow } from '#audit/export'
 import { UserError } from '../run-command.js'
 
-/** Only the owner reads the record. */
+/** Only the file's owner may read an export. */
 const mode = 0o600
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR } = constants
-/** Windows has neither; other users cannot write into a user's folders there. */
+/** Windows has neither flag, but other users cannot write to a user's directories there. */
 const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
 
 /**
- * Opens what an earlier run left, to read it and to write on.
- * @returns undefined when there is nothing
- * @throws Refused when it is not a file of the user's own: another user may have put it there, or a link to another file
+ * Opens the partial file of an earlier run for reading and appending.
+ * @returns undefined if there is no such file
+ * @throws UserError unless it is a regular file that the user owns. Another user could have planted a file or a link there.
  */
 export const openPartFile = async (path: string): Promise<FileHandle | undefined> => {
   const file = await open(path, O_RDWR | O_APPEND | O_NOFOLLOW | O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') {
       return undefined
     }
-    throw error.code === 'ELOOP' ? refused(path, 'is a symbolic link') : error
+    throw error.code === 'ELOOP' ? unsafeFileError(path, 'is a symbolic link') : error
   })
   if (!file) {
     return undefined
   }
-  const found = await file.stat()
-  const isOwn = found.uid === (process.getuid?.() ?? found.uid)
-  if (found.isFile() && found.nlink === 1 && isOwn) {
+  const stats = await file.stat()
+  const isOwn = stats.uid === (process.getuid?.() ?? stats.uid)
+  if (stats.isFile() && stats.nlink === 1 && isOwn) {
     await file.chmod(mode)
     return file
   }
   await file.close()
-  throw refused(path, !found.isFile() ? 'is not a regular file' : isOwn ? 'has another name too' : "is somebody else's")
+  if (!stats.isFile()) {
+    throw unsafeFileError(path, 'is not a regular file')
+  }
+  throw unsafeFileError(path, isOwn ? 'has more than one hard link' : 'belongs to another user')
 }
 
-/** Makes the file. @throws Refused when something has that name: it is neither followed nor replaced */
+/**
+ * Creates the partial file.
+ * @throws UserError if the path exists. An existing file or link is neither followed nor replaced.
+ */
 export const createPartFile = (path: string): Promise<FileHandle> =>
   open(path, O_RDWR | O_APPEND | O_CREAT | O_EXCL | O_NOFOLLOW, mode).catch((error: NodeJS.ErrnoException) => {
-    throw error.code === 'EEXIST' ? refused(path, 'was put there meanwhile') : error
+    throw error.code === 'EEXIST' ? unsafeFileError(path, 'was just created by another process') : error
   })
 
-const refused = (path: string, flaw: string): UserError =>
-  new UserError(`${path} ${flaw}: it is not written to. Remove it, or name another --out.`)
+const unsafeFileError = (path: string, problem: string): UserError =>
+  new UserError(`${path} ${problem}, so the export will not write to it. Remove it, or choose another --out.`)
 
-export type PartialExport = Awaited<ReturnType<typeof readPartFile>>
+/** The progress of an interrupted NDJSON export. */
+export interface PartialExport {
+  /** The size of the checkpoint that the export is based on. */
+  readonly size: number
+  readonly events: number
+  readonly bytes: number
+  /** The ID of the last event in the file, or undefined if the export is complete. */
+  readonly after: string | undefined
+}
 
 /**
- * Reads what an earlier attempt left of an NDJSON export, and removes an incomplete line at its end.
- * @param filter as it must stand in the first line
- * @returns how far it has come, undefined when there is too little to continue. `size`: of the checkpoint that it is made at; `after`:
- * id of its last event, undefined when the export is complete
- * @throws Refused when the file is of something else
+ * Reads the partial file of an NDJSON export, and truncates an incomplete last line.
+ * @param filter the filter that the file's header line must contain
+ * @returns the progress so far, or undefined if the file has too little content to resume from
+ * @throws UserError if the file belongs to a different export
  */
-export const readPartFile = async (file: FileHandle, path: string, filter: object) => {
-  let head: Partial<ExportHeader> | undefined
-  let last: Buffer | undefined
+export const readPartFile = async (file: FileHandle, path: string, filter: object): Promise<PartialExport | undefined> => {
+  let header: Partial<ExportHeader> | undefined
+  let lastLine: Buffer | undefined
   let [lines, bytes] = [0, 0]
   for await (const line of splitLines(file.createReadStream({ start: 0, autoClose: false }))) {
     if (!line.ended) {
@@ -65,21 +78,22 @@ export const readPartFile = async (file: FileHandle, path: string, filter: objec
     lines += 1
     bytes += line.bytes.length + 1
     if (lines === 1) {
-      head = parse(line.bytes)
+      header = parseLine(line.bytes)
     } else {
-      last = Buffer.from(line.bytes)
+      lastLine = Buffer.from(line.bytes)
     }
   }
-  if (!last) {
+  if (!lastLine) {
     return undefined
   }
-  const { checkpoint, content } = parse<ExportFooter & ExportRow>(last) ?? {}
+  const { checkpoint, content } = parseLine<ExportFooter & ExportRow>(lastLine) ?? {}
   const after = checkpoint === undefined ? content?.id : undefined
-  if (typeof head?.size !== 'number' || !isDeepStrictEqual(head.filter, filter) || (after === undefined && checkpoint === undefined)) {
-    throw new UserError(`${path} is not the beginning of this export: remove it, or ask for the same`)
+  const hasValidLastLine = after !== undefined || checkpoint !== undefined
+  if (typeof header?.size !== 'number' || !isDeepStrictEqual(header.filter, filter) || !hasValidLastLine) {
+    throw new UserError(`${path} belongs to a different export: remove it, or use the same filters as before`)
   }
   await file.truncate(bytes)
-  return { size: head.size, events: checkpoint === undefined ? lines - 1 : lines - 2, bytes, after }
+  return { size: header.size, events: checkpoint === undefined ? lines - 1 : lines - 2, bytes, after }
 }
 
-const parse = <Fields>(bytes: Buffer) => tryParseJson(bytes.toString()) as Partial<Fields> | undefined
+const parseLine = <Fields>(bytes: Buffer) => tryParseJson(bytes.toString()) as Partial<Fields> | undefined

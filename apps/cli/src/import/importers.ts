@@ -9,34 +9,46 @@ import { withSandboxDefaults } from '../settings.js'
 import { openLocalLedger } from '../stores.js'
 
 export interface Importer {
-  /** The address of the ledger, without secrets. */
+  /** The ledger's URL or file, without secrets. */
   readonly target: string
-  /** The id of its first event, which distinguishes it from another at the same place. Undefined while it has none, or does not say. */
+  /**
+   * Returns the ID of the ledger's first event, which distinguishes it from another ledger at the same location. Returns undefined if
+   * the ledger is empty or the importer cannot read it.
+   */
   readFirstEventId(): Promise<string | undefined>
-  /** Lines that are given to it together, and their characters. */
+  /** The maximum number of lines and of characters in one batch. */
   readonly batch: { readonly count: number; readonly size: number }
-  /** @returns what became of each line, in their order, when all of them are on disk. @throws Refused */
+  /**
+   * Imports the lines and, once all are on disk, returns their results in the same order.
+   * @throws UserError
+   */
   importLines(lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]>
   close(): Promise<void>
 }
 
-/** An import answers no client: the settings about who may call the service do not matter. */
-const withoutAccess = (env: Environment): Environment => ({
+/** An import serves no requests, so this fills in the access settings that validation would otherwise require. */
+const withoutAccessChecks = (env: Environment): Environment => ({
   ...env,
   API_KEYS_FILE: env['API_KEYS_FILE'] || 'not read',
   LIVE_CALLBACK_UNSIGNED: env['LIVE_CALLBACK_TOKEN'] ? env['LIVE_CALLBACK_UNSIGNED'] : 'allow',
 })
 
-/** Imports into the ledger that the settings name. @throws Refused, SettingsError */
+/**
+ * Creates an importer that opens the configured ledger in this process.
+ * @throws UserError, SettingsError
+ */
 export const createLocalImporter = async (env: Environment): Promise<Importer> => {
-  const settings = loadSettings(isVendorConfigured(env) ? withoutAccess(env) : withSandboxDefaults(env))
+  const settings = loadSettings(isVendorConfigured(env) ? withoutAccessChecks(env) : withSandboxDefaults(env))
   const { sdkAppId, adminAccount, callbackKeep: keep } = settings.live
-  const { store, ledger, now } = await openLocalLedger(settings, 'can import them: name it with --service URL and --key-file FILE.')
+  const { store, ledger, now } = await openLocalLedger(
+    settings,
+    'To import through the running service, add --service URL and --key-file FILE.',
+  )
   const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible: isPlausibleTime })
-  // When the service has read what is new, it finds the rooms to ask the vendor about by itself.
+  // No reconciliation is scheduled here. The service finds the rooms to check once it has read the new events.
   const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, scheduleReconcile: () => undefined })
   return {
-    // The lines of a batch share their commits, and each of their rooms is read once.
+    // Large batches are faster, because their lines share commits and each room is loaded only once.
     batch: { count: 10_000, size: 16_000_000 },
     target: describeEventStore(settings.eventStore),
     readFirstEventId: async () => (await Array.fromAsync(store.readAll({ limit: 1 })))[0]?.id,
@@ -45,37 +57,38 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
   }
 }
 
-/** Bytes. The service takes 256 KiB a call; as JSON within JSON a line takes more than its length. */
-const maxBytes = 250_000
+/** The maximum size of one line after JSON encoding, which makes it longer. The service accepts 256 KiB per request. */
+const maxLineBytes = 250_000
 const timeoutMs = 60_000
-/** With the waits between them, long enough for a restart of the service. */
-const tries = 10
+/** With backoff, this many attempts last long enough for the service to restart. */
+const maxAttempts = 10
 
-export const createRemoteImporter = ({ address, call }: ServiceClient): Importer => {
-  const send = async (lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]> => {
+/** Creates an importer that sends the lines to a running service. */
+export const createRemoteImporter = ({ baseUrl, call }: ServiceClient): Importer => {
+  const sendBatch = async (lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]> => {
     const body = JSON.stringify({ lines, lineNumbers })
-    const answer = await retryRequest(
+    const response = await retryRequest(
       () => call('/v1/callbacks/import', { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) }),
-      (answer) => (answer instanceof Response ? undefined : answer.retryAfterMs),
-      tries,
+      (response) => (response instanceof Response ? undefined : response.retryAfterMs),
+      maxAttempts,
     )
-    if (!(answer instanceof Response)) {
-      throw new UserError(answer.why)
+    if (!(response instanceof Response)) {
+      throw new UserError(response.message)
     }
-    return ((await answer.json()) as { results: readonly ImportResult[] }).results
+    return ((await response.json()) as { results: readonly ImportResult[] }).results
   }
 
   return {
-    target: address,
+    target: baseUrl,
     readFirstEventId: async () => undefined,
     batch: { count: 500, size: 120_000 },
     importLines: async (lines, lineNumbers) => {
-      const fits = lines.map((line) => Buffer.byteLength(JSON.stringify(line)) <= maxBytes)
-      const sent = lines.filter((_, index) => fits[index])
-      const sentNumbers = lineNumbers.filter((_, index) => fits[index])
-      const results = (sent.length > 0 ? await send(sent, sentNumbers) : []).values()
-      const why = `the line takes more than ${maxBytes} bytes as JSON, which no service takes: import it without --service`
-      return fits.map((does) => (does ? results.next().value! : { result: 'rejected', why }))
+      const fits = lines.map((line) => Buffer.byteLength(JSON.stringify(line)) <= maxLineBytes)
+      const sentLines = lines.filter((_, index) => fits[index])
+      const sentLineNumbers = lineNumbers.filter((_, index) => fits[index])
+      const results = (sentLines.length > 0 ? await sendBatch(sentLines, sentLineNumbers) : []).values()
+      const why = `the line is more than ${maxLineBytes} bytes as JSON, which is too large for the service: import it without --service`
+      return fits.map((lineFits) => (lineFits ? results.next().value! : { result: 'rejected', why }))
     },
     close: async () => undefined,
   }

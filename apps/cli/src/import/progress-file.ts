@@ -6,47 +6,50 @@ import type { Importer } from './importers.js'
 
 export type ImportCounts = Readonly<Record<ImportResult['result'], number>>
 
-/** How far an import is: everything up to here is on disk. */
+/** The saved progress of an import. Everything up to this point is on disk. */
 export interface ImportProgress {
   readonly file: string
   readonly target: string
   readonly firstEvent?: string | undefined
   readonly lines: number
   readonly bytes: number
-  /** Size of the file with the rejected lines. Anything beyond it is written again. */
+  /** The size of the `.rejected` file at this point. A resumed import truncates the file to this size. */
   readonly rejectedBytes: number
   readonly tally: ImportCounts
 }
 
-/** The progress of an earlier run of the same import. @throws Refused when it was of another file or into another ledger */
+/**
+ * Reads the progress that an earlier run of this import saved, if any.
+ * @throws UserError if that run imported a different file or used a different ledger
+ */
 export const readImportProgress = async (
   file: string,
   identity: string,
-  { target, readFirstEventId: firstEvent }: Importer,
+  { target, readFirstEventId }: Importer,
 ): Promise<ImportProgress | undefined> => {
   const path = `${file}.progress`
   if (!existsSync(path)) {
     return undefined
   }
-  const refused = (why: string) =>
-    new UserError(`${why}. Delete ${path} to begin at the first line: what is in the ledger already adds nothing.`)
+  const cannotResumeError = (why: string) =>
+    new UserError(`${why}. Delete ${path} to start again from the first line. Lines that were already imported will not be duplicated.`)
   const progress = tryParseJson(readFileSync(path, 'utf8')) as ImportProgress | undefined
   if (!Number.isSafeInteger(progress?.bytes) || typeof progress?.tally !== 'object') {
-    throw refused(`${path} cannot be read`)
+    throw cannotResumeError(`${path} cannot be read`)
   }
   if (progress.file !== identity) {
-    throw refused(`${file} has changed since its import was begun`)
+    throw cannotResumeError(`${file} has changed since its import started`)
   }
   if (progress.target !== target) {
-    throw refused(`The import of ${file} was begun into ${progress.target}`)
+    throw cannotResumeError(`The import of ${file} was started with a different ledger, ${progress.target}`)
   }
-  if (progress.firstEvent !== undefined && progress.firstEvent !== (await firstEvent())) {
-    throw refused(`The ledger at ${target} is not the one that the import of ${file} was begun into`)
+  if (progress.firstEvent !== undefined && progress.firstEvent !== (await readFirstEventId())) {
+    throw cannotResumeError(`The ledger at ${target} has been replaced since the import of ${file} started`)
   }
   return progress
 }
 
-/** Replaces what was there in one step. */
+/** Replaces the progress file atomically. */
 export const writeImportProgress = (file: string, progress: ImportProgress): void => {
   writeFileSync(`${file}.progress.new`, `${JSON.stringify(progress)}\n`, { mode: 0o600 })
   renameSync(`${file}.progress.new`, `${file}.progress`)
@@ -57,24 +60,25 @@ export const removeImportProgress = (file: string): void => rmSync(`${file}.prog
 export type RejectedLine = Readonly<{ line: number; why: string; text: string }>
 
 /**
- * The file with the rejected lines.
- * @param bytes that it holds of the lines that are done: the rest is of a run that was cut off, and comes again
+ * Opens the file that lists the rejected lines.
+ * @param savedBytes the file's size at the last saved progress. Anything after that came from an interrupted run and will be written
+ * again.
  */
-export const openRejectedLinesFile = (file: string, bytes: number) => {
+export const openRejectedLinesFile = (file: string, savedBytes: number) => {
   const path = `${file}.rejected`
-  /** 0 when the file was removed. */
-  const size = (): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
-  if (bytes === 0) {
+  /** Returns 0 if the file does not exist. */
+  const getSize = (): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
+  if (savedBytes === 0) {
     rmSync(path, { force: true })
-  } else if (size() > bytes) {
-    truncateSync(path, bytes)
+  } else if (getSize() > savedBytes) {
+    truncateSync(path, savedBytes)
   }
   return {
     path,
-    bytes: size,
+    bytes: getSize,
     add: (rejected: readonly RejectedLine[]): void => {
       if (rejected.length > 0) {
-        appendFileSync(path, rejected.map((one) => `${JSON.stringify(one)}\n`).join(''), { mode: 0o600 })
+        appendFileSync(path, rejected.map((line) => `${JSON.stringify(line)}\n`).join(''), { mode: 0o600 })
       }
     },
   }

@@ -4,55 +4,63 @@ import { UserError } from '../run-command.js'
 import { readTextChunks } from './read-text.js'
 
 export interface InputRecord {
-  /** From 1; of a file that is not read by lines, that of the object. */
+  /** The line number, starting at 1. If the file is not line-based, this is the number of the object. */
   readonly number: number
   readonly text: string
-  /** Bytes from the beginning of the file to the end of the line. */
+  /** The byte offset of the end of the record. */
   readonly end: number
-  /** Why it cannot be read. */
+  /** Why the record is unreadable, or undefined if it can be read. */
   readonly why: string | undefined
 }
 
-/** Bytes: enough for the longest body that is accepted, as text with every character escaped. A longer line is rejected. */
-const maxLine = 2 * 1024 * 1024
-/** Bytes that are kept of a line that is too long, so that it can be found. */
-const shownBytes = 1_000
+/** Enough for the largest accepted body as a string with every character escaped. Longer records are rejected. */
+const maxRecordBytes = 2 * 1024 * 1024
+/** How much of an oversized record is kept, so that the user can find it. */
+const previewBytes = 1_000
 
-/** Collects the bytes of one record. @param noun for messages */
+/**
+ * Collects the bytes of one record.
+ * @param noun what error messages call a record
+ */
 const createRecordBuffer = (noun: 'line' | 'object') => {
-  let held: Buffer[] = []
+  let chunks: Buffer[] = []
   let length = 0
   const clear = (): void => {
-    held = []
+    chunks = []
     length = 0
   }
   return {
     clear,
     length: (): number => length,
-    text: (): string => Buffer.concat(held).toString(),
-    add: (piece: Buffer): void => {
-      // Copied: the stream reuses its memory.
-      if (length < maxLine) {
-        held.push(Buffer.from(piece.subarray(0, maxLine - length)))
+    text: (): string => Buffer.concat(chunks).toString(),
+    add: (chunk: Buffer): void => {
+      // Copy the bytes, because the stream reuses its buffer.
+      if (length < maxRecordBytes) {
+        chunks.push(Buffer.from(chunk.subarray(0, maxRecordBytes - length)))
       }
-      length += piece.length
+      length += chunk.length
     },
-    /** Returns the record, and begins the next one. */
+    /** Returns the record and resets the buffer for the next one. */
     take: (): Pick<InputRecord, 'text' | 'why'> => {
-      const bytes = Buffer.concat(held)
-      const isTooLong = length > maxLine
-      const why = isTooLong ? `the ${noun} is longer than ${maxLine} bytes` : isUtf8(bytes) ? undefined : `the ${noun} is not valid UTF-8`
+      const bytes = Buffer.concat(chunks)
+      const isTooLong = length > maxRecordBytes
+      let why: string | undefined
+      if (isTooLong) {
+        why = `the ${noun} is longer than ${maxRecordBytes} bytes`
+      } else if (!isUtf8(bytes)) {
+        why = `the ${noun} is not valid UTF-8`
+      }
       clear()
-      return { text: bytes.toString('utf8', 0, isTooLong ? shownBytes : undefined), why }
+      return { text: bytes.toString('utf8', 0, isTooLong ? previewBytes : undefined), why }
     },
   }
 }
 
-const feed = 0x0a
+const lineFeed = 0x0a
 
 /**
- * Reads a file line by line; memory holds one line at a time, and no more of it than a line may have.
- * @param from where to begin: bytes and lines that are done
+ * Reads a file line by line. Only one line is in memory at a time, up to the size limit.
+ * @param from the numbers of bytes and lines to skip
  */
 export async function* readLines(file: string, from: { readonly bytes: number; readonly lines: number }): AsyncGenerator<InputRecord> {
   let { bytes: end, lines: number } = from
@@ -64,7 +72,7 @@ export async function* readLines(file: string, from: { readonly bytes: number; r
   }
   for await (const chunk of readTextChunks(file, from.bytes)) {
     let start = 0
-    for (let at; (at = chunk.indexOf(feed, start)) >= 0; start = at + 1) {
+    for (let at; (at = chunk.indexOf(lineFeed, start)) >= 0; start = at + 1) {
       record.add(chunk.subarray(start, at))
       end += at + 1 - start
       yield take()
@@ -78,47 +86,49 @@ export async function* readLines(file: string, from: { readonly bytes: number; r
 }
 
 /**
- * Reads the records of a file, one after another: its lines; or, if it has no object a line, the objects in it, be they in
- * an array, printed over several lines, or one directly behind the other.
- * @param from where to begin: bytes and lines that are done
- * @throws Refused before anything is given, where objects cannot be told apart up to the end of the file
+ * Reads a file's records in order. If the file has one JSON object per line, the records are its lines. Otherwise, they are its
+ * objects, which may be in an array, pretty-printed, or concatenated.
+ * @param from the numbers of bytes and records to skip
+ * @throws UserError before any record is returned, if the file cannot be split into objects all the way to its end
  */
 export const readRecords = async (
   file: string,
   from: { readonly bytes: number; readonly lines: number },
 ): Promise<AsyncIterable<InputRecord>> => {
-  if (await hasLines(file)) {
+  if (await isLineBased(file)) {
     return readLines(file, from)
   }
   if (from.lines === 0) {
     for await (const _ of readObjects(readTextChunks(file), file)) {
+      // Scan the whole file first, so that a malformed file is rejected before anything is imported.
     }
   }
-  return behind(readObjects(readTextChunks(file), file), from.lines)
+  return skipRecords(readObjects(readTextChunks(file), file), from.lines)
 }
 
-async function* behind(objects: AsyncIterable<InputRecord>, last: number): AsyncGenerator<InputRecord> {
+async function* skipRecords(objects: AsyncIterable<InputRecord>, count: number): AsyncGenerator<InputRecord> {
   for await (const object of objects) {
-    if (object.number > last) {
+    if (object.number > count) {
       yield object
     }
   }
 }
 
-const hasLines = async (file: string): Promise<boolean> => {
+const isLineBased = async (file: string): Promise<boolean> => {
   for await (const { text, why } of readLines(file, { bytes: 0, lines: 0 })) {
     if (text.trim() === '') {
       continue
     }
     const value = why === undefined ? tryParseJson(text) : undefined
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-      return !lists.some((name) => Array.isArray((value as Readonly<Record<string, unknown>>)[name]))
+      return !recordArrayNames.some((name) => Array.isArray((value as Readonly<Record<string, unknown>>)[name]))
     }
     break
   }
   try {
-    // If the first object is none, a line is broken, and the others may be good.
-    for await (const { text } of readObjects(beginningOf(readTextChunks(file)), file)) {
+    // If even the first object is invalid JSON, assume a line-based file with one broken line, so that the other lines are still
+    // imported.
+    for await (const { text } of readObjects(takeFileStart(readTextChunks(file)), file)) {
       return tryParseJson(text) === undefined
     }
   } catch (error) {
@@ -129,105 +139,110 @@ const hasLines = async (file: string): Promise<boolean> => {
   return true
 }
 
-/** Enough for the longest object. */
-async function* beginningOf(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+/** Yields enough of the start of the file to contain the largest allowed object. */
+async function* takeFileStart(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let length = 0
-  for await (const piece of pieces) {
-    yield piece
-    length += piece.length
-    if (length > maxLine) {
+  for await (const chunk of chunks) {
+    yield chunk
+    length += chunk.length
+    if (length > maxRecordBytes) {
       return
     }
   }
 }
 
-/** Lists whose entries are read one by one: those of CloudWatch (`filter-log-events`, a subscription), and as APIs usually call them. */
-const lists = ['events', 'logEvents', 'items', 'callbacks', 'records']
-const beginsList = new RegExp(`"(?:${lists.join('|')})"\\s*:\\s*$`)
-/** Characters in which what stands before the list has its place. */
-const maxBeforeList = 100_000
+/** The array properties whose elements are separate records: CloudWatch's (`filter-log-events` and subscriptions) and common API names. */
+const recordArrayNames = ['events', 'logEvents', 'items', 'callbacks', 'records']
+const recordArrayKeyPattern = new RegExp(`"(?:${recordArrayNames.join('|')})"\\s*:\\s*$`)
+/** A record array is recognized only within roughly this many bytes of the start of its enclosing object. */
+const maxBytesBeforeArray = 100_000
 
 const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket] = Buffer.from('"\\{}[]')
-/** White space, commas, a byte order mark, and the line ends U+0085, U+2028 and U+2029 may stand between objects. */
-const between = new Set(Buffer.from(' \t\r\n,\uFEFF\u0085\u2028\u2029'))
+/** The bytes allowed between objects: whitespace, commas, a byte order mark, and the line breaks U+0085, U+2028, and U+2029. */
+const separatorBytes = new Set(Buffer.from(' \t\r\n,\uFEFF\u0085\u2028\u2029'))
 
-/** Reads the outermost objects, whatever arrays they are in; memory holds one at a time. @param file its name, for messages @throws Refused */
-async function* readObjects(pieces: AsyncIterable<Buffer>, file: string): AsyncGenerator<InputRecord> {
-  const refuse = (why: string): never => {
-    throw new UserError(`${file} ${why}. Nothing of it is imported: repair it there, or write one JSON object a line.`)
+/**
+ * Yields the outermost objects, including those inside arrays. Only one object is in memory at a time.
+ * @param file the file name for error messages
+ * @throws UserError if the file is malformed
+ */
+async function* readObjects(chunks: AsyncIterable<Buffer>, file: string): AsyncGenerator<InputRecord> {
+  const fail = (why: string): never => {
+    throw new UserError(`${file} ${why}. Nothing was imported. Fix the file, or convert it to one JSON object per line.`)
   }
   let [end, number] = [0, 0]
   const record = createRecordBuffer('object')
-  /** Brackets that are open: within the object, and around it. */
-  let [depth, around] = [0, 0]
-  let [isText, isEscaped] = [false, false]
-  /** Open brackets around the list that is read; 0 outside of one. The rest of its object is skipped. */
-  let list = 0
-  let isBehindList = false
+  /** The number of open brackets inside the current object, and outside it. */
+  let [depth, outerDepth] = [0, 0]
+  let [isInString, isEscaped] = [false, false]
+  /** The value of `outerDepth` inside a record array, or 0 outside one. Whatever follows the array in its enclosing object is skipped. */
+  let recordArrayDepth = 0
+  let isAfterRecordArray = false
 
-  for await (const piece of pieces) {
+  for await (const chunk of chunks) {
     let start = 0
-    for (let at = 0; at < piece.length; at += 1) {
-      const byte = piece[at]!
-      if (isText) {
+    for (let at = 0; at < chunk.length; at += 1) {
+      const byte = chunk[at]!
+      if (isInString) {
         if (isEscaped) {
           isEscaped = false
         } else if (byte === backslash) {
           isEscaped = true
         } else if (byte === quote) {
-          isText = false
+          isInString = false
         }
       } else if (byte === openBrace || byte === openBracket) {
-        if (isBehindList || (depth === 0 && byte === openBracket)) {
-          around += 1
+        if (isAfterRecordArray || (depth === 0 && byte === openBracket)) {
+          outerDepth += 1
           continue
         }
         if (depth === 0) {
           start = at
         }
         depth += 1
-        if (depth !== 2 || byte !== openBracket || record.length() > maxBeforeList) {
+        if (depth !== 2 || byte !== openBracket || record.length() > maxBytesBeforeArray) {
           continue
         }
-        record.add(piece.subarray(start, at))
+        record.add(chunk.subarray(start, at))
         start = at
-        if (!beginsList.test(record.text())) {
+        if (!recordArrayKeyPattern.test(record.text())) {
           continue
         }
         record.clear()
         depth = 0
-        around += 2
-        list = around
+        outerDepth += 2
+        recordArrayDepth = outerDepth
       } else if (byte === closeBrace || byte === closeBracket) {
         if (depth === 0) {
-          if (around === list) {
-            isBehindList = true
+          if (outerDepth === recordArrayDepth) {
+            isAfterRecordArray = true
           }
-          around -= 1
-          if (around < list - 1) {
-            ;[list, isBehindList] = [0, false]
+          outerDepth -= 1
+          if (outerDepth < recordArrayDepth - 1) {
+            recordArrayDepth = 0
+            isAfterRecordArray = false
           }
-          if (around < 0) {
-            refuse(`closes a bracket that was not opened, at byte ${end + at}`)
+          if (outerDepth < 0) {
+            fail(`has an unmatched closing bracket at byte ${end + at}`)
           }
         } else if ((depth -= 1) === 0) {
-          record.add(piece.subarray(start, at + 1))
+          record.add(chunk.subarray(start, at + 1))
           number += 1
           yield { number, end: end + at + 1, ...record.take() }
         }
       } else {
-        if (depth === 0 && !isBehindList && !between.has(byte)) {
-          refuse(`has something else than objects at byte ${end + at}`)
+        if (depth === 0 && !isAfterRecordArray && !separatorBytes.has(byte)) {
+          fail(`contains something other than JSON objects at byte ${end + at}`)
         }
-        isText = byte === quote
+        isInString = byte === quote
       }
     }
     if (depth > 0) {
-      record.add(piece.subarray(start))
+      record.add(chunk.subarray(start))
     }
-    end += piece.length
+    end += chunk.length
   }
-  if (depth > 0 || around > 0) {
-    refuse('is cut off: its last bracket is not closed')
+  if (depth > 0 || outerDepth > 0) {
+    fail('is truncated: a closing bracket is missing')
   }
 }

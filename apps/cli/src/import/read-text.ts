@@ -6,60 +6,64 @@ import { createGunzip } from 'node:zlib'
 import { transcodeToUtf8 } from '#audit/export/verify'
 import { getErrorCode, UserError } from '../run-command.js'
 
-/** Magic numbers of other compression formats, each with the command that unpacks it. */
-const packed: readonly (readonly [beginning: string, command: string])[] = [
+/** The magic numbers of unsupported compression formats, each with the command that decompresses it. */
+const unsupportedFormats: readonly (readonly [magic: string, command: string])[] = [
   ['425a68', 'bunzip2 -c'],
   ['fd377a58', 'xz -dc'],
   ['28b52ffd', 'zstd -dc'],
   ['504b0304', 'unzip -p'],
 ]
 
-const beginningOf = async (file: string): Promise<string> => (await buffer(createReadStream(file, { start: 0, end: 3 }))).toString('hex')
+const readMagicNumber = async (file: string): Promise<string> =>
+  (await buffer(createReadStream(file, { start: 0, end: 3 }))).toString('hex')
 
 /**
- * The text of a file in UTF-8, piece by piece: gzip is unpacked, and UTF-16 converted.
- * @param from bytes of that text to leave out
+ * Streams a file's text as UTF-8 chunks. It decompresses gzip and converts UTF-16.
+ * @param from the number of bytes to skip in the resulting text
  */
 export async function* readTextChunks(file: string, from = 0): AsyncGenerator<Buffer> {
-  const beginning = await beginningOf(file)
-  const isGzip = beginning.startsWith('1f8b')
-  if (!isGzip && !/^(fffe|feff)/.test(beginning)) {
+  const firstBytes = await readMagicNumber(file)
+  const isGzip = firstBytes.startsWith('1f8b')
+  if (!isGzip && !/^(fffe|feff)/.test(firstBytes)) {
     yield* createReadStream(file, { start: from, highWaterMark: 256 * 1024 }) as AsyncIterable<Buffer>
     return
   }
-  const stored = createReadStream(file)
-  // A failure of either stream reaches the loop.
-  const unpacked = isGzip ? pipeline(stored, createGunzip(), () => undefined) : stored
-  let skip = from
-  for await (const piece of transcodeToUtf8(unpacked)) {
-    if (piece.length > skip) {
-      yield Buffer.from(piece.subarray(skip))
+  const fileStream = createReadStream(file)
+  // `pipeline` passes an error from either stream on to the loop below.
+  const decompressed = isGzip ? pipeline(fileStream, createGunzip(), () => undefined) : fileStream
+  let bytesToSkip = from
+  for await (const chunk of transcodeToUtf8(decompressed)) {
+    if (chunk.length > bytesToSkip) {
+      yield Buffer.from(chunk.subarray(bytesToSkip))
     }
-    skip = Math.max(0, skip - piece.length)
+    bytesToSkip = Math.max(0, bytesToSkip - chunk.length)
   }
 }
 
-/** Identifies a file by its text, and counts its bytes. @throws Refused when it cannot be read, or is packed in another way */
+/**
+ * Returns the SHA-256 and the size in bytes of a file's decoded text.
+ * @throws UserError if the file is unreadable or uses an unsupported compression format
+ */
 export const fingerprintFile = async (file: string): Promise<{ readonly identity: string; readonly bytes: number }> => {
   const digest = createHash('sha256')
   let bytes = 0
   try {
-    const beginning = await beginningOf(file)
-    const [, command] = packed.find(([magic]) => beginning.startsWith(magic)) ?? []
+    const firstBytes = await readMagicNumber(file)
+    const [, command] = unsupportedFormats.find(([magic]) => firstBytes.startsWith(magic)) ?? []
     if (command !== undefined) {
-      throw new UserError(`${file} is compressed. Unpack it first: ${command} ${file} > ${file}.ndjson`)
+      throw new UserError(`${file} is compressed. Decompress it first: ${command} ${file} > ${file}.ndjson`)
     }
-    for await (const piece of readTextChunks(file)) {
-      bytes += piece.length
-      digest.update(piece)
+    for await (const chunk of readTextChunks(file)) {
+      bytes += chunk.length
+      digest.update(chunk)
     }
   } catch (error) {
     if (error instanceof UserError) {
       throw error
     }
     const code = getErrorCode(error)
-    const why = code === 'EISDIR' ? 'is a directory; name a file with callbacks' : `cannot be read (${code})`
-    throw new UserError(`${file} ${why}`, { cause: error })
+    const problem = code === 'EISDIR' ? 'is a directory. Specify a file that contains callbacks.' : `cannot be read (${code})`
+    throw new UserError(`${file} ${problem}`, { cause: error })
   }
   return { identity: digest.digest('hex'), bytes }
 }

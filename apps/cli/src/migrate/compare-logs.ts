@@ -3,16 +3,19 @@ import type { RecordedEvent } from '#store'
 import { toCanonicalJson } from '#audit'
 import type { AdvanceProgress } from '../progress.js'
 
-/** One event as it is hashed: all but its position, which each store counts in its own way. Two stores may write the same JSON differently. */
-const canonicalText = ({ stream, revision, id, type, data, metadata }: RecordedEvent): string =>
+/**
+ * Serializes an event for hashing. The position is omitted because each store assigns its own. Canonical JSON is used because stores
+ * may format the same JSON differently.
+ */
+const toCanonicalText = ({ stream, revision, id, type, data, metadata }: RecordedEvent): string =>
   toCanonicalJson([stream, revision, id, type, data, metadata])
 
-/** How many events a log has, and the SHA-256 over all of them in order: the same in whatever store. */
+/** Returns the number of events in a log and their SHA-256 in log order. The result does not depend on the type of store. */
 export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: AdvanceProgress) => {
   const hash = createHash('sha256')
   let count = 0
   for await (const event of events) {
-    hash.update(`${canonicalText(event)}\n`)
+    hash.update(`${toCanonicalText(event)}\n`)
     count += 1
     advance()
   }
@@ -20,50 +23,52 @@ export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: A
 }
 
 /**
- * Walks through two logs side by side, up to the first place where they are not the same.
- * @returns `common`: how many events from the beginning are the same; `position`: of the last of them in the source, -1n where there
- * is none; `difference`: the first one, for the user, without the events' content, which may be personal; undefined when the logs are
- * the same; `isBeginning`: the target has nothing that the source has not
+ * Compares two logs event by event, up to the first difference. The result has these fields:
+ * - `common`: the number of leading events that match.
+ * - `position`: the source position of the last matching event, or -1n if there is none.
+ * - `difference`: a description of the first difference, or undefined if the logs are equal. It omits event content, which may be
+ *   personal.
+ * - `isPrefix`: true if the target is a prefix of the source.
  */
 export const compareLogs = async (
   source: AsyncIterable<RecordedEvent>,
   target: AsyncIterable<RecordedEvent>,
   advance: AdvanceProgress = () => undefined,
 ) => {
-  const theirs = target[Symbol.asyncIterator]()
+  const targetEvents = target[Symbol.asyncIterator]()
   let common = 0
   let position = -1n
-  const end = (event?: RecordedEvent, other?: RecordedEvent) => {
-    const difference = (event || other) && `Event ${common + 1} of the log: ${describe(event, other)}`
-    return { common, position, difference, isBeginning: !other }
+  const buildResult = (event?: RecordedEvent, targetEvent?: RecordedEvent) => {
+    const difference = (event || targetEvent) && `Event ${common + 1} of the log: ${describeDifference(event, targetEvent)}`
+    return { common, position, difference, isPrefix: !targetEvent }
   }
   try {
     for await (const event of source) {
-      const { value: other } = await theirs.next()
-      if (!other || canonicalText(event) !== canonicalText(other)) {
-        return end(event, other)
+      const { value: targetEvent } = await targetEvents.next()
+      if (!targetEvent || toCanonicalText(event) !== toCanonicalText(targetEvent)) {
+        return buildResult(event, targetEvent)
       }
       common += 1
       position = event.position
       advance()
     }
-    return end(undefined, (await theirs.next()).value)
+    return buildResult(undefined, (await targetEvents.next()).value)
   } finally {
-    await theirs.return?.()
+    await targetEvents.return?.()
   }
 }
 
-const describe = (source: RecordedEvent | undefined, target: RecordedEvent | undefined): string => {
+const describeDifference = (source: RecordedEvent | undefined, target: RecordedEvent | undefined): string => {
   if (!source) {
-    return `the target has ${name(target!)}, where the source has ended.`
+    return `the target has ${describeEvent(target!)}, but the source has ended.`
   }
   if (!target) {
-    return `the target has ended, where the source has ${name(source)}.`
+    return `the target has ended, but the source has ${describeEvent(source)}.`
   }
   const fields = (['stream', 'revision', 'id', 'type', 'data', 'metadata'] as const).filter(
-    (field) => canonicalText({ ...source, [field]: target[field] }) !== canonicalText(source),
+    (field) => toCanonicalText({ ...source, [field]: target[field] }) !== toCanonicalText(source),
   )
-  return `the source has ${name(source)}, the target ${name(target)} (different: ${fields.join(', ')}).`
+  return `the source has ${describeEvent(source)}, but the target has ${describeEvent(target)} (different: ${fields.join(', ')}).`
 }
 
-const name = ({ stream, revision, id, type }: RecordedEvent): string => `${type} ${id}, ${stream} revision ${revision}`
+const describeEvent = ({ stream, revision, id, type }: RecordedEvent): string => `${type} ${id}, ${stream} revision ${revision}`

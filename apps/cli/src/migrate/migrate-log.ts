@@ -6,103 +6,110 @@ import { UserError } from '../run-command.js'
 import { compareLogs, digestLog } from './compare-logs.js'
 
 /**
- * Brings the whole log of the source into the target: every stream, ids, data, metadata and the order of the log. It may
- * be interrupted at any moment; called again it continues where the target ends. The target may hold other streams.
+ * Copies the source's entire log to the target, preserving streams, IDs, data, metadata, and order. It is safe to interrupt, and a
+ * second call resumes where the target ends. The target may contain unrelated streams.
  *
- * @throws Refused when the target holds anything in the ledger's streams that is not the beginning of the source
- * @throws StoreUnavailable a store cannot be reached any more; call it again
+ * @throws UserError if the ledger's streams in the target are not a prefix of the source
+ * @throws StoreUnavailable if a store becomes unreachable. Call the function again to resume.
  */
-export const migrateLog = async (source: EventStore, target: EventStore, inStep: RunWithProgress) => {
-  const sourceLog = (after = -1n) => only(source.readAll({ after }), (kind) => !derived.has(kind))
-  const { count, kinds } = await inStep('Counting', undefined, (advance) => takeStock(sourceLog(), target.engine, advance))
-  // A log without any stream of the ledger's is no ledger, and may come beside one.
-  const isLedger = kinds.size === 0 || evidenceStreams.some((kind) => kinds.has(kind))
-  // The ledger's proofs cover its streams: the target may hold nothing in them that does not come from the source.
-  const compared = new Set([...kinds, ...(isLedger ? evidenceStreams : [])])
-  const targetLog = () => only(target.readAll({ prefixes: [...compared] }), (kind) => compared.has(kind))
+export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: RunWithProgress) => {
+  const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
+  const { count, prefixes } = await runWithProgress('Counting', undefined, (advance) => scanSource(sourceLog(), target.engine, advance))
+  // A source without any ledger streams is not a ledger, so it may be copied into a store that already has one.
+  const isLedger = prefixes.size === 0 || evidenceStreams.some((prefix) => prefixes.has(prefix))
+  // The audit proofs cover the ledger's streams, so every event that the target has in them must come from the source.
+  const comparedPrefixes = new Set([...prefixes, ...(isLedger ? evidenceStreams : [])])
+  const targetLog = () => filterByPrefix(target.readAll({ prefixes: [...comparedPrefixes] }), (prefix) => comparedPrefixes.has(prefix))
 
-  const { common, position, difference, isBeginning } = await inStep('Comparing the target', undefined, (advance) =>
+  const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target', undefined, (advance) =>
     compareLogs(sourceLog(), targetLog(), advance),
   )
-  if (!isBeginning) {
-    throw new UserError(`The target holds events of the ledger that are not the source's, and was left as it is. ${difference}`)
+  if (!isPrefix) {
+    throw new UserError(`The target contains ledger events that do not match the source, so it was not changed. ${difference}`)
   }
   if (difference) {
-    await inStep('Copying', count - common, (advance) => copyLog(sourceLog(position), target, advance))
+    await runWithProgress('Copying', count - common, (advance) => copyLog(sourceLog(position), target, advance))
   }
 
-  const [inSource, inTarget] = await inStep('Verifying', count * 2, (advance) =>
+  const [sourceDigest, targetDigest] = await runWithProgress('Verifying', count * 2, (advance) =>
     Promise.all([digestLog(sourceLog(), advance), digestLog(targetLog(), advance)]),
   )
-  const isSame = inSource.count === inTarget.count && inSource.sha256 === inTarget.sha256
+  const isSame = sourceDigest.count === targetDigest.count && sourceDigest.sha256 === targetDigest.sha256
   return {
-    /** Events that an earlier run left in the target. */
+    /** The number of events that an earlier run had already copied. */
     found: common,
     copied: count - common,
-    source: inSource,
-    target: inTarget,
-    difference: isSame ? undefined : ((await compareLogs(sourceLog(), targetLog())).difference ?? secondLook),
+    source: sourceDigest,
+    target: targetDigest,
+    difference: isSame ? undefined : ((await compareLogs(sourceLog(), targetLog())).difference ?? concurrentWriteMessage),
   }
 }
 
-const secondLook = 'A second look found them the same: one was still being written to.'
+const concurrentWriteMessage = 'A second comparison found no difference, so one of the stores was still being written to.'
 
-/** Counts the source, and checks that the target's engine can keep each event as it is, before anything is written. @throws Refused */
-const takeStock = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: AdvanceProgress) => {
-  const kinds = new Set<string>()
+/**
+ * Counts the source's events and checks, before anything is written, that the target's engine can store each one unchanged.
+ * @throws UserError
+ */
+const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: AdvanceProgress) => {
+  const prefixes = new Set<string>()
   let count = 0
   for await (const event of source) {
-    const obstacle = engine === 'eventstoredb' ? obstacleOnEventStoreDb(event) : undefined
-    if (obstacle) {
-      throw new UserError(`Nothing was written: ${obstacle}.`)
+    const problem = engine === 'eventstoredb' ? checkEventStoreDbSupport(event) : undefined
+    if (problem) {
+      throw new UserError(`Nothing was written: ${problem}.`)
     }
-    kinds.add(kindOf(event.stream))
+    prefixes.add(getStreamPrefix(event.stream))
     count += 1
     advance()
   }
-  return { count, kinds }
+  return { count, prefixes }
 }
 
-const obstacleOnEventStoreDb = ({ stream, revision, id, type }: RecordedEvent): string | undefined => {
-  const which = `revision ${revision} of stream ${stream}`
+const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent): string | undefined => {
+  const location = `revision ${revision} of stream ${stream}`
   if (stream.startsWith('$') || type.startsWith('$')) {
-    return `EventStoreDB keeps names that begin with $ to itself (${which}, type ${type})`
+    return `EventStoreDB reserves names that begin with $ (${location}, type ${type})`
   }
-  // It keeps 16 bytes, and gives them back in this very form.
+  // EventStoreDB stores an ID as 16 bytes and always returns it in this format.
   if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(id)) {
-    return `EventStoreDB takes only lower-case UUIDs as event ids (${which}: ${id})`
+    return `EventStoreDB accepts only lowercase UUIDs as event IDs (${location}: ${id})`
   }
   return undefined
 }
 
 /**
- * Streams that EventStoreDB's projections emit. The target computes its own; events that anything else writes into an emitted stream put
- * the server's projection into a fault.
+ * The streams that EventStoreDB's projections emit. They are not copied, because the target computes its own, and a projection faults
+ * if anything else writes to its streams.
  */
-const derived: ReadonlySet<string> = new Set(emittedPrefixes)
+const derivedPrefixes: ReadonlySet<string> = new Set(emittedPrefixes)
 
-/** `room-` of `room-demo`: the prefix of a kind of stream. A name without a dash is its own kind. */
-const kindOf = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1 || undefined)
+/** Returns a stream's category prefix, such as `room-` for `room-demo`. A name without a dash is its own prefix. */
+const getStreamPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1 || undefined)
 
-async function* only(events: AsyncIterable<RecordedEvent>, isWanted: (kind: string) => boolean): AsyncGenerator<RecordedEvent> {
+async function* filterByPrefix(events: AsyncIterable<RecordedEvent>, isWanted: (prefix: string) => boolean): AsyncGenerator<RecordedEvent> {
   for await (const event of events) {
-    if (isWanted(kindOf(event.stream))) {
+    if (isWanted(getStreamPrefix(event.stream))) {
       yield event
     }
   }
 }
 
 /**
- * Copies events in their order, ids, data and metadata as they are.
+ * Copies events in order, with their IDs, data, and metadata unchanged.
  *
- * One append is acknowledged before the next is sent: appends to different streams that are under way together reach
- * EventStoreDB's log in any order (measured: 35 of 3,000 overtook others with 4 under way), and the proofs depend on the order
- * of the log. Only neighbours of one stream travel together. Each append names the revision it goes behind, so one that was
- * written but not acknowledged before a kill is recognised, and not written twice.
+ * Each append is acknowledged before the next is sent. Concurrent appends to different streams can reach EventStoreDB's log in any
+ * order (in a test with 4 in flight, 35 of 3,000 were reordered), and the audit proofs depend on the log order. Only consecutive
+ * events of one stream are batched. Each append states its expected revision, so one that was written but not acknowledged before a
+ * crash is detected instead of duplicated.
  *
- * @throws Refused when another client writes to the target, or the target cannot take an event
+ * @throws UserError if another client writes to the target, or if the target cannot store an event
  */
-export const copyLog = async (events: AsyncIterable<RecordedEvent>, target: EventStore, passed: (count: number) => void): Promise<void> => {
+export const copyLog = async (
+  events: AsyncIterable<RecordedEvent>,
+  target: EventStore,
+  onCopied: (count: number) => void,
+): Promise<void> => {
   for await (const batch of batchByStream(events)) {
     const { stream, revision } = batch[0]!
     const toAppend = batch.map(({ id, type, data, metadata }) => ({ id, type, data, metadata }))
@@ -113,26 +120,26 @@ export const copyLog = async (events: AsyncIterable<RecordedEvent>, target: Even
       throw new UserError(`Stream ${stream}, from revision ${revision}: ${error.message}`, { cause: error })
     })
     if (!result.ok) {
-      throw new UserError(conflict(batch[0]!, result.actual))
+      throw new UserError(describeConflict(batch[0]!, result.actual))
     }
-    // EventStoreDB numbers a stream on that was deleted, though it takes it for none.
+    // EventStoreDB accepts `noStream` for a deleted stream, but continues its old revision numbers.
     if (result.revision !== revision + batch.length - 1) {
-      throw new UserError(`Stream ${stream} was deleted at the target before.`)
+      throw new UserError(`Stream ${stream} was previously deleted in the target.`)
     }
-    passed(batch.length)
+    onCopied(batch.length)
   }
 }
 
-const conflict = ({ stream, revision }: RecordedEvent, actual: number): string =>
+const describeConflict = ({ stream, revision }: RecordedEvent, actual: number): string =>
   actual < revision - 1
     ? `Stream ${stream}: the source's next event has revision ${revision}, but the target has ${actual + 1} events. ` +
-      'Were events removed from one of them? A log with holes cannot be migrated.'
-    : `Stream ${stream}: the target has ${actual + 1} events, though only ${revision} were copied. Does a service write to it already? Stop it first.`
+      'Events may have been removed from one of the stores. A log with gaps cannot be migrated.'
+    : `Stream ${stream}: the target has ${actual + 1} events, but only ${revision} were copied. Stop any service that writes to the target first.`
 
-/** Neighbours in the log that are neighbours in one stream. */
+/** Groups consecutive events of the same stream into batches. */
 export const batchByStream = (events: AsyncIterable<RecordedEvent>): AsyncIterable<readonly RecordedEvent[]> =>
   groupIntoBatches(events, {
-    // Well below what EventStoreDB takes in one append (1 MiB), also with what the wire adds.
+    // Stay well below EventStoreDB's limit of 1 MiB per append, even with protocol overhead.
     count: 500,
     size: 512 * 1024,
     sizeOf: ({ type, data, metadata }) => Buffer.byteLength(JSON.stringify([type, data, metadata])) + 100,

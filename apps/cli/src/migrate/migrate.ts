@@ -5,33 +5,36 @@ import { describeEventStore, parseEventStoreUrl, invalidEventStoreUrlMessage, ty
 import { openStore } from '#ledger/open'
 import { createProgressReporter } from '../progress.js'
 import { logger } from '../logger.js'
-import { print, UserError, withResumeHint } from '../run-command.js'
+import { formatCount, print, UserError, withResumeHint } from '../run-command.js'
 import { checkStoreExists } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
 
-/** The command. Exit code 0 only when both logs were read again and found the same. */
+/** Runs `room-ledger migrate`. Returns exit code 0 only if both logs are identical when read back. */
 export const migrateStore = async (options: { readonly from: string; readonly to: string }): Promise<number> => {
   const [from, to] = [parseStoreOption('--from', options.from), parseStoreOption('--to', options.to)]
   const { found, copied, source, target, difference } = await withStores(from, to, (source, target) =>
     withResumeHint(migrateLog(source, target, createProgressReporter(process.stderr))),
   )
   const width = Math.max(describeEventStore(from).length, describeEventStore(to).length)
-  print(`${copied} events copied, ${found} were there before.\n`)
+  print(`${formatCount(copied, 'event')} copied, ${found} already present.\n`)
   print(`from  ${describeEventStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)
   print(`to    ${describeEventStore(to).padEnd(width)}  ${target.count} events  sha256 ${target.sha256}\n`)
   if (difference === undefined) {
     print('Verified: the same events in the same order.\n')
   } else {
-    print(`NOT VERIFIED: the two logs differ. ${difference} Stop whatever writes to either of them, and run the same command again.\n`)
+    print(`NOT VERIFIED: the two logs differ. ${difference} Stop all writes to both stores and run the same command again.\n`)
   }
   return difference === undefined ? 0 : 1
 }
 
 type StoreOption = '--from' | '--to'
 
-/** The store that an option names. @throws Refused */
-export const parseStoreOption = (option: StoreOption, address: string): EventStoreSettings => {
-  const store = parseEventStoreUrl(address)
+/**
+ * Parses the store URL of `--from` or `--to`.
+ * @throws UserError
+ */
+export const parseStoreOption = (option: StoreOption, url: string): EventStoreSettings => {
+  const store = parseEventStoreUrl(url)
   if (!store) {
     throw new UserError(`${option} ${invalidEventStoreUrlMessage}`)
   }
@@ -39,54 +42,55 @@ export const parseStoreOption = (option: StoreOption, address: string): EventSto
 }
 
 /**
- * Opens both stores, and closes them after the work. A SQLite file is locked meanwhile, so that no service writes to it; as the
- * source it has to exist, as the target it is made where there is none.
+ * Opens both stores, runs `work`, and closes them. SQLite files stay locked in the meantime, so that no service can write to them. A
+ * source file must exist. A target file is created if needed.
  *
- * @throws Refused naming the option; within 15 s where no server answers
+ * @throws UserError that names the option. If a server does not respond, this happens within 15 s.
  */
 export const withStores = async <Result>(
   from: EventStoreSettings,
   to: EventStoreSettings,
   work: (source: EventStore, target: EventStore) => Promise<Result>,
 ): Promise<Result> => {
-  if (isSame(from, to)) {
-    throw new UserError(`--from and --to name the same store: ${describeEventStore(to)}`)
+  if (isSameStore(from, to)) {
+    throw new UserError(`--from and --to refer to the same store: ${describeEventStore(to)}`)
   }
-  const flaw = checkStoreExists(from)
-  if (flaw !== undefined) {
-    throw new UserError(`--from ${flaw}`)
+  const problem = checkStoreExists(from)
+  if (problem !== undefined) {
+    throw new UserError(`--from ${problem}`)
   }
-  const source = await open('--from', from)
+  const source = await openStoreOption('--from', from)
   try {
-    const target = await open('--to', to)
+    const target = await openStoreOption('--to', to)
     return await work(source, target).finally(() => target.close())
   } finally {
     await source.close()
   }
 }
 
-const patienceUnderWayMs = 60_000
+const copyRetryForMs = 60_000
 
-const open = async (option: StoreOption, settings: EventStoreSettings): Promise<EventStore> => {
+const openStoreOption = async (option: StoreOption, settings: EventStoreSettings): Promise<EventStore> => {
   try {
-    // A fault at the beginning is reported soon. Once the copy runs, perhaps alone at night, it waits for a restart of the server.
+    // Connect once with the default timeout, so that a wrong URL fails fast. The copy may run unattended, so its connection waits
+    // longer and survives a server restart.
     if (settings.kind === 'eventstoredb') {
       await (await openStore(settings, { logger })).store.close()
     }
-    return (await openStore(settings, { logger, retryForMs: patienceUnderWayMs })).store
+    return (await openStore(settings, { logger, retryForMs: copyRetryForMs })).store
   } catch (error) {
     throw new UserError(`${option} ${describeEventStore(settings)}: ${(error as Error).message}`, { cause: error })
   }
 }
 
-const isSame = (from: EventStoreSettings, to: EventStoreSettings): boolean => {
+const isSameStore = (from: EventStoreSettings, to: EventStoreSettings): boolean => {
   if (from.kind === 'eventstoredb') {
     return to.kind === 'eventstoredb' && from.connectionString === to.connectionString
   }
   if (to.kind === 'eventstoredb') {
     return false
   }
-  const [one, other] = [from.path, to.path].map((path) => statSync(path, { throwIfNoEntry: false, bigint: true }))
-  // Two names for one file are the same store too.
-  return one && other ? one.dev === other.dev && one.ino === other.ino : resolve(from.path) === resolve(to.path)
+  const [fromStats, toStats] = [from.path, to.path].map((path) => statSync(path, { throwIfNoEntry: false, bigint: true }))
+  // Compare inodes, because two paths can link to the same file.
+  return fromStats && toStats ? fromStats.dev === toStats.dev && fromStats.ino === toStats.ino : resolve(from.path) === resolve(to.path)
 }

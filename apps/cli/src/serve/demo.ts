@@ -1,53 +1,53 @@
 import { sendJsonRequest } from '../service-client.js'
 
-const showRoom = 'morning-show'
+const exampleRoomId = 'morning-show'
 const rooms = [
-  { roomId: showRoom, roomName: 'The morning show', owner: 'anna', seatTemplate: 'VideoDynamicGrid9Seats' },
+  { roomId: exampleRoomId, roomName: 'The morning show', owner: 'anna', seatTemplate: 'VideoDynamicGrid9Seats' },
   { roomId: 'karaoke-night', roomName: 'Karaoke night', owner: 'ben', seatTemplate: 'Karaoke' },
   { roomId: 'cooking-class', roomName: 'Cooking class', owner: 'carla', seatTemplate: 'VideoLandscape4Seat' },
   { roomId: 'book-club', roomName: 'Book club', owner: 'anna', seatTemplate: 'AudioSalon' },
 ]
 
 /**
- * Gives a fresh sandbox a handful of rooms with some life in them, and the ledger the broadcasts of two weeks; one that has rooms is left
- * as it is.
- * @returns a room to look at
+ * Seeds a new sandbox with a few rooms and some activity, and imports two weeks of past broadcasts. Does nothing if the ledger already
+ * has rooms or no API key is available.
+ * @returns the ID of a room to use in examples
  */
 export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined): Promise<string> => {
   if (apiKey === undefined) {
-    return showRoom
+    return exampleRoomId
   }
-  const found = (await (await sendJsonRequest(`${serviceUrl}/v1/rooms?limit=1`, apiKey)).json()) as { items?: unknown[] }
-  if (found.items?.length !== 0) {
-    return showRoom
+  const firstPage = (await (await sendJsonRequest(`${serviceUrl}/v1/rooms?limit=1`, apiKey)).json()) as { items?: unknown[] }
+  if (firstPage.items?.length !== 0) {
+    return exampleRoomId
   }
 
-  const post = async (url: string, secret: string | undefined, method: string, body: object): Promise<void> => {
+  const sendAndDrain = async (url: string, secret: string | undefined, method: string, body: object): Promise<void> => {
     await (await sendJsonRequest(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=3' } })).text()
   }
-  const command = (method: string, path: string, body: object) => post(`${serviceUrl}/v1/rooms${path}`, apiKey, method, body)
-  const act = (action: object) => post(`${sandboxUrl}/_sandbox/act`, undefined, 'POST', action)
+  const sendCommand = (method: string, path: string, body: object) => sendAndDrain(`${serviceUrl}/v1/rooms${path}`, apiKey, method, body)
+  const simulateClient = (action: object) => sendAndDrain(`${sandboxUrl}/_sandbox/act`, undefined, 'POST', action)
 
-  await Promise.all(rooms.map((room) => command('POST', '', { ...room, reason: 'demo' })))
-  await command('PATCH', `/${showRoom}`, { notice: 'On air at seven', category: [1, 4], reason: 'demo' })
-  await command('PUT', `/${showRoom}/owner`, { newOwner: 'ben', reason: 'anna is on holiday' })
-  await act({ roomId: 'karaoke-night', account: 'ben', action: 'rename', roomName: 'Karaoke all night' })
-  await act({ roomId: 'karaoke-night', account: 'ben', action: 'transferOwner', newOwner: 'carla' })
-  await act({ roomId: 'cooking-class', account: 'dora', action: 'enter' })
-  await act({ roomId: 'book-club', account: 'anna', action: 'dissolve' })
-  // As past callbacks come into any ledger: so none of them counts as late.
-  await post(`${serviceUrl}/v1/callbacks/import`, apiKey, 'POST', { lines: createDemoCallbacks(Date.now()) })
-  return showRoom
+  await Promise.all(rooms.map((room) => sendCommand('POST', '', { ...room, reason: 'demo' })))
+  await sendCommand('PATCH', `/${exampleRoomId}`, { notice: 'On air at seven', category: [1, 4], reason: 'demo' })
+  await sendCommand('PUT', `/${exampleRoomId}/owner`, { newOwner: 'ben', reason: 'anna is on holiday' })
+  await simulateClient({ roomId: 'karaoke-night', account: 'ben', action: 'rename', roomName: 'Karaoke all night' })
+  await simulateClient({ roomId: 'karaoke-night', account: 'ben', action: 'transferOwner', newOwner: 'carla' })
+  await simulateClient({ roomId: 'cooking-class', account: 'dora', action: 'enter' })
+  await simulateClient({ roomId: 'book-club', account: 'anna', action: 'dissolve' })
+  // Import the past callbacks instead of posting them, so that they are not counted as late.
+  await sendAndDrain(`${serviceUrl}/v1/callbacks/import`, apiKey, 'POST', { lines: createDemoCallbacks(Date.now()) })
+  return exampleRoomId
 }
 
-/** Accounts with their minutes: the room is handed from one to the next. */
+/** The owners of a broadcast in order, each with the number of minutes that they owned the room. */
 type Owners = Readonly<Record<string, number>>
 type Totals = readonly [viewers: number, giftsSent: number, giftCoins: number, giftSenders: number, likes: number]
 
-const names = { 'maya-live': 'Maya live', 'open-stage': 'Open stage', 'night-radio': 'Night radio' } as const
+const roomNames = { 'maya-live': 'Maya live', 'open-stage': 'Open stage', 'night-radio': 'Night radio' } as const
 
-// Times are UTC. None is seven days ago: `npm start` shows the same last week at any hour.
-const broadcasts: readonly (readonly [roomId: keyof typeof names, daysAgo: number, begin: string, Owners, Totals])[] = [
+// Times are UTC. No broadcast is exactly seven days old, so the totals for the last seven days are the same at any time of day.
+const broadcasts: readonly (readonly [roomId: keyof typeof roomNames, daysAgo: number, startTime: string, Owners, Totals])[] = [
   ['maya-live', 13, '19:00', { maya: 118 }, [1204, 86, 4310, 31, 9120]],
   ['night-radio', 12, '22:30', { ben: 175 }, [342, 12, 480, 7, 1015]],
   ['maya-live', 11, '19:05', { maya: 96 }, [987, 61, 2950, 24, 7340]],
@@ -64,29 +64,29 @@ const minuteMs = 60_000
 const dayMs = 24 * 60 * minuteMs
 
 /**
- * Callbacks of broadcasts in the two weeks before, as the vendor would have sent them.
+ * Builds the callbacks that the vendor would have sent for the demo broadcasts of the past two weeks.
  * @param now Unix milliseconds
  * @returns lines for `POST /v1/callbacks/import`
  */
 export const createDemoCallbacks = (now: number): readonly string[] =>
-  broadcasts.flatMap(([roomId, daysAgo, begin, owners, [viewers, giftsSent, giftCoins, giftSenders, likes]]) => {
+  broadcasts.flatMap(([roomId, daysAgo, startTime, owners, [viewers, giftsSent, giftCoins, giftSenders, likes]]) => {
     const midnight = now - (now % dayMs) - daysAgo * dayMs
-    let time = midnight + Date.parse(`1970-01-01T${begin}Z`)
-    const line = (command: string, account: string, fields: object): string =>
+    let time = midnight + Date.parse(`1970-01-01T${startTime}Z`)
+    const toImportLine = (command: string, account: string, fields: object): string =>
       JSON.stringify({
         body: { CallbackCommand: `Live.CallbackAfter${command}`, EventTime: time, Operator_Account: account, ...fields },
         receivedAt: new Date(time + 200).toISOString(),
         optPlatform: 'iOS',
       })
     let owner = Object.keys(owners)[0]!
-    const RoomInfo = { RoomId: roomId, RoomName: names[roomId], RoomType: 'Live', Owner_Account: owner }
-    const lines = [line('CreateRoom', owner, { RoomInfo })]
-    for (const [next, minutes] of Object.entries(owners)) {
-      const handover = { RoomId: roomId, OriginalOwner_Account: owner, CurrentOwner_Account: next }
-      if (next !== owner) {
-        lines.push(line('ChangeOwner', owner, handover))
+    const RoomInfo = { RoomId: roomId, RoomName: roomNames[roomId], RoomType: 'Live', Owner_Account: owner }
+    const lines = [toImportLine('CreateRoom', owner, { RoomInfo })]
+    for (const [nextOwner, minutes] of Object.entries(owners)) {
+      const handover = { RoomId: roomId, OriginalOwner_Account: owner, CurrentOwner_Account: nextOwner }
+      if (nextOwner !== owner) {
+        lines.push(toImportLine('ChangeOwner', owner, handover))
       }
-      owner = next
+      owner = nextOwner
       time += minutes * minuteMs
     }
     const Statistic = {
@@ -96,5 +96,5 @@ export const createDemoCallbacks = (now: number): readonly string[] =>
       TotalUniqueGiftSenders: giftSenders,
       TotalLikesReceived: likes,
     }
-    return [...lines, line('DestroyRoom', owner, { RoomId: roomId, EventType: 'DestroyByUser', Statistic })]
+    return [...lines, toImportLine('DestroyRoom', owner, { RoomId: roomId, EventType: 'DestroyByUser', Statistic })]
   })

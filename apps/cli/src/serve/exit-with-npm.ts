@@ -3,27 +3,27 @@ import { setInterval } from 'node:timers'
 import { isatty } from 'node:tty'
 
 /**
- * Stops the service when the `npm` or `npx` that started it has ended. npm sends a signal only to its shell, which ends without
- * passing it on (npm/cli#6684): the service would run on, and hold the store.
+ * Stops the service when the `npm` or `npx` process that started it exits. npm signals only its shell, which exits without forwarding
+ * the signal (npm/cli#6684). The service would otherwise keep running and keep the store locked.
  *
- * Does nothing for a service that was started otherwise (by a service manager, in a container, detached), and lets one go on that was
- * separated from its terminal by `nohup`.
+ * This has no effect if something else started the service, such as a service manager or a container runtime. A service that was
+ * detached from its terminal with `nohup` also keeps running.
  */
 export const exitWhenNpmExits = (): void => {
-  const starters = startersUpToNpm()
-  if (starters.length === 0) {
+  const ancestors = findNpmAncestors()
+  if (ancestors.length === 0) {
     return
   }
-  // To be asked now: a terminal that is closed is none any more.
+  // Check this now, because standard input stops being a TTY once the terminal is closed.
   const inTerminal = isatty(0)
   let hungUpAt = -Infinity
   process.on('SIGHUP', () => (hungUpAt = performance.now()))
-  // Nothing reports the end of a parent, so this looks once a second. It costs a system call or three.
-  const watch = setInterval(() => {
-    if (starters.every(isRunning)) {
+  // There is no event for a parent's exit, so poll once per second. Each poll costs only a few system calls.
+  const pollTimer = setInterval(() => {
+    if (ancestors.every(isRunning)) {
       return
     }
-    clearInterval(watch)
+    clearInterval(pollTimer)
     const wasDetached = !inTerminal && performance.now() - hungUpAt < 5000
     if (!wasDetached) {
       process.kill(process.pid, 'SIGTERM')
@@ -31,29 +31,29 @@ export const exitWhenNpmExits = (): void => {
   }, 1000).unref()
 }
 
-/** The processes between npm and this one, npm included; none if npm did not start it. */
-const startersUpToNpm = (): readonly number[] => {
+/** Returns the IDs of the ancestor processes up to and including npm, or an empty list if npm did not start this process. */
+const findNpmAncestors = (): readonly number[] => {
   if (process.env['npm_lifecycle_event'] === undefined) {
     return []
   }
-  // Only Linux has /proc. Elsewhere the shell of npm replaces itself by the program.
+  // Only Linux has /proc. On other systems, npm's shell replaces itself with this program, so the parent is npm.
   if (process.platform !== 'linux') {
     return [process.ppid]
   }
-  const starters: number[] = []
+  const ancestors: number[] = []
   for (let pid = process.ppid; pid > 1;) {
-    const { name, parent } = lookUp(pid)
-    starters.push(pid)
+    const { name, parent } = readProcessInfo(pid)
+    ancestors.push(pid)
     if (/^npm\b/.test(name)) {
-      return starters
+      return ancestors
     }
     pid = parent
   }
   return []
 }
 
-/** `PID (NAME) STATE PARENT …`, where the name may hold anything: proc_pid_stat(5). */
-const lookUp = (pid: number): { name: string; parent: number } => {
+/** Parses `PID (NAME) STATE PARENT …`, in which the name may contain any character. See proc_pid_stat(5). */
+const readProcessInfo = (pid: number): { name: string; parent: number } => {
   try {
     const [, name = '', parent] = /\((.*)\) \S (\d+)/s.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))!
     return { name, parent: Number(parent) }

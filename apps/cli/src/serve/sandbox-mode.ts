@@ -10,12 +10,15 @@ import { withSandboxDefaults } from '../settings.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
 
-/** Checks settings and the files that they name. @throws SettingsError */
-export type CheckSettings = (env: Environment, madeLater: readonly string[]) => Promise<unknown>
+/**
+ * Validates the settings and the files that they refer to.
+ * @throws SettingsError
+ */
+export type CheckSettings = (env: Environment, createdLater: readonly string[]) => Promise<unknown>
 
 /**
- * Starts the stand-in of the vendor and returns the settings that point at it. The user's own settings stay.
- * @throws SettingsError before anything is started or written.
+ * Starts the vendor sandbox and returns settings that point to it. The user's own settings are preserved.
+ * @throws SettingsError before anything is started or written
  */
 export const enterSandboxMode = async (env: Environment, check: CheckSettings) => {
   const dataDir = env['DATA_DIR'] || 'data'
@@ -26,58 +29,58 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
   await assertFreePort('PORT', host, port)
   const sandboxPort = Number(env['SANDBOX_PORT'] || (port === 3000 ? 3001 : 0))
   if (!Number.isInteger(sandboxPort) || sandboxPort < 0 || sandboxPort > 65535) {
-    throw new SettingsError([{ variable: 'SANDBOX_PORT', message: 'must be a port, from 0 to 65535' }])
+    throw new SettingsError([{ variable: 'SANDBOX_PORT', message: 'must be a port number from 0 to 65535' }])
   }
   await assertFreePort('SANDBOX_PORT', '127.0.0.1', sandboxPort)
-  const callbackUrlAt = (bound: number): string => `${getLocalUrl(host, bound)}/callbacks/live`
+  const buildCallbackUrl = (servicePort: number): string => `${getLocalUrl(host, servicePort)}/callbacks/live`
   const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
   const child = fork(sandboxEntry, {
     // The debugger's port belongs to the service.
     execArgv: process.execArgv.filter((option) => !option.startsWith('--inspect')),
-    // Standard output is the service's: its lines are JSON.
-    // Standard error is piped, because inheriting a descriptor would make it blocking for this process too.
+    // Standard output is reserved for the service's JSON log lines. Standard error is piped, because inheriting the descriptor would
+    // make it blocking for this process too.
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: {
       ...env,
-      // The stand-in asks for no credential: only this machine reaches it, wherever the service can be reached from.
+      // The sandbox needs no credentials, so it listens only on loopback, even if the service is exposed.
       SANDBOX_HOST: '127.0.0.1',
       SANDBOX_PORT: String(sandboxPort),
       SANDBOX_SDK_APP_ID: settings.LIVE_SDK_APP_ID,
       SANDBOX_ADMIN_ACCOUNTS: settings.LIVE_ADMIN_ACCOUNT,
       SANDBOX_SECRET_KEY: settings.LIVE_SECRET_KEY,
       SANDBOX_CALLBACK_TOKEN: settings.LIVE_CALLBACK_TOKEN,
-      SANDBOX_CALLBACK_URL: callbackUrlAt(port),
+      SANDBOX_CALLBACK_URL: buildCallbackUrl(port),
       SANDBOX_STATE_FILE: env['SANDBOX_STATE_FILE'] || join(dataDir, 'sandbox.json'),
     },
   })
   const childErrors = child.stderr as Socket
   childErrors.pipe(process.stderr)
-  const ended = once(child, 'close').then(() => {
-    throw new Error('The sandbox ended before it was ready.')
+  const exited = once(child, 'close').then(() => {
+    throw new Error('The sandbox exited before it was ready.')
   })
-  const ready = Promise.race([once(child, 'message'), ended]).then(([message]) => {
-    // The stand-in ends when this process does; it must not keep it alive.
+  const ready = Promise.race([once(child, 'message'), exited]).then(([message]) => {
+    // The sandbox exits with this process and must not keep it alive.
     child.unref()
     child.channel?.unref()
     childErrors.unref()
     return (message as { readonly url: string }).url
   })
-  // Each program chooses its own free port by listening: one that is chosen for it may be taken before it listens.
+  // With port 0, wait for the sandbox to pick a port itself. A port chosen here could be taken before the sandbox listens on it.
   const url = sandboxPort === 0 ? await ready : `http://127.0.0.1:${sandboxPort}`
   return {
     url,
     /** The settings for the service. */
     env: { ...settings, LIVE_BASE_URL: url, ...(key && { API_KEYS_FILE: key.file }) },
-    /** Undefined when the user brings an API_KEYS_FILE: its secrets are not ours to know. */
+    /** Undefined if the user provides API_KEYS_FILE, because that file contains only hashes. */
     apiKey: key?.secret,
-    /** Resolves when it answers; rejects when it ends before. */
+    /** Resolves when the sandbox is listening, and rejects if it exits first. */
     ready,
-    /** Sends callbacks to the port at which the service listens: with `PORT=0` it is not known before. */
-    callBack: async (serviceUrl: string): Promise<void> => {
+    /** Points the sandbox's callbacks at the service. With `PORT=0`, the service's port is known only after it has started. */
+    setServiceUrl: async (serviceUrl: string): Promise<void> => {
       if (port !== 0) {
         return
       }
-      const callbackUrl = callbackUrlAt(Number(new URL(serviceUrl).port))
+      const callbackUrl = buildCallbackUrl(Number(new URL(serviceUrl).port))
       await new Promise<void>((resolve, reject) => child.send({ callbackUrl }, (error) => (error ? reject(error) : resolve())))
     },
   }
@@ -86,8 +89,8 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
 const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin']
 
 /**
- * An API key for trying the service out: made on the first start, the same ever after.
- * The secret lies beside the data, readable by its owner alone; only its hash goes into the keys file.
+ * Creates a trial API key on the first start and reuses it afterward. The secret is stored in the data directory, where only its owner
+ * can read it. The keys file contains only its hash.
  */
 const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: string }> => {
   await mkdir(dataDir, { recursive: true })
@@ -95,9 +98,9 @@ const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: 
   const secret = await readFile(secretFile, 'utf8').then(
     (text) => text.trim(),
     async () => {
-      const made = `try-${randomBytes(18).toString('base64url')}`
-      await writeFile(secretFile, `${made}\n`, { mode: 0o600 })
-      return made
+      const newSecret = `try-${randomBytes(18).toString('base64url')}`
+      await writeFile(secretFile, `${newSecret}\n`, { mode: 0o600 })
+      return newSecret
     },
   )
   const file = join(dataDir, 'sandbox-api-keys.json')

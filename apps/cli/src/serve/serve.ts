@@ -6,17 +6,20 @@ import { exitWhenNpmExits } from './exit-with-npm.js'
 import { enterSandboxMode, type CheckSettings } from './sandbox-mode.js'
 import { reportFailure, print } from '../run-command.js'
 
-/** The service's entry. It is another program: run in this process, so that signals and exit codes are its own, but never imported. */
+/**
+ * The service's entry point. It runs in this process, so that it handles signals and sets exit codes itself. It is a separate app, so
+ * it is loaded by URL instead of with a static import.
+ */
 const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.url).href
 interface ServiceProgram {
   checkedSettings: CheckSettings
   run(env: Environment): Promise<{ url: string }>
 }
 
-/** sysexits' EX_CONFIG. */
-const badSettings = 78
+/** EX_CONFIG from sysexits.h: the settings are invalid. */
+const invalidSettingsExitCode = 78
 
-/** Starts the service. A failed start prints one message on standard error, and sets the exit code. */
+/** Runs `room-ledger serve`. If startup fails, it prints one message to standard error and sets the exit code. */
 export const serve = async (): Promise<void> => {
   makeOutputNonBlocking()
   let isServiceStarted = false
@@ -39,19 +42,19 @@ export const serve = async (): Promise<void> => {
     if (isStopping) {
       return
     }
-    reportFailure(error, error instanceof SettingsError ? badSettings : 1)
-    // Parts that have started already would keep the process alive.
+    reportFailure(error, error instanceof SettingsError ? invalidSettingsExitCode : 1)
+    // Exit explicitly, because components that have already started would keep the process alive.
     process.exit()
   }
 }
 
 /**
- * Without any `LIVE_*` setting but the limits, a stand-in of the vendor is started beside it, and the settings name the
- * stand-in as the vendor: the service knows no difference.
+ * Starts the service. If no `LIVE_*` setting other than the limits is set, it also starts a sandbox and configures it as the vendor.
+ * The service treats the sandbox like the real vendor.
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()
-  // Set by `bin/room-ledger.js` where it had to find another Node: it waits for this process, which ends with it.
+  // If `bin/room-ledger.js` had to launch another Node version, it stays connected as the parent. Shut down when that parent exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()
   const { run, checkedSettings } = (await import(serviceEntry)) as ServiceProgram
@@ -61,25 +64,25 @@ const start = async (onServiceStart: () => void): Promise<void> => {
   if (!sandbox) {
     return
   }
-  await sandbox.callBack(url)
+  await sandbox.setServiceUrl(url)
   const roomId = await seedDemo(url, sandbox.url, sandbox.apiKey)
-  print(`${banner(url, sandbox.url, sandbox.apiKey, roomId)}\n`)
+  print(`${formatBanner(url, sandbox.url, sandbox.apiKey, roomId)}\n`)
 }
 
 /**
- * A newcomer's next steps: the console, signed in already, the addresses, three lines that work as they stand, and one to watch their
- * effect.
+ * Formats the startup banner: a sign-in link for the console, the URLs, three commands that are ready to paste, and one that streams
+ * the resulting events.
  */
-const banner = (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined, roomId: string): string => {
+const formatBanner = (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined, roomId: string): string => {
   const key = apiKey ?? 'YOUR_API_KEY'
   const auth = `-H 'Authorization: Bearer ${key}'`
   const room = `${serviceUrl}/v1/rooms/${encodeURIComponent(roomId)}`
-  // Behind the #, which browsers send to nobody: the console takes the key from there and out of the address.
-  const signedIn = apiKey === undefined ? '' : `#key=${apiKey}`
+  // The key goes in the URL fragment, which browsers never send. The console reads it and removes it from the address bar.
+  const signInFragment = apiKey === undefined ? '' : `#key=${apiKey}`
   return `
-Open ${serviceUrl}/${signedIn}
+Open ${serviceUrl}/${signInFragment}
 
-Room Ledger is ready, with a sandbox of the vendor (no LIVE_BASE_URL is set).
+Room Ledger is ready, with a sandbox in place of the vendor because LIVE_BASE_URL is not set.
 
   Service   ${serviceUrl}   API page ${serviceUrl}/docs
   Sandbox   ${sandboxUrl}   its rooms ${sandboxUrl}/_sandbox/rooms
@@ -91,7 +94,7 @@ Try it:
   curl -s -X PUT ${auth} -H 'Content-Type: application/json' -H 'Prefer: wait=5' -d '{"newOwner":"dora","reason":"trying it out"}' ${room}/owner
   curl -s ${auth} ${room}/owners
 
-Watch it happen, in another window:
+Watch the events from another terminal:
 
   curl -N ${auth} ${serviceUrl}/v1/events/stream
 `
