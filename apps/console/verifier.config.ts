@@ -5,22 +5,22 @@ import { defineConfig, type Plugin } from 'vite'
 
 const source = join(import.meta.dirname, 'src/verifying')
 const read = (name: string): string => readFileSync(join(source, name), 'utf8')
-const licences = ['@noble/ed25519', '@noble/hashes', 'safe-stable-stringify']
+const licenses = ['@noble/ed25519', '@noble/hashes', 'safe-stable-stringify']
   .map((name) => `${name}:\n${readFileSync(`node_modules/${name}/LICENSE`, 'utf8')}`)
   .join('\n')
 
-/** Script and style stand in the page, which may run these and connect to nothing. */
-const inOnePage: Plugin = {
-  name: 'in-one-page',
+/** Inlines the script and styles into the page, with a CSP that allows only those two and blocks all connections. */
+const singleFilePage: Plugin = {
+  name: 'single-file-page',
   generateBundle(_, bundle) {
     const script = bundle['verify.js']
     if (script?.type !== 'chunk') {
-      throw new Error('There is no script for the page.')
+      throw new Error('The bundle does not contain verify.js.')
     }
     delete bundle['verify.js']
     const style = read('page.css')
-    const allowed = (text: string): string => `'sha256-${hash('sha256', text, 'base64')}'`
-    const policy = `default-src 'none'; script-src ${allowed(script.code)}; style-src ${allowed(style)}; base-uri 'none'; form-action 'none'`
+    const cspHash = (text: string): string => `'sha256-${hash('sha256', text, 'base64')}'`
+    const policy = `default-src 'none'; script-src ${cspHash(script.code)}; style-src ${cspHash(style)}; base-uri 'none'; form-action 'none'`
     const page = read('page.html')
       .replace('<!-- policy -->', () => `<meta http-equiv="Content-Security-Policy" content="${policy}">`)
       .replace('  </head>', () => `    <style>${style}</style>\n  </head>`)
@@ -29,12 +29,12 @@ const inOnePage: Plugin = {
   },
 }
 
-/** `npm run verifier`: the console's verifier as one page that opens from the disk. */
+/** `npm run verifier` uses this config to build the console's verifier as a single HTML file that opens from disk. */
 export default defineConfig({
   root: import.meta.dirname,
   logLevel: 'warn',
   resolve: { conditions: ['source', 'browser', 'import', 'default'] },
-  plugins: [inOnePage],
+  plugins: [singleFilePage],
   build: {
     target: 'es2022',
     minify: false,
@@ -43,7 +43,7 @@ export default defineConfig({
     copyPublicDir: false,
     rolldownOptions: {
       input: join(source, 'page.ts'),
-      output: { format: 'iife', entryFileNames: 'verify.js', footer: `/*\nHolds these packages.\n\n${licences}*/\n` },
+      output: { format: 'iife', entryFileNames: 'verify.js', footer: `/*\nThis file bundles the following packages.\n\n${licenses}*/\n` },
     },
   },
 })

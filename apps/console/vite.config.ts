@@ -5,9 +5,9 @@ import { defineConfig, type Plugin } from 'vite'
 
 const outDir = join(import.meta.dirname, '../../dist/apps/console')
 
-/** The service sends files as they lie there: compressing them once, here, spares it the work. */
-const compressed: Plugin = {
-  name: 'compressed',
+/** Compresses the files once at build time, so that the service can send them without compressing on each request. */
+const precompress: Plugin = {
+  name: 'precompress',
   apply: 'build',
   closeBundle: () => {
     for (const { parentPath, name } of readdirSync(outDir, { recursive: true, withFileTypes: true })) {
@@ -22,14 +22,14 @@ const compressed: Plugin = {
   },
 }
 
-/** Where a service runs for `npm run console`. */
+/** The running service that `npm run console` proxies API requests to. */
 const service = `http://127.0.0.1:${process.env['PORT'] ?? 3000}`
 
-/** `npm run build` builds the console with the service. `npm run console` serves it as it is written, in front of a running service. */
+/** `npm run build` builds the console along with the service. `npm run console` serves the sources in front of a running service. */
 export default defineConfig(({ command }) => ({
   root: import.meta.dirname,
-  plugins: [compressed],
-  // `#room` and the like: as TypeScript.
+  plugins: [precompress],
+  // Resolve `#room` and the other subpath imports to their TypeScript sources.
   resolve: { conditions: ['source', 'browser', 'import', 'default'] },
   build: {
     outDir,
@@ -37,11 +37,12 @@ export default defineConfig(({ command }) => ({
     target: 'es2022',
     assetsInlineLimit: 0,
     reportCompressedSize: false,
-    // Marks for servers that render React, which there is none of here.
+    // Ignore warnings about "use client" directives, which matter only for server-side rendering.
     rolldownOptions: { onLog: (level, log, report) => void (log.code === 'MODULE_LEVEL_DIRECTIVE' || report(level, log)) },
   },
   server: { proxy: { '^/(v1|session|health/(live|ready)|metrics|docs|openapi|schemas|problems|verify)': service } },
-  // The page stands at many addresses and names its files from the root, which the service may move; those find each other wherever they are.
+  // The HTML is served at many paths, so it uses root-relative URLs, to which the service adds the base path. Assets refer to
+  // each other by relative URL, so they work under any base path.
   experimental: { renderBuiltUrl: (filename, { hostType }) => (hostType === 'html' ? `/${filename}` : { relative: true }) },
   logLevel: command === 'build' ? 'warn' : 'info',
 }))

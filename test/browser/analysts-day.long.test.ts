@@ -16,32 +16,32 @@ type Figure = (typeof figures)[number]
 
 interface Question {
   readonly text: string
-  /** The row of a table of sums, and the figure in it. Without a key: the total. */
+  /** The grouping, row, and column that hold the answer. Without a key, the answer is in the total row. */
   readonly by: By
   readonly key?: string
   readonly figure: Figure
   readonly sql: string
-  /** Worked out from the lines of the CSV file. */
+  /** Calculates the answer from the rows of the CSV export. */
   readonly csv: (lines: readonly Line[]) => number
 }
 
 const now = Date.now()
 /**
- * Each callback comes twice, and every second one after all others. The end of the first broadcast is lost: an hour after its begin it was
- * heard of last.
+ * Simulates unreliable delivery: every callback arrives twice, and every second one arrives late. The first broadcast's destroy
+ * callback is lost, and its last event is an update one hour after the start.
  */
-const received = ([begin, , ...others]: readonly string[]): readonly string[] => {
+const withUnreliableDelivery = ([begin, , ...others]: readonly string[]): readonly string[] => {
   const { body } = JSON.parse(begin!) as { readonly body: { readonly EventTime: number } }
-  const heard = { ...body, CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: body.EventTime + 3_600_000 }
-  const [late, inTime] = [1, 0].map((rest) => others.filter((_, index) => index % 2 === rest))
-  return [begin!, JSON.stringify({ body: heard }), ...inTime!, ...late!].flatMap((line) => [line, line])
+  const update = { ...body, CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: body.EventTime + 3_600_000 }
+  const [late, onTime] = [1, 0].map((rest) => others.filter((_, index) => index % 2 === rest))
+  return [begin!, JSON.stringify({ body: update }), ...onTime!, ...late!].flatMap((line) => [line, line])
 }
 const fourDaysAgo = new Date(now - 4 * 86_400_000).toISOString().slice(0, 10)
 const sum = (lines: readonly Line[], valueOf: (line: Line) => unknown): number =>
   lines.reduce((total, line) => total + Number(valueOf(line) ?? 0), 0)
-/** Seconds that an account owned a broadcast: the column says `maya: 3600; ben: 60`. */
+/** Extracts the seconds for which an account owned a broadcast from a column such as `maya: 3600; ben: 60`. */
 const ownedBy = (account: string) => (line: Line) => new RegExp(`(?:^|; )${account}: (\\d+)`).exec(line['owners']!)?.[1]
-/** The totals of a broadcast count for the account that owned it longest. */
+/** A broadcast's statistics count toward the account that owned it the longest. */
 const ledBy = (account: string) => (line: Line) => Number(ownedBy(account)(line) ?? 0) > Number(line['seconds']) / 2
 
 const secondsOn = (day: string, since: string, until: string): number => {
@@ -59,7 +59,7 @@ const questions: readonly Question[] = [
     csv: (lines) => sum(lines, ownedBy('maya')),
   },
   {
-    text: 'How many broadcasts did ben have a part in?',
+    text: 'How many broadcasts did ben own at some point?',
     by: 'owner',
     key: 'ben',
     figure: 'broadcasts',
@@ -67,7 +67,7 @@ const questions: readonly Question[] = [
     csv: (lines) => lines.filter(ownedBy('ben')).length,
   },
   {
-    text: 'How many people watched the broadcasts of maya?',
+    text: "How many people watched maya's broadcasts?",
     by: 'owner',
     key: 'maya',
     figure: 'viewers',
@@ -75,7 +75,7 @@ const questions: readonly Question[] = [
     csv: (lines) => sum(lines.filter(ledBy('maya')), ({ viewers }) => viewers),
   },
   {
-    text: 'What did the gifts to dora come to?',
+    text: 'How many gift coins did dora receive?',
     by: 'owner',
     key: 'dora',
     figure: 'giftCoins',
@@ -83,7 +83,7 @@ const questions: readonly Question[] = [
     csv: (lines) => sum(lines.filter(ledBy('dora')), ({ giftCoins }) => giftCoins),
   },
   {
-    text: 'How long was the open stage open?',
+    text: 'How long was open-stage live?',
     by: 'room',
     key: 'open-stage',
     figure: 'seconds',
@@ -95,7 +95,7 @@ const questions: readonly Question[] = [
       ),
   },
   {
-    text: 'How many likes did the night radio get?',
+    text: 'How many likes did night-radio get?',
     by: 'room',
     key: 'night-radio',
     figure: 'likes',
@@ -107,7 +107,7 @@ const questions: readonly Question[] = [
       ),
   },
   {
-    text: 'How many gifts were sent in all rooms together?',
+    text: 'How many gifts were sent across all rooms?',
     by: 'room',
     figure: 'giftsSent',
     sql: 'SELECT sum(gifts_sent) FROM broadcasts',
@@ -121,18 +121,18 @@ const questions: readonly Question[] = [
     csv: (lines) => lines.length,
   },
   {
-    text: 'For how long was somebody live four days ago?',
+    text: 'What was the total broadcast time four days ago?',
     by: 'day',
     key: fourDaysAgo,
     figure: 'seconds',
-    // One of them began the evening before.
+    // One of the broadcasts started the evening before.
     sql: `SELECT sum(extract(epoch FROM least(ended, day + INTERVAL 1 DAY) - greatest(started, day)))
       FROM broadcasts CROSS JOIN (SELECT TIMESTAMPTZ '${fourDaysAgo}T00:00:00Z' AS day) AS asked
       WHERE started < day + INTERVAL 1 DAY AND ended > day`,
     csv: (lines) => sum(lines, ({ startedAt, endedAt, endedAfter }) => secondsOn(fourDaysAgo, startedAt!, endedAt! || endedAfter!)),
   },
   {
-    text: 'How many people watched that day?',
+    text: 'How many people watched four days ago?',
     by: 'day',
     key: fourDaysAgo,
     figure: 'viewers',
@@ -145,26 +145,26 @@ const questions: readonly Question[] = [
   },
 ]
 
-needing(['chromium', 'curl', 'duckdb'], 'the questions of an analyst', () => {
-  const given = setUpBrowserAndService()
-  let folder: string
+needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
+  const setup = setUpBrowserAndService()
+  let directory: string
   let lines: readonly Line[]
   let page: Page
-  /** The cells of each table of sums, by the first. */
-  const shown = new Map<By, ReadonlyMap<string, readonly string[]>>()
+  /** The rows of each totals table, keyed by their first cell. */
+  const tables = new Map<By, ReadonlyMap<string, readonly string[]>>()
 
   const readTable = async (by: By, label: string): Promise<void> => {
     const table = page.getByRole('table', { name: label })
     await table.getByText('Total').waitFor()
     const rows = await table.locator('tbody tr').evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)))
-    shown.set(by, new Map(rows.map((cells) => [cells[0]!, cells])))
+    tables.set(by, new Map(rows.map((cells) => [cells[0]!, cells])))
   }
 
   beforeAll(async () => {
-    const { world, browser } = given
+    const { world, browser } = setup
     await world
       .api('post', '/v1/callbacks/import')
-      .send({ lines: received(createDemoCallbacks(now)) })
+      .send({ lines: withUnreliableDelivery(createDemoCallbacks(now)) })
       .expect(200)
     const { text } = await world.api('get', '/v1/broadcasts?format=csv').expect(200)
     const [header, ...rows] = text
@@ -173,43 +173,46 @@ needing(['chromium', 'curl', 'duckdb'], 'the questions of an analyst', () => {
       .map((line) => line.split(','))
     lines = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
 
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
-    await writeFile(join(folder, 'load.sh'), await codeOf('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
-    await startForeign('sh', ['load.sh'], { cwd: folder, env: { FEED_URL: world.url, FEED_KEY: world.secret } }).ended
-    execFileSync('duckdb', ['warehouse.duckdb'], { cwd: folder, input: await readFile('docs/warehouse-views.sql') })
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
+    await writeFile(join(directory, 'load.sh'), await codeOf('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
+    await startForeign('sh', ['load.sh'], { cwd: directory, env: { FEED_URL: world.url, FEED_KEY: world.secret } }).ended
+    execFileSync('duckdb', ['warehouse.duckdb'], { cwd: directory, input: await readFile('docs/warehouse-views.sql') })
 
     page = await openConsole(browser, world, '/broadcasts')
-    await page.getByText('As a table').click()
-    // A table draws the rows in sight.
+    await page.getByText('Show as table').click()
+    // Tables render only the visible rows, so make the viewport tall enough for all of them.
     await page.setViewportSize({ width: 1440, height: 4000 })
     await readTable('owner', 'By owner')
-    await readTable('day', 'Time per day')
-    await page.getByLabel('Sums').selectOption('By room')
+    await readTable('day', 'Broadcast time per day')
+    await page.getByLabel('Group by').selectOption('Room')
     await readTable('room', 'By room')
   })
-  afterAll(() => rm(folder, { recursive: true, force: true }))
+  afterAll(() => rm(directory, { recursive: true, force: true }))
 
-  it.each(questions)('$text The API, the CSV file, the warehouse and the console say the same', async ({ by, key, figure, sql, csv }) => {
-    const { body } = await given.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
-    const sums = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
-    const answer = sums.reduce((total, item) => total + Number(item[figure]), 0)
-    expect(answer).toBeGreaterThan(0)
+  it.each(questions)(
+    'gives the same answer in the API, the CSV export, the warehouse, and the console to $text',
+    async ({ by, key, figure, sql, csv }) => {
+      const { body } = await setup.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
+      const sums = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
+      const answer = sums.reduce((total, item) => total + Number(item[figure]), 0)
+      expect(answer).toBeGreaterThan(0)
 
-    const inWarehouse = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: folder, encoding: 'utf8' })
-    const name =
-      key === undefined
-        ? 'Total'
-        : by === 'day'
-          ? new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeZone: 'UTC' }).format(new Date(key))
-          : key
-    const cell = shown.get(by)!.get(name)![1 + figures.indexOf(figure)]!.replace('at least ', '')
-    const onScreen = cell.includes(':')
-      ? cell.split(':').reduce((all, part) => all * 60 + Number(part), 0)
-      : Number(cell.replaceAll(',', ''))
-    expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
-      csv: answer,
-      warehouse: answer,
-      console: answer,
-    })
-  })
+      const inWarehouse = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
+      const name =
+        key === undefined
+          ? 'Total'
+          : by === 'day'
+            ? new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeZone: 'UTC' }).format(new Date(key))
+            : key
+      const cell = tables.get(by)!.get(name)![1 + figures.indexOf(figure)]!.replace('at least ', '')
+      const onScreen = cell.includes(':')
+        ? cell.split(':').reduce((all, part) => all * 60 + Number(part), 0)
+        : Number(cell.replaceAll(',', ''))
+      expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
+        csv: answer,
+        warehouse: answer,
+        console: answer,
+      })
+    },
+  )
 })

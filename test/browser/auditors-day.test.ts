@@ -14,14 +14,14 @@ interface Interval {
   readonly untilWithin?: { readonly by: string }
 }
 
-needing(['chromium'], "an auditor's day in a browser", () => {
-  describe("an auditor's day", () => {
-    const given = setUpBrowserAndService({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' })
+needing(['chromium'], 'the Audit page', () => {
+  describe('the Audit page', () => {
+    const setup = setUpBrowserAndService({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' })
     const roomId = 'audited'
     beforeAll(async () => {
-      const { create, act, faults, reconcile } = stepsIn(given.world)
+      const { create, act, faults, reconcile } = stepsIn(setup.world)
       await create(roomId).set('Prefer', 'wait=10').expect(200)
-      // anna gives the room to ben, who gives it to carla: only the second callback arrives.
+      // anna transfers the room to ben, who transfers it to carla. Only the second callback arrives.
       await faults({ drop: 1 })
       await act('transferOwner', roomId, { newOwner: 'ben' })
       await faults()
@@ -29,8 +29,8 @@ needing(['chromium'], "an auditor's day in a browser", () => {
       await reconcile(roomId).expect(200)
     })
 
-    const ask = async (at: string) => {
-      const page = await openConsole(given.browser, given.world, '/audit')
+    const lookUpOwner = async (at: string) => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
       const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
       await form.getByLabel('Room').fill(roomId)
       await form.getByLabel('Date and time').fill(at)
@@ -38,72 +38,72 @@ needing(['chromium'], "an auditor's day in a browser", () => {
       return page
     }
 
-    it('given a moment when the owner is known, when it is asked about, then the answer is a sentence with its evidence', async () => {
-      const page = await ask(new Date().toISOString())
+    it('names the owner at a given time and shows the evidence', async () => {
+      const page = await lookUpOwner(new Date().toISOString())
       await page.getByText(/The owner of room audited at .+ was carla, who has owned it since .+ and still does\./).waitFor()
       await page.getByRole('row', { name: 'carla' }).first().waitFor()
       await page.getByRole('link', { name: 'First', exact: true }).waitFor()
 
-      // The address can be shared.
+      // The result survives a reload, so the URL can be shared.
       await page.reload()
       await page.getByText(/The owner of room audited at .+ was carla/).waitFor()
       expect(await page.getByLabel('Room', { exact: true }).inputValue()).toBe(roomId)
 
-      // What proves it without the service.
-      const record = page.getByRole('region', { name: 'The record' })
+      // The page offers the files needed to verify an export offline.
+      const integrity = page.getByRole('region', { name: 'Ledger integrity' })
       const files = { 'Public key': 'key.txt', Checkpoint: 'checkpoint.txt', 'Offline verifier': 'verify.html' }
       for (const [name, file] of Object.entries(files)) {
-        const [saved] = await Promise.all([page.waitForEvent('download'), record.getByText(name, { exact: true }).click()])
+        const [saved] = await Promise.all([page.waitForEvent('download'), integrity.getByText(name, { exact: true }).click()])
         expect(saved.suggestedFilename()).toBe(file)
       }
     })
 
-    it('given a moment when nobody knows, then nobody is named as if it were certain, and the trail shows the stretch', async () => {
-      const { items } = (await given.world.api('get', `/v1/rooms/${roomId}/owners`)).body
+    it('lists the candidates when the owner is unknown, and shows the gap on the timeline', async () => {
+      const { items } = (await setup.world.api('get', `/v1/rooms/${roomId}/owners`)).body
       const { after, by } = items.find(({ link }: { link: string }) => link === 'inferred').sinceWithin
       const between = new Date((Date.parse(after) + Date.parse(by)) / 2).toISOString()
-      const page = await ask(between)
+      const page = await lookUpOwner(between)
       await page.getByText('is not known: anna or ben, or somebody in between whom nobody reported.').first().waitFor()
-      await page.getByRole('link', { name: 'Everything about this room' }).click()
+      await page.getByRole('link', { name: 'View room details' }).click()
       await page
         .getByRole('list', { name: 'Owners over time' })
-        .getByText('Not known: anna, ben or somebody else')
+        .getByText('Unknown: anna, ben, or someone else')
         .waitFor({ state: 'attached' })
     })
 
-    it('given a missing change of owner, when anomalies are filtered by kind and by review, then list and counts follow', async () => {
-      const page = await openConsole(given.browser, given.world, '/audit')
-      await page.getByLabel('Kind').selectOption('Owner missing')
-      await page.getByText(/^Owner missing: 1$/).waitFor()
+    it('filters the anomalies and their counts by kind and by review status', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      await page.getByLabel('Kind').selectOption('Gap in the owner trail')
+      await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')
-      await page.getByLabel('Looked at by').selectOption('Somebody')
-      await page.getByText('No anomaly matches these filters.').waitFor()
-      await page.getByLabel('Looked at by').selectOption('Nobody yet')
+      await page.getByLabel('Review status').selectOption('Reviewed')
+      await page.getByText('No anomalies match these filters.').waitFor()
+      await page.getByLabel('Review status').selectOption('Not reviewed')
       await page.getByRole('table', { name: 'Anomalies' }).getByRole('link', { name: roomId }).waitFor()
     })
 
-    it('given several anomalies, when they get one note, then each has it, the inbox is empty, and the menu counts none', async () => {
-      const page = await openConsole(given.browser, given.world, '/rooms')
-      await page.getByTitle(/^\d+ anomal(y|ies) without a note$/).waitFor()
+    it('adds one review note to several anomalies and clears the inbox and the menu badge', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/rooms')
+      await page.getByTitle(/^\d+ anomal(y|ies) to review$/).waitFor()
       await page.getByRole('link', { name: 'Audit', exact: true }).click()
-      await page.getByRole('link', { name: /without a note$/ }).click()
-      await page.getByRole('checkbox', { name: /^All \d+$/ }).check()
-      const chosen = await page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox', { checked: true }).count()
-      expect(chosen).toBeGreaterThan(1)
-      await page.getByLabel('What you found').fill('The network was down.')
+      await page.getByRole('link', { name: /to review$/ }).click()
+      await page.getByRole('checkbox', { name: /^Select all \d+$/ }).check()
+      const selectedCount = await page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox', { checked: true }).count()
+      expect(selectedCount).toBeGreaterThan(1)
+      await page.getByLabel('Review note').fill('The network was down.')
       await expectAccessible(page)
-      await page.getByRole('button', { name: `Keep the note for ${chosen}` }).click()
-      await page.getByText('Nothing in the record waits for an explanation.').waitFor()
-      await page.getByTitle(/without a note$/).waitFor({ state: 'detached' })
-      await page.getByLabel('Looked at by').selectOption('Somebody')
+      await page.getByRole('button', { name: `Save note for ${selectedCount} anomalies` }).click()
+      await page.getByText('No anomalies need review.').waitFor()
+      await page.getByTitle(/to review$/).waitFor({ state: 'detached' })
+      await page.getByLabel('Review status').selectOption('Reviewed')
       await eventually(
         () => page.getByText('The network was down.').count(),
-        (count) => count === chosen,
+        (count) => count === selectedCount,
       )
     })
 
-    it('given 20 questions about lost, late and found changes, then console, report and API answer with the same sentence', async () => {
-      const { world } = given
+    it('gives the same answer as the API and the report for 20 lookups that involve lost, late, and reconciled changes', async () => {
+      const { world } = setup
       const { create, act, faults, reconcile, destroy, owners } = stepsIn(world)
       await create('found').set('Prefer', 'wait=10').expect(200)
       await faults({ drop: 1 })
@@ -121,7 +121,7 @@ needing(['chromium'], "an auditor's day in a browser", () => {
         () => owners('late'),
         ({ items }) => items.length === 3 && items[2].until !== null,
       )
-      const momentsOf = async (room: string): Promise<string[]> => {
+      const boundaryTimesOf = async (room: string): Promise<string[]> => {
         const { items } = await owners(room)
         const known = items.flatMap(({ since, sinceWithin, until, untilWithin }: Interval) =>
           [since, sinceWithin?.after, sinceWithin?.by, until, untilWithin?.by].filter(Boolean),
@@ -132,32 +132,34 @@ needing(['chromium'], "an auditor's day in a browser", () => {
         )
       }
       const rooms = [roomId, 'found', 'late', 'nowhere']
-      const asked = (await Promise.all(rooms.slice(0, 3).map(async (room) => (await momentsOf(room)).map((at) => ({ room, at }))))).flat()
-      const questions = [...asked.slice(0, 19), { room: 'nowhere', at: new Date().toISOString() }]
+      const lookups = (
+        await Promise.all(rooms.slice(0, 3).map(async (room) => (await boundaryTimesOf(room)).map((at) => ({ room, at }))))
+      ).flat()
+      const questions = [...lookups.slice(0, 19), { room: 'nowhere', at: new Date().toISOString() }]
       expect(questions).toHaveLength(20)
-      const page = await openConsole(given.browser, world, '/audit')
+      const page = await openConsole(setup.browser, world, '/audit')
       const errors: string[] = []
       page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())))
       const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
       for (const { room, at } of questions) {
         await form.getByLabel('Room').fill(room)
         await form.getByLabel('Date and time').fill(at)
-        const [answer] = await Promise.all([
+        const [result] = await Promise.all([
           page.waitForResponse((response) => response.url().includes('/v1/audit/owner')),
           form.getByRole('button', { name: 'Find' }).click(),
         ])
-        const zone = new URL(answer.url()).searchParams.get('zone')!
+        const zone = new URL(result.url()).searchParams.get('zone')!
         const { sentence } = (await world.api('get', '/v1/audit/owner').query({ roomId: room, at, zone })).body
         await page.getByRole('status').getByText(sentence, { exact: true }).waitFor()
         const report = await world.api('get', '/v1/audit/report').query({ roomId: room, at, zone })
-        // Before a room's first event there is nothing to print.
+        // There is no report for a time before the room's first event.
         expect(report.status === 404 || report.text.includes(sentence)).toBe(true)
       }
       expect(errors).toEqual([])
     })
 
-    it('given the hour that comes twice when clocks are set back, then the page asks which one is meant', async () => {
-      const page = await openConsole(given.browser, given.world, '/audit')
+    it('asks which time is meant in the hour that repeats when clocks are set back', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
       const chromium = await page.context().newCDPSession(page)
       await chromium.send('Emulation.setTimezoneOverride', { timezoneId: 'Europe/Berlin' })
       await page.evaluate(() => localStorage.setItem('preferences', '{"language":"en","zone":"local"}'))
@@ -169,33 +171,33 @@ needing(['chromium'], "an auditor's day in a browser", () => {
       await page.waitForURL((url) => url.searchParams.get('at') === '2025-10-26T01:30:00.000Z')
     })
 
-    it('given an answer, when another room is typed, then it goes: it was about the room before', async () => {
-      const page = await ask(new Date().toISOString())
-      const answer = page.getByRole('status').filter({ hasText: 'carla' })
-      await answer.waitFor()
+    it('hides the previous result when the user types a different room', async () => {
+      const page = await lookUpOwner(new Date().toISOString())
+      const result = page.getByRole('status').filter({ hasText: 'carla' })
+      await result.waitFor()
       await page
         .locator('form')
         .filter({ has: page.getByRole('button', { name: 'Find' }) })
         .getByLabel('Room')
         .fill('another')
-      await answer.waitFor({ state: 'detached' })
+      await result.waitFor({ state: 'detached' })
     })
 
-    /** The text of an answer with a credential. */
-    const textOf = async (path: string): Promise<string> =>
-      (await fetch(`${given.world.url}${path}`, { headers: { Authorization: `Bearer ${given.world.secret}` } })).text()
+    /** Fetches a path with the API key and returns the response body. */
+    const fetchText = async (path: string): Promise<string> =>
+      (await fetch(`${setup.world.url}${path}`, { headers: { Authorization: `Bearer ${setup.world.secret}` } })).text()
     const writeExports = async () => {
-      const text = await textOf(`/v1/audit/export?roomId=${roomId}`)
-      const genuine = join(given.world.folder, 'genuine.ndjson')
-      const forged = join(given.world.folder, 'forged.ndjson')
+      const text = await fetchText(`/v1/audit/export?roomId=${roomId}`)
+      const genuine = join(setup.world.folder, 'genuine.ndjson')
+      const forged = join(setup.world.folder, 'forged.ndjson')
       await writeFile(genuine, text)
       await writeFile(forged, text.replace('"to":"carla"', '"to":"mallory"'))
       return { genuine, forged }
     }
 
-    it('given an export and a forged copy, when they are chosen, then the one is verified and the other named as altered', async () => {
+    it('verifies a genuine export and reports a forged copy as altered', async () => {
       const { genuine, forged } = await writeExports()
-      const page = await openConsole(given.browser, given.world, '/audit')
+      const page = await openConsole(setup.browser, setup.world, '/audit')
       await page.getByLabel('Export to verify').setInputFiles(genuine)
       await page.getByText(/^Verified/).waitFor()
       await page.getByLabel('Export to verify').setInputFiles(forged)
@@ -203,42 +205,42 @@ needing(['chromium'], "an auditor's day in a browser", () => {
       await page.getByText('was altered: its content is not what its leaf commits to').waitFor()
     })
 
-    it('given the page that was saved, when it is opened from the disk, then it verifies by itself, and asks for nothing else', async () => {
+    it('verifies exports in the standalone page, from disk or from the service, without further requests', async () => {
       const { genuine, forged } = await writeExports()
-      const file = join(given.world.folder, 'verify.html')
-      await writeFile(file, await (await fetch(`${given.world.url}/verify.html`)).text())
-      for (const address of [pathToFileURL(file).href, `${given.world.url}/verify.html`]) {
-        const page = await given.browser.open()
+      const file = join(setup.world.folder, 'verify.html')
+      await writeFile(file, await (await fetch(`${setup.world.url}/verify.html`)).text())
+      for (const url of [pathToFileURL(file).href, `${setup.world.url}/verify.html`]) {
+        const page = await setup.browser.open()
         const requests: string[] = []
         page.on('request', (request) => requests.push(request.url()))
-        await page.goto(address)
+        await page.goto(url)
         await page.getByLabel('Export to verify').setInputFiles(genuine)
-        await page.getByLabel('Public key').fill(await textOf('/v1/audit/public-key?format=vkey'))
+        await page.getByLabel('Public key').fill(await fetchText('/v1/audit/public-key?format=vkey'))
         await page.getByText(/^Verified/).waitFor()
         await page.getByLabel('Export to verify').setInputFiles(forged)
         await page.getByText(/^Not verified/).waitFor()
         await page.getByText('was altered: its content is not what its leaf commits to').waitFor()
         await expectAccessible(page)
-        expect(requests.filter((url) => !url.endsWith('/favicon.ico'))).toEqual([address])
+        expect(requests.filter((url) => !url.endsWith('/favicon.ico'))).toEqual([url])
         await page.close()
       }
     })
 
-    it('given a second visit, then the record is shown to continue the checkpoint of the first', async () => {
-      const page = await openConsole(given.browser, given.world, '/audit')
-      await page.getByText(/events?, signed on/).waitFor()
+    it('reports on a second visit that the ledger is consistent with the saved checkpoint', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      await page.getByText(/events? and was signed on/).waitFor()
       await page.reload()
-      await page.getByText('consistent with your checkpoint of').waitFor()
+      await page.getByText('consistent with the checkpoint from').waitFor()
     })
 
-    it('given somebody who has looked, when the access log is shown, then they stand in it', async () => {
-      const page = await openConsole(given.browser, given.world, '/audit')
+    it('shows owner lookups in the access log and hides automatic requests', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
       const log = page.getByRole('region', { name: 'Access log' })
       await log.getByRole('button', { name: 'Show' }).click()
       await log.getByRole('row').getByText('/v1/audit/owner').first().waitFor()
-      // What the page reads by itself is no question of theirs.
+      // Requests that the page makes automatically are hidden by default.
       expect(await log.getByText('/v1/audit/checkpoints').count()).toBe(0)
-      const { items } = (await given.world.api('get', '/v1/audit/access-log?automatic=true&limit=500')).body
+      const { items } = (await setup.world.api('get', '/v1/audit/access-log?automatic=true&limit=500')).body
       expect(items.map(({ call }: { call: string }) => call)).toContain('GET /v1/audit/checkpoints')
     })
   })

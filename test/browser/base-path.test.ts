@@ -11,29 +11,36 @@ import { openConsole } from './console.js'
 
 const path = '/ledger'
 
-/** A proxy that takes a path off, as nginx does with `location /ledger/ { proxy_pass http://service/; }`. The rest is not the service's. */
+/**
+ * Starts a proxy that strips the base path, like nginx with `location /ledger/ { proxy_pass http://service/; }`. It records any
+ * request outside that path and responds with 404.
+ */
 const startProxy = async (target: () => string) => {
-  const elsewhere: string[] = []
+  const strayRequests: string[] = []
   const server = createServer((incoming, outgoing) => {
     const [, rest] = new RegExp(`^${path}(?=[/?]|$)(.*)$`).exec(incoming.url!) ?? []
     if (rest === undefined) {
-      elsewhere.push(incoming.url!)
+      strayRequests.push(incoming.url!)
       return void outgoing.writeHead(404).end()
     }
     const { host } = new URL(target())
     const { method, headers } = incoming
-    const passed = request(target() + (rest.startsWith('/') ? rest : `/${rest}`), { method, headers: { ...headers, host } }, (answer) => {
-      outgoing.writeHead(answer.statusCode!, answer.headers)
-      answer.pipe(outgoing)
-    })
-    passed.on('error', () => outgoing.destroy())
-    outgoing.on('close', () => passed.destroy())
-    incoming.pipe(passed)
+    const upstream = request(
+      target() + (rest.startsWith('/') ? rest : `/${rest}`),
+      { method, headers: { ...headers, host } },
+      (response) => {
+        outgoing.writeHead(response.statusCode!, response.headers)
+        response.pipe(outgoing)
+      },
+    )
+    upstream.on('error', () => outgoing.destroy())
+    outgoing.on('close', () => upstream.destroy())
+    incoming.pipe(upstream)
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`,
-    elsewhere,
+    elsewhere: strayRequests,
     close: async () => {
       server.closeAllConnections()
       await once(server.close(), 'close')
@@ -41,8 +48,8 @@ const startProxy = async (target: () => string) => {
   }
 }
 
-needing(['chromium'], 'the console below a path', () => {
-  describe('the console behind a proxy that takes a path off', () => {
+needing(['chromium'], 'the console under a base path', () => {
+  describe('the console behind a proxy that strips a base path', () => {
     let browser: TestBrowser
     let world: World
     let issuer: Awaited<ReturnType<typeof startIssuer>>
@@ -61,32 +68,32 @@ needing(['chromium'], 'the console below a path', () => {
     })
     const open = (at: string) => openConsole(browser, { url: proxy.url, secret: world.secret }, at)
 
-    it('when somebody opens it, creates a room and follows it, then all requests and links stay below the path', async () => {
+    it('keeps all requests and links under the base path', async () => {
       const page = await open('')
       await page.waitForURL(`${proxy.url}/rooms`)
       await page.getByRole('button', { name: 'Create room' }).click()
-      await page.getByLabel('Room id', { exact: true }).fill('below')
+      await page.getByLabel('Room ID', { exact: true }).fill('below')
       await page.getByLabel('Owner (default').fill('anna')
       await page.getByRole('button', { name: 'Send' }).click()
       await page.waitForURL(`${proxy.url}/rooms/below`)
       await page.reload()
       const trail = page.getByRole('region', { name: 'Owner trail' })
       await trail.getByText('anna').first().waitFor()
-      // The page hears of it by the stream of events.
+      // The page learns of this change through the event stream.
       await stepsIn(world).giveTo('below', 'ben').set('Prefer', 'wait=10').expect(200)
       await trail.getByText('ben').first().waitFor()
 
       await page.getByRole('link', { name: 'Audit', exact: true }).click()
       await page.waitForURL(`${proxy.url}/audit`)
-      const addresses = await page.evaluate<string[]>(`[...document.querySelectorAll('a[href]:not([href^="#"])')].map(({ href }) => href)`)
-      expect(addresses.length).toBeGreaterThan(8)
-      expect(addresses.filter((address) => !address.startsWith(`${proxy.url}/`))).toEqual([])
+      const links = await page.evaluate<string[]>(`[...document.querySelectorAll('a[href]:not([href^="#"])')].map(({ href }) => href)`)
+      expect(links.length).toBeGreaterThan(8)
+      expect(links.filter((link) => !link.startsWith(`${proxy.url}/`))).toEqual([])
       expect(await page.context().cookies(`${proxy.url}/v1/rooms`)).toMatchObject([{ path, httpOnly: true }])
       expect(await page.context().cookies(new URL(proxy.url).origin)).toEqual([])
       expect(proxy.elsewhere).toEqual([])
     })
 
-    it('when somebody signs in at the issuer, then the browser comes back to where it began', async () => {
+    it('returns to the original page after an OIDC sign-in', async () => {
       const page = await open('/rooms')
       await page.context().clearCookies()
       await page.goto(`${proxy.url}/rooms?status=active`)
@@ -96,7 +103,7 @@ needing(['chromium'], 'the console below a path', () => {
       expect(proxy.elsewhere).toEqual([])
     })
 
-    it('when somebody reads the API there, then the page works, and names addresses that lead to the service', async () => {
+    it('serves the API docs and uses URLs that include the base path', async () => {
       const page = await browser.open()
       await page.goto(`${proxy.url}/docs`)
       await page.getByText('/v1/rooms', { exact: true }).first().waitFor()
@@ -106,7 +113,7 @@ needing(['chromium'], 'the console below a path', () => {
       expect(proxy.elsewhere).toEqual([])
     })
 
-    it('when somebody on the machine opens the service itself, past the proxy, then that works too', async () => {
+    it('also works when opened directly, bypassing the proxy', async () => {
       const page = await openConsole(browser, world, '/rooms')
       await page.getByRole('button', { name: 'Create room' }).waitFor()
       await page.reload()

@@ -8,21 +8,21 @@ import { expectAccessible, openConsole, setUpBrowserAndService } from './console
 
 const hour = 3_600_000
 
-/** The rows of a table, cell by cell. */
+/** Returns the text of every cell in a table's body. */
 const rowsOf = (table: Locator): Promise<string[][]> =>
   table.locator('tbody tr:not(.gap)').evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)))
-const secondsIn = (clock: string): number => clock.split(':').reduce((sum, part) => sum * 60 + Number(part), 0)
-const numberIn = (text: string): number => Number(text.replace('–', '0').replaceAll(',', ''))
+const parseDuration = (clock: string): number => clock.split(':').reduce((sum, part) => sum * 60 + Number(part), 0)
+const parseNumber = (text: string): number => Number(text.replace('–', '0').replaceAll(',', ''))
 
-needing(['chromium'], 'the broadcasts in the console', () => {
-  describe('the broadcasts in the console', () => {
-    const given = setUpBrowserAndService()
+needing(['chromium'], 'broadcasts and room lists in the console', () => {
+  describe('broadcasts and room lists in the console', () => {
+    const setup = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {
-      const { world, browser } = given
+      const { world, browser } = setup
       const now = Date.now()
       await world.api('post', '/v1/callbacks/import').send({ lines: createDemoCallbacks(now) })
-      // The end of the first was lost: an hour after its begin it was heard of last.
+      // The first broadcast's destroy callback is lost. Its last event is an update one hour after the start.
       const create = (daysAgo: number) => ({
         CallbackCommand: 'Live.CallbackAfterCreateRoom',
         EventTime: now - daysAgo * 24 * hour,
@@ -41,60 +41,60 @@ needing(['chromium'], 'the broadcasts in the console', () => {
       page = await openConsole(browser, world)
     })
 
-    it('given broadcasts of a month, then each table adds up to the same total, and what is not known is no 0', async () => {
+    it('shows the same total in every table and never displays an unknown value as 0', async () => {
       await page.getByRole('link', { name: 'Broadcasts' }).click()
       const owners = page.getByRole('table', { name: 'By owner' })
       await owners.getByText('Total').waitFor()
-      await page.getByText('As a table').click()
-      const tables = [owners, page.getByRole('table', { name: 'Time per day' })]
+      await page.getByText('Show as table').click()
+      const tables = [owners, page.getByRole('table', { name: 'Broadcast time per day' })]
       await page.setViewportSize({ width: 1440, height: 4000 })
       await tables[1]!.getByText('Total').waitFor()
       for (const table of tables) {
         const rows = await rowsOf(table)
         const [total, parts] = [rows.at(-1)!, rows.slice(0, -1)]
-        const known = (cell: string) => cell.replace('at least ', '').replace('not known', '0')
+        const known = (cell: string) => cell.replace('at least ', '').replace('unknown', '0')
         const sum = (column: number, read: (text: string) => number) => parts.reduce((all, row) => all + read(known(row[column]!)), 0)
         expect(total[1]).toBe('at least 21:42:01')
-        expect(sum(1, secondsIn)).toBe(secondsIn(known(total[1]!)))
+        expect(sum(1, parseDuration)).toBe(parseDuration(known(total[1]!)))
         expect(total[3]).toBe('at least 9,164')
-        expect(sum(3, numberIn)).toBe(9164)
+        expect(sum(3, parseNumber)).toBe(9164)
       }
       expect((await rowsOf(owners)).find(([name]) => name === 'emil')).toEqual([
         'emil',
         'at least 1:10:01',
         '2',
-        ...Array.from({ length: 4 }, () => 'not known'),
+        ...Array.from({ length: 4 }, () => 'unknown'),
       ])
       await expectAccessible(page)
     })
 
-    it('given one owner, then the address has it, and the page of the account says the same', async () => {
+    it('keeps the owner filter in the URL and shows the same totals on the account page', async () => {
       await page.getByLabel('Owner', { exact: true }).fill('maya')
-      await page.getByLabel('Sums').selectOption('By room')
+      await page.getByLabel('Group by').selectOption('Room')
       const rooms = page.getByRole('table', { name: 'By room' })
       await eventually(
         () => rowsOf(rooms),
         (rows) => rows.length === 3,
       )
-      const asked = new URL(page.url()).searchParams
-      expect([asked.get('owner'), asked.get('by')]).toEqual(['maya', 'room'])
-      const sums = await rowsOf(rooms)
-      expect(sums.map((row) => row.slice(0, 4))).toEqual([
+      const params = new URL(page.url()).searchParams
+      expect([params.get('owner'), params.get('by')]).toEqual(['maya', 'room'])
+      const totals = await rowsOf(rooms)
+      expect(totals.map((row) => row.slice(0, 4))).toEqual([
         ['maya-live', '11:35:00', '6', '7,322'],
         ['open-stage', '0:40:00', '1', '–'],
         ['Total', '12:15:00', '7', '7,322'],
       ])
       const csv = await page.getByRole('region', { name: 'Broadcasts' }).getByRole('link', { name: 'Download CSV' }).getAttribute('href')
-      expect((await given.world.api('get', csv!)).text.trim().split('\r\n')).toHaveLength(1 + 7)
-      await page.goto(`${given.world.url}/accounts/maya`)
-      const ofAccount = page.getByRole('table', { name: 'Last 30 days' })
-      await ofAccount.getByText('Total').waitFor()
-      expect(await rowsOf(ofAccount)).toEqual(sums)
+      expect((await setup.world.api('get', csv!)).text.trim().split('\r\n')).toHaveLength(1 + 7)
+      await page.goto(`${setup.world.url}/accounts/maya`)
+      const accountTable = page.getByRole('table', { name: 'Last 30 days' })
+      await accountTable.getByText('Total').waitFor()
+      expect(await rowsOf(accountTable)).toEqual(totals)
       const day = (ago: number) => new Date(Date.now() - ago * 24 * hour).toISOString().slice(0, 10)
       await page.getByLabel('From', { exact: true }).fill(day(5))
-      await page.getByLabel('Until', { exact: true }).fill(day(2))
+      await page.getByLabel('To', { exact: true }).fill(day(2))
       const owned = await eventually(
-        () => rowsOf(page.getByRole('table', { name: 'Rooms it owned' })),
+        () => rowsOf(page.getByRole('table', { name: 'Rooms owned in this period' })),
         (rows) => rows.length === 3,
       )
       await page.getByRole('region', { name: 'Summary' }).getByText('Rooms2').waitFor()
@@ -105,13 +105,13 @@ needing(['chromium'], 'the broadcasts in the console', () => {
       ])
     })
 
-    describe('given more rooms than a page has', () => {
+    describe('with more than one page of rooms', () => {
       const rooms = 120
       const idOf = (n: number) => `many-${String(n).padStart(3, '0')}`
       const now = Date.now()
       const first = () => page.getByRole('table').getByRole('row').nth(1)
       beforeAll(async () => {
-        const { world } = given
+        const { world } = setup
         const lines = Array.from({ length: rooms }, (_, n) => {
           const RoomInfo = { RoomId: idOf(n), RoomType: 'Live', Owner_Account: 'many' }
           return JSON.stringify({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: now - (n + 1) * hour, RoomInfo })
@@ -123,18 +123,18 @@ needing(['chromium'], 'the broadcasts in the console', () => {
         )
       })
 
-      it('when somebody points at the list, then no row moves, and those that would are counted', async () => {
-        await page.goto(`${given.world.url}/rooms?q=many-00`)
+      it('does not reorder rows under the pointer, and offers to refresh the list instead', async () => {
+        await page.goto(`${setup.world.url}/rooms?q=many-00`)
         let renamed = 0
         const rename = (RoomId: string, RoomName: string) =>
-          given.world
+          setup.world
             .callback({
               CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
               EventTime: now + (renamed += 1),
               RoomInfo: { RoomId, RoomName },
             })
             .expect(200)
-        // Once the page follows the feed, it shows one of these.
+        // Keep renaming the room until the page has connected to the feed and shows one of the names.
         await eventually(
           async () => {
             await rename(idOf(7), `Live ${renamed}`)
@@ -151,8 +151,8 @@ needing(['chromium'], 'the broadcasts in the console', () => {
         await first().getByText(idOf(5)).waitFor()
       })
 
-      it('when the title of a column is pressed, then all rooms are sorted by it, and the CSV holds all of them', async () => {
-        await page.goto(`${given.world.url}/rooms?q=many-`)
+      it('sorts all rooms by the clicked column and includes all of them in the CSV download', async () => {
+        await page.goto(`${setup.world.url}/rooms?q=many-`)
         const title = page.getByRole('button', { name: 'Room', exact: true })
         await title.click()
         await first().getByText(idOf(0)).waitFor()
@@ -165,17 +165,17 @@ needing(['chromium'], 'the broadcasts in the console', () => {
         expect((await readFile(await download.path(), 'utf8')).trim().split('\r\n')).toHaveLength(1 + rooms)
       })
 
-      it('when a row is searched that is not drawn, then the table shows it', async () => {
-        await page.goto(`${given.world.url}/broadcasts?owner=many`)
-        await page.getByLabel('Search in Broadcasts').fill(idOf(rooms - 1))
+      it('finds a row that is not currently rendered', async () => {
+        await page.goto(`${setup.world.url}/broadcasts?owner=many`)
+        await page.getByLabel('Search Broadcasts').fill(idOf(rooms - 1))
         const table = page.getByRole('table', { name: 'Broadcasts' })
         await table.getByRole('link', { name: idOf(rooms - 1) }).waitFor()
         expect(await table.locator('tbody tr:not(.gap)').count()).toBe(1)
       })
 
-      it('given a phone, then rows that are not drawn keep their height', async () => {
+      it('reserves space for unrendered rows on a phone', async () => {
         await page.setViewportSize({ width: 390, height: 844 })
-        await page.goto(`${given.world.url}/rooms?q=many-`)
+        await page.goto(`${setup.world.url}/rooms?q=many-`)
         await first().getByRole('link').first().waitFor()
         expect(
           await page

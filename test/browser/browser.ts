@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { chromium, type Page } from 'playwright-core'
 
 export interface TestBrowser {
-  /** A page with nothing on it, at the origin. */
+  /** Opens a blank page at `origin`. */
   open(): Promise<Page>
   readonly origin: string
   close(): Promise<void>
@@ -22,10 +22,10 @@ const flags = [
   '--disable-sync',
 ]
 
-/** Milliseconds for whatever is waited for: a busy machine takes its time. */
-const patience = 120_000
+/** The timeout for every browser action. It is generous because test machines can be busy. */
+const timeoutMs = 120_000
 
-/** Starts Chromium without a window, and an address whose pages it opens: an origin that is not the service's. */
+/** Starts headless Chromium, and a server for a blank page whose origin differs from the service's. */
 export const startBrowser = async (executablePath: string): Promise<TestBrowser> => {
   const profile = await mkdtemp(join(tmpdir(), 'room-ledger-browser-'))
   const server = createServer((_, response) => response.setHeader('Content-Type', 'text/html').end('<!doctype html><title>A page</title>'))
@@ -36,9 +36,9 @@ export const startBrowser = async (executablePath: string): Promise<TestBrowser>
     headless: true,
     chromiumSandbox: false,
     args: flags,
-    timeout: patience,
+    timeout: timeoutMs,
   })
-  context.setDefaultTimeout(patience)
+  context.setDefaultTimeout(timeoutMs)
   return {
     origin,
     open: async () => {

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 
-/** Runs once before tests that need `dist`: it is as `npm run build` leaves it. */
+/** Builds `dist` the same way as `npm run build`. Runs once before the tests that need it. */
 export const setup = async (): Promise<void> => {
   await promisify(execFile)(process.execPath, ['build.ts'], { env: { ...process.env, NODE_ENV: 'production' } })
 }

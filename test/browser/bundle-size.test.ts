@@ -7,7 +7,7 @@ import { openConsole, setUpBrowserAndService } from './console.js'
 
 const kilobytes = (bytes: number): number => bytes / 1000
 
-it('given the build of the console, then all of it is less than 450 KB, compressed by gzip', () => {
+it('keeps the whole console bundle under 450 KB gzipped', () => {
   const folder = 'dist/apps/console'
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.gz'))
   const size = files.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)
@@ -15,18 +15,18 @@ it('given the build of the console, then all of it is less than 450 KB, compress
   expect(kilobytes(size)).toBeLessThan(450)
 })
 
-needing(['chromium'], 'what a browser loads of the console', () => {
-  describe('what a browser loads of the console', () => {
-    const given = setUpBrowserAndService()
+needing(['chromium'], "the console's initial download", () => {
+  describe("the console's initial download", () => {
+    const setup = setUpBrowserAndService()
 
-    it('given nothing in its cache, when it opens the list of rooms, then less than 250 KB come, compressed by gzip', async () => {
-      const page = await openConsole(given.browser, given.world, '/health')
-      // On localhost the browser accepts brotli too.
+    it('stays under 250 KB gzipped for the room list with an empty cache', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/health')
+      // Force gzip, because the browser also accepts Brotli on localhost.
       await page.setExtraHTTPHeaders({ 'Accept-Encoding': 'gzip' })
       await (await page.context().newCDPSession(page)).send('Network.setCacheDisabled', { cacheDisabled: true })
       const finished: Request[] = []
       page.on('requestfinished', (request) => void finished.push(request))
-      await page.goto(`${given.world.url}/rooms`)
+      await page.goto(`${setup.world.url}/rooms`)
       await page.getByRole('button', { name: 'Create room' }).waitFor()
       const files = finished.filter((request) => /^\/(rooms|assets\/.*)$/.test(new URL(request.url()).pathname))
       const sizes = await Promise.all(files.map(async (request) => (await request.sizes()).responseBodySize))

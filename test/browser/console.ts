@@ -6,7 +6,7 @@ import { pathOf } from '../support/needing.js'
 import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
-/** Starts Chromium and a service before the tests of a `describe`, and ends both after them. @returns both, once they run */
+/** Starts Chromium and a service for the enclosing `describe` block. The returned object is populated in `beforeAll`. */
 export const setUpBrowserAndService = (
   ...settings: Parameters<typeof createWorld>
 ): { readonly browser: TestBrowser; readonly world: World } => {
@@ -22,10 +22,10 @@ export const setUpBrowserAndService = (
   return started
 }
 
-/** Opens the console with a key, as the link that `npm start` prints does, in English and with times in UTC. */
+/** Opens the console through a sign-in link like the one that `npm start` prints, in English and with times in UTC. */
 export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<World, 'url' | 'secret'>, path = '/'): Promise<Page> => {
   const page = await browser.open()
-  // Those of earlier tests would go on asking, without a session.
+  // Close pages left by earlier tests, which would keep polling without a session.
   for (const other of page.context().pages()) {
     if (other !== page) {
       await other.close()
@@ -40,12 +40,12 @@ export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<Wo
 
 const axe = readFile('node_modules/axe-core/axe.min.js', 'utf8')
 
-/** No fault of any level, by all rules that axe has. */
+/** Asserts that axe finds no accessibility violations of any severity, using all of its default rules. */
 export const expectAccessible = async (page: Page): Promise<void> => {
   if (!(await page.evaluate("'axe' in window"))) {
     await page.evaluate(`${await axe}; undefined`)
   }
-  // Describing and handing over all that passes takes longer than the checks.
+  // Collect only violations, because describing and returning the passed checks takes longer than running them.
   const violations = await page.evaluate<AxeResults['violations']>("axe.run({ resultTypes: ['violations'] }).then((all) => all.violations)")
   expect(violations.map(({ id, nodes }) => [id, ...nodes.map(({ html }) => html)])).toEqual([])
 }

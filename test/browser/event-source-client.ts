@@ -4,28 +4,28 @@ import { roomEventTypes } from '#room'
 export interface EventSourceState {
   readonly ids: readonly string[]
   readonly errors: number
-  /** EventSource's own: 0 connecting, 1 open, 2 given up. */
+  /** The `readyState` of the EventSource: 0 is connecting, 1 is open, and 2 is closed. */
   readonly state: number
 }
 
-/** What stands in the page: the browser's own EventSource, and a list of what it has heard. */
+/** Opens a native EventSource in the page, and records the IDs of its events and the number of errors. */
 export const openEventSource = (page: Page, url: string): Promise<void> =>
   page.evaluate(
-    ([address, names]) => {
-      const source = new EventSource(address)
-      const heard = { source, ids: [] as string[], errors: 0 }
-      Object.assign(globalThis, { heard })
+    ([streamUrl, names]) => {
+      const source = new EventSource(streamUrl)
+      const recording = { source, ids: [] as string[], errors: 0 }
+      Object.assign(globalThis, { recording })
       for (const name of names) {
-        source.addEventListener(name, (event) => heard.ids.push(JSON.parse(String((event as MessageEvent).data)).id))
+        source.addEventListener(name, (event) => recording.ids.push(JSON.parse(String((event as MessageEvent).data)).id))
       }
-      source.addEventListener('error', () => (heard.errors += 1))
+      source.addEventListener('error', () => (recording.errors += 1))
     },
     [url, roomEventTypes.map((type) => `room-ledger.${type}`)] as const,
   )
 
-/** What it has heard so far. */
+/** Returns what the page's EventSource has recorded so far. */
 export const readEventSourceState = (page: Page): Promise<EventSourceState> =>
   page.evaluate(() => {
-    const { heard } = globalThis as unknown as { heard: { source: EventSource; ids: string[]; errors: number } }
-    return { ids: heard.ids, errors: heard.errors, state: heard.source.readyState }
+    const { recording } = globalThis as unknown as { recording: { source: EventSource; ids: string[]; errors: number } }
+    return { ids: recording.ids, errors: recording.errors, state: recording.source.readyState }
   })

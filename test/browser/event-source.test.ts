@@ -10,13 +10,13 @@ import { openEventSource, readEventSourceState } from './event-source-client.js'
 
 const snippet = () => codeOf('docs/how-to/consume-the-feed.md', 'new EventSource')
 
-it('given the lines for a browser on the page on the feed, then they listen for a type of event that there is', async () => {
+it('uses an existing event type in the documented EventSource example', async () => {
   const [, type] = /room-ledger\.(\w+)/.exec(await snippet()) ?? []
   expect(roomEventTypes).toContain(type)
 })
 
-needing(['chromium'], "a browser's EventSource", () => {
-  describe("a browser's EventSource, on a page of another origin", () => {
+needing(['chromium'], "the feed in a browser's EventSource", () => {
+  describe('the feed in a cross-origin EventSource', () => {
     let browser: TestBrowser
     let world: World
     let line: Line
@@ -39,34 +39,34 @@ needing(['chromium'], "a browser's EventSource", () => {
         await world.callback(body).expect(200)
       }
     }
-    const ledger = async () => (await world.store.events('room-')).map(({ id }) => id)
-    const address = (after: string) => `${line.url}/v1/events/stream?after=${after}&access_token=${world.secret}`
+    const storedEventIds = async () => (await world.store.events('room-')).map(({ id }) => id)
+    const streamUrl = (after: string) => `${line.url}/v1/events/stream?after=${after}&access_token=${world.secret}`
 
-    it('given the key in the query, then it hears what comes, goes on by itself after each interruption, and has all of it once', async () => {
+    it('authenticates with a key in the query and receives every event exactly once across reconnects', async () => {
       await write(5)
       const page = await browser.open()
       const requests: Request[] = []
       page.on('request', (request) => void requests.push(request))
-      await openEventSource(page, address('start'))
-      const heardAll = async () => {
-        const all = await ledger()
+      await openEventSource(page, streamUrl('start'))
+      const expectAllReceived = async () => {
+        const all = await storedEventIds()
         await eventually(
           () => readEventSourceState(page),
           ({ ids }) => ids.length >= all.length,
         )
         expect((await readEventSourceState(page)).ids).toEqual(all)
       }
-      await heardAll()
+      await expectAllReceived()
       await write(5)
-      await heardAll()
+      await expectAllReceived()
 
       line.cut()
       await write(5)
-      await heardAll()
+      await expectAllReceived()
 
       await world.restart()
       await write(5)
-      await heardAll()
+      await expectAllReceived()
       expect((await readEventSourceState(page)).errors).toBeGreaterThanOrEqual(2)
       const resumed = await Promise.all(requests.slice(1).map((request) => request.headerValue('last-event-id')))
       expect(resumed.length).toBeGreaterThanOrEqual(2)
@@ -74,35 +74,35 @@ needing(['chromium'], "a browser's EventSource", () => {
       await page.close()
     })
 
-    it('given that it begins now, and is cut before anything has come, then it misses nothing of what comes meanwhile', async () => {
+    it('misses no events if the connection drops before the first event after starting from now', async () => {
       const page = await browser.open()
-      await openEventSource(page, address('now'))
+      await openEventSource(page, streamUrl('now'))
       await eventually(
         () => readEventSourceState(page),
         ({ state }) => state === 1,
       )
-      const before = await ledger()
+      const before = await storedEventIds()
       line.cut()
       await write(5)
-      const meanwhile = (await ledger()).slice(before.length)
+      const missed = (await storedEventIds()).slice(before.length)
       await eventually(
         () => readEventSourceState(page),
-        ({ ids }) => ids.length >= meanwhile.length,
+        ({ ids }) => ids.length >= missed.length,
       )
-      expect((await readEventSourceState(page)).ids).toEqual(meanwhile)
+      expect((await readEventSourceState(page)).ids).toEqual(missed)
       await page.close()
     })
 
-    it('given the lines for a browser on the page on the feed, then they tell of a new owner', async () => {
+    it('logs an owner change with the documented EventSource example', async () => {
       const page = await browser.open()
-      const said: unknown[] = []
+      const logged: unknown[] = []
       page.on(
         'console',
         (message) =>
           void message
             .args()[0]
             ?.jsonValue()
-            .then((value) => said.push(value)),
+            .then((value) => logged.push(value)),
       )
       const opened = page.waitForResponse((response) => response.url().includes('/v1/events/stream'))
       await page.evaluate(`{ const [url, key] = ${JSON.stringify([line.url, world.secret])}; ${await snippet()} }`)
@@ -115,15 +115,15 @@ needing(['chromium'], "a browser's EventSource", () => {
         EventTime: 1_774_546_156_000 + written,
       }
       await world.callback(body).expect(200)
-      await eventually(() => said.length)
-      expect(said).toMatchObject([{ type: 'room-ledger.OwnerChanged', subject: 'in-a-browser-0', data: { to: 'ben' } }])
+      await eventually(() => logged.length)
+      expect(logged).toMatchObject([{ type: 'room-ledger.OwnerChanged', subject: 'in-a-browser-0', data: { to: 'ben' } }])
       await page.close()
     })
 
-    it('given a service that was not told to allow it, then it is refused, gives up, and hears nothing', async () => {
+    it('rejects a key in the query unless EVENTS_KEY_IN_QUERY allows it', async () => {
       await world.restart({ EVENTS_KEY_IN_QUERY: '' })
       const page = await browser.open()
-      await openEventSource(page, address('start'))
+      await openEventSource(page, streamUrl('start'))
       await eventually(
         () => readEventSourceState(page),
         ({ errors }) => errors > 0,

@@ -1,8 +1,8 @@
 import type { Locator, Page } from 'playwright-core'
 
-/** How somebody uses a page: both do the same, by other means. */
+/** Operates a page with either the mouse or the keyboard, so that one test can cover both. */
 export interface InputDriver {
-  /** A link, a button, a choice in a list. */
+  /** Activates a link, a button, or a list item. */
   press(target: Locator): Promise<void>
   type(target: Locator, text: string): Promise<void>
 }
@@ -12,65 +12,65 @@ export const mouseDriver: InputDriver = {
   type: (target, text) => target.fill(text),
 }
 
-/** Elements that Tab may pass before the one that is wanted. */
-const max = 250
+/** The maximum number of times to press Tab while looking for an element. */
+const maxTabStops = 250
 
-/** Nothing but keys: what Tab does not reach cannot be used. */
+/** Uses only the keyboard, so any element that Tab cannot reach fails the test. */
 export const createKeyboardDriver = (page: Page): InputDriver => {
-  const reach = async (target: Locator): Promise<void> => {
+  const tabTo = async (target: Locator): Promise<void> => {
     await target.waitFor()
     const focused = target.and(page.locator(':focus'))
-    for (let passed = 0; passed < max; passed += 1) {
+    for (let tabStops = 0; tabStops < maxTabStops; tabStops += 1) {
       if ((await focused.count()) > 0) {
         return
       }
       await page.keyboard.press('Tab')
     }
-    throw new Error(`Tab does not reach ${target}`)
+    throw new Error(`Cannot reach ${target} with the Tab key.`)
   }
   return {
     press: async (target) => {
-      await reach(target)
+      await tabTo(target)
       await page.keyboard.press('Enter')
     },
     type: async (target, text) => {
-      await reach(target)
+      await tabTo(target)
       await page.keyboard.press('Control+A')
       await page.keyboard.type(text)
     },
   }
 }
 
-/** Seconds for a click, and for a key. */
-const pace = { click: 0.9, key: 0.15 } as const
+/** The estimated time that a person needs for one click and for one keystroke, in seconds. */
+const secondsPer = { click: 0.9, key: 0.15 } as const
 
-/** Hands that count what they do, and how long the page makes them wait. */
+/** Creates a driver that counts clicks and keystrokes, and measures the time spent waiting for the page. */
 export const createTimedDriver = (page: Page) => {
-  const done = { clicks: 0, keys: 0, waited: 0 }
+  const counts = { clicks: 0, keys: 0, waited: 0 }
   const wait = async (work: Promise<unknown>): Promise<void> => {
-    const begun = performance.now()
+    const startedAt = performance.now()
     await work
-    done.waited += (performance.now() - begun) / 1000
+    counts.waited += (performance.now() - startedAt) / 1000
   }
   return {
     click: (target: Locator): Promise<void> => {
-      done.clicks += 1
+      counts.clicks += 1
       return wait(target.click())
     },
-    /** Where the focus is; Tab, Enter and an arrow are keys too. */
+    /** Types into the focused element. Tab, Enter, and the down arrow each count as a keystroke. */
     type: async (text: string): Promise<void> => {
-      done.keys += text.length
+      counts.keys += text.length
       for (const key of text) {
         await page.keyboard.press({ '\t': 'Tab', '\n': 'Enter', '↓': 'ArrowDown' }[key] ?? key)
       }
     },
-    /** Chooses a file of this machine: a click, as for whatever else is chosen. */
+    /** Selects a local file, which counts as one click. */
     choose: (target: Locator, file: string): Promise<void> => {
-      done.clicks += 1
+      counts.clicks += 1
       return wait(target.setInputFiles(file))
     },
     see: (target: Locator): Promise<void> => wait(target.waitFor()),
-    spent: () => ({ ...done, seconds: done.clicks * pace.click + done.keys * pace.key }),
+    spent: () => ({ ...counts, seconds: counts.clicks * secondsPer.click + counts.keys * secondsPer.key }),
   }
 }
 export type TimedDriver = ReturnType<typeof createTimedDriver>

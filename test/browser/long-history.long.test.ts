@@ -4,26 +4,26 @@ import { needing } from '../support/needing.js'
 import { callbackOf, openVendor } from '../support/vendor-load.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
-/** More than a page of the API. */
+/** More entries than fit in one API page. */
 const entries = 600
 const startedAt = Date.now() - 3_600_000
 const { roomId } = callbackOf(1, 0, startedAt)
 
-needing(['chromium'], 'a long history in a browser', () => {
-  describe(`a room with ${entries} owners, one after the other`, () => {
-    const given = setUpBrowserAndService()
+needing(['chromium'], 'a room with a long history', () => {
+  describe(`a room with ${entries} successive owners`, () => {
+    const setup = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {
-      const vendor = openVendor(given.world.url, 1)
+      const vendor = openVendor(setup.world.url, 1)
       for (let n = 0; n < entries; n += 1) {
         await vendor.send(callbackOf(1, n, startedAt).body)
       }
       await vendor.close()
-      page = await openConsole(given.browser, given.world, `/rooms/${roomId}`)
+      page = await openConsole(setup.browser, setup.world, `/rooms/${roomId}`)
     })
 
     const table = (name: string) => page.getByRole('table', { name })
-    /** `move` brings the next rows into view. */
+    /** Calls `move` to scroll until the given row is rendered. */
     const reach = async (row: number, move: () => Promise<void>): Promise<void> => {
       const wanted = table('History').locator(`[aria-rowindex="${row}"]`)
       while ((await wanted.count()) === 0) {
@@ -35,7 +35,7 @@ needing(['chromium'], 'a long history in a browser', () => {
       expect(await page.locator('*').count()).toBeLessThan(3_000)
     }
 
-    it('then the band over time has parts that can be seen, and the trail its newest owners, until all are asked for', async () => {
+    it('merges short timeline segments and initially lists only the most recent owners', async () => {
       await page.getByRole('button', { name: `Show all ${entries.toLocaleString('en')}` }).waitFor()
       expect(await page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').count()).toBeLessThan(210)
       await table('Owner trail')
@@ -44,20 +44,20 @@ needing(['chromium'], 'a long history in a browser', () => {
       await expectFewElements()
     })
 
-    it('when somebody scrolls, then rows far down come into view, and only those in view are in the page', async () => {
+    it('renders only the visible rows while the user scrolls', async () => {
       await page.mouse.move(600, 500)
       await reach(entries / 2, () => page.mouse.wheel(0, 1_000))
       await expectFewElements()
     })
 
-    it('when somebody presses End, again and again, then the very first entry is reached', async () => {
+    it('reaches the oldest entry when the user keeps pressing End', async () => {
       await reach(entries + 1, () => page.keyboard.press('End'))
       await table('History').getByText('Room created').waitFor()
       await expectFewElements()
     })
 
-    it('when something happens meanwhile, then the history stays where it is, and has it when they are back at the top', async () => {
-      await given.world.callback(callbackOf(1, entries, startedAt).body).expect(200)
+    it('holds back a new event while scrolled down and shows it after scrolling back to the top', async () => {
+      await setup.world.callback(callbackOf(1, entries, startedAt).body).expect(200)
       await page.getByRole('button', { name: `Show all ${(entries + 1).toLocaleString('en')}` }).waitFor()
       expect(await table('History').getAttribute('aria-rowcount')).toBe(String(entries + 1))
       await page.keyboard.press('Home')

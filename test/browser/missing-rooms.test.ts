@@ -4,12 +4,12 @@ import { stepsIn } from '../support/steps.js'
 import { eventually } from '../support/world.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'the question about missing rooms', () => {
-  describe('many rooms that end while every callback is lost', () => {
-    const given = setUpBrowserAndService({ RECONCILE_RATE: '0' })
+needing(['chromium'], 'missing rooms on the Health page', () => {
+  describe('missing rooms on the Health page', () => {
+    const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
 
-    it('given 60 of them, then the console asks about all, shows how far it is, and says that callbacks are missing', async () => {
-      const { world, browser } = given
+    it('asks before recording 60 missing rooms as destroyed, shows the progress, and warns that callbacks are missing', async () => {
+      const { world, browser } = setup
       const { act, faults } = stepsIn(world)
       const rooms = Array.from({ length: 60 }, (_, n) => `gone-${n}`)
       const countActive = async (): Promise<number> => (await world.api('get', '/v1/rooms?status=active&limit=500')).body.items.length
@@ -24,16 +24,16 @@ needing(['chromium'], 'the question about missing rooms', () => {
       await world.restart({ RECONCILE_RATE: '1' })
 
       const page = await openConsole(browser, world, '/health')
-      await page.getByRole('heading', { name: 'Are these 60 rooms gone?' }).waitFor()
+      await page.getByRole('heading', { name: 'Were these 60 rooms destroyed?' }).waitFor()
       expect(await countActive()).toBe(rooms.length)
       await expectAccessible(page)
-      await page.getByRole('button', { name: 'They are gone: record it (60 rooms)' }).click()
-      await page.getByText(/\d+ of 60 rooms recorded as gone/).waitFor()
+      await page.getByRole('button', { name: 'Yes, record 60 rooms as destroyed' }).click()
+      await page.getByText(/\d+ of 60 rooms recorded as destroyed/).waitFor()
       await eventually(async () => (await countActive()) === 0)
       await eventually(async () => (await world.api('get', '/v1/callbacks')).body.unreportedChanges.lastHour === rooms.length)
       await page.getByRole('link', { name: 'Callbacks', exact: true }).click()
       const alert = page.getByRole('alert').filter({ hasText: 'Callbacks are missing' })
-      await alert.getByText('60 changes found at the vendor in the last hour that no callback reported.').waitFor()
+      await alert.getByText('In the last hour, checks with the vendor found 60 changes that no callback reported.').waitFor()
       await page.close()
     })
   })

@@ -7,9 +7,9 @@ import { runProgram } from '../support/program.js'
 import { startBrowser } from './browser.js'
 import { setup as build } from './build-console.js'
 
-// `npm run pictures` takes the README's pictures of the console again: of the program as it starts without settings.
+// `npm run pictures` regenerates the README's console screenshots, using the service in its default sandbox mode.
 
-const folder = 'docs/pictures'
+const outputDirectory = 'docs/pictures'
 const room = 'morning-show'
 
 const data = await mkdtemp(join(tmpdir(), 'room-ledger-pictures-'))
@@ -18,29 +18,29 @@ const program = runProgram(['serve'], { PORT: '0', DATA_DIR: data, RECONCILE_RAT
 const [, url, key] = await program.shows(/^Open (http.+)\/#key=(.+)$/m)
 const [, sandbox] = await program.shows(/^ +Sandbox +(\S+)/m)
 
-const send = async (method: string, address: string, body: object): Promise<void> => {
+const send = async (method: string, target: string, body: object): Promise<void> => {
   const headers = { 'Content-Type': 'application/json', Authorization: `Bearer ${key}`, Prefer: 'wait=5' }
-  const answer = await fetch(address, { method, headers, body: JSON.stringify(body) })
-  if (!answer.ok) {
-    throw new Error(`${method} ${address}: ${await answer.text()}`)
+  const response = await fetch(target, { method, headers, body: JSON.stringify(body) })
+  if (!response.ok) {
+    throw new Error(`${method} ${target}: ${await response.text()}`)
   }
 }
-const handOver = (account: string, newOwner: string) =>
+const transferOwner = (account: string, newOwner: string) =>
   send('POST', `${sandbox}/_sandbox/act`, { roomId: room, account, action: 'transferOwner', newOwner })
 
-// Long enough apart to be seen. The vendor never reports the second one.
+// Space out the transfers so that each is visible on the timeline. The callback for the second transfer is dropped.
 await pause(4_000)
-await handOver('ben', 'dora')
-const then = new Date(Date.now() + 1_000).toISOString()
+await transferOwner('ben', 'dora')
+const lookupTime = new Date(Date.now() + 1_000).toISOString()
 await pause(3_000)
 await send('PUT', `${sandbox}/_sandbox/faults`, { drop: 1 })
-await handOver('dora', 'emil')
+await transferOwner('dora', 'emil')
 await send('PUT', `${sandbox}/_sandbox/faults`, {})
 await pause(3_000)
-await handOver('emil', 'anna')
+await transferOwner('emil', 'anna')
 await pause(4_000)
 
-await mkdir(folder, { recursive: true })
+await mkdir(outputDirectory, { recursive: true })
 const browser = await startBrowser(pathOf('chromium')!)
 const page = await browser.open()
 await page.addInitScript(`localStorage.preferences = '{"language":"en","zone":"local"}'`)
@@ -48,26 +48,26 @@ await page.goto(`${url}/#key=${key}`)
 await page.getByRole('navigation').waitFor()
 for (const colorScheme of ['light', 'dark'] as const) {
   await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
-  const take = async (name: string, height: number): Promise<void> => {
+  const takeScreenshot = async (name: string, height: number): Promise<void> => {
     await page.setViewportSize({ width: 1200, height })
     await page.locator('.loading').first().waitFor({ state: 'detached' })
-    await page.screenshot({ path: `${folder}/${name}-${colorScheme}.png` })
+    await page.screenshot({ path: `${outputDirectory}/${name}-${colorScheme}.png` })
   }
 
   await page.goto(`${url}/rooms/${room}`)
   await page.getByRole('region', { name: 'Owner trail' }).getByRole('table').waitFor()
-  await take('room', 1000)
+  await takeScreenshot('room', 1000)
 
   await page.goto(`${url}/broadcasts`)
   await page.getByRole('table', { name: 'By owner' }).waitFor()
-  await take('broadcasts', 900)
+  await takeScreenshot('broadcasts', 900)
 
   await page.goto(`${url}/audit`)
   await page.getByLabel('Room', { exact: true }).fill(room)
-  await page.getByLabel('Date and time').fill(then)
+  await page.getByLabel('Date and time').fill(lookupTime)
   await page.getByRole('button', { name: 'Find' }).click()
   await page.getByText('The owner of room').first().waitFor()
-  await take('audit', 700)
+  await takeScreenshot('audit', 700)
 }
 
 await browser.close()

@@ -4,12 +4,12 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { setUpBrowserAndService } from './console.js'
 
-needing(['chromium'], 'the report in a browser', () => {
-  describe('the report of a room with three owners, in a browser', () => {
-    const given = setUpBrowserAndService()
+needing(['chromium'], 'the printable audit report', () => {
+  describe('the printable report of a room with three owners', () => {
+    const setup = setUpBrowserAndService()
     beforeAll(async () => {
       const command = (method: 'post' | 'put' | 'delete', path: string, body?: object) =>
-        given.world.api(method, path).set('Prefer', 'wait=10').send(body).expect(200)
+        setup.world.api(method, path).set('Prefer', 'wait=10').send(body).expect(200)
       await command('post', '/v1/rooms', { roomId: 'printed', seatTemplate: 'Karaoke', owner: 'anna', roomName: 'Morning show' })
       for (const newOwner of ['ben', 'carl']) {
         await command('put', '/v1/rooms/printed/owner', { newOwner, reason: 'on leave' })
@@ -17,10 +17,10 @@ needing(['chromium'], 'the report in a browser', () => {
       await command('delete', '/v1/rooms/printed')
     })
 
-    it('then it has its style, axe finds no fault with it on a screen and on a phone, and it prints on one page', async () => {
-      const page = await given.browser.open()
-      await page.setExtraHTTPHeaders({ Authorization: `Bearer ${given.world.secret}` })
-      await page.goto(`${given.world.url}/v1/audit/report?roomId=printed`)
+    it('is styled, passes accessibility checks at desktop and phone widths, and prints on one page', async () => {
+      const page = await setup.browser.open()
+      await page.setExtraHTTPHeaders({ Authorization: `Bearer ${setup.world.secret}` })
+      await page.goto(`${setup.world.url}/v1/audit/report?roomId=printed`)
       expect(await page.evaluate(`getComputedStyle(document.querySelector('table')).borderCollapse`)).toBe('collapse')
       await page.evaluate(await readFile('node_modules/axe-core/axe.min.js', 'utf8'))
       for (const width of [1100, 390]) {

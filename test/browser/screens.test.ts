@@ -8,8 +8,8 @@ import { createWorld, eventually, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 import { expectAccessible, openConsole } from './console.js'
 
-/** Where the pictures are that somebody looks at; `npm run test:all` takes them. */
-const folder = 'test-results'
+/** The directory for the screenshots that `npm run test:all` takes for visual review. */
+const screenshotDirectory = 'test-results'
 const roomId = 'evening-show'
 const screens = {
   rooms: '/rooms',
@@ -30,8 +30,8 @@ const screens = {
   mistyped: '/romos',
 }
 
-/** Each width, scheme and language; with `npm run test:all` each pair of them. */
-const looks = [
+/** Covers every width, color scheme, and language. `npm run test:all` also covers every pair of them. */
+const variants = [
   { width: 1440, scheme: 'light', language: 'en' },
   { width: 390, scheme: 'dark', language: 'zh' },
   { width: 1440, scheme: 'dark', language: 'en' },
@@ -39,13 +39,13 @@ const looks = [
   { width: 1440, scheme: 'light', language: 'zh' },
 ].slice(0, isAll ? undefined : 2) as readonly { width: number; scheme: 'light' | 'dark'; language: string }[]
 
-needing(['chromium'], 'the screens of the console', () => {
-  describe('the screens of the console', () => {
+needing(['chromium'], 'console pages', () => {
+  describe('console pages', () => {
     let browser: TestBrowser
     let world: World
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     beforeAll(async () => {
-      await mkdir(folder, { recursive: true })
+      await mkdir(screenshotDirectory, { recursive: true })
       browser = await startBrowser(pathOf('chromium')!)
       world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '200', DELIVERY_ALLOW: '127.0.0.1' })
       receiver = await startReceiver(({ body }) => (body.includes('karaoke') ? 500 : 204))
@@ -70,8 +70,8 @@ needing(['chromium'], 'the screens of the console', () => {
       await receiver.close()
     })
 
-    it.each(looks)(
-      '$width pixels wide, $scheme, in $language: nothing is cut off, and axe finds no fault',
+    it.each(variants)(
+      'fit the viewport and pass accessibility checks at $width pixels in $scheme mode and language $language',
       async ({ width, scheme, language }) => {
         const page = await openConsole(browser, world, '/keys')
         const failures: string[] = []
@@ -88,13 +88,13 @@ needing(['chromium'], 'the screens of the console', () => {
             (count) => count === 0,
           )
           if (isAll) {
-            await page.screenshot({ path: `${folder}/${name}-${width}-${scheme}-${language}.png`, fullPage: true })
+            await page.screenshot({ path: `${screenshotDirectory}/${name}-${width}-${scheme}-${language}.png`, fullPage: true })
           }
           await expectAccessible(page)
           expect([name, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([name, width])
-          // Each item of the menu is in view.
+          // The whole menu must be visible without scrolling.
           expect([name, await page.getByRole('navigation').evaluate((menu) => menu.scrollWidth - menu.clientWidth)]).toEqual([name, 0])
-          // Names of settings stay English, sentences do not.
+          // On the Chinese page, only the names of settings may be in English.
           const isMixed = name === 'production' && language === 'zh' && /([a-z]+ ){3}/.test(await page.getByRole('main').innerText())
           expect(isMixed).toBe(false)
         }

@@ -5,8 +5,8 @@ import { needing, pathOf } from '../support/needing.js'
 import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
-needing(['chromium'], 'sessions in a browser', () => {
-  describe('a session, as a browser keeps it', () => {
+needing(['chromium'], 'browser sessions', () => {
+  describe('browser sessions', () => {
     let browser: TestBrowser
     let world: World
     let issuer: Awaited<ReturnType<typeof startIssuer>>
@@ -23,12 +23,12 @@ needing(['chromium'], 'sessions in a browser', () => {
 
     const send = (page: Page, method: string, path: string, body?: object): Promise<number> =>
       page.evaluate(
-        async ([url, how, text]) =>
-          (await fetch(url!, { method: how!, ...(text && { body: text, headers: { 'Content-Type': 'application/json' } }) })).status,
+        async ([url, httpMethod, text]) =>
+          (await fetch(url!, { method: httpMethod!, ...(text && { body: text, headers: { 'Content-Type': 'application/json' } }) })).status,
         [path, method, body && JSON.stringify(body)],
       )
 
-    it('given a page of the service, then it signs in, reads, writes and follows without a key, and cannot see the cookie', async () => {
+    it('lets a same-origin page read, write, and stream events with a cookie that scripts cannot read', async () => {
       const page = await browser.open()
       await page.goto(`${world.url}/`)
       expect(await send(page, 'GET', '/v1/rooms')).toBe(401)
@@ -46,15 +46,15 @@ needing(['chromium'], 'sessions in a browser', () => {
       expect([opened, await page.evaluate('document.cookie')]).toEqual(['open', ''])
     })
 
-    it('given a page at another port, to which the browser sends the cookie too, then it changes nothing', async () => {
+    it('rejects a write from a page on another port, even though the browser sends the cookie', async () => {
       const page = await browser.open()
-      const address = `${world.url}/v1/consumers/page/seek`
-      await page.setContent(`<form method="post" enctype="text/plain" action="${address}"><button>Win a prize</button></form>`)
-      const [answer] = await Promise.all([page.waitForResponse(address), page.click('button')])
-      expect(answer.status()).toBe(403)
+      const url = `${world.url}/v1/consumers/page/seek`
+      await page.setContent(`<form method="post" enctype="text/plain" action="${url}"><button>Win a prize</button></form>`)
+      const [response] = await Promise.all([page.waitForResponse(url), page.click('button')])
+      expect(response.status()).toBe(403)
     })
 
-    it('given an issuer at another site, when somebody signs in there, then the page that it began for opens with the session', async () => {
+    it('opens the requested page with a session after a cross-site OIDC sign-in', async () => {
       const page = await browser.open()
       await page.context().clearCookies()
       await page.goto(`${world.url}/session/oidc?to=/v1/rooms`)

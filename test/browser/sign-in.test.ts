@@ -4,16 +4,16 @@ import { openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'signing in to the console', () => {
   describe('signing in to the console', () => {
-    const given = setUpBrowserAndService()
+    const setup = setUpBrowserAndService()
 
-    it('given somebody who signs out, then the form is there, and with the key they are in again', async () => {
-      const page = await openConsole(given.browser, given.world, '/operations')
+    it('signs out, rejects a wrong key, and signs back in to the same page', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/operations')
       await page.getByRole('button', { name: 'Signed in as all' }).click()
       await page.getByRole('button', { name: 'Sign out' }).click()
       await page.getByLabel('API key').fill('wrong')
       await page.getByRole('button', { name: 'Sign in' }).click()
       await page.getByText('The API key is invalid.').waitFor()
-      await page.getByLabel('API key').fill(given.world.secret)
+      await page.getByLabel('API key').fill(setup.world.secret)
       await page.getByRole('button', { name: 'Sign in' }).click()
       await page.getByRole('heading', { name: 'Operations', level: 1 }).waitFor()
     })

@@ -12,10 +12,10 @@ import { createTimedDriver, type TimedDriver } from './input-drivers.js'
 
 const dayMs = 86_400_000
 const now = Date.now()
-/** 10:00 on Tuesday of the week before this one, in UTC. */
+/** 10:00 UTC on Tuesday of the previous week. */
 const lastTuesday = now - (now % dayMs) - ((new Date(now).getUTCDay() + 6) % 7) * dayMs - 6 * dayMs + 10 * 3_600_000
 
-/** A broadcast of an hour, or one that is still live. */
+/** Returns the callbacks of a one-hour broadcast, or of a broadcast that is still live. */
 const broadcast = (roomId: string, owner: string, begin: number, isLive = false): readonly string[] => {
   const line = (command: string, time: number, fields: object) =>
     JSON.stringify({ body: { CallbackCommand: `Live.CallbackAfter${command}`, EventTime: time, Operator_Account: owner, ...fields } })
@@ -23,16 +23,16 @@ const broadcast = (roomId: string, owner: string, begin: number, isLive = false)
   return isLive ? [created] : [created, line('DestroyRoom', begin + 3_600_000, { RoomId: roomId })]
 }
 
-needing(['chromium'], 'ten tasks in a browser', () => {
-  describe('given the list of rooms', () => {
-    const given = setUpBrowserAndService({ DELIVERY_ALLOW: '127.0.0.1' })
+needing(['chromium'], 'common console tasks', () => {
+  describe('common tasks, starting from the room list', () => {
+    const setup = setUpBrowserAndService({ DELIVERY_ALLOW: '127.0.0.1' })
     let page: Page
     let receiver: Awaited<ReturnType<typeof startReceiver>>
     const report: string[] = []
     let sum = 0
 
     beforeAll(async () => {
-      const { world, browser } = given
+      const { world, browser } = setup
       receiver = await startReceiver()
       const lines = [
         ...createDemoCallbacks(now),
@@ -54,41 +54,41 @@ needing(['chromium'], 'ten tasks in a browser', () => {
         (rooms) => rooms?.[0]?.roomId === 'maya-now',
       )
       const headers = { Authorization: `Bearer ${world.secret}` }
-      const answer = await fetch(`${world.url}/v1/audit/export?roomId=open-stage`, { headers })
-      await writeFile(join(world.folder, 'export.ndjson'), await answer.text())
+      const response = await fetch(`${world.url}/v1/audit/export?roomId=open-stage`, { headers })
+      await writeFile(join(world.folder, 'export.ndjson'), await response.text())
       page = await openConsole(browser, world)
     })
     afterAll(async () => {
       await receiver.close()
-      console.log([...report, `${sum.toFixed(1).padStart(5)} s together`].join('\n'))
+      console.log([...report, `${sum.toFixed(1).padStart(5)} s in total`].join('\n'))
     })
 
     const link = (name: string | RegExp) => page.getByRole('link', { name, exact: true })
     const button = (name: string) => page.getByRole('button', { name, exact: true })
     const status = (text: string | RegExp): Locator => page.getByRole('status').getByText(text).first()
 
-    const openRoomOfMaya = async ({ type, see }: TimedDriver) => {
+    const openMayasRoom = async ({ type, see }: TimedDriver) => {
       await type('/maya')
-      // Below the account.
+      // The first suggestion is the account, and the second is the room.
       await see(page.getByRole('list', { name: 'Suggestions' }).getByRole('listitem').nth(1).getByRole('link', { name: 'Maya tonight' }))
       await type('↓↓\n')
     }
 
-    const tasks: Readonly<Record<string, readonly [clicks: number, keys: number, (hands: TimedDriver) => Promise<unknown>]>> = {
+    const tasks: Readonly<Record<string, readonly [clicks: number, keys: number, (driver: TimedDriver) => Promise<unknown>]>> = {
       "find a streamer's room": [
         0,
         8,
-        async (hands) => {
-          await openRoomOfMaya(hands)
-          await hands.see(page.getByText('The owner is maya.'))
+        async (driver) => {
+          await openMayasRoom(driver)
+          await driver.see(page.getByText('The owner is maya.'))
         },
       ],
-      'take a room away': [
+      "change a room's owner": [
         1,
         23,
-        async (hands) => {
-          const { click, type, see } = hands
-          await openRoomOfMaya(hands)
+        async (driver) => {
+          const { click, type, see } = driver
+          await openMayasRoom(driver)
           await click(button('Change owner'))
           await type('ben\tharassment\n')
           await see(status('confirmed'))
@@ -120,7 +120,7 @@ needing(['chromium'], 'ten tasks in a browser', () => {
           await see(page.getByRole('region', { name: 'Summary' }).getByText('41', { exact: true }).first())
         },
       ],
-      'say who owned a room at a time': [
+      'find out who owned a room at a given time': [
         1,
         23,
         async ({ click, type, see }) => {
@@ -135,7 +135,7 @@ needing(['chromium'], 'ten tasks in a browser', () => {
         0,
         async ({ click, choose, see }) => {
           await click(link('Audit'))
-          await choose(page.getByLabel('Export to verify'), join(given.world.folder, 'export.ndjson'))
+          await choose(page.getByLabel('Export to verify'), join(setup.world.folder, 'export.ndjson'))
           await see(page.getByText(/^Verified/))
         },
       ],
@@ -143,24 +143,24 @@ needing(['chromium'], 'ten tasks in a browser', () => {
         4,
         17,
         async ({ click, type, see }) => {
-          const { open } = (await given.world.api('get', '/v1/audit/anomalies/open')).body
+          const { open } = (await setup.world.api('get', '/v1/audit/anomalies/open')).body
           await click(link('Audit'))
-          await click(link(/without a note$/))
+          await click(link(/to review$/))
           await click(page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox').first())
-          await click(page.getByLabel('What you found'))
+          await click(page.getByLabel('Review note'))
           await type('network was down\n')
-          await see(link(`${open - 1} anomalies without a note`))
+          await see(link(`${open - 1} anomalies to review`))
         },
       ],
-      'make a webhook that delivers': [
+      'create and test a webhook': [
         3,
         34,
         async ({ click, type, see }) => {
           await click(link('Webhooks'))
           await click(button('New webhook'))
           await type(`crm\t${receiver.url}\n`)
-          await click(button('Send a test'))
-          await see(status('Taken'))
+          await click(button('Send test event'))
+          await see(status('Delivered'))
         },
       ],
       'see whether the service is healthy': [
@@ -173,18 +173,15 @@ needing(['chromium'], 'ten tasks in a browser', () => {
       ],
     }
 
-    it.each(Object.entries(tasks))(
-      'when the task is to %s, then the answer takes no more clicks and keys than these',
-      async (name, [clicks, keys, perform]) => {
-        await page.goto(`${given.world.url}/rooms`)
-        await page.getByRole('table', { name: 'Rooms' }).getByRole('link').first().waitFor()
-        const hands = createTimedDriver(page)
-        await perform(hands)
-        const { seconds, waited } = hands.spent()
-        sum += seconds + waited
-        report.push(`${(seconds + waited).toFixed(1).padStart(5)} s, of which the page took ${waited.toFixed(1)}: ${name}`)
-        expect(hands.spent()).toMatchObject({ clicks, keys })
-      },
-    )
+    it.each(Object.entries(tasks))('takes the expected number of clicks and keystrokes to %s', async (name, [clicks, keys, perform]) => {
+      await page.goto(`${setup.world.url}/rooms`)
+      await page.getByRole('table', { name: 'Rooms' }).getByRole('link').first().waitFor()
+      const driver = createTimedDriver(page)
+      await perform(driver)
+      const { seconds, waited } = driver.spent()
+      sum += seconds + waited
+      report.push(`${(seconds + waited).toFixed(1).padStart(5)} s (${waited.toFixed(1)} s waiting for the page): ${name}`)
+      expect(driver.spent()).toMatchObject({ clicks, keys })
+    })
   })
 })

@@ -23,7 +23,7 @@ const root = 'apps/console/test/verifying-page'
 const ledger = createFakeLedger(buildEvents(30))
 const keys = [getVerifierString(ledger.signer)]
 
-/** What the page says of a file: see `main.ts` there. */
+/** The result that the test page returns for a file. See `main.ts` in the test page's directory. */
 interface Said {
   readonly is: string
   readonly english: readonly string[]
@@ -33,14 +33,14 @@ interface Said {
   readonly maxTask: number
 }
 
-/** Lines, counted from 1 as the sentences do. */
+/** Edits the lines of an export. Lines are numbered from 1, as in the verifier's messages. */
 const alter = (text: string, change: (lines: string[]) => void): string => {
   const lines = ['', ...text.split('\n')]
   change(lines)
   return lines.slice(1).join('\n')
 }
 
-it('given each sentence of the verifier, then the Chinese one names no value that the English one lacks', () => {
+it("uses only placeholders in the verifier's Chinese messages that the English messages also have", () => {
   const unknown = Object.entries(chineseMessages).flatMap(([code, text]) =>
     (text.match(/\{\w+\}/g) ?? []).filter((value) => !englishMessages[code as keyof typeof englishMessages].includes(value)),
   )
@@ -48,7 +48,7 @@ it('given each sentence of the verifier, then the Chinese one names no value tha
 })
 
 needing(['chromium'], 'verifying an export in a browser', () => {
-  describe('an export in the browser of an auditor', () => {
+  describe('verifying an export in a browser', () => {
     let folder: string
     let server: PreviewServer
     let browser: TestBrowser
@@ -73,7 +73,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       const outDir = join(folder, 'page')
       const shared = { configFile: false, root, logLevel: 'warn' } as const
       await build({ ...shared, resolve: { conditions: ['source', 'browser', 'import', 'default'] }, build: { outDir, emptyOutDir: true } })
-      // As strict as the service, which serves the console.
+      // Use a CSP as strict as the one that the service sends with the console.
       const headers = { 'Content-Security-Policy': "default-src 'self'" }
       server = await preview({ ...shared, build: { outDir }, preview: { host: '127.0.0.1', port: 0, headers } })
       browser = await startBrowser(pathOf('chromium')!)
@@ -87,7 +87,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       await rm(folder, { recursive: true })
     })
 
-    it('given what the ledger wrote, then it is verified, in English and in Chinese', async () => {
+    it('verifies a genuine export and reports the result in English and Chinese', async () => {
       expect(await verifyText(await ledger.export())).toMatchObject({
         is: 'verified',
         english: ['Verified: 30 events, all of the ledger ledger.example/1 at 30 events.', expect.stringMatching(/^Root /)],
@@ -104,7 +104,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       ['removed', (lines) => void lines.splice(9, 1), /^Before line 9 an event was removed/],
       ['inserted', (lines) => void lines.splice(9, 0, lines[20]!), /^Line 9 was inserted/],
       ['moved', (lines) => void lines.splice(25, 0, ...lines.splice(5, 1)), /^Line 5 was moved/],
-    ])('given an event that was %s, then it is named, as by the command', async (_, change, sentence) => {
+    ])('identifies an event that was %s with the same messages as the CLI', async (_, change, sentence) => {
       const text = alter(await ledger.export(), change)
       const { is, english } = await verifyText(text)
       expect(is).toBe('not-verified')
@@ -112,7 +112,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       expect(english).toEqual(describeVerdict(await ledger.verify(text)).map((said) => formatVerifierMessage(said)))
     })
 
-    it('given erased events, then it says how many, and when', async () => {
+    it('reports how many events were erased, and when', async () => {
       const erased = createFakeLedger(
         withErasure(buildEvents(30), ({ revision }) => revision < 2),
         ledger.signer,
@@ -125,19 +125,19 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       ])
     })
 
-    it('given a filtered export, then it says that completeness is not proved', async () => {
+    it('warns that a filtered export does not prove completeness', async () => {
       const { is, english } = await verifyText(await ledger.export({ roomId: 'r1' }), { checkpoint: ledger.checkpoint(4) })
       expect(is).toBe('verified')
       expect(english.join('\n')).toContain('but not that no other event fits the filter')
     })
 
-    it('given an export without a seal, then it is verified only when that is allowed', async () => {
+    it('verifies an unsealed export only if that is allowed', async () => {
       const text = await ledger.export({}, { sealed: false })
       expect(await verifyText(text)).toMatchObject({ is: 'not-verified', english: [/./, expect.stringContaining('has no seal')] })
       expect(await verifyText(text, { allowUnsealed: true })).toMatchObject({ is: 'verified' })
     })
 
-    it('given the key of another ledger, or none, then it says so', async () => {
+    it("reports another ledger's key, an invalid key, and invalid key rotations", async () => {
       const text = await ledger.export()
       const other = getVerifierString(createSigner(generateKey()))
       expect((await verifyText(text, { keys: [other] })).english[1]).toMatch(/checkpoint in line 32 is not signed by the key given/)
@@ -149,7 +149,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       expect(await verifyText(text, { rotations: 'nonsense' })).toMatchObject({ is: 'invalid-rotations' })
     })
 
-    it('given a CSV, an empty file or a part of an export, then each has its own sentence', async () => {
+    it('explains why a CSV file, an empty file, or a truncated export cannot be verified', async () => {
       const csv = await verifyText('index,eventId\r\n0,a\r\n', {}, 'all.csv')
       expect(csv).toMatchObject({ is: 'not-an-export', english: [expect.stringMatching(/^all\.csv is no NDJSON export/)] })
       const text = await ledger.export()
@@ -161,23 +161,23 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       }
     })
 
-    it('given a file that was altered since it was chosen, then it asks for it again', async () => {
+    it('asks the user to select the file again if it changed after being selected', async () => {
       const file = join(folder, 'chosen.ndjson')
       await writeFile(file, await ledger.export())
       const written = new Date('2026-01-01')
       await utimes(file, written, written)
       await page.setInputFiles('input', file)
-      // Chromium looks at the file when it is first asked about it: from then on it notices a change.
+      // Chromium snapshots a file when its metadata is first read, and only detects changes made after that.
       expect(await page.evaluate(`document.querySelector('input').files[0].lastModified`)).toBe(written.getTime())
       await writeFile(file, 'something else')
       expect(await verifyChosen()).toMatchObject({ is: 'unreadable', english: ['chosen.ndjson cannot be read. Choose it again.'] })
     })
 
-    it('given a defect of the verifier, then the page learns of it', async () => {
+    it('propagates an unexpected verifier error to the page', async () => {
       await expect(verifyText('', { keys: null })).rejects.toThrow('TypeError')
     })
 
-    describe('of 20 MB', () => {
+    describe('with a 20 MB export', () => {
       const file = (): string => join(folder, 'large.ndjson')
       const large = createFakeLedger(buildEvents(35_000, 100))
       const trusted = { keys: [getVerifierString(large.signer)] }
@@ -190,7 +190,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
         await once(out.end(), 'finish')
       })
 
-      it('then it is verified while the page still answers, and its progress shows', async () => {
+      it('verifies the export and reports progress without blocking the page', async () => {
         const { is, progress, maxTask } = await verify(file(), trusted)
         expect(is).toBe('verified')
         expect(maxTask).toBeLessThan(100)
@@ -198,8 +198,8 @@ needing(['chromium'], 'verifying an export in a browser', () => {
         expect(progress).toEqual(progress.toSorted((a, b) => a - b))
       })
 
-      it('when the reader leaves, then it ends', async () => {
-        await expect(verify(file(), trusted, 1)).rejects.toThrow('the reader has left')
+      it('terminates the worker when verification is canceled', async () => {
+        await expect(verify(file(), trusted, 1)).rejects.toThrow('canceled by the user')
         await expect.poll(() => page.workers().length).toBe(0)
       })
     })

@@ -1,50 +1,50 @@
 import { createRootRoute, createRoute, createRouter, lazyRouteComponent } from '@tanstack/react-router'
 import { basePath } from './api/client.js'
-import { Frame, Start } from './frame/frame.js'
-import type { Search } from './parts/filters.js'
-import { Broken, NotFound } from './parts/page.js'
+import { AppLayout, HomeRedirect } from './layout/app-layout.js'
+import type { SearchParams } from './components/filters.js'
+import { PageError, NotFoundPage } from './components/page.js'
 
 const root = createRootRoute({
-  component: Frame,
-  notFoundComponent: NotFound,
-  validateSearch: (search): Search => search as Search,
+  component: AppLayout,
+  notFoundComponent: NotFoundPage,
+  validateSearch: (search): SearchParams => search as SearchParams,
 })
 
-/** Each screen is a file of its own that is loaded when it is first opened. */
-const screen = <Path extends string, Name extends string>(
+/** Creates a route whose code is loaded on demand, as a separate chunk. */
+const lazyRoute = <Path extends string, Name extends string>(
   path: Path,
   load: () => Promise<Readonly<Record<Name, () => React.ReactNode>>>,
   name: Name,
 ) => createRoute({ getParentRoute: () => root, path, component: lazyRouteComponent(load, name) })
 
 const routeTree = root.addChildren([
-  createRoute({ getParentRoute: () => root, path: '/', component: Start }),
-  screen('/rooms', () => import('./rooms/rooms.js'), 'Rooms'),
-  screen('/rooms/$roomId', () => import('./room/room.js'), 'Room'),
-  screen('/broadcasts', () => import('./broadcasts/broadcasts.js'), 'Broadcasts'),
-  screen('/operations', () => import('./operations/operations.js'), 'Operations'),
-  screen('/callbacks', () => import('./callbacks/callbacks.js'), 'Callbacks'),
-  screen('/webhooks', () => import('./webhooks/webhooks.js'), 'Webhooks'),
-  screen('/feed', () => import('./feed/feed.js'), 'Feed'),
-  screen('/audit', () => import('./audit/audit.js'), 'Audit'),
-  screen('/health', () => import('./health/health.js'), 'Health'),
-  screen('/health/production', () => import('./health/health.js'), 'Production'),
-  screen('/accounts/$account', () => import('./account/account.js'), 'Account'),
-  screen('/events/$eventId', () => import('./room/evidence.js'), 'Event'),
-  screen('/keys', () => import('./keys/keys.js'), 'Keys'),
+  createRoute({ getParentRoute: () => root, path: '/', component: HomeRedirect }),
+  lazyRoute('/rooms', () => import('./rooms/rooms.js'), 'RoomsPage'),
+  lazyRoute('/rooms/$roomId', () => import('./room/room.js'), 'RoomPage'),
+  lazyRoute('/broadcasts', () => import('./broadcasts/broadcasts.js'), 'BroadcastsPage'),
+  lazyRoute('/operations', () => import('./operations/operations.js'), 'OperationsPage'),
+  lazyRoute('/callbacks', () => import('./callbacks/callbacks.js'), 'CallbacksPage'),
+  lazyRoute('/webhooks', () => import('./webhooks/webhooks.js'), 'WebhooksPage'),
+  lazyRoute('/feed', () => import('./feed/feed.js'), 'FeedPage'),
+  lazyRoute('/audit', () => import('./audit/audit.js'), 'AuditPage'),
+  lazyRoute('/health', () => import('./health/health.js'), 'HealthPage'),
+  lazyRoute('/health/production', () => import('./health/health.js'), 'ProductionChecklistPage'),
+  lazyRoute('/accounts/$account', () => import('./account/account.js'), 'AccountPage'),
+  lazyRoute('/events/$eventId', () => import('./room/evidence.js'), 'EventPage'),
+  lazyRoute('/keys', () => import('./keys/keys.js'), 'KeysPage'),
 ])
 
-const isText = (entry: [string, unknown]): entry is [string, string] => typeof entry[1] === 'string' && entry[1] !== ''
+const hasStringValue = (entry: [string, unknown]): entry is [string, string] => typeof entry[1] === 'string' && entry[1] !== ''
 
 export const router = createRouter({
   routeTree,
   basepath: basePath || '/',
   defaultPreload: 'intent',
-  defaultErrorComponent: Broken,
+  defaultErrorComponent: PageError,
   scrollRestoration: true,
   parseSearch: (text) => Object.fromEntries(new URLSearchParams(text)),
   stringifySearch: (search) => {
-    const text = new URLSearchParams(Object.entries(search).filter(isText)).toString()
+    const text = new URLSearchParams(Object.entries(search).filter(hasStringValue)).toString()
     return text && `?${text}`
   },
 })

@@ -1,101 +1,115 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
 import { useEffect, useState } from 'react'
-import { addressOf, api } from '../api/client.js'
-import { itemsOf } from '../api/pages.js'
-import { useCan } from '../api/session.js'
+import { servicePath, api } from '../api/client.js'
+import { flattenPages } from '../api/pagination.js'
+import { useHasScope } from '../api/session.js'
 import { BroadcastsTable } from '../broadcasts/broadcasts-table.js'
-import { Figure, Sums, useSums } from '../broadcasts/sums.js'
+import { Quantity, TotalsSection, useTotals } from '../broadcasts/totals.js'
 import { addDays, usePeriod } from '../broadcasts/period.js'
-import { useFilters } from '../parts/filters.js'
-import { Dialog, Field, Form, Submit } from '../parts/form.js'
-import { Button, Copy, Failure, Loaded, Notice, Page, Section } from '../parts/page.js'
-import { Pair, RoomLink } from '../parts/small.js'
-import { Table, type Column } from '../parts/table.js'
+import { useFilters } from '../components/filters.js'
+import { Dialog, Field, Form, SubmitButton } from '../components/form.js'
+import { Button, CopyButton, ErrorNotice, QueryResult, Notice, Page, Section } from '../components/page.js'
+import { DescriptionItem, RoomLink } from '../components/inline.js'
+import { Table, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
-import { OwnedNow } from './owned-now.js'
+import { OwnedRooms } from './owned-rooms.js'
 
-/** What is known of one account of the vendor's: what it owns, what it owned, what that came to, and what names it. */
-export const Account = () => {
+/** Shows a vendor account: the rooms it owns now, its past broadcasts and their totals, and the events that mention it. */
+export const AccountPage = () => {
   const { account } = useParams({ from: '/accounts/$account' })
   const texts = useTexts().account
-  const can = useCan()
+  const can = useHasScope()
   const [isErasing, setErasing] = useState(false)
   return (
     <Page
       title={texts.title(account)}
       actions={
         <>
-          <Copy text={account} />
+          <CopyButton text={account} />
           <Link to="/broadcasts" search={{ owner: account }}>
             {texts.broadcasts}
           </Link>
-          {can('admin') && <Button kind="plain" label={texts.erasing.title} onClick={() => setErasing(true)} />}
+          {can('admin') && <Button kind="plain" label={texts.erasure.title} onClick={() => setErasing(true)} />}
         </>
       }
     >
-      <OwnedNow account={account} />
-      <Broadcasts account={account} />
+      <OwnedRooms account={account} />
+      <AccountBroadcasts account={account} />
       {can('audit:read') && <AccountEvents account={account} />}
       {isErasing && <EraseAccount account={account} onClose={() => setErasing(false)} />}
     </Page>
   )
 }
 
-/** What the account's broadcasts came to between two dates, at first of the last 30 days: together, by room, and one by one. */
-const Broadcasts = ({ account }: { readonly account: string }) => {
-  const { broadcasts: texts, account: words, fields, frame } = useTexts()
-  const [search, change] = useFilters()
+/** Shows the account's broadcasts in a date range (default: the last 30 days) as a summary, as a list, and grouped by room. */
+const AccountBroadcasts = ({ account }: { readonly account: string }) => {
+  const { broadcasts: texts, account: accountTexts, fields, layout } = useTexts()
+  const [search, setFilters] = useFilters()
   const { from, to, dates, today } = usePeriod(search)
   const selection = { from, to, owner: account }
-  const { data } = useSums('owner', selection)
-  const rooms = useSums('room', selection)
-  const sum = data && itemsOf(data).find(({ key }) => key === account)
+  const { data } = useTotals('owner', selection)
+  const rooms = useTotals('room', selection)
+  const totals = data && flattenPages(data).find(({ key }) => key === account)
   const [first, last] = [dates[0]!, dates.at(-1)!]
-  const choose = (name: 'from' | 'to', date: string) => {
-    const days = { from: first, to: last, [name]: date }
-    if (date) {
-      change({ ...search, ...(days.from > days.to ? { from: date, to: date } : days) })
+  const setDate = (name: 'from' | 'to', date: string) => {
+    if (!date) {
+      return
     }
+    const range = { from: first, to: last, [name]: date }
+    const isReversed = range.from > range.to
+    setFilters({ ...search, ...(isReversed ? { from: date, to: date } : range) })
   }
-  const title = search['from'] || search['period'] ? `${first} – ${last}` : texts.lastDays
+  const title = search['from'] || search['period'] ? `${first} – ${last}` : texts.last30Days
   return (
     <>
-      <Section title={words.summary}>
+      <Section title={accountTexts.summary}>
         <Form className="fields">
-          <Field label={words.from} type="date" max={today} value={first} onChange={({ target }) => choose('from', target.value)} />
-          <Field label={words.to} type="date" max={today} value={last} onChange={({ target }) => choose('to', target.value)} />
-          <Button label={words.lastWeek} onClick={() => change({ period: 'week', date: addDays(today, -7) })} />
+          <Field label={accountTexts.from} type="date" max={today} value={first} onChange={({ target }) => setDate('from', target.value)} />
+          <Field label={accountTexts.to} type="date" max={today} value={last} onChange={({ target }) => setDate('to', target.value)} />
+          <Button label={accountTexts.lastWeek} onClick={() => setFilters({ period: 'week', date: addDays(today, -7) })} />
         </Form>
-        {sum && (
+        {totals && (
           <dl className="pairs figures">
-            <Pair name={frame.rooms} value={<Figure value={rooms.data && itemsOf(rooms.data).length} isLeast={rooms.hasNextPage} />} />
-            <Pair name={texts.time} value={<Figure value={Math.round(sum.seconds)} isLeast={sum.uncertain > 0} isTime />} />
-            <Pair name={texts.count} value={<Figure value={sum.broadcasts} />} />
-            <Pair name={fields.totalViewers} value={<Figure value={sum.viewers} isLeast={sum.withoutStatistics > 0} />} />
-            <Pair name={fields.totalGiftCoins} value={<Figure value={sum.giftCoins} isLeast={sum.withoutStatistics > 0} />} />
+            <DescriptionItem
+              name={layout.rooms}
+              value={<Quantity value={rooms.data && flattenPages(rooms.data).length} isLowerBound={rooms.hasNextPage} />}
+            />
+            <DescriptionItem
+              name={texts.duration}
+              value={<Quantity value={Math.round(totals.seconds)} isLowerBound={totals.uncertain > 0} isDuration />}
+            />
+            <DescriptionItem name={texts.count} value={<Quantity value={totals.broadcasts} />} />
+            <DescriptionItem
+              name={fields.totalViewers}
+              value={<Quantity value={totals.viewers} isLowerBound={totals.withoutStatistics > 0} />}
+            />
+            <DescriptionItem
+              name={fields.totalGiftCoins}
+              value={<Quantity value={totals.giftCoins} isLowerBound={totals.withoutStatistics > 0} />}
+            />
           </dl>
         )}
       </Section>
-      <BroadcastsTable title={words.rooms} selection={selection} />
-      <Sums by="room" title={title} selection={selection} />
+      <BroadcastsTable title={accountTexts.ownedInPeriod} selection={selection} />
+      <TotalsSection by="room" title={title} selection={selection} />
     </>
   )
 }
 
-/** Shows what an erasure would do, and does it. The reason is for good, so it is asked for. */
+/** Previews an erasure with a dry run, then performs it. The user must enter a reason, which is stored permanently. */
 const EraseAccount = ({ account, onClose }: { readonly account: string; readonly onClose: () => void }) => {
-  const texts = useTexts().account.erasing
+  const texts = useTexts().account.erasure
   const queryClient = useQueryClient()
-  const counted = api.useMutation('post', '/v1/erasures')
-  const erased = api.useMutation('post', '/v1/erasures', { onSuccess: () => queryClient.invalidateQueries() })
-  const { mutate: count } = counted
-  useEffect(() => count({ params: { query: { dryRun: true } }, body: { account, reason: '–' } }), [account, count])
-  const data = erased.data ?? counted.data
+  const preview = api.useMutation('post', '/v1/erasures')
+  const erasure = api.useMutation('post', '/v1/erasures', { onSuccess: () => queryClient.invalidateQueries() })
+  const { mutate: requestPreview } = preview
+  useEffect(() => requestPreview({ params: { query: { dryRun: true } }, body: { account, reason: '–' } }), [account, requestPreview])
+  const data = erasure.data ?? preview.data
   return (
     <Dialog title={texts.title} onClose={onClose}>
       {data && (
-        <Notice title={erased.data ? texts.done : texts.would(data.events, data.rooms)}>
+        <Notice title={erasure.data ? texts.done : texts.preview(data.events, data.rooms)}>
           {data.remaining.map((sentence) => (
             <span key={sentence} className="line">
               {sentence}
@@ -103,12 +117,12 @@ const EraseAccount = ({ account, onClose }: { readonly account: string; readonly
           ))}
         </Notice>
       )}
-      <Failure error={erased.error ?? counted.error} />
-      {!erased.data && (
-        <Form onSend={(read) => erased.mutate({ body: { account, reason: read('reason') } })}>
+      <ErrorNotice error={erasure.error ?? preview.error} />
+      {!erasure.data && (
+        <Form onSend={(read) => erasure.mutate({ body: { account, reason: read('reason') } })}>
           <Field label={texts.reason} name="reason" required maxLength={500} />
           <div className="row">
-            <Submit label={texts.title} isDangerous disabled={erased.isPending || !data} />
+            <SubmitButton label={texts.title} isDangerous disabled={erasure.isPending || !data} />
           </div>
         </Form>
       )}
@@ -116,34 +130,34 @@ const EraseAccount = ({ account, onClose }: { readonly account: string; readonly
   )
 }
 
-/** An event as an export has it. */
-interface Exported {
+/** The fields of an exported event that this page uses. */
+interface ExportedEvent {
   readonly id: string
   readonly type: string
   readonly data: { readonly roomId?: string }
   readonly metadata: { readonly occurredAt?: string; readonly recordedAt: string }
 }
 
-/** So many are shown; the export has them all. */
-const most = 200
+/** The maximum number of events shown. The export contains all of them. */
+const maxShownEvents = 200
 
-/** Every event that names the account, as owner, administrator or as who did it. */
+/** Lists the events that mention the account as an owner, an admin, or the actor. */
 const AccountEvents = ({ account }: { readonly account: string }) => {
-  const { account: texts, history, rooms, types } = useTexts()
-  const address = (format: string) => addressOf(`/v1/audit/export?${new URLSearchParams({ format, account })}`)
-  // Each call stands in the access log.
+  const { account: texts, history, rooms, eventTypes } = useTexts()
+  const exportUrl = (format: string) => servicePath(`/v1/audit/export?${new URLSearchParams({ format, account })}`)
+  // Never refetch automatically, because every export request is recorded in the access log.
   const query = useQuery({
     queryKey: ['events of', account],
-    queryFn: ({ signal }) => firstEvents(address('ndjson'), signal),
+    queryFn: ({ signal }) => fetchFirstEvents(exportUrl('ndjson'), signal),
     staleTime: Infinity,
   })
-  const columns: readonly Column<Exported>[] = [
-    { title: history.when, cell: ({ metadata }) => <Time at={metadata.occurredAt ?? metadata.recordedAt} /> },
+  const columns: readonly Column<ExportedEvent>[] = [
+    { title: history.time, cell: ({ metadata }) => <Time at={metadata.occurredAt ?? metadata.recordedAt} /> },
     {
-      title: history.what,
+      title: history.event,
       cell: ({ id, type }) => (
         <Link to="/events/$eventId" params={{ eventId: id }}>
-          {types[type as keyof typeof types] ?? type}
+          {eventTypes[type as keyof typeof eventTypes] ?? type}
         </Link>
       ),
     },
@@ -153,37 +167,37 @@ const AccountEvents = ({ account }: { readonly account: string }) => {
     <Section
       title={texts.events}
       actions={['ndjson', 'csv'].map((format) => (
-        <a key={format} href={address(format)} download={`${account}.${format}`}>
+        <a key={format} href={exportUrl(format)} download={`${account}.${format}`}>
           {texts.export(format.toUpperCase())}
         </a>
       ))}
     >
-      <Loaded query={query}>
+      <QueryResult query={query}>
         {(events) => (
           <>
-            {events.length === most && <p className="quiet">{texts.first(most)}</p>}
-            <Table label={texts.events} columns={columns} rows={events} keyOf={({ id }) => id} none={texts.noEvents} />
+            {events.length === maxShownEvents && <p className="quiet">{texts.truncated(maxShownEvents)}</p>}
+            <Table label={texts.events} columns={columns} rows={events} keyOf={({ id }) => id} emptyText={texts.noEvents} />
           </>
         )}
-      </Loaded>
+      </QueryResult>
     </Section>
   )
 }
 
-/** @returns the first events of an export that is still being sent; the rest is not fetched */
-const firstEvents = async (address: string, signal: AbortSignal): Promise<readonly Exported[]> => {
-  const response = await fetch(address, { signal })
+/** Reads the first `maxShownEvents` events of a streaming export, then cancels the download. */
+const fetchFirstEvents = async (url: string, signal: AbortSignal): Promise<readonly ExportedEvent[]> => {
+  const response = await fetch(url, { signal })
   if (!response.ok) {
     throw await response.json()
   }
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
-  const events: Exported[] = []
-  let rest = ''
-  for (let part = await reader.read(); !part.done && events.length < most; part = await reader.read()) {
-    const lines = (rest + part.value).split('\n')
-    rest = lines.pop()!
+  const events: ExportedEvent[] = []
+  let partialLine = ''
+  for (let chunk = await reader.read(); !chunk.done && events.length < maxShownEvents; chunk = await reader.read()) {
+    const lines = (partialLine + chunk.value).split('\n')
+    partialLine = lines.pop()!
     events.push(...lines.map((line) => JSON.parse(line).content).filter(Boolean))
   }
   await reader.cancel()
-  return events.slice(0, most)
+  return events.slice(0, maxShownEvents)
 }

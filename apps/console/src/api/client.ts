@@ -3,46 +3,47 @@ import createFetchClient from 'openapi-fetch'
 import createQueryClient from 'openapi-react-query'
 import type { components, paths } from './schema.js'
 
-/** The path that a proxy puts before all addresses of the service, as the service has written it into the page; empty as a rule. */
-const written = document.querySelector<HTMLMetaElement>('meta[name=base-path]')!.content.replace(/\/$/, '')
+/** The path prefix under which a reverse proxy exposes the service. The service writes it into the page. It is usually empty. */
+const configuredBasePath = document.querySelector<HTMLMetaElement>('meta[name=base-path]')!.content.replace(/\/$/, '')
 
-/** Empty too where the page was opened past that proxy. */
-export const basePath = location.pathname === written || location.pathname.startsWith(`${written}/`) ? written : ''
+/** The path prefix in effect. It is empty if the page was opened directly, bypassing the proxy. */
+export const basePath =
+  location.pathname === configuredBasePath || location.pathname.startsWith(`${configuredBasePath}/`) ? configuredBasePath : ''
 
-/** @param path of the service, such as `/v1/rooms` */
-export const addressOf = (path: string): string => basePath + path
+/** Prepends the base path to a service path such as `/v1/rooms`. */
+export const servicePath = (path: string): string => basePath + path
 
-/** For other programs. */
-export const wholeAddressOf = (path: string): string => location.origin + addressOf(path)
+/** Returns the absolute URL of a service path, for use outside this page. */
+export const serviceUrl = (path: string): string => location.origin + servicePath(path)
 
 export type Schemas = components['schemas']
 export type Problem = Schemas['Problem']
 
-/** Calls of the API, typed by its description. The session's cookie goes along by itself. */
-export const client = createFetchClient<paths, 'application/json'>({ baseUrl: wholeAddressOf('') })
+/** An API client typed from the OpenAPI document. The browser sends the session cookie automatically. */
+export const client = createFetchClient<paths, 'application/json'>({ baseUrl: serviceUrl('') })
 
-/** The same calls as queries that components use: `api.useQuery('get', '/v1/rooms/{roomId}', …)`. */
+/** React Query hooks for the same API, such as `api.useQuery('get', '/v1/rooms/{roomId}', …)`. */
 export const api = createQueryClient(client)
 
-/** @returns whether the same call may have another answer soon: the service was away, busy or had a fault */
+/** Returns whether a retry might succeed: the service was unreachable, rate-limited the request, or returned a 5xx status. */
 export const canRetry = (error: unknown): boolean => {
-  const { status } = problemOf(error)
+  const { status } = toProblem(error)
   return status === 0 || status === 429 || status >= 500
 }
 
-/** @returns what the service said of a failure, or one that says that it cannot be reached */
-export const problemOf = (error: unknown): Problem =>
+/** Returns the problem details of a failed request. Any other error yields status 0, which means that the service is unreachable. */
+export const toProblem = (error: unknown): Problem =>
   typeof error === 'object' && error !== null && 'type' in error && 'status' in error
     ? (error as Problem)
     : ({ type: '', title: '', status: 0, detail: '', instance: '', requestId: '' } as Problem)
 
 const onError = (error: unknown): void => {
-  if (problemOf(error).status === 401) {
+  if (toProblem(error).status === 401) {
     void queryClient.invalidateQueries({ queryKey: ['get', '/session'] })
   }
 }
 
-/** Holds what was read of the API. An ended session shows the sign-in form again. */
+/** Caches API responses. A 401 response refetches the session, so an expired session brings back the sign-in form. */
 export const queryClient: QueryClient = new QueryClient({
   queryCache: new QueryCache({ onError }),
   mutationCache: new MutationCache({ onError }),

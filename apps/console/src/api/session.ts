@@ -7,38 +7,41 @@ export type Scope = 'rooms:read' | 'rooms:command' | 'events:read' | 'audit:read
 
 export type Session = paths['/session']['get']['responses'][200]['content']['application/json']
 
-/** Who is signed in, and to what. */
+/** Fetches the signed-in user and the service's sign-in options. */
 export const useSession = () => api.useQuery('get', '/session', {}, { staleTime: 60_000, refetchInterval: 60_000 })
 
-/** @returns whether the session's credential has a scope; what it lacks is not shown */
-export const useCan = (): ((scope: Scope) => boolean) => {
+/** Returns a function that checks whether the user has a scope. The console hides anything that the user's scopes do not allow. */
+export const useHasScope = (): ((scope: Scope) => boolean) => {
   const scopes = useSession().data?.user?.scopes ?? []
   return (scope) => scopes.includes(scope)
 }
 
-/** The link that `npm start` prints has the key behind the `#`, which no server sees. It leaves the address before anything else is done. */
-let keyInAddress = /^#key=(.+)$/.exec(location.hash)?.[1]
-if (keyInAddress) {
+/**
+ * The sign-in link that `npm start` prints carries the API key in the URL fragment, which browsers never send to a server. The
+ * key is removed from the URL before anything else runs.
+ */
+let keyFromLink = /^#key=(.+)$/.exec(location.hash)?.[1]
+if (keyFromLink) {
   history.replaceState(history.state, '', location.pathname + location.search)
 }
 
-/** Signs in with a key; by that link, once, without being asked. */
+/** Returns the mutation that signs in with an API key. If the page was opened from a sign-in link, it runs once automatically. */
 export const useSignIn = () => {
   const queryClient = useQueryClient()
   const signIn = api.useMutation('post', '/session', {
     onSuccess: (session) => {
-      // What somebody else had read before is not for this viewer.
+      // Drop cached responses, which may belong to a previous user.
       queryClient.removeQueries({ type: 'inactive' })
       queryClient.setQueryData(['get', '/session', {}], session)
     },
   })
   const { mutate } = signIn
   useEffect(() => {
-    if (keyInAddress) {
-      mutate({ body: { apiKey: decodeURIComponent(keyInAddress) } })
+    if (keyFromLink) {
+      mutate({ body: { apiKey: decodeURIComponent(keyFromLink) } })
     }
-    // Who signs out stays signed out.
-    keyInAddress = undefined
+    // Use the key only once, so that a user who signs out stays signed out.
+    keyFromLink = undefined
   }, [mutate])
   return signIn
 }

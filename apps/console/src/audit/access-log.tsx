@@ -1,21 +1,21 @@
 import { useState } from 'react'
-import { addressOf, api, type Schemas } from '../api/client.js'
-import { paged, type PagedQuery } from '../api/pages.js'
-import { Field, Form } from '../parts/form.js'
-import { Lines, Section } from '../parts/page.js'
-import { Badge } from '../parts/small.js'
-import { PagedTable, type Column } from '../parts/table.js'
+import { servicePath, api, type Schemas } from '../api/client.js'
+import { paginationOptions, type PagedQuery } from '../api/pagination.js'
+import { Field, Form } from '../components/form.js'
+import { Lines, Section } from '../components/page.js'
+import { Badge } from '../components/inline.js'
+import { PagedTable, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 type Page = Schemas['AccessPage']
-type Access = Page['items'][number]
+type AccessEntry = Page['items'][number]
 
-/** Without `format=csv` there are only pages. */
-const options = { ...paged, getNextPageParam: (page: Page | string) => (page as Page).nextCursor, staleTime: Infinity }
+/** The response type includes a string for `format=csv`, but this query always receives JSON pages. */
+const options = { ...paginationOptions, getNextPageParam: (page: Page | string) => (page as Page).nextCursor, staleTime: Infinity }
 
 const filters = ['by', 'onBehalfOf', 'roomId'] as const
 
-/** Who read the audit, and who acted as an administrator. Each look at it stands in it too, so it is only read when asked for. */
+/** Lists who read audit data and who acted as an administrator. Reading the log adds an entry to it, so it loads only on request. */
 export const AccessLog = () => {
   const { audit: texts, fields } = useTexts()
   const [query, setQuery] = useState<Readonly<Record<string, string>>>()
@@ -31,31 +31,31 @@ export const AccessLog = () => {
         ))}
         <button type="submit">{texts.show}</button>
         {query && (
-          <a href={addressOf(`/v1/audit/access-log?${new URLSearchParams({ ...query, format: 'csv' })}`)} download="access-log.csv">
+          <a href={servicePath(`/v1/audit/access-log?${new URLSearchParams({ ...query, format: 'csv' })}`)} download="access-log.csv">
             CSV
           </a>
         )}
       </Form>
-      {query && <Accesses query={query} />}
+      {query && <AccessTable query={query} />}
     </Section>
   )
 }
 
-const Accesses = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
+const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
   const { audit: texts, history } = useTexts()
-  const accesses = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<Access>
-  const columns: readonly Column<Access>[] = [
-    { title: history.when, className: 'when', cell: ({ at }) => <Time at={at} /> },
-    { title: history.who, cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
+  const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
+  const columns: readonly Column<AccessEntry>[] = [
+    { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
+    { title: history.actor, cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
     {
-      title: texts.call,
+      title: texts.request,
       cell: ({ call, filter, status }) => (
         <>
-          {call} {status === 403 && <Badge tone="warn">{texts.refusedAccess}</Badge>}
-          <Lines className="line quiet" of={Object.entries(filter).map((entry) => entry.join('='))} />
+          {call} {status === 403 && <Badge tone="warn">{texts.denied}</Badge>}
+          <Lines className="line quiet" lines={Object.entries(filter).map((entry) => entry.join('='))} />
         </>
       ),
     },
   ]
-  return <PagedTable label={texts.accessLog} columns={columns} query={accesses} keyOf={({ eventId }) => eventId} />
+  return <PagedTable label={texts.accessLog} columns={columns} query={entries} keyOf={({ eventId }) => eventId} />
 }

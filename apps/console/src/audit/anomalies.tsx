@@ -1,50 +1,57 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
-import { api, problemOf, type Schemas } from '../api/client.js'
-import { itemsOf, paged, useReadOn } from '../api/pages.js'
-import { ChoiceFilter, Filters, TextFilter, useFilters } from '../parts/filters.js'
-import { Check, Field, Form, type Read } from '../parts/form.js'
-import { Failure, Loaded, Section } from '../parts/page.js'
-import { RoomLink } from '../parts/small.js'
-import { Table, type Column } from '../parts/table.js'
+import { api, toProblem, type Schemas } from '../api/client.js'
+import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
+import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
+import { ErrorNotice, QueryResult, Section } from '../components/page.js'
+import { RoomLink } from '../components/inline.js'
+import { Table, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 type Anomaly = Schemas['AnomaliesItem']
 
 const keyOf = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.join(' ')}`
 
-/** So many may get one note. */
-const atOnce = 100
+/** The maximum number of anomalies that one review note can cover. */
+const maxSelected = 100
 
-/** An inbox: what in the record needs an explanation and has none yet, the newest first. One note can explain many. */
+/** An inbox of anomalies, newest first. By default, it lists those that have not been reviewed. One note can cover several anomalies. */
 export const Anomalies = () => {
   const { anomalies, audit: texts, any, rooms, history, fields } = useTexts()
   const [{ kind, roomId, reviewed }] = useFilters()
   const filter = { ...(kind && { kind }), ...(roomId && { roomId }), ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }) }
-  const query = api.useInfiniteQuery('get', '/v1/audit/anomalies', { params: { query: { ...filter, limit: atOnce } } }, paged)
-  const readOn = useReadOn(query)
-  const [chosen, choose] = useState<readonly Anomaly[]>([])
-  const isChosen = (anomaly: Anomaly) => chosen.some((one) => keyOf(one) === keyOf(anomaly))
+  const query = api.useInfiniteQuery(
+    'get',
+    '/v1/audit/anomalies',
+    { params: { query: { ...filter, limit: maxSelected } } },
+    paginationOptions,
+  )
+  const loadMore = useLoadMore(query)
+  const [selected, setSelected] = useState<readonly Anomaly[]>([])
+  const isSelected = (anomaly: Anomaly) => selected.some((item) => keyOf(item) === keyOf(anomaly))
   const toggle = (anomaly: Anomaly) =>
-    choose(isChosen(anomaly) ? chosen.filter((one) => keyOf(one) !== keyOf(anomaly)) : [...chosen, anomaly].slice(-atOnce))
+    setSelected(
+      isSelected(anomaly) ? selected.filter((item) => keyOf(item) !== keyOf(anomaly)) : [...selected, anomaly].slice(-maxSelected),
+    )
   const titles = Object.fromEntries(Object.entries(anomalies).map(([name, { title }]) => [name, title]))
   const columns: readonly Column<Anomaly>[] = [
     {
-      title: texts.choose,
+      title: texts.select,
       className: 'check',
       cell: (anomaly) => (
         <input
           type="checkbox"
           aria-label={`${titles[anomaly.kind]}, ${anomaly.roomId}`}
-          checked={isChosen(anomaly)}
+          checked={isSelected(anomaly)}
           onChange={() => toggle(anomaly)}
         />
       ),
     },
-    { title: texts.knownSince, className: 'when', cell: ({ knownAt }) => <Time at={knownAt} /> },
+    { title: texts.detected, className: 'when', cell: ({ knownAt }) => <Time at={knownAt} /> },
     { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
-    { title: history.what, cell: (anomaly) => <What anomaly={anomaly} /> },
+    { title: history.event, cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
     {
       title: texts.reviews,
       cell: ({ reviews }) =>
@@ -58,55 +65,60 @@ export const Anomalies = () => {
         )),
     },
   ]
-  const none = <p className="quiet">{kind || roomId || reviewed ? texts.noMatch : texts.noAnomalies}</p>
+  const emptyMessage = <p className="quiet">{kind || roomId || reviewed ? texts.noMatch : texts.noAnomalies}</p>
   return (
     <Section title={texts.anomalies}>
-      <Filters>
-        <ChoiceFilter name="kind" label={texts.kind} options={titles} />
-        <TextFilter name="roomId" label={fields.roomId} of="rooms" />
-        <ChoiceFilter name="reviewed" label={texts.reviews} options={{ true: texts.reviewed.true, any }} otherwise={texts.reviewed.false} />
-      </Filters>
-      {problemOf(query.error).status === 404 ? (
-        none
+      <FilterBar>
+        <SelectFilter name="kind" label={texts.kind} options={titles} />
+        <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
+        <SelectFilter
+          name="reviewed"
+          label={texts.reviewStatus}
+          options={{ true: texts.reviewed.true, any }}
+          emptyLabel={texts.reviewed.false}
+        />
+      </FilterBar>
+      {toProblem(query.error).status === 404 ? (
+        emptyMessage
       ) : (
-        <Loaded query={query}>
+        <QueryResult query={query}>
           {(data) => {
-            const items = itemsOf<Anomaly>(data as never)
+            const items = flattenPages<Anomaly>(data as never)
             if (items.length === 0) {
-              return none
+              return emptyMessage
             }
             const counts = Object.entries(data.pages[0]?.total ?? {}).map(([name, count]) => `${titles[name]}: ${count}`)
             return (
               <>
                 <p>{counts.join(' · ')}</p>
-                <Note chosen={chosen} choose={choose} all={items.slice(0, atOnce)} />
-                <Table label={texts.anomalies} columns={columns} rows={items} keyOf={keyOf} onEnd={readOn} />
+                <ReviewForm selected={selected} onSelect={setSelected} selectable={items.slice(0, maxSelected)} />
+                <Table label={texts.anomalies} columns={columns} rows={items} keyOf={keyOf} onEnd={loadMore} />
               </>
             )
           }}
-        </Loaded>
+        </QueryResult>
       )}
     </Section>
   )
 }
 
-interface NoteProps {
-  readonly chosen: readonly Anomaly[]
-  readonly choose: (anomalies: readonly Anomaly[]) => void
-  /** Those that can be chosen together. */
-  readonly all: readonly Anomaly[]
+interface ReviewFormProps {
+  readonly selected: readonly Anomaly[]
+  readonly onSelect: (anomalies: readonly Anomaly[]) => void
+  /** The anomalies that the "Select all" checkbox selects. */
+  readonly selectable: readonly Anomaly[]
 }
 
-/** What somebody found about those that are chosen. It stands there before any is, so that the rows do not move. */
-const Note = ({ chosen, choose, all }: NoteProps) => {
+/** Adds a review note to the selected anomalies. The form is visible even with nothing selected, so that the rows never shift. */
+const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormProps) => {
   const texts = useTexts().audit
   const queryClient = useQueryClient()
   const { mutate, error, isPending } = api.useMutation('post', '/v1/audit/anomalies/reviews')
-  const keep = (read: Read, form: HTMLFormElement) => {
-    const [eventIds, kinds] = [chosen.map((one) => one.eventIds.at(-1)!), [...new Set(chosen.map(({ kind }) => kind))]]
+  const save = (read: FieldReader, form: HTMLFormElement) => {
+    const [eventIds, kinds] = [selected.map((item) => item.eventIds.at(-1)!), [...new Set(selected.map(({ kind }) => kind))]]
     const onSuccess = () => {
       form.reset()
-      choose([])
+      setSelected([])
       for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open']) {
         void queryClient.invalidateQueries({ queryKey: ['get', path] })
       }
@@ -114,22 +126,22 @@ const Note = ({ chosen, choose, all }: NoteProps) => {
     mutate({ body: { note: read('note'), eventIds, kinds } }, { onSuccess })
   }
   return (
-    <Form className="fields reviewing" onSend={keep}>
-      <Check
-        label={texts.chooseAll(all.length)}
-        checked={chosen.length >= all.length}
-        onChange={({ target }) => choose(target.checked ? all : [])}
+    <Form className="fields reviewing" onSend={save}>
+      <Checkbox
+        label={texts.selectAll(selectable.length)}
+        checked={selected.length >= selectable.length}
+        onChange={({ target }) => setSelected(target.checked ? selectable : [])}
       />
       <Field label={texts.note} name="note" maxLength={500} required />
-      <button type="submit" disabled={chosen.length === 0 || isPending}>
-        {texts.keep(chosen.length)}
+      <button type="submit" disabled={selected.length === 0 || isPending}>
+        {texts.saveNote(selected.length)}
       </button>
-      <Failure error={error} />
+      <ErrorNotice error={error} />
     </Form>
   )
 }
 
-const What = ({ anomaly: { kind, eventIds } }: { readonly anomaly: Anomaly }) => {
+const AnomalyDescription = ({ anomaly: { kind, eventIds } }: { readonly anomaly: Anomaly }) => {
   const texts = useTexts()
   return (
     <>

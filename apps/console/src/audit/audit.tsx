@@ -1,23 +1,23 @@
 import { api } from '../api/client.js'
-import { Page } from '../parts/page.js'
+import { Page } from '../components/page.js'
 import { useTexts } from '../preferences/preferences.js'
 import { AccessLog } from './access-log.js'
 import { Anomalies } from './anomalies.js'
-import { Record } from './record.js'
+import { LedgerIntegrity } from './ledger-integrity.js'
 import { VerifyExport } from './verify-export.js'
-import { WhoOwned } from './who-owned.js'
+import { OwnerLookup } from './owner-lookup.js'
 
-/** For those who check: what can be proved, and what needs an explanation. */
-export const Audit = () => {
-  const { frame, audit } = useTexts()
+/** The page for auditors: owner lookup, export verification, ledger integrity, the access log, and anomalies. */
+export const AuditPage = () => {
+  const { layout, audit } = useTexts()
   const { data } = api.useQuery('get', '/v1/audit/anomalies/open')
   return (
-    <Page title={frame.audit} actions={data && data.open > 0 && <a href="#anomalies">{audit.open(data.open)}</a>}>
-      <WhoOwned />
+    <Page title={layout.audit} actions={data && data.open > 0 && <a href="#anomalies">{audit.unreviewedCount(data.open)}</a>}>
+      <OwnerLookup />
       <VerifyExport />
-      <Record />
+      <LedgerIntegrity />
       <AccessLog />
-      {/* As long as the record is bad: nothing stands below. */}
+      {/* This list has no length limit, so it must come last. */}
       <Anomalies />
     </Page>
   )

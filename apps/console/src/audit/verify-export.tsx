@@ -1,15 +1,15 @@
 import { useMutation } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import { client } from '../api/client.js'
-import { Check, Field, Form, readerOf } from '../parts/form.js'
-import { Failure, Lines, Notice, Section } from '../parts/page.js'
+import { Checkbox, Field, Form, createFieldReader } from '../components/form.js'
+import { ErrorNotice, Lines, Notice, Section } from '../components/page.js'
 import { usePreferences, useTexts, type Language } from '../preferences/preferences.js'
-import { verifying } from '../texts/verifying.js'
-import { verdictInWords } from '../verifying/verdict-in-words.js'
+import { verifierTexts } from '../texts/verifying.js'
+import { formatVerdict } from '../verifying/format-verdict.js'
 import { verifyFile, type FileVerdict } from '../verifying/verify-file.js'
 
-/** The keys of this ledger, as verifier strings, with the statements that lead from one to the next. */
-const ownKeys = async () => {
+/** Fetches this ledger's public keys as verifier strings, along with the rotation statements that link each key to the next. */
+const fetchLedgerKeys = async () => {
   const { data, error } = await client.GET('/v1/audit/public-keys')
   if (!data) {
     throw error
@@ -17,23 +17,23 @@ const ownKeys = async () => {
   return { keys: data.items.map(({ vkey }) => vkey), rotations: JSON.stringify(data) }
 }
 
-/** Verifies a file in the browser: it is sent nowhere. */
+/** Verifies an export in the browser, without uploading the file. */
 export const VerifyExport = () => {
   const { language } = usePreferences()
-  const [words, texts] = [useTexts().audit, verifying[language]]
-  const [share, setShare] = useState(0)
-  const running = useRef(new AbortController())
+  const [auditTexts, texts] = [useTexts().audit, verifierTexts[language]]
+  const [progress, setProgress] = useState(0)
+  const abortController = useRef(new AbortController())
   const { mutate, data, error, isPending } = useMutation({
     mutationFn: async (form: FormData) => {
-      running.current.abort()
-      running.current = new AbortController()
-      const key = readerOf(form)('key')
+      abortController.current.abort()
+      abortController.current = new AbortController()
+      const key = createFieldReader(form)('key')
       const trusted = {
-        ...(key ? { keys: [key] } : await ownKeys()),
-        checkpoint: readerOf(form)('checkpoint') ? String(form.get('checkpoint')) : undefined,
+        ...(key ? { keys: [key] } : await fetchLedgerKeys()),
+        checkpoint: createFieldReader(form)('checkpoint') ? String(form.get('checkpoint')) : undefined,
         allowUnsealed: form.has('allowUnsealed'),
       }
-      return verifyFile(form.get('file') as File, trusted, (read, total) => setShare(read / total), running.current.signal)
+      return verifyFile(form.get('file') as File, trusted, (read, total) => setProgress(read / total), abortController.current.signal)
     },
   })
   const verify = (form: FormData) => (form.get('file') as File).name && mutate(form)
@@ -46,29 +46,29 @@ export const VerifyExport = () => {
           <summary>{texts.options}</summary>
           <div className="stack">
             <label>
-              {words.otherKey}
+              {auditTexts.publicKey}
               <textarea name="key" rows={3} />
             </label>
             <label>
               {texts.olderCheckpoint}
               <textarea name="checkpoint" rows={6} />
             </label>
-            <Check label={texts.allowUnsealed} name="allowUnsealed" />
+            <Checkbox label={texts.allowUnsealed} name="allowUnsealed" />
           </div>
         </details>
       </Form>
-      {isPending && <progress value={share} max={1} aria-label={texts.verifying} />}
-      <Failure error={error} />
+      {isPending && <progress value={progress} max={1} aria-label={texts.verifying} />}
+      <ErrorNotice error={error} />
       {data && <Verdict verdict={data} language={language} />}
     </Section>
   )
 }
 
 const Verdict = ({ verdict, language }: { readonly verdict: FileVerdict; readonly language: Language }) => {
-  const [title, ...details] = verdictInWords(verdict, language)
+  const [title, ...details] = formatVerdict(verdict, language)
   return (
     <Notice role="alert" title={title!} tone={verdict.is === 'verified' ? 'good' : 'bad'}>
-      <Lines of={details} />
+      <Lines lines={details} />
     </Notice>
   )
 }

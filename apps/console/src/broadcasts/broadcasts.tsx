@@ -1,24 +1,33 @@
-import { itemsOf } from '../api/pages.js'
-import { ChoiceFilter, Filters, TextFilter, useFilters } from '../parts/filters.js'
-import { Field } from '../parts/form.js'
-import { Button, Loaded, Page, Section } from '../parts/page.js'
+import { flattenPages } from '../api/pagination.js'
+import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { Field } from '../components/form.js'
+import { Button, QueryResult, Page, Section } from '../components/page.js'
 import { usePreferences, useTexts, useZoneName } from '../preferences/preferences.js'
 import { BroadcastsTable } from './broadcasts-table.js'
-import { clockOf, wholeSeconds, saveSums, Sums, SumsTable, useSums, type Selection, type Sum } from './sums.js'
+import {
+  formatDuration,
+  roundPreservingTotal,
+  downloadTotals,
+  TotalsSection,
+  TotalsTable,
+  useTotals,
+  type BroadcastFilter,
+  type Totals,
+} from './totals.js'
 import { usePeriod } from './period.js'
 
-/** What the broadcasts of a day, a week or a month came to: by day, by owner or room, and one by one. */
-export const Broadcasts = () => {
-  const { frame, broadcasts: texts, room, fields } = useTexts()
-  const [search, change] = useFilters()
-  const { from, to, dates, today, earlier, later } = usePeriod(search)
+/** Shows the broadcasts of a period as totals per day, totals per owner or room, and a list. */
+export const BroadcastsPage = () => {
+  const { layout, broadcasts: texts, room, rooms, fields } = useTexts()
+  const [search, setFilters] = useFilters()
+  const { from, to, dates, today, previousDate, nextDate } = usePeriod(search)
   const by = search['by'] === 'room' ? 'room' : 'owner'
   const selection = { from, to, owner: search['owner'], roomId: search['roomId'] }
-  const choose = (date: string | undefined) => change({ ...search, date })
+  const setDate = (date: string | undefined) => setFilters({ ...search, date })
   return (
-    <Page title={frame.broadcasts}>
-      <Filters>
-        <ChoiceFilter name="period" label={texts.period} options={texts.periods} otherwise={texts.lastDays} />
+    <Page title={layout.broadcasts}>
+      <FilterBar>
+        <SelectFilter name="period" label={texts.period} options={texts.periods} emptyLabel={texts.last30Days} />
         {search['period'] && (
           <>
             <Field
@@ -26,64 +35,73 @@ export const Broadcasts = () => {
               type="date"
               max={today}
               value={search['date'] ?? today}
-              onChange={({ target }) => choose(target.value || undefined)}
+              onChange={({ target }) => setDate(target.value || undefined)}
             />
-            <Button label={texts.earlier} onClick={() => choose(earlier)} />
-            <Button label={texts.later} onClick={() => choose(later)} disabled={!later} />
+            <Button label={texts.previous} onClick={() => setDate(previousDate)} />
+            <Button label={texts.next} onClick={() => setDate(nextDate)} disabled={!nextDate} />
           </>
         )}
-        <TextFilter name="owner" label={fields.owner} of="accounts" />
-        <TextFilter name="roomId" label={fields.roomId} of="rooms" />
-        <ChoiceFilter name="by" label={texts.sums} options={{ room: texts.byRoom }} otherwise={texts.byOwner} />
-      </Filters>
+        <TextFilter name="owner" label={fields.owner} suggest="accounts" />
+        <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
+        <SelectFilter name="by" label={texts.groupBy} options={{ room: rooms.room }} emptyLabel={fields.owner} />
+      </FilterBar>
       <p className="quiet">
-        {room.inZone(useZoneName())}. {texts.counted}
+        {room.timeZoneHint(useZoneName())}. {texts.statisticsNote}
       </p>
-      {dates.length > 1 && <Days dates={dates} selection={selection} />}
-      <Sums by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
-      <BroadcastsTable title={frame.broadcasts} selection={selection} />
+      {dates.length > 1 && <DailyTotals dates={dates} selection={selection} />}
+      <TotalsSection by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
+      <BroadcastsTable title={layout.broadcasts} selection={selection} />
     </Page>
   )
 }
 
-const figures = { broadcasts: 0, seconds: 0, viewers: 0, giftsSent: 0, giftCoins: 0, giftSenders: 0, likes: 0 } as const
-const nothing = { ...figures, withoutStatistics: 0, uncertain: 0 } as const
+const zeroStatistics = { broadcasts: 0, seconds: 0, viewers: 0, giftsSent: 0, giftCoins: 0, giftSenders: 0, likes: 0 } as const
+const emptyTotals = { ...zeroStatistics, withoutStatistics: 0, uncertain: 0 } as const
 
-/** The time of each day as a chart, and in a table that says the same. */
-const Days = ({ dates, selection }: { readonly dates: readonly string[]; readonly selection: Selection }) => {
-  const { broadcasts: texts, csv, asTable } = useTexts()
+/** Shows the broadcast time per day as a chart and as an equivalent table. */
+const DailyTotals = ({ dates, selection }: { readonly dates: readonly string[]; readonly selection: BroadcastFilter }) => {
+  const { broadcasts: texts, downloadCsv, showAsTable } = useTexts()
   const { language } = usePreferences()
-  const query = useSums('day', selection)
+  const query = useTotals('day', selection)
   const format = new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : 'zh-CN', { dateStyle: 'full', timeZone: 'UTC' })
-  const nameOf = (date: string | null) => format.format(new Date(date!))
+  const formatLabel = (date: string | null) => format.format(new Date(date!))
   return (
-    <Loaded query={query}>
+    <QueryResult query={query}>
       {(data) => {
-        const known = new Map(itemsOf(data).map((sum) => [sum.key, sum]))
-        const sums = dates.map((key): Sum => known.get(key) ?? { ...nothing, key })
+        const totalsByDate = new Map(flattenPages(data).map((row) => [row.key, row]))
+        const totals = dates.map((key): Totals => totalsByDate.get(key) ?? { ...emptyTotals, key })
         return (
-          <Section title={texts.perDay} actions={<Button kind="plain" label={csv} onClick={() => saveSums('days', sums)} />}>
-            <Chart sums={sums} nameOf={nameOf} />
+          <Section
+            title={texts.perDay}
+            actions={<Button kind="plain" label={downloadCsv} onClick={() => downloadTotals('days', totals)} />}
+          >
+            <DailyChart totals={totals} formatLabel={formatLabel} />
             <details>
-              <summary>{asTable}</summary>
-              <SumsTable label={texts.perDay} of={texts.day} sums={sums} nameOf={nameOf} isAll />
+              <summary>{showAsTable}</summary>
+              <TotalsTable label={texts.perDay} keyTitle={texts.day} totals={totals} renderKey={formatLabel} isComplete />
             </details>
           </Section>
         )
       }}
-    </Loaded>
+    </QueryResult>
   )
 }
 
-/** Not for screen readers: they have the table. */
-const Chart = ({ sums, nameOf }: { readonly sums: readonly Sum[]; readonly nameOf: (date: string | null) => string }) => {
-  const longest = Math.max(...sums.map(({ seconds }) => seconds)) || 1
-  const seconds = wholeSeconds(sums.map((sum) => sum.seconds))
+/** The chart is hidden from screen readers, which use the table instead. */
+const DailyChart = ({
+  totals,
+  formatLabel,
+}: {
+  readonly totals: readonly Totals[]
+  readonly formatLabel: (date: string | null) => string
+}) => {
+  const longest = Math.max(...totals.map(({ seconds }) => seconds)) || 1
+  const seconds = roundPreservingTotal(totals.map((row) => row.seconds))
   return (
-    <ol className={sums.length > 7 ? 'days many' : 'days'} aria-hidden="true">
-      {sums.map(({ key }, index) => (
-        <li key={key} title={`${nameOf(key)}: ${clockOf(seconds[index]!)}`}>
-          <span>{seconds[index]! > 0 && clockOf(seconds[index]!).slice(0, -3)}</span>
+    <ol className={totals.length > 7 ? 'days many' : 'days'} aria-hidden="true">
+      {totals.map(({ key }, index) => (
+        <li key={key} title={`${formatLabel(key)}: ${formatDuration(seconds[index]!)}`}>
+          <span>{seconds[index]! > 0 && formatDuration(seconds[index]!).slice(0, -3)}</span>
           <i style={{ height: `${(100 * seconds[index]!) / longest}%` }} />
           <span>{Number(key!.slice(-2))}</span>
         </li>

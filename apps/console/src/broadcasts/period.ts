@@ -1,32 +1,35 @@
 import { useMemo, useState } from 'react'
-import type { Search } from '../parts/filters.js'
-import { momentIn, textOf } from '../preferences/moment.js'
-import { usePreferences, type Zone } from '../preferences/preferences.js'
+import type { SearchParams } from '../components/filters.js'
+import { parseTime, formatForInput } from '../preferences/time-input.js'
+import { usePreferences, type TimeZoneChoice } from '../preferences/preferences.js'
 
-/** Days that are looked at, and the times between which they lie. */
+/** A range of days and its start and end times. */
 export interface Period {
-  /** Such as `2026-03-29`, in the zone shown. None lies ahead. */
+  /** The dates in the displayed time zone, such as `2026-03-29`. Future dates are excluded. */
   readonly dates: readonly string[]
-  /** RFC 3339. */
+  /** The start of the period, in RFC 3339 format. */
   readonly from: string
-  /** RFC 3339, at the latest now: so a broadcast that is still live counts the same in each figure of a screen. */
+  /**
+   * The end of the period, in RFC 3339 format. It is capped at now, so that a live broadcast counts the same in every total on a
+   * page.
+   */
   readonly to: string
   readonly today: string
-  /** A day of the period before; undefined of the last 30 days. */
-  readonly earlier?: string
-  /** A day of the period after, where that has begun. */
-  readonly later?: string
+  /** A date in the previous period. It is set only when the period is a day, a week, or a month. */
+  readonly previousDate?: string
+  /** A date in the next period, if that period has started. */
+  readonly nextDate?: string
 }
 
 const dayMs = 24 * 3_600_000
-/** @param date such as `2026-03-29` */
+/** Adds days to a date such as `2026-03-29`. */
 export const addDays = (date: string, days: number): string => new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10)
 
-/** The first day of each, and how many there are. */
+/** For each kind of period, maps a date to the first day and the length of the period that contains it. */
 const spans = new Map<string, (date: string) => readonly [first: string, days: number]>(
   Object.entries({
     day: (date) => [date, 1],
-    // Monday is the first day of a week (ISO 8601).
+    // Weeks start on Monday (ISO 8601).
     week: (date) => [addDays(date, -((new Date(date).getUTCDay() + 6) % 7)), 7],
     month: (date) => {
       const [year, month] = date.split('-').map(Number)
@@ -38,34 +41,39 @@ const spans = new Map<string, (date: string) => readonly [first: string, days: n
 const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text))
 
 /**
- * @param search `from` and `to`: the first day and the last. Else `period`: day, week or month, and `date`: a day in it; by itself today.
- * Else the last 30 days
+ * Derives the period from the query string. `from` and `to` give the first and last day. Without them, `period` (day, week, or
+ * month) selects the period that contains `date` (default: today). The fallback is the last 30 days.
  */
-const periodOf = ({ period = '', date, from, to }: Search, zone: Zone, now: Date): Period => {
-  const today = textOf(now.toISOString(), zone).slice(0, 10)
+const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
+  const today = formatForInput(now.toISOString(), zone).slice(0, 10)
   const span = spans.get(period)
-  const isBetween = isDate(from) && isDate(to) && from! <= to! && from! <= today
-  const [first, days] = isBetween
-    ? [from!, (Date.parse(to!) - Date.parse(from!)) / dayMs + 1]
-    : span
-      ? span(isDate(date) && date! < today ? date! : today)
-      : [addDays(today, -29), 30]
+  const resolveRange = (): readonly [first: string, days: number] => {
+    const hasDateRange = isDate(from) && isDate(to) && from! <= to! && from! <= today
+    if (hasDateRange) {
+      return [from!, (Date.parse(to!) - Date.parse(from!)) / dayMs + 1]
+    }
+    if (span) {
+      return span(isDate(date) && date! < today ? date! : today)
+    }
+    return [addDays(today, -29), 30]
+  }
+  const [first, days] = resolveRange()
   const next = addDays(first, days)
-  const end = momentIn(next, zone)!
+  const end = parseTime(next, zone)!
   return {
     dates: Array.from({ length: days }, (_, index) => addDays(first, index)).filter((day) => day <= today),
-    from: momentIn(first, zone)!,
+    from: parseTime(first, zone)!,
     to: end < now.toISOString() ? end : now.toISOString(),
     today,
-    ...(span && { earlier: addDays(first, -1) }),
-    ...(span && next <= today && { later: next }),
+    ...(span && { previousDate: addDays(first, -1) }),
+    ...(span && next <= today && { nextDate: next }),
   }
 }
 
-/** @param search see `periodOf` @returns the same until it changes; now is when the screen was opened */
-export const usePeriod = (search: Search = lastDays): Period => {
+/** Returns the memoized period for a query string (see `resolvePeriod`). "Now" is fixed at the time the page was opened. */
+export const usePeriod = (search: SearchParams = noFilters): Period => {
   const { zone } = usePreferences()
   const [now] = useState(() => new Date())
-  return useMemo(() => periodOf(search, zone, now), [search, zone, now])
+  return useMemo(() => resolvePeriod(search, zone, now), [search, zone, now])
 }
-const lastDays = {}
+const noFilters = {}

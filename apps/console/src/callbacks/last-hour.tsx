@@ -1,70 +1,70 @@
 import type { Schemas } from '../api/client.js'
-import { Section } from '../parts/page.js'
-import { Table, type Column } from '../parts/table.js'
-import { Time, useSinceFormat, useTexts } from '../preferences/preferences.js'
+import { Section } from '../components/page.js'
+import { Table, type Column } from '../components/table.js'
+import { Time, useShortTimeFormat, useTexts } from '../preferences/preferences.js'
 
 type Minute = Schemas['CallbackReport']['minutes'][number]
 
 const minuteMs = 60_000
 
-/** A callback that comes later after its fact is marked: an operator waits for it. */
+/** Callbacks that arrive more than this long after the change are highlighted, because an operator would notice the delay. */
 const slowMs = 5_000
 const isSlow = ({ maxDelayMs }: Minute): boolean => (maxDelayMs ?? 0) > slowMs
 
-const countOf = ({ results }: Minute): number => Object.values(results).reduce((sum, count) => sum + count, 0)
-const sumOf = (minutes: readonly Minute[]): number => minutes.reduce((sum, minute) => sum + countOf(minute), 0)
+const countCallbacks = ({ results }: Minute): number => Object.values(results).reduce((sum, count) => sum + count, 0)
+const sumCallbacks = (minutes: readonly Minute[]): number => minutes.reduce((sum, minute) => sum + countCallbacks(minute), 0)
 
-export const nameOf = (names: Readonly<Record<string, string>>, result: string): string => names[result] ?? result
+export const callbackResultLabel = (names: Readonly<Record<string, string>>, result: string): string => names[result] ?? result
 
-interface LastHourProps {
+interface CallbackActivityProps {
   readonly report: Pick<Schemas['CallbackReport'], 'minutes' | 'recent'>
-  /** In milliseconds. */
-  readonly readAt: number
+  /** When the report was fetched, in Unix milliseconds. */
+  readonly fetchedAt: number
 }
 
-/** How many callbacks came in each minute, what became of them, and how late they came: as a chart, and in a table that says the same. */
-export const LastHour = ({ report: { minutes, recent }, readAt }: LastHourProps) => {
-  const { callbacks: texts, asTable } = useTexts()
-  const clock = useSinceFormat()
-  const known = new Map(minutes.map((minute) => [Date.parse(minute.at), minute]))
-  const current = Math.floor(readAt / minuteMs)
-  const all = Array.from({ length: 60 }, (_, index): Minute => {
-    const begin = (current - 59 + index) * minuteMs
-    return known.get(begin) ?? { at: new Date(begin).toISOString(), results: {}, maxDelayMs: null }
+/** Shows the number, results, and delay of callbacks per minute, as a chart and as an equivalent table. */
+export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: CallbackActivityProps) => {
+  const { callbacks: texts, showAsTable } = useTexts()
+  const formatMinute = useShortTimeFormat()
+  const minutesByTime = new Map(minutes.map((minute) => [Date.parse(minute.at), minute]))
+  const current = Math.floor(fetchedAt / minuteMs)
+  const lastHour = Array.from({ length: 60 }, (_, index): Minute => {
+    const start = (current - 59 + index) * minuteMs
+    return minutesByTime.get(start) ?? { at: new Date(start).toISOString(), results: {}, maxDelayMs: null }
   })
-  const highest = Math.max(1, ...all.map(countOf))
-  const what = ({ results }: Minute) =>
+  const highest = Math.max(1, ...lastHour.map(countCallbacks))
+  const formatResults = ({ results }: Minute) =>
     Object.entries(results)
-      .map(([result, count]) => `${nameOf(texts.resultNames, result)}: ${count}`)
+      .map(([result, count]) => `${callbackResultLabel(texts.resultNames, result)}: ${count}`)
       .join(', ')
-  const delay = ({ maxDelayMs }: Minute) => (maxDelayMs === null ? '–' : texts.seconds(maxDelayMs / 1000))
+  const formatDelay = ({ maxDelayMs }: Minute) => (maxDelayMs === null ? '–' : texts.seconds(maxDelayMs / 1000))
   const columns: readonly Column<Minute>[] = [
-    { title: texts.minute, cell: ({ at }) => clock(at) },
-    { title: texts.count, className: 'number', cell: countOf },
-    { title: texts.results, cell: what },
-    { title: texts.maxDelay, className: 'number', cell: delay },
+    { title: texts.minute, cell: ({ at }) => formatMinute(at) },
+    { title: texts.count, className: 'number', cell: countCallbacks },
+    { title: texts.results, cell: formatResults },
+    { title: texts.maxDelay, className: 'number', cell: formatDelay },
   ]
   return (
     <Section title={texts.lastHour}>
-      <p className="answer">{texts.counted(sumOf(all.slice(-5)), sumOf(all))}</p>
+      <p className="answer">{texts.recentCounts(sumCallbacks(lastHour.slice(-5)), sumCallbacks(lastHour))}</p>
       <p className="quiet">
-        {texts.last}: <Time at={recent[0]?.at} /> {recent[0]?.command}
+        {texts.lastReceived}: <Time at={recent[0]?.at} /> {recent[0]?.command}
       </p>
-      {/* Not for screen readers: they have the table. */}
+      {/* The chart is hidden from screen readers, which use the table instead. */}
       <ol className="minutes" aria-hidden="true">
-        {all.map((minute) => (
-          <li key={minute.at} title={`${clock(minute.at)}: ${countOf(minute)}. ${texts.maxDelay}: ${delay(minute)}`}>
-            <i style={{ height: `${(100 * countOf(minute)) / highest}%` }} className={isSlow(minute) ? 'warn' : ''} />
+        {lastHour.map((minute) => (
+          <li key={minute.at} title={`${formatMinute(minute.at)}: ${countCallbacks(minute)}. ${texts.maxDelay}: ${formatDelay(minute)}`}>
+            <i style={{ height: `${(100 * countCallbacks(minute)) / highest}%` }} className={isSlow(minute) ? 'warn' : ''} />
           </li>
         ))}
       </ol>
       <p className="apart quiet small" aria-hidden="true">
-        <span>{clock(all[0]!.at)}</span>
-        <span>{clock(all.at(-1)!.at)}</span>
+        <span>{formatMinute(lastHour[0]!.at)}</span>
+        <span>{formatMinute(lastHour.at(-1)!.at)}</span>
       </p>
-      {all.some(isSlow) && <p className="unsure">{texts.slow(slowMs / 1000)}</p>}
+      {lastHour.some(isSlow) && <p className="unsure">{texts.slowLegend(slowMs / 1000)}</p>}
       <details>
-        <summary>{asTable}</summary>
+        <summary>{showAsTable}</summary>
         <Table label={texts.lastHour} columns={columns} rows={minutes.toReversed()} keyOf={({ at }) => at} />
       </details>
     </Section>

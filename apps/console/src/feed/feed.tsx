@@ -1,68 +1,68 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
-import { addressOf, api, wholeAddressOf, type Schemas } from '../api/client.js'
-import { useLiveEvents } from '../api/live.js'
-import { passes } from '../api/stream.js'
-import { ChoiceFilter, Filters, TextFilter, useFilters } from '../parts/filters.js'
-import { Dialog, Field, Form } from '../parts/form.js'
-import { Button, Code, Copy, Failure, Json, Loaded, Loading, Page, Section } from '../parts/page.js'
-import { Badge, RoomLink } from '../parts/small.js'
-import { Table, type Column } from '../parts/table.js'
+import { servicePath, api, serviceUrl, type Schemas } from '../api/client.js'
+import { useLiveEvents } from '../api/live-events.js'
+import { matchesFilter } from '../api/event-stream.js'
+import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { Dialog, Field, Form } from '../components/form.js'
+import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Loading, Page, Section } from '../components/page.js'
+import { Badge, RoomLink } from '../components/inline.js'
+import { Table, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
-type Event = Schemas['CloudEvent']
+type FeedEvent = Schemas['CloudEvent']
 
-/** What other programs get: each event as it is recorded, and who reads them. */
-export const Feed = () => {
-  const { frame, feed: texts, types: names, fields } = useTexts()
+/** Shows the event feed as other programs receive it, and the consumers that read it. */
+export const FeedPage = () => {
+  const { layout, feed: texts, eventTypes, fields } = useTexts()
   const [{ types, roomId }] = useFilters()
   const filter = new URLSearchParams({ ...(types && { types }), ...(roomId && { roomId }) }).toString()
   return (
-    <Page title={frame.feed}>
-      <Filters>
-        <ChoiceFilter name="types" label={texts.type} options={names} />
+    <Page title={layout.feed}>
+      <FilterBar>
+        <SelectFilter name="types" label={texts.type} options={eventTypes} />
         <TextFilter name="roomId" label={fields.roomId} />
-      </Filters>
-      <Live filter={filter} />
+      </FilterBar>
+      <LiveEvents filter={filter} />
       <Consumers />
       <Snippets filter={filter} />
     </Page>
   )
 }
 
-interface PartProps {
-  /** As in an address. */
+interface FilterProps {
+  /** The feed filter, as a query string. */
   readonly filter: string
 }
 
-/** So many events are kept on the page; older ones are in the histories. */
-const most = 500
+/** The maximum number of events kept on the page. Older events remain available in each room's history. */
+const maxShownEvents = 500
 
-/** The feed as it comes, newest first. While it is paused events are collected, not lost. */
-const Live = ({ filter }: PartProps) => {
-  const { feed: texts, types, rooms } = useTexts()
-  const [events, setEvents] = useState<readonly Event[]>([])
-  const [paused, setPaused] = useState<readonly Event[]>()
+/** Shows events as they arrive, newest first. While the view is paused, new events are buffered. */
+const LiveEvents = ({ filter }: FilterProps) => {
+  const { feed: texts, eventTypes, rooms } = useTexts()
+  const [events, setEvents] = useState<readonly FeedEvent[]>([])
+  const [paused, setPaused] = useState<readonly FeedEvent[]>()
   const isPaused = useRef(false)
-  const listen = (event: Event) => {
-    const add = (events: readonly Event[] = []) => [event, ...events].slice(0, most)
+  const handleEvent = (event: FeedEvent) => {
+    const add = (events: readonly FeedEvent[] = []) => [event, ...events].slice(0, maxShownEvents)
     if (isPaused.current) {
       setPaused(add)
     } else {
       setEvents(add)
     }
   }
-  useLiveEvents({ onEvent: listen, filter })
-  // What came before the filter was set has not passed it.
-  const shown = events.filter((event) => passes(filter, event))
+  useLiveEvents({ onEvent: handleEvent, filter })
+  // Events that arrived before the filter changed may not match it.
+  const shown = events.filter((event) => matchesFilter(filter, event))
   const toggle = () => {
     isPaused.current = !isPaused.current
     if (!isPaused.current) {
-      setEvents((events) => [...(paused ?? []), ...events].slice(0, most))
+      setEvents((events) => [...(paused ?? []), ...events].slice(0, maxShownEvents))
     }
     setPaused(isPaused.current ? [] : undefined)
   }
-  const columns: readonly Column<Event>[] = [
+  const columns: readonly Column<FeedEvent>[] = [
     { title: texts.recorded, cell: ({ recordedtime }) => <Time at={recordedtime} precise /> },
     {
       title: texts.type,
@@ -70,9 +70,9 @@ const Live = ({ filter }: PartProps) => {
         const type = event.type.replace('room-ledger.', '')
         return (
           <details>
-            <summary>{types[type as keyof typeof types] ?? type}</summary>
-            <a href={addressOf(event.dataschema.replace(/^.*(?=\/schemas\/)/, ''))}>{texts.schema}</a>
-            <Json value={event} />
+            <summary>{eventTypes[type as keyof typeof eventTypes] ?? type}</summary>
+            <a href={servicePath(event.dataschema.replace(/^.*(?=\/schemas\/)/, ''))}>{texts.schema}</a>
+            <JsonBlock value={event} />
           </details>
         )
       },
@@ -98,31 +98,31 @@ const Live = ({ filter }: PartProps) => {
   )
 }
 
-const snippetsFor = (address: string) => ({
-  curl: `curl -N -H "Authorization: Bearer $API_KEY" '${address}'`,
+const buildSnippets = (url: string) => ({
+  curl: `curl -N -H "Authorization: Bearer $API_KEY" '${url}'`,
   Node: `const headers = { Authorization: \`Bearer \${process.env.API_KEY}\` }
-const { body } = await fetch('${address}', { headers })
+const { body } = await fetch('${url}', { headers })
 for await (const text of body.pipeThrough(new TextDecoderStream())) process.stdout.write(text)`,
   Python: `import os, urllib.request
 
 headers = {"Authorization": "Bearer " + os.environ["API_KEY"]}
-request = urllib.request.Request("${address}", headers=headers)
+request = urllib.request.Request("${url}", headers=headers)
 for line in urllib.request.urlopen(request):
     print(line.decode(), end="")`,
 })
 
-/** The same events for a program, in three languages. */
-const Snippets = ({ filter }: PartProps) => {
+/** Shows how to read the same events with curl, Node, and Python. */
+const Snippets = ({ filter }: FilterProps) => {
   const texts = useTexts().feed
-  const address = wholeAddressOf(`/v1/events/stream?after=now${filter && `&${filter}`}`)
+  const url = serviceUrl(`/v1/events/stream?after=now${filter && `&${filter}`}`)
   return (
     <Section title={texts.snippets}>
       <p className="quiet">{texts.snippetsDetail}</p>
-      {Object.entries(snippetsFor(address)).map(([language, code]) => (
+      {Object.entries(buildSnippets(url)).map(([language, code]) => (
         <details key={language} open={language === 'curl'}>
           <summary>{language}</summary>
-          <Code>{code}</Code>
-          <Copy text={code} />
+          <CodeBlock>{code}</CodeBlock>
+          <CopyButton text={code} />
         </details>
       ))}
     </Section>
@@ -131,10 +131,10 @@ const Snippets = ({ filter }: PartProps) => {
 
 type Consumer = Schemas['Consumer']
 
-/** Programs that have registered a place in the feed, and how far behind each is. */
+/** Lists the registered feed consumers and the lag of each. */
 const Consumers = () => {
   const texts = useTexts().feed
-  const [changed, change] = useState<{ readonly name: string; readonly by: typeof Seek }>()
+  const [dialog, setDialog] = useState<{ readonly name: string; readonly Component: typeof SeekDialog }>()
   const consumers = api.useQuery('get', '/v1/consumers', {}, { refetchInterval: 5_000 })
   const columns: readonly Column<Consumer>[] = [
     { title: texts.name, cell: ({ name }) => name },
@@ -144,36 +144,36 @@ const Consumers = () => {
         <Badge tone={lag ? 'warn' : 'good'}>{lag ? texts.behind(lag, lagIsAtLeast) : texts.upToDate}</Badge>
       ),
     },
-    { title: texts.owner, cell: ({ createdBy }) => createdBy.id },
+    { title: texts.createdBy, cell: ({ createdBy }) => createdBy.id },
     {
-      title: texts.change,
+      title: texts.actions,
       cell: ({ name }) => (
         <span className="row">
-          <Button label={texts.seek} onClick={() => change({ name, by: Seek })} />
-          <Button kind="danger" label={texts.delete} onClick={() => change({ name, by: Delete })} />
+          <Button label={texts.seek} onClick={() => setDialog({ name, Component: SeekDialog })} />
+          <Button kind="danger" label={texts.delete} onClick={() => setDialog({ name, Component: DeleteDialog })} />
         </span>
       ),
     },
   ]
   return (
     <Section title={texts.consumers}>
-      <Loaded query={consumers}>
+      <QueryResult query={consumers}>
         {({ items }) => (
-          <Table label={texts.consumers} columns={columns} rows={items} keyOf={({ name }) => name} none={texts.noConsumers} />
+          <Table label={texts.consumers} columns={columns} rows={items} keyOf={({ name }) => name} emptyText={texts.noConsumers} />
         )}
-      </Loaded>
-      {changed && <changed.by name={changed.name} onClose={() => change(undefined)} />}
+      </QueryResult>
+      {dialog && <dialog.Component name={dialog.name} onClose={() => setDialog(undefined)} />}
     </Section>
   )
 }
 
-interface ChangeProps {
+interface ConsumerDialogProps {
   readonly name: string
   readonly onClose: () => void
 }
 
-/** For mutations of one consumer: the list is read again, and the dialog closes. */
-const useDone = (onClose: () => void) => {
+/** Returns mutation options that refetch the consumer list and close the dialog on success. */
+const useRefetchAndClose = (onClose: () => void) => {
   const queryClient = useQueryClient()
   return {
     onSuccess: () => {
@@ -183,27 +183,27 @@ const useDone = (onClose: () => void) => {
   }
 }
 
-const Seek = ({ name, onClose }: ChangeProps) => {
+const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { feed, send } = useTexts()
-  const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useDone(onClose))
+  const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose(onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
       <Form onSend={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
         <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
-        <Failure error={error} />
+        <ErrorNotice error={error} />
         <button type="submit">{send}</button>
       </Form>
     </Dialog>
   )
 }
 
-const Delete = ({ name, onClose }: ChangeProps) => {
+const DeleteDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { feed, cancel } = useTexts()
-  const { mutate, error } = api.useMutation('delete', '/v1/consumers/{name}', useDone(onClose))
+  const { mutate, error } = api.useMutation('delete', '/v1/consumers/{name}', useRefetchAndClose(onClose))
   return (
     <Dialog title={feed.delete} onClose={onClose}>
       <p>{feed.deleteDetail(name)}</p>
-      <Failure error={error} />
+      <ErrorNotice error={error} />
       <div className="row">
         <Button kind="danger" label={feed.delete} onClick={() => mutate({ params: { path: { name } } })} />
         <Button label={cancel} onClick={onClose} />

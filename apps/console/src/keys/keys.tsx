@@ -1,17 +1,17 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { sha256 } from '#audit/crypto'
-import { addressOf, api, type Problem, type Schemas } from '../api/client.js'
+import { servicePath, api, type Problem, type Schemas } from '../api/client.js'
 import type { Scope } from '../api/session.js'
-import { Check, Field, Form } from '../parts/form.js'
-import { Code, Copy, Failure, Loaded, Notice, Page, Section } from '../parts/page.js'
-import { Badge, Secret } from '../parts/small.js'
-import { Table, type Column } from '../parts/table.js'
+import { Checkbox, Field, Form } from '../components/form.js'
+import { CodeBlock, CopyButton, ErrorNotice, QueryResult, Notice, Page, Section } from '../components/page.js'
+import { Badge, SecretValue } from '../components/inline.js'
+import { Table, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
-/** Who may do what with the API. Keys stand in a file of the service: this page shows them, and writes the line for a new one. */
-export const Keys = () => {
-  const { frame, keys: texts } = useTexts()
+/** Lists the API keys and their scopes. Keys are defined in a file on the server, so this page only generates the line for a new key. */
+export const KeysPage = () => {
+  const { layout, keys: texts } = useTexts()
   const columns: readonly Column<Schemas['KnownKey']>[] = [
     { title: texts.id, cell: ({ id }) => <strong>{id}</strong> },
     {
@@ -28,95 +28,99 @@ export const Keys = () => {
     { title: texts.lastUsed, cell: ({ lastUsedAt }) => <Time at={lastUsedAt} /> },
   ]
   return (
-    <Page title={frame.keys}>
+    <Page title={layout.keys}>
       <Section title={texts.list}>
-        <Loaded query={api.useQuery('get', '/v1/keys')}>
-          {({ items }) => <Table label={texts.list} columns={columns} rows={items} keyOf={({ id }) => id} none={texts.none} />}
-        </Loaded>
+        <QueryResult query={api.useQuery('get', '/v1/keys')}>
+          {({ items }) => <Table label={texts.list} columns={columns} rows={items} keyOf={({ id }) => id} emptyText={texts.empty} />}
+        </QueryResult>
       </Section>
-      <NewKey />
-      <CheckToken />
+      <KeyGenerator />
+      <CredentialTester />
     </Page>
   )
 }
 
-/** Sends a credential as a program would. @throws Problem why it is refused; that it may not read rooms proves it valid */
-const tryToken = async (token: string): Promise<'valid' | 'limited'> => {
-  const response = await fetch(addressOf('/v1/rooms?limit=1'), { headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
+/**
+ * Tests a credential by sending it as an API client would. A 403 response means that it is valid but cannot read rooms.
+ *
+ * @throws A `Problem` that explains why the credential was rejected.
+ */
+const testCredential = async (token: string): Promise<'valid' | 'validWithoutRoomAccess'> => {
+  const response = await fetch(servicePath('/v1/rooms?limit=1'), { headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
   if (response.ok) {
     return 'valid'
   }
   if (response.status === 403) {
-    return 'limited'
+    return 'validWithoutRoomAccess'
   }
   throw (await response.json()) as Problem
 }
 
-/** For a program that gets a 401: what the service thinks of its credential. */
-const CheckToken = () => {
+/** Helps debug a 401 response by showing whether the service accepts a credential, and if not, why. */
+const CredentialTester = () => {
   const texts = useTexts().keys
-  const { mutate, data, error } = useMutation({ mutationFn: tryToken, gcTime: 0 })
+  const { mutate, data, error } = useMutation({ mutationFn: testCredential, gcTime: 0 })
   return (
-    <Section title={texts.check}>
+    <Section title={texts.testTitle}>
       <Form onSend={(read) => mutate(read('token'))} className="fields">
         <Field label={texts.token} name="token" type="password" required />
-        <button type="submit">{texts.checkIt}</button>
+        <button type="submit">{texts.test}</button>
       </Form>
       {data && <Notice title={texts[data]} />}
-      <Failure error={error} />
+      <ErrorNotice error={error} />
     </Section>
   )
 }
 
 const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin'] as const satisfies readonly Scope[]
 
-const hexOf = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+const toHex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
 
-/** @returns a secret, and its line for API_KEYS_FILE */
-const make = (form: FormData) => {
-  const secret = hexOf(crypto.getRandomValues(new Uint8Array(24)))
-  const hash = hexOf(sha256(new TextEncoder().encode(secret)))
+/** Generates a secret and the matching entry for API_KEYS_FILE. */
+const generateKey = (form: FormData) => {
+  const secret = toHex(crypto.getRandomValues(new Uint8Array(24)))
+  const hash = toHex(sha256(new TextEncoder().encode(secret)))
   const key = { id: String(form.get('id')).trim(), sha256: hash, scopes: form.getAll('scope'), mayActFor: form.has('mayActFor') }
   return { secret, entry: JSON.stringify(key) }
 }
 
-/** Makes a key here, in the browser: the service only ever learns its hash. */
-const NewKey = () => {
+/** Generates an API key in the browser, so that the service only ever sees its hash. */
+const KeyGenerator = () => {
   const texts = useTexts().keys
-  const [made, setMade] = useState<ReturnType<typeof make>>()
-  const named = (name: string, detail: string) => (
+  const [generated, setGenerated] = useState<ReturnType<typeof generateKey>>()
+  const labelWithDetail = (name: string, detail: string) => (
     <>
       {name} <span className="quiet">{detail}</span>
     </>
   )
   return (
-    <Section title={texts.make}>
-      <p className="quiet">{texts.makeDetail}</p>
-      <Form onSend={(_, form) => setMade(make(new FormData(form)))} className="stack">
+    <Section title={texts.generate}>
+      <p className="quiet">{texts.generateDetail}</p>
+      <Form onSend={(_, form) => setGenerated(generateKey(new FormData(form)))} className="stack">
         <Field label={texts.id} name="id" required placeholder="dashboard" />
         <fieldset className="card">
           <legend>{texts.scopes}</legend>
           {scopes.map((scope) => (
-            <Check
+            <Checkbox
               key={scope}
-              label={named(scope, texts.scopeDetails[scope])}
+              label={labelWithDetail(scope, texts.scopeDetails[scope])}
               name="scope"
               value={scope}
               defaultChecked={scope === 'rooms:read'}
             />
           ))}
-          <Check label={named(texts.mayActFor, texts.mayActForDetail)} name="mayActFor" />
+          <Checkbox label={labelWithDetail(texts.mayActFor, texts.mayActForDetail)} name="mayActFor" />
         </fieldset>
         <p>
-          <button type="submit">{texts.make}</button>
+          <button type="submit">{texts.generate}</button>
         </p>
       </Form>
-      {made && (
+      {generated && (
         <>
-          <Secret secret={made.secret} />
+          <SecretValue secret={generated.secret} />
           <h3>{texts.entry}</h3>
-          <Code>{made.entry}</Code>
-          <Copy text={made.entry} />
+          <CodeBlock>{generated.entry}</CodeBlock>
+          <CopyButton text={generated.entry} />
         </>
       )}
     </Section>

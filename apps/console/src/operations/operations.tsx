@@ -1,48 +1,50 @@
-import { Parameters, toneOf, TryAgain } from '../act/progress.js'
+import { OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
 import { api, type Schemas } from '../api/client.js'
-import { itemsOf, paged, useReadOn } from '../api/pages.js'
-import { ChoiceFilter, Filters, TextFilter, useFilters } from '../parts/filters.js'
-import { Loaded, Page, Section } from '../parts/page.js'
-import { Badge, RoomLink } from '../parts/small.js'
-import { Table, type Column } from '../parts/table.js'
+import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
+import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { QueryResult, Page, Section } from '../components/page.js'
+import { Badge, RoomLink } from '../components/inline.js'
+import { Table, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
-/** What was asked for, by anybody. What has no end yet stands on top. */
-export const Operations = () => {
-  const { frame, operations: texts, fields } = useTexts()
+/** Lists the operations of all users, with pending operations at the top. */
+export const OperationsPage = () => {
+  const { layout, operations: texts, fields } = useTexts()
   const [{ operationId, ...search }] = useFilters()
   const query = { ...search, limit: 100 } as object
-  const all = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, { ...paged, refetchInterval: 10_000 })
-  const readOn = useReadOn(all)
+  const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, { ...paginationOptions, refetchInterval: 10_000 })
+  const loadMore = useLoadMore(operations)
   return (
-    <Page title={frame.operations}>
-      {operationId && <Single operationId={operationId} />}
-      <Filters>
-        <ChoiceFilter name="status" label={fields.status} options={texts.statuses} />
-        <TextFilter name="roomId" label={fields.roomId} of="rooms" />
+    <Page title={layout.operations}>
+      {operationId && <SingleOperation operationId={operationId} />}
+      <FilterBar>
+        <SelectFilter name="status" label={fields.status} options={texts.statuses} />
+        <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <TextFilter name="requestedBy" label={texts.requestedBy} />
-        <TextFilter name="since" label={texts.since} type="moment" />
-      </Filters>
-      {!search['status'] && <Open />}
+        <TextFilter name="since" label={texts.requestedSince} type="time" />
+      </FilterBar>
+      {!search['status'] && <PendingOperations />}
       <Section title={texts.all}>
-        <Loaded query={all}>{(data) => <OperationsTable operations={itemsOf(data)} withRoom none={texts.none} onEnd={readOn} />}</Loaded>
+        <QueryResult query={operations}>
+          {(data) => <OperationsTable operations={flattenPages(data)} withRoom emptyText={texts.noMatch} onEnd={loadMore} />}
+        </QueryResult>
       </Section>
     </Page>
   )
 }
 
-const Single = ({ operationId }: { readonly operationId: string }) => (
-  <Loaded query={api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } })}>
+const SingleOperation = ({ operationId }: { readonly operationId: string }) => (
+  <QueryResult query={api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } })}>
     {(operation) => (
       <Section title={operationId}>
         <OperationsTable operations={[operation]} withRoom />
       </Section>
     )}
-  </Loaded>
+  </QueryResult>
 )
 
-/** Nothing is shown while nothing waits. */
-const Open = () => {
+/** Lists pending operations. Renders nothing if there are none. */
+const PendingOperations = () => {
   const texts = useTexts().operations
   const query = { status: 'requested,accepted,unresolved', limit: 100 } as const
   const { data } = api.useQuery('get', '/v1/operations', { params: { query } }, { refetchInterval: 3_000 })
@@ -50,21 +52,23 @@ const Open = () => {
     return null
   }
   return (
-    <Section title={texts.open}>
-      <p className="quiet">{texts.openDetail}</p>
+    <Section title={texts.pending}>
+      <p className="quiet">{texts.pendingDetail}</p>
       <OperationsTable operations={data.items.toReversed()} withRoom />
     </Section>
   )
 }
 
-/** What was asked for here about one room, and what came of it. */
+/** Lists one room's operations and their outcomes. */
 export const RoomOperations = ({ roomId }: { readonly roomId: string }) => {
-  const { frame, operations: texts } = useTexts()
-  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/operations', { params: { path: { roomId } } }, paged)
-  const readOn = useReadOn(query)
+  const { layout, operations: texts } = useTexts()
+  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/operations', { params: { path: { roomId } } }, paginationOptions)
+  const loadMore = useLoadMore(query)
   return (
-    <Section title={frame.operations}>
-      <Loaded query={query}>{(data) => <OperationsTable operations={itemsOf(data)} none={texts.noneOfRoom} onEnd={readOn} />}</Loaded>
+    <Section title={layout.operations}>
+      <QueryResult query={query}>
+        {(data) => <OperationsTable operations={flattenPages(data)} emptyText={texts.emptyForRoom} onEnd={loadMore} />}
+      </QueryResult>
     </Section>
   )
 }
@@ -73,22 +77,22 @@ type Operation = Schemas['Operation']
 
 interface OperationsTableProps {
   readonly operations: readonly Operation[]
-  /** On the screen of one room its id is left out. */
+  /** Whether to show the room column, which a room's own page omits. */
   readonly withRoom?: boolean
-  readonly none?: string
+  readonly emptyText?: string
   readonly onEnd?: () => void
 }
 
-/** Commands: what was asked for, by whom and why, how far it got, and the vendor's answer. */
+/** A table of operations, showing each one's parameters, requester, reason, status, and vendor response. */
 const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
-  const { operations: texts, rooms, frame, who, fields } = useTexts()
+  const { operations: texts, rooms, layout, actor, fields } = useTexts()
   const columns: readonly Column<Operation>[] = [
     {
       title: texts.operation,
       cell: (operation) => (
         <>
           <strong>{texts.kinds[operation.kind]}</strong>
-          <Parameters operation={operation} />
+          <OperationParameters operation={operation} />
         </>
       ),
     },
@@ -98,22 +102,22 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       cell: (operation) => (
         <>
           <Outcome operation={operation} />
-          <TryAgain operation={operation} />
+          <RetryButton operation={operation} />
         </>
       ),
     },
     {
-      title: texts.asked,
+      title: texts.requested,
       cell: ({ requestedBy, reason, requestedAt }) => (
         <>
-          <Time at={requestedAt} isAgo />
-          <span className="line">{who.askedBy(requestedBy.id, requestedBy.onBehalfOf)}</span>
+          <Time at={requestedAt} isRelative />
+          <span className="line">{actor.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}</span>
           {reason && <q className="line">{reason}</q>}
         </>
       ),
     },
     {
-      title: texts.answer,
+      title: texts.vendorResponse,
       cell: ({ vendor }) => {
         if (!vendor?.requestId && !vendor?.errorInfo) {
           return <span className="quiet">–</span>
@@ -129,17 +133,17 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       },
     },
   ]
-  return <Table {...table} label={frame.operations} columns={columns} rows={operations} keyOf={({ operationId }) => operationId} />
+  return <Table {...table} label={layout.operations} columns={columns} rows={operations} keyOf={({ operationId }) => operationId} />
 }
 
 const Outcome = ({ operation: { status, cause, confirmation } }: { readonly operation: Operation }) => {
   const { operations: texts, sources } = useTexts()
   return (
     <>
-      <Badge tone={toneOf[status]}>{texts.statuses[status]}</Badge>
+      <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>
       {confirmation && (
         <span className="line quiet">
-          {sources[confirmation.source]}, <Time at={confirmation.occurredAt} isAgo />
+          {sources[confirmation.source]}, <Time at={confirmation.occurredAt} isRelative />
         </span>
       )}
       {confirmation?.unverified && <span className="line quiet">{texts.unverified(confirmation.unverified)}</span>}

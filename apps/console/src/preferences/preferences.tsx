@@ -3,32 +3,36 @@ import { texts } from '../texts/texts.js'
 
 export type Language = keyof typeof texts
 
-/** `local`: the zone of the viewer's machine. */
-export type Zone = 'local' | 'utc'
+/** The time zone in which times are displayed. `local` is the time zone of the user's computer. */
+export type TimeZoneChoice = 'local' | 'utc'
 
 interface Preferences {
   readonly language: Language
-  readonly zone: Zone
+  readonly zone: TimeZoneChoice
 }
 
-const kept = (): Partial<Preferences> => {
+const readStoredPreferences = (): Partial<Preferences> => {
   try {
     return JSON.parse(localStorage.getItem('preferences') ?? '{}')
   } catch {
     return {}
   }
 }
-const preferred = (): Preferences => ({ language: navigator.language.startsWith('zh') ? 'zh' : 'en', zone: 'local', ...kept() })
+const getInitialPreferences = (): Preferences => ({
+  language: navigator.language.startsWith('zh') ? 'zh' : 'en',
+  zone: 'local',
+  ...readStoredPreferences(),
+})
 
-const Context = createContext<Preferences & { readonly change: (some: Partial<Preferences>) => void }>(undefined!)
+const Context = createContext<Preferences & { readonly change: (changes: Partial<Preferences>) => void }>(undefined!)
 
-/** Language and zone, kept by the browser. */
+/** Provides the language and time zone, and persists them in local storage. */
 export const PreferencesProvider = ({ children }: { readonly children: ReactNode }) => {
-  const [preferences, set] = useState(preferred)
+  const [preferences, setPreferences] = useState(getInitialPreferences)
   const value = useMemo(() => {
-    const change = (some: Partial<Preferences>) => {
-      localStorage.setItem('preferences', JSON.stringify({ ...preferences, ...some }))
-      set({ ...preferences, ...some })
+    const change = (changes: Partial<Preferences>) => {
+      localStorage.setItem('preferences', JSON.stringify({ ...preferences, ...changes }))
+      setPreferences({ ...preferences, ...changes })
     }
     return { ...preferences, change }
   }, [preferences])
@@ -40,38 +44,47 @@ export const PreferencesProvider = ({ children }: { readonly children: ReactNode
 
 export const usePreferences = () => use(Context)
 
-/** All words of the page, in the viewer's language. */
+/** Returns the console's texts in the user's language. */
 export const useTexts = () => texts[use(Context).language]
 
-/** The name of the zone that times are shown in, such as `Europe/Berlin`. */
+/** Returns the name of the displayed time zone, such as `Europe/Berlin`. */
 export const useZoneName = (): string => (usePreferences().zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone)
 
 const formats = new Map<string, Intl.DateTimeFormat>()
 
-/** @returns what writes times in the viewer's language and zone. It is kept: making one costs more than a row of a table */
+/**
+ * Returns a formatter for the user's language and time zone. Formatters are cached, because creating one costs more than
+ * rendering a table row.
+ */
 const useFormat = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => {
   const { language, zone } = usePreferences()
   const key = JSON.stringify([language, zone, options])
-  const format = formats.get(key) ?? new Intl.DateTimeFormat(localeOf(language), { ...options, ...(zone === 'utc' && { timeZone: 'UTC' }) })
+  const format = formats.get(key) ?? new Intl.DateTimeFormat(toLocale(language), { ...options, ...(zone === 'utc' && { timeZone: 'UTC' }) })
   formats.set(key, format)
   return format
 }
-const localeOf = (language: Language): string => (language === 'en' ? 'en-GB' : 'zh-CN')
+const toLocale = (language: Language): string => (language === 'en' ? 'en-GB' : 'zh-CN')
 
-const day = { month: 'short', day: 'numeric' } as const
-const clock = { hour: '2-digit', minute: '2-digit' } as const
+const dateOptions = { month: 'short', day: 'numeric' } as const
+const timeOptions = { hour: '2-digit', minute: '2-digit' } as const
 
-/** @returns a function that writes a time (RFC 3339) in the viewer's language and zone */
+/** Returns a function that formats an RFC 3339 timestamp in the user's language and time zone. */
 export const useTimeFormat = ({ precise = false } = {}): ((at: string) => string) => {
   const { zone } = usePreferences()
-  const format = useFormat({ year: 'numeric', ...day, ...clock, second: '2-digit', ...(precise && { fractionalSecondDigits: 3 }) })
+  const format = useFormat({
+    year: 'numeric',
+    ...dateOptions,
+    ...timeOptions,
+    second: '2-digit',
+    ...(precise && { fractionalSecondDigits: 3 }),
+  })
   return (at) => format.format(new Date(at)) + (zone === 'utc' ? ' UTC' : '')
 }
 
-/** @returns a function that writes since when something is so: the time of day alone if it was today */
-export const useSinceFormat = (): ((at: string) => string) => {
+/** Returns a function that formats a timestamp in short form: only the time of day if it is today, and with the date otherwise. */
+export const useShortTimeFormat = (): ((at: string) => string) => {
   const { zone } = usePreferences()
-  const [date, time] = [useFormat(day), useFormat({ ...clock, hourCycle: 'h23' })]
+  const [date, time] = [useFormat(dateOptions), useFormat({ ...timeOptions, hourCycle: 'h23' })]
   return (at) => {
     const [then, now] = [new Date(at), new Date()]
     const isToday = now.getTime() - then.getTime() < dayMs && date.format(then) === date.format(now)
@@ -83,32 +96,32 @@ const minuteMs = 60_000
 const hourMs = 60 * minuteMs
 const dayMs = 24 * hourMs
 
-const onTick = (changed: () => void) => {
-  const timer = setInterval(changed, 10_000)
+const subscribeToTicks = (onChange: () => void) => {
+  const timer = setInterval(onChange, 10_000)
   return () => clearInterval(timer)
 }
 const currentTick = (): number => Math.floor(Date.now() / 10_000)
 
-/** How long ago a time is, such as `3 min ago`, kept up to date; from a day on, the day and the time of day. */
-const Ago = ({ at, children }: { readonly at: string; readonly children: string }) => {
-  const { momentsAgo } = useTexts()
-  const passed = useSyncExternalStore(onTick, currentTick) * 10_000 - Date.parse(at)
-  const date = useFormat({ ...(passed > 300 * dayMs && { year: 'numeric' }), ...day, ...clock })
+/** Shows a relative time such as `3 min ago` and keeps it up to date. After a day, it shows the date and time instead. */
+const RelativeTime = ({ at, children }: { readonly at: string; readonly children: string }) => {
+  const { justNow } = useTexts()
+  const elapsedMs = useSyncExternalStore(subscribeToTicks, currentTick) * 10_000 - Date.parse(at)
+  const date = useFormat({ ...(elapsedMs > 300 * dayMs && { year: 'numeric' }), ...dateOptions, ...timeOptions })
   const { language } = usePreferences()
-  const ago = () => {
-    if (passed < minuteMs) {
-      return momentsAgo
+  const formatRelative = () => {
+    if (elapsedMs < minuteMs) {
+      return justNow
     }
-    if (passed >= dayMs) {
+    if (elapsedMs >= dayMs) {
       return date.format(new Date(at))
     }
-    const relative = new Intl.RelativeTimeFormat(localeOf(language), { style: 'short' })
-    return passed < hourMs
-      ? relative.format(-Math.floor(passed / minuteMs), 'minute')
-      : relative.format(-Math.floor(passed / hourMs), 'hour')
+    const relative = new Intl.RelativeTimeFormat(toLocale(language), { style: 'short' })
+    return elapsedMs < hourMs
+      ? relative.format(-Math.floor(elapsedMs / minuteMs), 'minute')
+      : relative.format(-Math.floor(elapsedMs / hourMs), 'hour')
   }
   return (
-    <span className="ago" data-ago={ago()}>
+    <span className="ago" data-ago={formatRelative()}>
       <span>{children}</span>
     </span>
   )
@@ -117,19 +130,19 @@ const Ago = ({ at, children }: { readonly at: string; readonly children: string 
 interface TimeProps {
   readonly at: string | null | undefined
   readonly precise?: boolean
-  /** Shows how long ago it is. Who copies it, or uses a screen reader, has the moment itself. */
-  readonly isAgo?: boolean
+  /** Whether to display a relative time. Copied text and screen readers still get the absolute time. */
+  readonly isRelative?: boolean
 }
 
-/** A moment in the viewer's zone; in UTC on hover, and for programs. */
-export const Time = ({ at, precise = false, isAgo }: TimeProps) => {
+/** Displays a timestamp in the user's time zone. The tooltip and the `datetime` attribute contain it in UTC. */
+export const Time = ({ at, precise = false, isRelative }: TimeProps) => {
   const format = useTimeFormat({ precise })
   if (!at) {
     return <span className="quiet">–</span>
   }
   return (
     <time dateTime={at} title={at}>
-      {isAgo ? <Ago at={at}>{format(at)}</Ago> : format(at)}
+      {isRelative ? <RelativeTime at={at}>{format(at)}</RelativeTime> : format(at)}
     </time>
   )
 }

@@ -1,49 +1,51 @@
 import { useState } from 'react'
 import { useQueryClient } from '@tanstack/react-query'
-import { ChangeOwner, DestroyRoom, EditRoom } from '../act/dialogs.js'
-import { api, problemOf, type Schemas } from '../api/client.js'
-import { useCan } from '../api/session.js'
-import { Button } from '../parts/page.js'
+import { ChangeOwnerDialog, DestroyRoomDialog, EditRoomDialog } from '../commands/dialogs.js'
+import { api, toProblem, type Schemas } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { Button } from '../components/page.js'
 import { useTexts } from '../preferences/preferences.js'
 
-const dialogs = { 'change-owner': ChangeOwner, 'update-room': EditRoom, 'destroy-room': DestroyRoom }
+const dialogs = { 'change-owner': ChangeOwnerDialog, 'update-room': EditRoomDialog, 'destroy-room': DestroyRoomDialog }
 const names = Object.keys(dialogs) as readonly (keyof typeof dialogs)[]
 
-interface CheckProps {
+interface ReconcileButtonProps {
   readonly roomId: string
-  /** Called with what a look at the vendor found, as a sentence. */
-  readonly onChecked: (found: string) => void
+  /** Called with a message that describes the result of the reconciliation check. */
+  readonly onChecked: (message: string) => void
 }
 
-/** What the viewer may do with a room. One that was destroyed can only be checked: the vendor may know better. */
-export const Actions = ({ room, onChecked }: Pick<CheckProps, 'onChecked'> & { readonly room: Schemas['Room'] }) => {
+/** The action buttons of a room. A destroyed room offers only the reconciliation check, in case the ledger is out of date. */
+export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onChecked'> & { readonly room: Schemas['Room'] }) => {
   const { kinds } = useTexts().operations
-  const mayCommand = useCan()('rooms:command') && room.status !== 'destroyed'
-  const [open, setOpen] = useState<keyof typeof dialogs>()
-  const Open = open && dialogs[open]
+  const canCommand = useHasScope()('rooms:command') && room.status !== 'destroyed'
+  const [openDialog, setOpenDialog] = useState<keyof typeof dialogs>()
+  const OpenDialog = openDialog && dialogs[openDialog]
   return (
     <>
-      {mayCommand &&
+      {canCommand &&
         names.map((name) => (
-          <Button key={name} kind={name === 'destroy-room' ? 'danger' : 'second'} label={kinds[name]} onClick={() => setOpen(name)} />
+          <Button key={name} kind={name === 'destroy-room' ? 'danger' : 'second'} label={kinds[name]} onClick={() => setOpenDialog(name)} />
         ))}
-      <Check roomId={room.roomId} onChecked={onChecked} />
-      {Open && <Open room={room} onClose={() => setOpen(undefined)} />}
+      <ReconcileButton roomId={room.roomId} onChecked={onChecked} />
+      {OpenDialog && <OpenDialog room={room} onClose={() => setOpenDialog(undefined)} />}
     </>
   )
 }
 
-/** Asks the vendor what is so. A room that the ledger has never heard of is known from then on. */
-export const Check = ({ roomId, onChecked }: CheckProps) => {
+/** A button that runs a reconciliation check. If the vendor has a room that the ledger does not, the ledger starts tracking it. */
+export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => {
   const { room: texts, states } = useTexts()
-  const can = useCan()
+  const hasScope = useHasScope()
   const queryClient = useQueryClient()
   const { mutate, isPending } = api.useMutation('post', '/v1/rooms/{roomId}/reconcile', {
     onSuccess: ({ reconciliation }) => {
-      onChecked(texts.checked[reconciliation.outcome])
+      onChecked(texts.reconcileOutcomes[reconciliation.outcome])
       void queryClient.invalidateQueries()
     },
-    onError: (error) => onChecked(problemOf(error).detail || states.away),
+    onError: (error) => onChecked(toProblem(error).detail || states.unreachable),
   })
-  return can('admin') && <Button label={texts.check} disabled={isPending} onClick={() => mutate({ params: { path: { roomId } } })} />
+  return (
+    hasScope('admin') && <Button label={texts.reconcile} disabled={isPending} onClick={() => mutate({ params: { path: { roomId } } })} />
+  )
 }

@@ -1,47 +1,47 @@
 import { useParams } from '@tanstack/react-router'
 import { api } from '../api/client.js'
-import { useCan } from '../api/session.js'
-import { Json, Loaded, Page, Section } from '../parts/page.js'
+import { useHasScope } from '../api/session.js'
+import { JsonBlock, QueryResult, Page, Section } from '../components/page.js'
 import { Time, useTexts } from '../preferences/preferences.js'
-import type { Entry } from './parts.js'
+import type { HistoryEntry } from './shared.js'
 
-/** A record as it was written. Who may not audit sees the entry of the history alone. */
-export const Evidence = ({ entry }: { readonly entry: Entry }) => {
+/** Shows the stored event behind a history entry. Users without the `audit:read` scope see only the entry itself. */
+export const Evidence = ({ entry }: { readonly entry: HistoryEntry }) => {
   const texts = useTexts()
-  const mayAudit = useCan()('audit:read')
+  const canAudit = useHasScope()('audit:read')
   return (
     <div className="stack">
       <h3>
-        {texts.types[entry.type as keyof typeof texts.types] ?? entry.type} <Time at={entry.recordedAt} precise />
+        {texts.eventTypes[entry.type as keyof typeof texts.eventTypes] ?? entry.type} <Time at={entry.recordedAt} precise />
       </h3>
-      {mayAudit ? <RawEvent eventId={entry.eventId} /> : <Json value={entry} />}
+      {canAudit ? <RawEvent eventId={entry.eventId} /> : <JsonBlock value={entry} />}
     </div>
   )
 }
 
-/** An event with all that is kept of it; of a callback also the body, byte for byte, and who sent it. */
+/** Shows a stored event in full. For a callback, this includes the sender and the exact body. */
 export const RawEvent = ({ eventId }: { readonly eventId: string }) => {
   const texts = useTexts().history
   const event = api.useQuery('get', '/v1/audit/events/{eventId}', { params: { path: { eventId } } }, { staleTime: Infinity })
   return (
-    <Loaded query={event}>
+    <QueryResult query={event}>
       {({ callback, ...rest }) => (
         <>
           {callback && (
             <>
               <p className="quiet">{texts.sender(callback.receivedFrom, callback.command)}</p>
-              <Json value={callback.body} />
+              <JsonBlock value={callback.body} />
             </>
           )}
-          <Json value={rest} />
+          <JsonBlock value={rest} />
         </>
       )}
-    </Loaded>
+    </QueryResult>
   )
 }
 
-/** One event with all that is kept of it, at an address of its own. */
-export const Event = () => {
+/** A page that shows one stored event in full. */
+export const EventPage = () => {
   const { eventId } = useParams({ from: '/events/$eventId' })
   return (
     <Page title={useTexts().audit.event}>

@@ -1,29 +1,29 @@
 import { useCallback, useMemo, useState } from 'react'
 import { api } from '../api/client.js'
-import { followed, itemsOf, useIsFurtherDown, useReadOn } from '../api/pages.js'
-import { useFilters } from '../parts/filters.js'
-import { Select } from '../parts/form.js'
-import { Loaded, Section } from '../parts/page.js'
-import { Badge, fieldName, isNothing, Value } from '../parts/small.js'
-import { Table, textOf, type Column } from '../parts/table.js'
+import { livePaginationOptions, flattenPages, useIsScrolledDown, useLoadMore } from '../api/pagination.js'
+import { useFilters } from '../components/filters.js'
+import { Select } from '../components/form.js'
+import { QueryResult, Section } from '../components/page.js'
+import { Badge, fieldLabel, isEmptyValue, FieldValue } from '../components/inline.js'
+import { Table, toSearchText, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
-import { Bound, isLater, useAsOf, Who, type Entry, type PartProps } from './parts.js'
+import { TimeOrRange, wasRecordedLate, useAsOf, ActorLabel, type HistoryEntry, type RoomSectionProps } from './shared.js'
 import { Evidence } from './evidence.js'
 
-/** What happened to the room, newest first, each change with what it replaced. A command stands with what came of it. */
-export const History = ({ roomId, position }: PartProps) => {
+/** Lists a room's events, newest first by default, with old and new values. Each command is grouped with its outcome. */
+export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
   const texts = useTexts().history
-  const [search, change] = useFilters()
+  const [search, setFilters] = useFilters()
   const order = search['order'] === 'asc' ? 'asc' : 'desc'
-  const isFurtherDown = useIsFurtherDown()
-  const [shown, follow] = useState(position)
-  const query = { limit: 200, order, include: 'operations', minPosition: shown, ...useAsOf() } as const
-  const history = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query } }, followed)
-  const isHeld = isFurtherDown && (history.data?.pages.length ?? 0) > 1
-  if (shown !== position && !isHeld) {
-    follow(position)
+  const isScrolledDown = useIsScrolledDown()
+  const [shownPosition, setShownPosition] = useState(position)
+  const query = { limit: 200, order, include: 'operations', minPosition: shownPosition, ...useAsOf() } as const
+  const history = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query } }, livePaginationOptions)
+  const isFrozen = isScrolledDown && (history.data?.pages.length ?? 0) > 1
+  if (shownPosition !== position && !isFrozen) {
+    setShownPosition(position)
   }
-  const readOn = useReadOn(history)
+  const loadMore = useLoadMore(history)
   return (
     <Section
       title={texts.title}
@@ -32,57 +32,59 @@ export const History = ({ roomId, position }: PartProps) => {
           aria-label={texts.order}
           value={order}
           options={{ desc: texts.newestFirst, asc: texts.oldestFirst }}
-          onChange={({ target }) => change({ ...search, order: target.value })}
+          onChange={({ target }) => setFilters({ ...search, order: target.value })}
         />
       }
     >
-      <Loaded query={history}>{(data) => <Entries entries={itemsOf<Entry>(data as never)} onEnd={readOn} />}</Loaded>
+      <QueryResult query={history}>
+        {(data) => <HistoryTable entries={flattenPages<HistoryEntry>(data as never)} onEnd={loadMore} />}
+      </QueryResult>
     </Section>
   )
 }
 
 const keyOf = ({ key }: Group): string => key
 
-const Entries = ({ entries, onEnd }: { readonly entries: readonly Entry[]; readonly onEnd: () => void }) => {
-  const { history: texts, types } = useTexts()
-  const groups = useMemo(() => groupsOf(entries), [entries])
+const HistoryTable = ({ entries, onEnd }: { readonly entries: readonly HistoryEntry[]; readonly onEnd: () => void }) => {
+  const { history: texts, eventTypes } = useTexts()
+  const groups = useMemo(() => groupByOperation(entries), [entries])
   const columns: readonly Column<Group>[] = [
-    { title: texts.when, className: 'when', cell: (group) => <When entry={tellingOf(group).main} /> },
-    { title: texts.what, cell: (group) => <What group={group} /> },
-    { title: texts.who, cell: (group) => <Who {...tellingOf(group).main} /> },
+    { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
+    { title: texts.event, cell: (group) => <EventCell group={group} /> },
+    { title: texts.actor, cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
   ]
   const wordsOf = useCallback(
-    ({ entries }: Group) => textOf([entries, entries.map(({ type }) => types[type as keyof typeof types])]),
-    [types],
+    ({ entries }: Group) => toSearchText([entries, entries.map(({ type }) => eventTypes[type as keyof typeof eventTypes])]),
+    [eventTypes],
   )
-  return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} onEnd={onEnd} rowHeight={85} wordsOf={wordsOf} />
+  return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} onEnd={onEnd} rowHeight={85} getSearchText={wordsOf} />
 }
 
-const What = ({ group }: { readonly group: Group }) => {
-  const { types, rooms, history, fields } = useTexts()
-  const { main, outcome } = tellingOf(group)
-  const changes = main.life === null ? [] : main.changes.filter(({ before, after }) => !isNothing(before) || !isNothing(after))
+const EventCell = ({ group }: { readonly group: Group }) => {
+  const { eventTypes, rooms, history, fields } = useTexts()
+  const { main, outcome } = summarizeGroup(group)
+  const changes = main.life === null ? [] : main.changes.filter(({ before, after }) => !isEmptyValue(before) || !isEmptyValue(after))
   return (
     <>
       <span className="row">
-        <strong>{types[main.type as keyof typeof types] ?? main.type}</strong>
-        {outcome && <Badge>{types[outcome.type as keyof typeof types]}</Badge>}
+        <strong>{eventTypes[main.type as keyof typeof eventTypes] ?? main.type}</strong>
+        {outcome && <Badge>{eventTypes[outcome.type as keyof typeof eventTypes]}</Badge>}
         {main.late && <Badge tone="warn">{rooms.flags.late}</Badge>}
         {main.afterDestroy && <Badge tone="warn">{history.afterDestroy}</Badge>}
       </span>
       <ul>
         {changes.map(({ field, before, after, applied }) => (
           <li key={field}>
-            <span className="quiet">{fieldName(fields, field)}:</span>{' '}
+            <span className="quiet">{fieldLabel(fields, field)}:</span>{' '}
             {before !== null && (
               <>
                 <del>
-                  <Value value={before} />
+                  <FieldValue value={before} />
                 </del>{' '}
                 <span aria-hidden="true">→</span>{' '}
               </>
             )}
-            <Value value={after} /> {!applied && <span className="quiet">{history.notApplied}</span>}
+            <FieldValue value={after} /> {!applied && <span className="quiet">{history.superseded}</span>}
           </li>
         ))}
       </ul>
@@ -91,17 +93,17 @@ const What = ({ group }: { readonly group: Group }) => {
   )
 }
 
-/** When it happened, or between which times; when it was written down, if that was noticeably later. */
-const When = ({ entry }: { readonly entry: Entry }) => {
+/** Shows when an event occurred, or the range in which it occurred. Adds the recording time if that was noticeably later. */
+const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
   const texts = useTexts().trail
   const { type, occurredAt, recordedAt, late } = entry
   if ('occurredAfter' in entry && entry.occurredAfter !== undefined && type !== 'RoomObserved') {
-    return <Bound at={null} within={{ after: entry.occurredAfter, by: occurredAt }} />
+    return <TimeOrRange at={null} within={{ after: entry.occurredAfter, by: occurredAt }} />
   }
   return (
     <>
       <Time at={occurredAt} />
-      {(late || isLater(occurredAt, recordedAt)) && (
+      {(late || wasRecordedLate(occurredAt, recordedAt)) && (
         <span className="line quiet">
           {texts.recorded} <Time at={recordedAt} />
         </span>
@@ -110,39 +112,39 @@ const When = ({ entry }: { readonly entry: Entry }) => {
   )
 }
 
-/** Read when somebody opens it: every record as it was written, the callback's body and its sender with it. */
-const Details = ({ entries }: { readonly entries: readonly Entry[] }) => {
+/** Loads the stored events, including each callback's body and sender, when the user expands the row. */
+const Details = ({ entries }: { readonly entries: readonly HistoryEntry[] }) => {
   const [isOpen, setOpen] = useState(false)
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>{useTexts().history.records(entries.length)}</summary>
+      <summary>{useTexts().history.eventCount(entries.length)}</summary>
       {isOpen && entries.map((entry) => <Evidence key={entry.eventId} entry={entry} />)}
     </details>
   )
 }
 
-/** What belongs together in a history: the entries of one operation, or one entry alone. */
+/** One row of the history: all entries of an operation, or a single entry that belongs to no operation. */
 interface Group {
   readonly key: string
-  readonly entries: readonly Entry[]
+  readonly entries: readonly HistoryEntry[]
 }
 
-const isFact = ({ type }: Entry): boolean => !type.includes('Request')
+const isFact = ({ type }: HistoryEntry): boolean => !type.includes('Request')
 
-/** Of several facts the one that says most: a callback may say less than the look at the vendor after it. */
-const tellingFact = (entries: readonly Entry[]): Entry | undefined =>
+/** Returns the fact with the most changes. A callback can carry less detail than the reconciliation check that follows it. */
+const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefined =>
   entries.filter(isFact).toSorted((a, b) => b.changes.length - a.changes.length)[0]
 
-/** @param entries in any order; a group stands where its first entry stands */
-const groupsOf = (entries: readonly Entry[]): readonly Group[] =>
+/** Groups entries by operation. The entries can be in any order, and each group takes the position of its first entry. */
+const groupByOperation = (entries: readonly HistoryEntry[]): readonly Group[] =>
   [...Map.groupBy(entries, ({ operationId, eventId }) => operationId ?? eventId)].map(([key, entries]) => ({ key, entries }))
 
-/** What a group is shown as: the fact if there is one, else the request; and what became of a request that changed nothing, so far. */
-const tellingOf = ({ entries }: Group): { readonly main: Entry; readonly outcome: Entry | undefined } => {
-  const fact = tellingFact(entries)
+/** Picks the entry that represents a group: its fact, or else its request. A group without a fact also gets its latest outcome. */
+const summarizeGroup = ({ entries }: Group): { readonly main: HistoryEntry; readonly outcome: HistoryEntry | undefined } => {
+  const fact = findMainFact(entries)
   if (fact) {
     return { main: fact, outcome: undefined }
   }
-  const outcomes = entries.filter(({ type }) => type.startsWith('Request')).toSorted((one, other) => other.revision - one.revision)
+  const outcomes = entries.filter(({ type }) => type.startsWith('Request')).toSorted((a, b) => b.revision - a.revision)
   return { main: entries.find(({ type }) => type.endsWith('Requested')) ?? entries[0]!, outcome: outcomes[0] }
 }

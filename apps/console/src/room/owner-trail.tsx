@@ -1,22 +1,22 @@
 import { useEffect, useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
-import { followed, itemsOf } from '../api/pages.js'
-import { useFilters } from '../parts/filters.js'
-import { Select } from '../parts/form.js'
-import { Button, Loaded, Section } from '../parts/page.js'
-import { AccountLink, Badge } from '../parts/small.js'
-import { Table, type Column } from '../parts/table.js'
+import { livePaginationOptions, flattenPages } from '../api/pagination.js'
+import { useFilters } from '../components/filters.js'
+import { Select } from '../components/form.js'
+import { Button, QueryResult, Section } from '../components/page.js'
+import { AccountLink, Badge } from '../components/inline.js'
+import { Table, type Column } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
-import { Bound, isLater, useAsOf, Who, type PartProps } from './parts.js'
-import { OwnerBand } from './owner-band.js'
+import { TimeOrRange, wasRecordedLate, useAsOf, ActorLabel, type RoomSectionProps } from './shared.js'
+import { OwnerTimeline } from './owner-timeline.js'
 
 type Owner = Schemas['OwnersItem']
 
-/** The owner trail of a room, read to its end: with the ends of today, for a past owner is not "still" the owner. */
-export const useOwners = ({ roomId, position }: PartProps) => {
+/** Fetches all pages of a room's owner trail. It ignores `at`, so that a past owner has an end time instead of appearing ongoing. */
+export const useOwners = ({ roomId, position }: RoomSectionProps) => {
   const { knownAt } = useAsOf()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
-  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, followed)
+  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, livePaginationOptions)
   const { hasNextPage, isFetching, fetchNextPage } = query
   useEffect(() => {
     if (hasNextPage && !isFetching) {
@@ -26,67 +26,69 @@ export const useOwners = ({ roomId, position }: PartProps) => {
   return query
 }
 
-/** @returns the owners of one life that had begun by a time; by now, if there is none */
-export const ownersIn = (data: Parameters<typeof itemsOf<Owner>>[0], life: number, at: string | undefined): readonly Owner[] =>
-  itemsOf(data).filter((owner) => owner.life === life && (at === undefined || (owner.since ?? owner.sinceWithin?.after ?? '') <= at))
+/** Returns the owners of one broadcast whose ownership had started by `at`, or all of them if `at` is undefined. */
+export const selectOwners = (data: Parameters<typeof flattenPages<Owner>>[0], life: number, at: string | undefined): readonly Owner[] =>
+  flattenPages(data).filter((owner) => owner.life === life && (at === undefined || (owner.since ?? owner.sinceWithin?.after ?? '') <= at))
 
-/** Who owned the room, from when until when, and where nobody knows. */
-export const OwnerTrail = ({ roomId, position, life: newest }: PartProps & { readonly life: number }) => {
+/** Shows who owned the room and when, including the periods in which the owner is unknown. */
+export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionProps & { readonly life: number }) => {
   const texts = useTexts().trail
-  const [search, change] = useFilters()
+  const [search, setFilters] = useFilters()
   const { at } = useAsOf()
-  const life = Number(search['life'] ?? newest)
+  const life = Number(search['life'] ?? latestLife)
   const query = useOwners({ roomId, position })
-  const lives = Object.fromEntries(Array.from({ length: newest }, (_, index) => [index + 1, texts.lifeNumber(index + 1)]))
+  const broadcastOptions = Object.fromEntries(
+    Array.from({ length: latestLife }, (_, index) => [index + 1, texts.broadcastNumber(index + 1)]),
+  )
   return (
     <Section
       title={texts.title}
       actions={
-        newest > 1 && (
+        latestLife > 1 && (
           <Select
-            aria-label={texts.life}
+            aria-label={texts.broadcast}
             value={life}
-            options={lives}
-            onChange={({ target }) => change({ ...search, life: target.value })}
+            options={broadcastOptions}
+            onChange={({ target }) => setFilters({ ...search, life: target.value })}
           />
         )
       }
     >
-      <Loaded query={query}>
+      <QueryResult query={query}>
         {(data) => {
-          const owners = ownersIn(data, life, at)
+          const owners = selectOwners(data, life, at)
           const events = new Set(owners.map(({ eventId }) => eventId))
           const gaps = data.pages[0]!.gaps.filter((gap) => gap.life === life && events.has(gap.eventId))
           return (
             <>
               {gaps.length > 0 && <p>{texts.gaps(gaps.length)}</p>}
-              <OwnerBand owners={owners} readAt={query.dataUpdatedAt} />
-              <Owners owners={owners.toReversed()} />
+              <OwnerTimeline owners={owners} fetchedAt={query.dataUpdatedAt} />
+              <OwnersTable owners={owners.toReversed()} />
             </>
           )
         }}
-      </Loaded>
+      </QueryResult>
     </Section>
   )
 }
 
-/** Rows of a trail that are shown at first: the history stands below it. */
-const newest = 20
+/** The number of rows shown initially, so that a long trail does not push the history out of reach. */
+const initialRowCount = 20
 
-/** Owners with their bounds, who made them so, and what that rests on. */
-export const Owners = ({ owners }: { readonly owners: readonly Owner[] }) => {
+/** A table of owners, with each one's start and end, who made the change, and the evidence for it. */
+export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) => {
   const { rooms, trail: texts, sources, fields } = useTexts()
-  const [isWhole, setWhole] = useState(false)
-  const isCut = owners.length > newest && !isWhole
+  const [isExpanded, setExpanded] = useState(false)
+  const isTruncated = owners.length > initialRowCount && !isExpanded
   const columns: readonly Column<Owner>[] = [
     { title: fields.owner, cell: ({ to }) => <AccountLink account={to} /> },
-    { title: texts.since, className: 'when', cell: ({ since, sinceWithin }) => <Bound at={since} within={sinceWithin} /> },
+    { title: texts.start, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
     {
-      title: texts.until,
+      title: texts.end,
       className: 'when',
-      cell: ({ until, untilWithin }) => <Bound at={until} within={untilWithin} open={texts.still} />,
+      cell: ({ until, untilWithin }) => <TimeOrRange at={until} within={untilWithin} openLabel={texts.ongoing} />,
     },
-    { title: texts.by, cell: (owner) => <Who {...owner} /> },
+    { title: texts.changedBy, cell: (owner) => <ActorLabel {...owner} /> },
     {
       title: texts.evidence,
       cell: ({ link, late, since, recordedAt, source, timeSource }) => (
@@ -96,22 +98,22 @@ export const Owners = ({ owners }: { readonly owners: readonly Owner[] }) => {
           {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
           <span>
             {sources[source]}
-            {isLater(since, recordedAt) && (
+            {wasRecordedLate(since, recordedAt) && (
               <>
                 , {texts.recorded} <Time at={recordedAt} />
               </>
             )}
-            {timeSource === 'received' && `, ${texts.ofReceipt}`}
+            {timeSource === 'received' && `, ${texts.receiptTime}`}
           </span>
         </span>
       ),
     },
   ]
-  const rows = isCut ? owners.slice(0, newest) : owners
+  const rows = isTruncated ? owners.slice(0, initialRowCount) : owners
   return (
     <>
       <Table label={texts.title} columns={columns} rows={rows} keyOf={({ eventId, to, link }) => `${eventId} ${to} ${link}`} />
-      {isCut && <Button kind="plain" label={texts.all(owners.length)} onClick={() => setWhole(true)} />}
+      {isTruncated && <Button kind="plain" label={texts.showAll(owners.length)} onClick={() => setExpanded(true)} />}
     </>
   )
 }

@@ -1,51 +1,57 @@
 import { useParams } from '@tanstack/react-router'
 import { useState } from 'react'
-import { Progress } from '../act/progress.js'
-import { api, problemOf } from '../api/client.js'
-import { useFreshRoom } from '../api/live.js'
+import { RoomProgress } from '../commands/progress.js'
+import { api, toProblem } from '../api/client.js'
+import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
-import { Failure, Loaded, Loading, Notice, Page } from '../parts/page.js'
+import { ErrorNotice, QueryResult, Loading, Notice, Page } from '../components/page.js'
 import { useTexts } from '../preferences/preferences.js'
-import { Actions, Check } from './actions.js'
-import { useAsOf } from './parts.js'
-import { History } from './history.js'
-import { LookBack } from './look-back.js'
+import { RoomActions, ReconcileButton } from './actions.js'
+import { useAsOf } from './shared.js'
+import { RoomHistory } from './history.js'
+import { PointInTimeForm } from './point-in-time.js'
 import { OwnerTrail } from './owner-trail.js'
-import { Present } from './present.js'
+import { RoomSummary } from './room-summary.js'
 
-/** Everything that is known of a room: now, or as of another moment. */
-export const Room = () => {
+/** Shows everything that the ledger knows about a room, either now or at another point in time. */
+export const RoomPage = () => {
   const { roomId } = useParams({ from: '/rooms/$roomId' })
   const texts = useTexts().room
   const asOf = useAsOf()
   const isNow = !asOf.at && !asOf.knownAt
-  const [checked, setChecked] = useState<string>()
-  useFreshRoom(roomId)
+  const [reconcileMessage, setReconcileMessage] = useState<string>()
+  useLiveRoom(roomId)
   const room = api.useQuery('get', '/v1/rooms/{roomId}', { params: { path: { roomId } } })
-  const then = api.useQuery('get', '/v1/rooms/{roomId}', { params: { path: { roomId }, query: asOf } }, { enabled: !isNow })
+  const pastRoom = api.useQuery('get', '/v1/rooms/{roomId}', { params: { path: { roomId }, query: asOf } }, { enabled: !isNow })
   const { data } = room
-  const shown = isNow ? room : then
-  const isKnown = shown.data || !shown.error
-  const isUnknown = problemOf(room.error).status === 404
+  const shown = isNow ? room : pastRoom
+  const hasState = shown.data || !shown.error
+  const isNotFound = toProblem(room.error).status === 404
 
   return (
     <Page
       title={data?.info.roomName || roomId}
-      actions={data ? <Actions room={data} onChecked={setChecked} /> : isUnknown && <Check roomId={roomId} onChecked={setChecked} />}
+      actions={
+        data ? (
+          <RoomActions room={data} onChecked={setReconcileMessage} />
+        ) : (
+          isNotFound && <ReconcileButton roomId={roomId} onChecked={setReconcileMessage} />
+        )
+      }
     >
-      <Progress roomId={roomId} pending={data?.pendingOperations ?? []}>
-        {checked && <p>{checked}</p>}
-      </Progress>
+      <RoomProgress roomId={roomId} pending={data?.pendingOperations ?? []}>
+        {reconcileMessage && <p>{reconcileMessage}</p>}
+      </RoomProgress>
       {!data && room.isPending && <Loading />}
-      {!data && isUnknown && <Notice title={texts.unknown}>{texts.unknownDetail}</Notice>}
-      {!data && !isUnknown && <Failure error={room.error} />}
+      {!data && isNotFound && <Notice title={texts.notFound}>{texts.notFoundDetail}</Notice>}
+      {!data && !isNotFound && <ErrorNotice error={room.error} />}
       {data && (
         <>
-          <Loaded query={shown}>{(room) => <Present room={room} isNow={isNow} />}</Loaded>
-          {/* Of a moment before the room's first event there is nothing to show, and one sentence says so. */}
-          {isKnown && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
-          <LookBack roomId={roomId} />
-          {isKnown && <History roomId={roomId} position={data.position} />}
+          <QueryResult query={shown}>{(room) => <RoomSummary room={room} isNow={isNow} />}</QueryResult>
+          {/* Before the room's first event, there is no trail or history, and the error above says so. */}
+          {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
+          <PointInTimeForm roomId={roomId} />
+          {hasState && <RoomHistory roomId={roomId} position={data.position} />}
         </>
       )}
       <RoomOperations roomId={roomId} />

@@ -1,93 +1,93 @@
 import { useState } from 'react'
-import { CreateRoom } from '../act/dialogs.js'
+import { CreateRoomDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
-import { itemsOf, readAll, useReadOn } from '../api/pages.js'
-import { useCan } from '../api/session.js'
-import { downloadCsv } from '../parts/download.js'
-import { Table, type Column } from '../parts/table.js'
-import { ChoiceFilter, Filters, TextFilter, useFilters } from '../parts/filters.js'
-import { Button, Loaded, Notice, Page } from '../parts/page.js'
-import { AccountLink, Badge, RoomLink } from '../parts/small.js'
+import { flattenPages, loadAllPages, useLoadMore } from '../api/pagination.js'
+import { useHasScope } from '../api/session.js'
+import { downloadCsv } from '../components/download.js'
+import { Table, type Column } from '../components/table.js'
+import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { Button, QueryResult, Notice, Page } from '../components/page.js'
+import { AccountLink, Badge, RoomLink } from '../components/inline.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 import { useRooms } from './use-rooms.js'
 
 type Room = Schemas['ListedRoom']
 
-/** All rooms that the filters leave. The filters stand in the address, so that it can be shared. */
-export const Rooms = () => {
-  const { frame, rooms: texts, operations, csv } = useTexts()
+/** Lists the rooms that match the filters. The filters are kept in the URL so that it can be shared. */
+export const RoomsPage = () => {
+  const { layout, rooms: texts, operations, downloadCsv: csvLabel } = useTexts()
   const [search] = useFilters()
   const { rooms, changed, update } = useRooms(search)
   const [isCreating, setCreating] = useState(false)
-  const mayCommand = useCan()('rooms:command')
-  const readOn = useReadOn(rooms)
+  const canCommand = useHasScope()('rooms:command')
+  const loadMore = useLoadMore(rooms)
   const isFiltered = Object.keys(search).some((name) => name !== 'sort')
   const save = async () => {
-    const all = (await readAll(rooms))?.map((room) => ({ ...room, roomName: room.info.roomName }))
+    const all = (await loadAllPages(rooms))?.map((room) => ({ ...room, roomName: room.info.roomName }))
     if (all) {
       downloadCsv('rooms.csv', ['roomId', 'roomName', 'owner', 'status', 'life', 'createdAt', 'updatedAt', 'destroyedAt'], all)
     }
   }
   return (
     <Page
-      title={frame.rooms}
-      actions={mayCommand && <Button kind="main" label={operations.kinds['create-room']} onClick={() => setCreating(true)} />}
+      title={layout.rooms}
+      actions={canCommand && <Button kind="main" label={operations.kinds['create-room']} onClick={() => setCreating(true)} />}
     >
-      {isCreating && <CreateRoom onClose={() => setCreating(false)} />}
+      {isCreating && <CreateRoomDialog onClose={() => setCreating(false)} />}
       <RoomFilters />
-      <Loaded query={rooms}>
+      <QueryResult query={rooms}>
         {(data) => {
-          const items = itemsOf(data)
+          const items = flattenPages(data)
           if (items.length === 0) {
-            return isFiltered ? <Notice title={texts.noMatch} /> : <Notice title={texts.none}>{texts.noneDetail}</Notice>
+            return isFiltered ? <Notice title={texts.noMatch} /> : <Notice title={texts.empty}>{texts.emptyDetail}</Notice>
           }
           return (
             <>
-              {data.pages[0]?.indexLag !== undefined && <Notice title={texts.behind} />}
+              {data.pages[0]?.indexLag !== undefined && <Notice title={texts.indexBehind} />}
               <p className="apart quiet">
-                <span aria-live="polite">{texts.shown(items.length, rooms.hasNextPage)}</span>
-                {changed > 0 && <Button label={texts.changed(changed)} onClick={update} />}
-                <Button kind="plain" label={csv} onClick={() => void save()} />
+                <span aria-live="polite">{texts.roomCount(items.length, rooms.hasNextPage)}</span>
+                {changed > 0 && <Button label={texts.refreshList(changed)} onClick={update} />}
+                <Button kind="plain" label={csvLabel} onClick={() => void save()} />
               </p>
               <div onPointerLeave={changed > 0 && data.pages.length === 1 ? update : undefined}>
-                <RoomsTable rooms={items} onEnd={readOn} />
+                <RoomsTable rooms={items} onEnd={loadMore} />
               </div>
             </>
           )
         }}
-      </Loaded>
+      </QueryResult>
     </Page>
   )
 }
 
-const rare = ['category', 'activityStatus', 'isPublicVisible', 'updatedSince']
+const advancedFilters = ['category', 'activityStatus', 'isPublicVisible', 'updatedSince']
 
-/** What the API can filter rooms by. */
+/** The room filters that the API supports. */
 const RoomFilters = () => {
   const { rooms: texts, fields } = useTexts()
   const [search] = useFilters()
   return (
-    <Filters>
+    <FilterBar>
       <TextFilter name="q" label={texts.search} type="search" />
-      <ChoiceFilter name="status" label={fields.status} options={texts.statuses} />
-      <TextFilter name="owner" label={fields.owner} of="accounts" />
-      <details open={rare.some((name) => search[name])}>
+      <SelectFilter name="status" label={fields.status} options={texts.statuses} />
+      <TextFilter name="owner" label={fields.owner} suggest="accounts" />
+      <details open={advancedFilters.some((name) => search[name])}>
         <summary>{texts.moreFilters}</summary>
         <div className="fields">
           <TextFilter name="category" label={texts.category} type="number" />
           <TextFilter name="activityStatus" label={fields.activityStatus} type="number" />
-          <ChoiceFilter name="isPublicVisible" label={texts.visibility} options={{ true: fields.isPublicVisible, false: texts.hidden }} />
-          <TextFilter name="updatedSince" label={texts.updatedSince} type="moment" />
+          <SelectFilter name="isPublicVisible" label={texts.visibility} options={{ true: fields.isPublicVisible, false: texts.hidden }} />
+          <TextFilter name="updatedSince" label={texts.updatedSince} type="time" />
         </div>
       </details>
-    </Filters>
+    </FilterBar>
   )
 }
 
 const keyOf = ({ roomId }: Room): string => roomId
 
 const RoomsTable = ({ rooms, onEnd }: { readonly rooms: readonly Room[]; readonly onEnd: () => void }) => {
-  const { frame, rooms: texts, fields } = useTexts()
+  const { layout, rooms: texts, fields } = useTexts()
   const columns: readonly Column<Room>[] = [
     { title: texts.room, sort: 'roomId', cell: ({ roomId, info }) => <RoomLink roomId={roomId} name={info.roomName ?? ''} /> },
     { title: fields.owner, cell: ({ owner }) => <AccountLink account={owner} /> },
@@ -105,9 +105,9 @@ const RoomsTable = ({ rooms, onEnd }: { readonly rooms: readonly Room[]; readonl
         </span>
       ),
     },
-    { title: texts.life, className: 'number', cell: ({ life }) => life },
-    { title: texts.created, className: 'recent', sort: '-createdAt', cell: ({ createdAt }) => <Time at={createdAt} isAgo /> },
-    { title: texts.updated, className: 'recent', sort: '-updatedAt', cell: ({ updatedAt }) => <Time at={updatedAt} isAgo /> },
+    { title: texts.broadcastNumber, className: 'number', cell: ({ life }) => life },
+    { title: texts.created, className: 'recent', sort: '-createdAt', cell: ({ createdAt }) => <Time at={createdAt} isRelative /> },
+    { title: texts.updated, className: 'recent', sort: '-updatedAt', cell: ({ updatedAt }) => <Time at={updatedAt} isRelative /> },
   ]
-  return <Table label={frame.rooms} columns={columns} rows={rooms} keyOf={keyOf} onEnd={onEnd} sort="-updatedAt" isSearched />
+  return <Table label={layout.rooms} columns={columns} rows={rooms} keyOf={keyOf} onEnd={onEnd} sort="-updatedAt" hasExternalSearch />
 }

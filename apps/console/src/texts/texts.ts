@@ -1,70 +1,73 @@
-// One for all: making one costs more than a row of a table.
-const { format: number } = new Intl.NumberFormat('en')
-const plural = (count: number, one: string, many: string) => `${number(count)} ${count === 1 ? one : many}`
+// Share one formatter, because creating one costs more than rendering a table row.
+const { format: formatNumber } = new Intl.NumberFormat('en')
+const pluralize = (count: number, singular: string, plural: string) => `${formatNumber(count)} ${count === 1 ? singular : plural}`
 
-const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
+const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
 
-type Answer = <Owner>(when: string, owners: readonly Owner[], isDestroyed: boolean) => readonly (string | Owner)[]
+type OwnerSentence = <Owner>(when: string, owners: readonly Owner[], isDestroyed: boolean) => readonly (string | Owner)[]
 
-/** All words of the console, each in English and in Chinese. */
-const both = {
+/** All texts of the console, each as a pair of English and Chinese. */
+const translations = {
   close: ['Close', '关闭'],
   cancel: ['Cancel', '取消'],
   copy: ['Copy', '复制'],
   copied: ['Copied', '已复制'],
   send: ['Send', '发送'],
-  yes: ['yes', '是'],
-  no: ['no', '否'],
+  yes: ['Yes', '是'],
+  no: ['No', '否'],
   more: ['More', '更多'],
-  csv: ['Download CSV', '下载 CSV'],
-  asTable: ['As a table', '以表格显示'],
+  downloadCsv: ['Download CSV', '下载 CSV'],
+  showAsTable: ['Show as table', '以表格显示'],
   any: ['Any', '不限'],
   clearFilters: ['Clear filters', '清除筛选'],
   suggestions: ['Suggestions', '建议'],
-  searchIn: (table: string) => [`Search in ${table}`, `在“${table}”中搜索`],
-  matches: (rows: number) => [`${plural(rows, 'row', 'rows')}`, `${number(rows)} 行`],
+  searchTable: (table: string) => [`Search ${table}`, `在“${table}”中搜索`],
+  rowCount: (rows: number) => [`${pluralize(rows, 'row', 'rows')}`, `${formatNumber(rows)} 行`],
   states: {
     loading: ['Loading…', '正在加载…'],
     retry: ['Try again', '重试'],
-    away: ['The service cannot be reached', '无法连接服务'],
-    awayDetail: ['Check the connection.', '请检查网络连接。'],
-    shownFrom: (at: string) => [`What is shown here is from ${at}.`, `此处显示的是 ${at} 的内容。`],
-    forbidden: ['Your key does not allow this', '您的密钥没有此权限'],
+    unreachable: ['The service is unreachable', '无法连接服务'],
+    unreachableDetail: ['Check your network connection.', '请检查网络连接。'],
+    staleData: (at: string) => [`Showing data from ${at}.`, `此处显示的是 ${at} 的内容。`],
+    forbidden: ['You do not have permission to do this', '您没有执行此操作的权限'],
     scopeMissing: (scope: string) => [
-      `It lacks the scope ${scope}. An administrator can give you a key that has it.`,
-      `缺少权限范围 ${scope}。管理员可以发给您具有该范围的密钥。`,
+      `This requires the ${scope} scope. Ask an administrator for access.`,
+      `需要 ${scope} 权限，请联系管理员开通。`,
     ],
-    broken: ['This screen cannot be shown', '无法显示此页面'],
-    reload: ['Load the page again', '重新加载'],
-    noPage: ['There is no page at this address', '此地址没有页面'],
-    start: ['Go to the first page', '前往首页'],
-    requestId: (id: string) => [`Request ${id}`, `请求 ${id}`],
+    pageError: ['This page could not be displayed', '无法显示此页面'],
+    reload: ['Reload page', '重新加载'],
+    pageNotFound: ['Page not found', '页面不存在'],
+    goHome: ['Go to the home page', '前往首页'],
+    requestId: (id: string) => [`Request ID: ${id}`, `请求 ID：${id}`],
   },
   signIn: {
-    about: ['Who owned a live room, what it looked like, and who changed it.', '直播间归谁所有、是什么样子、由谁更改过。'],
+    about: ['See who owned each live room, how it changed, and who changed it.', '查看每个直播间的房主、变更内容和操作人。'],
     apiKey: ['API key', 'API 密钥'],
     signIn: ['Sign in', '登录'],
-    withAccount: ['Sign in with your company account', '使用公司账号登录'],
+    withOidc: ['Sign in with your company account', '使用公司账号登录'],
     sandboxHint: [
-      'This is a sandbox. The program printed a sign-in link and the API key when it started.',
-      '这是沙箱：程序启动时输出了可直接登录的链接和密钥。',
+      'This is a sandbox. The sign-in link and API key were printed in the terminal at startup.',
+      '这是沙箱环境。登录链接和 API 密钥已在启动时输出到终端。',
     ],
     hint: [
-      'Ask an administrator for a key. The page does not store it: it is exchanged for a session of at most 12 hours.',
+      'Ask an administrator for an API key. The key is not stored. It is used only to start a session that lasts up to 12 hours.',
       '密钥由管理员发放。本页面不保存密钥，只用它换取最长 12 小时的会话。',
     ],
   },
-  frame: {
-    skip: ['Skip to content', '跳到正文'],
-    screens: ['Screens', '页面'],
-    find: ['Find anything', '全局查找'],
-    findDetail: ['Room, owner or id (press /)', '房间、房主或编号（按 /）'],
-    owns: (rooms: number) => [
-      rooms === 0 ? 'account' : `account, owns ${plural(rooms, 'room', 'rooms')}`,
-      rooms === 0 ? '账号' : `账号，现有 ${number(rooms)} 个房间`,
+  layout: {
+    skipToContent: ['Skip to content', '跳到正文'],
+    mainMenu: ['Main menu', '主菜单'],
+    search: ['Find anything', '全局查找'],
+    searchPlaceholder: ['Room, owner, or ID (press /)', '房间、房主或 ID（按 /）'],
+    accountSummary: (rooms: number) => [
+      rooms === 0 ? 'account' : `account, owns ${pluralize(rooms, 'room', 'rooms')}`,
+      rooms === 0 ? '账号' : `账号，现有 ${formatNumber(rooms)} 个房间`,
     ],
-    nothingFound: ['Nothing found', '没有找到'],
-    sandboxDetail: ['No real vendor is connected. The rooms are made up.', '没有连接真实的服务商，房间均为虚构。'],
+    noResults: ['No results', '没有结果'],
+    sandboxDetail: [
+      'The service is connected to a simulated vendor. All rooms are sample data.',
+      '服务连接的是模拟服务商，所有房间均为示例数据。',
+    ],
     rooms: ['Rooms', '房间'],
     broadcasts: ['Broadcasts', '直播场次'],
     operations: ['Operations', '操作'],
@@ -74,21 +77,21 @@ const both = {
     audit: ['Audit', '审计'],
     health: ['Health', '运行状况'],
     keys: ['Keys', '密钥'],
-    state: {
-      asking: ['Checking', '检查中'],
+    healthStates: {
+      checking: ['Checking', '检查中'],
       ready: ['Ready', '就绪'],
-      held: ['Needs a decision', '需要决定'],
-      unheard: ['Callbacks are missing', '缺少回调'],
-      undelivered: ['Webhooks fail', 'Webhook 故障'],
+      held: ['Action required', '需要处理'],
+      callbacksMissing: ['Callbacks are missing', '缺少回调'],
+      webhooksFailing: ['Webhooks are failing', 'Webhook 故障'],
       notReady: ['Not ready', '未就绪'],
-      away: ['Unreachable', '无法连接'],
+      unreachable: ['Unreachable', '无法连接'],
     },
-    awaySince: (at: string) => [`Unreachable since ${at}`, `自 ${at} 起无法连接`],
+    unreachableSince: (at: string) => [`Unreachable since ${at}`, `自 ${at} 起无法连接`],
   },
-  viewer: {
+  userMenu: {
     title: (id: string) => [`Signed in as ${id}`, `已登录：${id}`],
     kinds: { apiKey: ['API key', 'API 密钥'], oidc: ['Account', '账号'] },
-    until: ['Session ends', '会话到期'],
+    sessionExpires: ['Session expires', '会话到期'],
     language: ['Language', '语言'],
     zone: ['Time zone', '时区'],
     signOut: ['Sign out', '退出登录'],
@@ -102,63 +105,66 @@ const both = {
     updatedSince: ['Updated since', '更新时间不早于'],
     moreFilters: ['More filters', '更多筛选'],
     room: ['Room', '房间'],
-    life: ['Life', '第几次开播'],
+    broadcastNumber: ['Broadcast no.', '第几次开播'],
     created: ['Created', '创建时间'],
     updated: ['Updated', '更新时间'],
-    pendingCount: (count: number) => [plural(count, 'operation', 'operations'), `${number(count)} 个操作`],
+    pendingCount: (count: number) => [pluralize(count, 'operation', 'operations'), `${formatNumber(count)} 个操作`],
     flags: { gap: ['Gap', '缺失'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
     flagDetails: {
-      gap: ['A change of owner is missing from the trail.', '房主记录中缺少一次变更。'],
-      late: ['A callback arrived after a newer one.', '有回调晚于更新的回调到达。'],
-      uncertain: ['The exact time of a change is not known.', '某次变更的时间只知道大致范围。'],
-      anomaly: ['Listed under Audit, Anomalies.', '见“审计”中的“异常”。'],
+      gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
+      late: ['A callback arrived out of order.', '有回调未按顺序到达。'],
+      uncertain: ['The exact time of a change is unknown.', '某次变更的时间只知道大致范围。'],
+      anomaly: ['See Anomalies on the Audit page.', '请查看“审计”页面中的“异常”。'],
     },
-    shown: (count: number, hasMore: boolean) => [
-      `${plural(count, 'room', 'rooms')}${hasMore ? ' loaded, scroll for more' : ''}`,
-      `${number(count)} 个房间${hasMore ? '已加载，向下滚动加载更多' : ''}`,
+    roomCount: (count: number, hasMore: boolean) => [
+      `${pluralize(count, 'room', 'rooms')}${hasMore ? ' loaded, scroll for more' : ''}`,
+      `${formatNumber(count)} 个房间${hasMore ? '已加载，向下滚动加载更多' : ''}`,
     ],
-    changed: (count: number) => [`${number(count)} changed: update the list`, `${number(count)} 个有变化：更新列表`],
-    behind: ['The search index is catching up. This list may be out of date.', '搜索索引正在追赶，列表可能不是最新的。'],
-    none: ['No rooms yet', '还没有房间'],
-    noneDetail: [
-      'A room appears when the vendor reports it. The page Callbacks shows whether anything arrives.',
+    refreshList: (count: number) => [`${formatNumber(count)} changed. Refresh list`, `${formatNumber(count)} 个有变化，刷新列表`],
+    indexBehind: ['The search index is catching up. This list may be out of date.', '搜索索引正在同步，列表可能不是最新的。'],
+    empty: ['No rooms yet', '还没有房间'],
+    emptyDetail: [
+      'Rooms appear here when the vendor reports them. Check the Callbacks page to see whether callbacks are arriving.',
       '服务商上报后，房间会出现在这里。是否收到回调，请看“回调”页面。',
     ],
-    noMatch: ['No room matches these filters', '没有符合条件的房间'],
+    noMatch: ['No rooms match these filters', '没有符合条件的房间'],
   },
   broadcasts: {
     period: ['Period', '时段'],
     periods: { day: ['Day', '日'], week: ['Week', '周'], month: ['Month', '月'] },
-    lastDays: ['Last 30 days', '最近 30 天'],
+    last30Days: ['Last 30 days', '最近 30 天'],
     date: ['Date', '日期'],
-    earlier: ['Earlier', '更早'],
-    later: ['Later', '更晚'],
-    sums: ['Sums', '汇总'],
+    previous: ['Previous', '上一时段'],
+    next: ['Next', '下一时段'],
+    groupBy: ['Group by', '分组方式'],
     byOwner: ['By owner', '按房主'],
     byRoom: ['By room', '按房间'],
-    counted: [
-      'The vendor reports viewers, gifts and likes when a broadcast ends. They count on that day, for the account that owned the room longest.',
+    statisticsNote: [
+      'The vendor reports viewers, gifts, and likes when a broadcast ends. They count toward that day and toward the account that owned the room the longest.',
       '观看人数、礼物和点赞由服务商在直播结束时上报，计入结束当天，并归于拥有房间时间最长的账号。',
     ],
-    perDay: ['Time per day', '每日时长'],
+    perDay: ['Broadcast time per day', '每日直播时长'],
     day: ['Day', '日期'],
-    time: ['Time', '时长'],
+    duration: ['Duration', '时长'],
     count: ['Broadcasts', '场次'],
     total: ['Total', '合计'],
     live: ['Live', '直播中'],
-    notKnown: ['not known', '未知'],
+    unknown: ['unknown', '未知'],
     atLeast: (figure: string) => [`at least ${figure}`, `至少 ${figure}`],
-    /** A part of a broadcast counts; `whole`: how long all of it lasted. */
-    of: (whole: string) => [`of\u00A0${whole}`, `全程\u00A0${whole}`],
-    countsFor: (owner: string | null) => [`counts for ${owner ?? 'an unknown owner'}`, `计入${owner === null ? '未知房主' : ` ${owner}`}`],
-    countsLater: ['counts on the day of the end', '计入结束当天'],
-    none: ['No broadcasts in this period.', '此时段没有直播。'],
+    /** Follows the counted part of a broadcast's duration. `total` is the duration of the whole broadcast. */
+    ofTotal: (total: string) => [`of\u00A0${total}`, `全程\u00A0${total}`],
+    countsToward: (owner: string | null) => [
+      `counts toward ${owner ?? 'an unknown owner'}`,
+      `计入${owner === null ? '未知房主' : ` ${owner}`}`,
+    ],
+    countsTowardEndDay: ['counts toward the day it ended', '计入结束当天'],
+    empty: ['No broadcasts in this period.', '此时段没有直播。'],
   },
-  /** Fields by their names in the API; others are shown as they are. */
+  /** Labels keyed by API field name. A field that is not listed is displayed by its API name. */
   fields: {
-    roomId: ['Room id', '房间号'],
+    roomId: ['Room ID', '房间号'],
     reason: ['Reason', '原因'],
-    onBehalfOf: ['On behalf of', '代表谁'],
+    onBehalfOf: ['On behalf of', '所代表的用户'],
     by: ['Key or account', '密钥或账号'],
     owner: ['Owner', '房主'],
     admins: ['Admins', '管理员'],
@@ -172,21 +178,21 @@ const both = {
     category: ['Categories', '分类'],
     coverUrl: ['Cover image', '封面'],
     isPublicVisible: ['Public', '公开'],
-    isMessageDisabled: ['Messages off', '全员禁言'],
+    isMessageDisabled: ['Messages disabled', '全员禁言'],
     takeSeatMode: ['Seat mode', '上麦方式'],
     roomType: ['Type', '类型'],
-    isSeatEnabled: ['Seats', '启用麦位'],
+    isSeatEnabled: ['Seats enabled', '启用麦位'],
     maxSeatCount: ['Maximum seats', '麦位上限'],
     customInfo: ['Custom information', '自定义信息'],
     backgroundUrl: ['Background image', '背景图'],
-    isUnlimitedRoomEnabled: ['Unlimited', '不限人数'],
+    isUnlimitedRoomEnabled: ['Unlimited members', '不限人数'],
     totalViewers: ['Viewers', '观看人数'],
     totalGiftsSent: ['Gifts', '礼物数'],
     totalGiftCoins: ['Gift coins', '礼物金币'],
     totalUniqueGiftSenders: ['Gift senders', '送礼人数'],
     totalLikesReceived: ['Likes', '点赞数'],
   },
-  types: {
+  eventTypes: {
     RoomCreated: ['Room created', '房间已创建'],
     RoomUpdated: ['Room updated', '房间已更新'],
     OwnerChanged: ['Owner changed', '房主已变更'],
@@ -194,154 +200,162 @@ const both = {
     RoomMetadataSet: ['Metadata set', '元数据已设置'],
     RoomMetadataDeleted: ['Metadata deleted', '元数据已删除'],
     RoomAdminsChanged: ['Admins changed', '管理员已变更'],
-    RoomObserved: ['Checked with the vendor', '向服务商查询所得'],
+    RoomObserved: ['Checked with the vendor', '已向服务商核对'],
     RoomCreationRequested: ['Creation requested', '请求创建'],
     RoomUpdateRequested: ['Update requested', '请求更新'],
-    OwnerChangeRequested: ['Change of owner requested', '请求变更房主'],
+    OwnerChangeRequested: ['Owner change requested', '请求变更房主'],
     RoomDestructionRequested: ['Destruction requested', '请求解散'],
     RequestAccepted: ['Accepted by the vendor', '服务商已接受'],
     RequestRejected: ['Rejected', '已拒绝'],
-    RequestUnresolved: ['No clear answer', '没有明确答复'],
+    RequestUnresolved: ['Outcome unknown', '结果未知'],
   },
-  sources: { callback: ['Callback', '回调'], command: ['Command', '命令'], reconciliation: ['Check with the vendor', '向服务商查询'] },
-  who: {
-    askedBy: (id: string, behalf?: string) => [
-      behalf ? `Requested by ${behalf} through ${id}` : `Requested by ${id}`,
-      behalf ? `${behalf} 通过 ${id} 请求` : `由 ${id} 请求`,
+  sources: { callback: ['Callback', '回调'], command: ['Command', '命令'], reconciliation: ['Vendor check', '向服务商核对'] },
+  actor: {
+    requestedBy: (id: string, onBehalfOf?: string) => [
+      onBehalfOf ? `Requested by ${id} on behalf of ${onBehalfOf}` : `Requested by ${id}`,
+      onBehalfOf ? `由 ${id} 代表 ${onBehalfOf} 请求` : `由 ${id} 请求`,
     ],
-    ambiguous: ['(another request matches too)', '（也可能对应另一个请求）'],
+    ambiguous: ['(another request also matches)', '（也可能对应另一个请求）'],
     system: ['The vendor', '服务商'],
     apiClient: (id: string) => [`API client ${id}`, `API 客户端 ${id}`],
   },
-  /** Less than a minute ago. */
-  momentsAgo: ['moments ago', '刚刚'],
-  moment: {
+  /** The relative time for anything less than a minute ago. */
+  justNow: ['just now', '刚刚'],
+  timeInput: {
     invalid: [
-      'Enter a time such as 2026-03-26 17:29, or 2026-03-26T17:29:16Z.',
+      'Enter a time such as 2026-03-26 17:29 or 2026-03-26T17:29:16Z.',
       '请输入时间，例如 2026-03-26 17:29 或 2026-03-26T17:29:16Z。',
     ],
-    twice: ['Clocks were set back then: which of the two?', '当时时钟回拨，此时刻出现两次：是哪一次？'],
-    skipped: ['Clocks were set forward then: there was no such time.', '当时时钟拨快，没有这个时刻。'],
+    ambiguous: ['This time occurred twice because clocks were set back. Choose one.', '由于时钟回拨，此时间出现过两次，请选择其一。'],
+    nonexistent: ['This time does not exist because clocks were set forward.', '由于时钟拨快，此时间不存在。'],
     pick: ['Pick a time', '选择时间'],
   },
   room: {
-    unknown: ['The ledger does not know this room', '账本中没有这个房间'],
-    unknownDetail: [
-      'A room appears when the vendor reports it. If it existed before the ledger, an administrator can check with the vendor.',
+    notFound: ['Room not found in the ledger', '账本中没有这个房间'],
+    notFoundDetail: [
+      'Rooms appear when the vendor reports them. If this room is older than the ledger, an administrator can add it by checking with the vendor.',
       '服务商上报后房间才会出现。在启用账本之前就存在的房间，由管理员向服务商核对后加入。',
     ],
     destroyed: ['Destroyed', '解散时间'],
+    destroyedPrefix: ['Destroyed:', '解散时间：'],
+    becameOwnerPrefix: ['Became owner:', '成为房主的时间：'],
     cause: ['Cause', '原因'],
     details: ['Details', '详细信息'],
-    now: ['Now', '现在'],
-    before: ['At that time', '当时'],
-    certain: (at: string) => [`As the vendor last reported on ${at}.`, `以服务商 ${at} 的最近一次上报为准。`],
-    mayChange: ['An open operation may change this.', '有操作尚未完成，内容可能改变。'],
+    currentState: ['Current state', '当前状态'],
+    pastState: ['State at the selected time', '所选时间的状态'],
+    lastReported: (at: string) => [`Last reported by the vendor on ${at}.`, `服务商最近一次上报于 ${at}。`],
+    mayChange: ['A pending operation may change this room.', '有操作尚未完成，内容可能改变。'],
     uncertain: (field: string, candidates: readonly string[], after: string | null, by: string) => [
-      `${field}: ${candidates.join(' or ')}, or another value in between. What changed ${after ? `between ${after} and ${by}` : `before ${by}`} was not reported.`,
+      `${field} was ${candidates.join(' or ')}, or had another value in between. Changes ${after ? `between ${after} and ${by}` : `before ${by}`} were not reported.`,
       `${field}：${candidates.join(' 或 ')}，或其间的其他值。${after ? `${after} 与 ${by} 之间` : `${by} 之前`}的变更没有上报。`,
     ],
-    check: ['Check with the vendor', '向服务商核对'],
-    checked: {
-      adopted: ['The vendor has this room. The ledger records it from now on.', '服务商处有此房间，账本从现在起开始记录。'],
-      changed: ['The vendor had newer data. It is now recorded.', '服务商处有更新的内容，现已记录。'],
+    reconcile: ['Check with the vendor', '向服务商核对'],
+    reconcileOutcomes: {
+      adopted: ['The vendor has this room, and the ledger is now tracking it.', '服务商处有此房间，账本从现在起开始记录。'],
+      changed: ['The vendor had newer data, which has been recorded.', '服务商处有更新的内容，现已记录。'],
       unchanged: ['The ledger matches the vendor.', '服务商的内容与账本一致。'],
     },
-    lookBack: ['Look back', '回看'],
+    pointInTime: ['Point-in-time view', '按时间点查看'],
     backToNow: ['Back to now', '回到现在'],
     at: ['At', '时间点'],
     knownAt: ['Known at', '以何时所知为准'],
-    look: ['Look', '查看'],
-    inZone: (zone: string) => [`Times in ${zone}`, `时区：${zone}`],
-    slide: ['Point in time', '要查看的时间点'],
+    show: ['Show', '显示'],
+    timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
+    slider: ['Point in time', '要查看的时间点'],
     atTime: (at: string) => [`On ${at}`, `在 ${at}`],
     asKnownAt: (at: string) => [`as known on ${at}`, `按 ${at} 所知`],
-    /** `when`: as `atTime` and `asKnownAt` have put it; empty: now. Several owners: one of them. A destroyed room has none any more. */
-    answer: [
+    /**
+     * Builds the sentence that names the owner. `when` combines `atTime` and `asKnownAt`, and is empty for the current state.
+     * If the owner is unknown, `owners` lists the candidates. For a destroyed room, the sentence names the last
+     * owner.
+     */
+    ownerSentence: [
       (when, owners, isDestroyed) => {
-        const ended = when ? `${capital(when)}, the room was already destroyed` : 'The room is destroyed'
-        const begin = isDestroyed ? `${ended}. Its last owner was` : when ? `${capital(when)}, the owner was` : 'The owner is'
+        const destroyed = when ? `${capitalize(when)}, the room had already been destroyed` : 'The room has been destroyed'
+        const active = when ? `${capitalize(when)}, the owner was` : 'The owner is'
+        const opening = isDestroyed ? `${destroyed}. Its last owner was` : active
         if (owners.length === 0) {
-          return [`${begin} not known.`]
+          return [`${opening} unknown.`]
         }
         if (owners.length === 1) {
-          return [`${begin} `, owners[0]!, '.']
+          return [`${opening} `, owners[0]!, '.']
         }
-        const named = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' or ', owner]))
-        return [`${begin} not known: `, ...named, ', or somebody in between whom nobody reported.']
+        const candidates = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' or ', owner]))
+        return [`${opening} unknown. It may have been `, ...candidates, ', or an unreported owner in between.']
       },
       (when, owners, isDestroyed) => {
-        const begin = isDestroyed ? `${when && `${when}，`}房间已解散，最后的房主` : when ? `${when}，房主` : '房主'
+        const prefix = when && `${when}，`
+        const opening = isDestroyed ? `${prefix}房间已解散，最后的房主` : `${prefix}房主`
         if (owners.length === 0) {
-          return [`${begin}未知。`]
+          return [`${opening}未知。`]
         }
         if (owners.length === 1) {
-          return [`${begin}是 `, owners[0]!, '。']
+          return [`${opening}是 `, owners[0]!, '。']
         }
-        const named = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' 或 ', owner]))
-        return [`${begin}未知：`, ...named, '，或其间无人上报的其他人。']
+        const candidates = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' 或 ', owner]))
+        return [`${opening}未知：可能是 `, ...candidates, '，也可能是其间未上报的其他人。']
       },
-    ] as readonly Answer[],
+    ] as readonly OwnerSentence[],
   },
   trail: {
     title: ['Owner trail', '房主记录'],
-    life: ['Life of the room', '第几次开播'],
-    lifeNumber: (life: number) => [`Life ${life}`, `第 ${life} 次开播`],
-    band: ['Owners over time', '各时段的房主'],
-    unknown: (owners: readonly string[]) => [`Not known: ${owners.join(', ')} or somebody else`, `未知：${owners.join('、')} 或其他人`],
-    several: (count: number) => [`${number(count)} owners`, `${number(count)} 位房主`],
-    all: (count: number) => [`Show all ${number(count)}`, `显示全部 ${number(count)} 条`],
+    broadcast: ['Broadcast', '第几次开播'],
+    broadcastNumber: (life: number) => [`Broadcast ${life}`, `第 ${life} 次开播`],
+    timeline: ['Owners over time', '各时段的房主'],
+    unknownOwner: (owners: readonly string[]) => [`Unknown: ${owners.join(', ')}, or someone else`, `未知：${owners.join('、')} 或其他人`],
+    ownerCount: (count: number) => [`${formatNumber(count)} owners`, `${formatNumber(count)} 位房主`],
+    showAll: (count: number) => [`Show all ${formatNumber(count)}`, `显示全部 ${formatNumber(count)} 条`],
     gaps: (count: number) => [
-      `${plural(count, 'gap', 'gaps')}: one or more changes of owner were never reported ${count === 1 ? 'there' : 'at each'}.`,
-      `${number(count)} 处缺口：每处至少有一次房主变更从未上报。`,
+      `The trail has ${pluralize(count, 'gap', 'gaps')} where at least one owner change was never reported.`,
+      `${formatNumber(count)} 处缺口：每处至少有一次房主变更从未上报。`,
     ],
-    since: ['Since', '开始'],
-    until: ['Until', '结束'],
-    still: ['Still', '至今'],
-    notSeen: ['Not seen', '未见'],
-    within: (after: string | null, by: string) => [
+    start: ['Start', '开始'],
+    end: ['End', '结束'],
+    ongoing: ['Ongoing', '至今'],
+    unknownTime: ['Unknown', '未知'],
+    timeRange: (after: string | null, by: string) => [
       after ? `between ${after} and ${by}` : `no later than ${by}`,
       after ? `${after} 与 ${by} 之间` : `不晚于 ${by}`,
     ],
-    by: ['By', '由谁'],
+    changedBy: ['Changed by', '操作人'],
     evidence: ['Evidence', '依据'],
     inferred: ['Inferred', '推断'],
     recorded: ['recorded', '记录于'],
-    ofReceipt: ['time of receipt', '以收到时间为准'],
+    receiptTime: ['timestamp is the time of receipt', '以收到时间为准'],
   },
   history: {
     title: ['History', '历史'],
-    order: ['Order of the history', '历史的顺序'],
+    order: ['Sort order', '排序方式'],
     newestFirst: ['Newest first', '最新在前'],
     oldestFirst: ['Oldest first', '最早在前'],
-    when: ['When', '时间'],
-    what: ['What', '内容'],
-    who: ['Who', '由谁'],
-    afterDestroy: ['After the end', '解散之后'],
-    notApplied: ['(a newer value was already known)', '（当时已知更新的值）'],
-    records: (count: number) => [plural(count, 'record', 'records'), `${number(count)} 条记录`],
+    time: ['Time', '时间'],
+    event: ['Event', '事件'],
+    actor: ['Actor', '操作人'],
+    afterDestroy: ['After destruction', '解散之后'],
+    superseded: ['(superseded by a newer value)', '（已被更新的值取代）'],
+    eventCount: (count: number) => [pluralize(count, 'event', 'events'), `${formatNumber(count)} 个事件`],
     sender: (from: string, command: string) => [`${command}, sent by ${from}`, `${command}，来自 ${from}`],
   },
-  act: {
-    unchanged: ['The form has no changes', '表单没有改动'],
-    conflict: ['The room has changed in the meantime', '房间在此期间发生了变化'],
+  commands: {
+    unchanged: ['There are no changes to save', '没有需要保存的改动'],
+    conflict: ['The room changed while you were editing', '房间在您编辑期间发生了变化'],
     conflictDetail: (owner: string, name: string) => [
-      `Its owner is ${owner} now, its name “${name}”. Nothing was sent.`,
-      `现在的房主是 ${owner}，名称是“${name}”。尚未发送任何请求。`,
+      `Its owner is now ${owner}, and its name is “${name}”. Your change was not applied.`,
+      `现在的房主是 ${owner}，名称是“${name}”。您的更改尚未执行。`,
     ],
-    seen: ['Continue with the room as it is now', '按现在的房间继续'],
-    curl: ['Show as curl', '显示 curl 命令'],
-    neverOwned: (account: string) => [`${account} has never owned a room here.`, `${account} 在此从未拥有过房间。`],
-    giveBack: (owner: string) => [`Give back to ${owner}`, `交还给 ${owner}`],
-    ownerNow: (owner: string) => [`The owner is ${owner} now.`, `现在的房主是 ${owner}。`],
-    destroyDetail: ['Everyone is removed from the room. This cannot be undone.', '房间内所有人都会被请出，且无法恢复。'],
-    typeId: (id: string) => [`Type ${id} to confirm`, `输入 ${id} 以确认`],
-    owner: ['Owner (default: the admin account)', '房主（不填则为管理账号）'],
+    acknowledgeConflict: ['Continue anyway', '仍然继续'],
+    showCurl: ['Show as curl', '显示 curl 命令'],
+    neverOwned: (account: string) => [`${account} has never owned a room in this ledger.`, `${account} 在本账本中从未拥有过房间。`],
+    transferBack: (owner: string) => [`Transfer back to ${owner}`, `交还给 ${owner}`],
+    currentOwner: (owner: string) => [`The current owner is ${owner}.`, `现在的房主是 ${owner}。`],
+    destroyDetail: ['Everyone will be removed from the room. This cannot be undone.', '房间内所有人都会被请出，且无法恢复。'],
+    typeToConfirm: (id: string) => [`Type ${id} to confirm`, `输入 ${id} 以确认`],
+    initialOwner: ['Owner (default: the admin account)', '房主（不填则为管理账号）'],
   },
   operations: {
     operation: ['Operation', '操作'],
-    asked: ['Requested', '请求'],
-    answer: ['Answer from the vendor', '服务商的答复'],
+    requested: ['Requested', '请求'],
+    vendorResponse: ['Vendor response', '服务商响应'],
     kinds: {
       'create-room': ['Create room', '创建房间'],
       'update-room': ['Edit room', '编辑房间'],
@@ -356,47 +370,47 @@ const both = {
       unresolved: ['unresolved', '未决'],
     },
     statusDetails: {
-      requested: ['Recorded. The vendor has not answered yet.', '已记录，服务商尚未答复。'],
-      accepted: ['The vendor said OK. The room changes when the callback arrives.', '服务商已答复 OK；收到其回调后房间才会改变。'],
-      confirmed: ['The vendor has reported the change.', '服务商已上报该变更。'],
+      requested: ['The request is recorded. Waiting for the vendor to respond.', '请求已记录，正在等待服务商响应。'],
+      accepted: ['The vendor returned OK. The room will update when the callback arrives.', '服务商已返回 OK，收到回调后房间才会更新。'],
+      confirmed: ['The vendor reported the change.', '服务商已上报该变更。'],
       rejected: ['Nothing was changed.', '没有任何改变。'],
-      unresolved: ['The vendor gave no clear answer. The service is checking.', '服务商没有明确答复，服务正在查明。'],
+      unresolved: ['The outcome is unknown. The service is checking with the vendor.', '结果未知，服务正在向服务商核对。'],
     },
-    /** Why there is no success, where the vendor's answer does not say it; others are shown as they are. */
+    /** Messages for failures that the vendor's response does not explain. A cause that is not listed is displayed by its API name. */
     causes: {
-      'accepted-but-not-done': ['The vendor said OK and did not do it.', '服务商答复了 OK，但没有执行。'],
-      'not-as-requested': ['The vendor gave no clear answer and did not do it.', '服务商没有明确答复，也没有执行。'],
-      timeout: ['The vendor did not answer in time.', '服务商没有及时答复。'],
+      'accepted-but-not-done': ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],
+      'not-as-requested': ['The vendor gave no clear response and did not apply the change.', '服务商没有明确响应，也没有执行变更。'],
+      timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
     } as Readonly<Record<string, readonly string[]>>,
     unverified: (fields: readonly string[]) => [`Not verified: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],
-    noneOfRoom: ['No operations yet.', '此处没有提出过请求。'],
+    emptyForRoom: ['No operations yet.', '还没有操作。'],
     requestedBy: ['Requested by', '请求者'],
-    since: ['Requested since', '请求时间不早于'],
-    open: ['Open', '未完成'],
-    openDetail: [
-      'The vendor has not confirmed these yet. The service keeps checking until each one is settled.',
+    requestedSince: ['Requested since', '请求时间不早于'],
+    pending: ['Pending', '未完成'],
+    pendingDetail: [
+      'The vendor has not confirmed these operations yet. The service keeps checking until each one is resolved.',
       '服务商尚未确认这些操作。服务会持续查询，直到每个操作都有结果。',
     ],
     all: ['All operations', '全部操作'],
-    none: ['No operation matches', '没有符合条件的操作'],
+    noMatch: ['No operations match these filters', '没有符合条件的操作'],
   },
   callbacks: {
-    waiting: ['Waiting for a callback', '等待回调'],
+    waiting: ['Waiting for the first callback', '正在等待第一个回调'],
     waitingDetail: [
-      'None has arrived yet. The first one appears here. The vendor needs this address:',
-      '还没有收到回调。一旦到达会立即显示在这里。服务商需要这个地址：',
+      'Callbacks appear here as they arrive. Configure this callback URL at the vendor:',
+      '回调到达后会显示在这里。请在服务商处配置此回调 URL：',
     ],
     missingDetail: [
-      'Check the address, the commands and the token at the vendor. Last found:',
-      '请检查服务商处的地址、命令和令牌。最近一次发现：',
+      'Check the callback URL, the enabled callbacks, and the token at the vendor. Last detected:',
+      '请检查服务商处的回调 URL、已开启的回调和令牌。最近一次发现：',
     ],
-    address: ['Address for the vendor', '提供给服务商的地址'],
-    last: ['Last received', '最近收到'],
-    recent: (count: number) => [`The last ${number(count)} received`, `最近收到的 ${number(count)} 个`],
+    callbackUrl: ['Callback URL', '回调 URL'],
+    lastReceived: ['Last received', '最近收到'],
+    recent: (count: number) => [`Recent callbacks (${formatNumber(count)})`, `最近的回调（${formatNumber(count)} 个）`],
     lastHour: ['Last hour', '最近一小时'],
-    counted: (few: number, all: number) => [
-      `${number(few)} in the last 5 minutes, ${number(all)} in the last hour.`,
-      `最近 5 分钟 ${number(few)} 个，最近一小时 ${number(all)} 个。`,
+    recentCounts: (lastFiveMinutes: number, lastHour: number) => [
+      `${formatNumber(lastFiveMinutes)} in the last 5 minutes, ${formatNumber(lastHour)} in the last hour.`,
+      `最近 5 分钟 ${formatNumber(lastFiveMinutes)} 个，最近一小时 ${formatNumber(lastHour)} 个。`,
     ],
     minute: ['Minute', '分钟'],
     count: ['Callbacks', '回调数'],
@@ -405,352 +419,378 @@ const both = {
     delay: ['Delay', '延迟'],
     maxDelay: ['Longest delay', '最长延迟'],
     seconds: (seconds: number) => [`${seconds.toFixed(1)} s`, `${seconds.toFixed(1)} 秒`],
-    slow: (seconds: number) => [`Marked: more than ${seconds} s after the change`, `已标出：变化发生 ${seconds} 秒之后才到达`],
+    slowLegend: (seconds: number) => [
+      `Highlighted minutes had a callback that arrived more than ${seconds} s after the change.`,
+      `高亮的分钟内，有回调在变更发生 ${seconds} 秒之后才到达。`,
+    ],
     resultNames: {
       recorded: ['Recorded', '已记录'],
-      duplicate: ['Duplicates', '重复'],
-      ignored: ['No room facts', '与房间无关'],
-      kept: ['Kept', '已保留'],
+      duplicate: ['Duplicate', '重复'],
+      ignored: ['Ignored', '已忽略'],
+      kept: ['Stored', '已存储'],
       quarantined: ['Quarantined', '已隔离'],
-      refused: ['Refused', '已拒绝'],
+      refused: ['Rejected', '已拒绝'],
       failed: ['Failed', '失败'],
     },
-    never: ['Never received', '从未收到'],
-    neverDetail: ['To record these, enable them at the vendor.', '如需记录，请在服务商处开启。'],
-    refusals: ['Refused', '被拒绝的回调'],
-    noRefusals: ['Nothing was refused.', '没有被拒绝的回调。'],
+    neverReceived: ['Never received', '从未收到'],
+    neverReceivedDetail: [
+      'These callbacks have not arrived yet. If you expected them, check that they are enabled at the vendor.',
+      '这些回调尚未收到过。如果本应收到，请检查是否已在服务商处开启。',
+    ],
+    rejections: ['Rejected callbacks', '被拒绝的回调'],
+    noRejections: ['No callbacks have been rejected.', '没有被拒绝的回调。'],
     sender: ['Sender', '发送方'],
     quarantine: ['Quarantine', '隔离区'],
     quarantineDetail: [
-      'Callbacks that the ledger did not recognise. They are kept, and can be replayed with a later version.',
-      '账本无法读取的回调。它们被完整保留，能够读取后可以重放。',
+      'The ledger did not recognize these callbacks. They are stored so that you can replay them after an upgrade.',
+      '账本无法识别这些回调。它们已被保存，升级后可以重放。',
     ],
-    noQuarantine: ['Nothing is in quarantine.', '隔离区为空。'],
-    why: ['Why', '原因'],
+    noQuarantine: ['No callbacks are in quarantine.', '隔离区为空。'],
+    quarantineReason: ['Reason', '原因'],
     body: ['Body', '正文'],
     replay: ['Replay', '重放'],
-    replayed: {
-      recorded: ['Recorded now', '现已记录'],
-      duplicate: ['Already known', '此前已知'],
-      ignored: ['No room fact', '与房间无关'],
-      kept: ['Kept', '已保留'],
+    replayResults: {
+      recorded: ['Recorded', '已记录'],
+      duplicate: ['Duplicate', '重复'],
+      ignored: ['Ignored', '已忽略'],
+      kept: ['Stored', '已存储'],
     },
   },
   webhooks: {
-    none: ['No webhooks yet.', '还没有向任何地址发送事件。'],
-    make: ['New webhook', '新建 Webhook'],
+    empty: ['No webhooks yet.', '还没有 Webhook。'],
+    newWebhook: ['New webhook', '新建 Webhook'],
     create: ['Create webhook', '创建 Webhook'],
-    made: ['Webhook', 'Webhook'],
-    thereAlready: ['This webhook already exists, with the same settings.', '已经存在，设置相同。'],
-    url: ['Address', '地址'],
+    createdTitle: ['Webhook', 'Webhook'],
+    alreadyExists: ['This webhook already exists with the same settings.', '此 Webhook 已存在，且设置相同。'],
+    url: ['Endpoint URL', '接收端 URL'],
     from: ['Start from', '从何处开始'],
-    batch: ['Events in one delivery, 1 to 500', '每次发送的事件数，1 到 500'],
+    batch: ['Events per delivery (1 to 500)', '每次投递的事件数（1 到 500）'],
     types: ['Event types (default: all)', '事件类型（不选则为全部）'],
     state: ['State', '状态'],
     states: { active: ['Active', '运行中'], paused: ['Paused', '已暂停'], failed: ['Failed', '已失败'] },
+    failing: ['Failing', '投递失败'],
+    failingSince: ['Failing since', '开始失败的时间'],
     nextAttempt: ['Next attempt', '下次尝试'],
-    lastAnswer: ['Last answer', '最近的答复'],
-    lastAnswers: ['Last answers', '最近的答复'],
-    waitingRooms: ['Rooms that wait', '等待中的房间'],
-    waitingRoomsDetail: [
-      'Their next event is not taken, so later ones wait too. Other rooms are not affected.',
-      '这些房间的下一个事件未被接收，后面的事件也要等待。其他房间照常发送。',
+    lastResponse: ['Last response', '最近的响应'],
+    recentResponses: ['Recent responses', '最近的响应'],
+    blockedRooms: ['Blocked rooms', '受阻的房间'],
+    blockedRoomsDetail: [
+      'The next event for each of these rooms could not be delivered, so its later events are waiting. Other rooms are not affected.',
+      '这些房间的下一个事件投递失败，后续事件因此受阻。其他房间不受影响。',
     ],
-    waits: (roomId: string) => [`${roomId} waits`, `${roomId} 正在等待`],
-    skip: ['Skip the event', '跳过该事件'],
+    roomBlocked: (roomId: string) => [`Deliveries for ${roomId} are blocked`, `${roomId} 的投递受阻`],
+    skip: ['Skip event', '跳过该事件'],
     manage: ['Manage', '管理'],
-    test: ['Send a test', '发送测试'],
-    taken: ['Taken', '已接收'],
-    notTaken: ['Not taken', '未接收'],
-    newSecret: ['New secret', '新密钥'],
+    sendTest: ['Send test event', '发送测试事件'],
+    delivered: ['Delivered', '已送达'],
+    deliveryFailed: ['Delivery failed', '投递失败'],
+    rotateSecret: ['Rotate secret', '轮换密钥'],
     secretDetail: [
-      'The receiver checks signatures with it. The previous secret stays valid for 24 hours.',
-      '接收方用它检查签名。之前的密钥在 24 小时内仍然有效。',
+      'Use this secret to verify signatures at your endpoint. When you rotate a secret, the previous one stays valid for 24 hours.',
+      '请在接收端用此密钥验证签名。轮换密钥后，旧密钥在 24 小时内仍然有效。',
     ],
     bodyDetail: [
-      "The body is application/cloudevents+json. Express reads it with express.raw({ type: '*/*' }), and not with express.json().",
+      "The content type is application/cloudevents+json. In Express, read the body with express.raw({ type: '*/*' }) instead of express.json().",
       "请求体的类型是 application/cloudevents+json。Express 须用 express.raw({ type: '*/*' }) 读取，express.json() 读不到。",
     ],
-    deleteDetail: ['No more events are sent to it, not even those that wait.', '不再向该地址发送事件，等待中的事件也不会发送。'],
-    deleteIt: (name: string) => [`Delete ${name}`, `删除 ${name}`],
+    deleteDetail: [
+      'The endpoint will receive no more events, including those that are still pending.',
+      '不再向该接收端发送事件，等待中的事件也不会发送。',
+    ],
+    confirmDelete: (name: string) => [`Delete ${name}`, `删除 ${name}`],
   },
   feed: {
     live: ['Live', '实时'],
     pause: ['Pause', '暂停'],
     resume: ['Resume', '继续'],
-    paused: (count: number) => [`Paused, ${plural(count, 'event', 'events')} waiting`, `已暂停，${number(count)} 个事件等待显示`],
+    paused: (count: number) => [`Paused, ${pluralize(count, 'event', 'events')} waiting`, `已暂停，${formatNumber(count)} 个事件等待显示`],
     waiting: ['Waiting for the next event', '等待下一个事件'],
     recorded: ['Recorded', '记录时间'],
     type: ['Type', '类型'],
     schema: ['Schema', '数据格式'],
     consumers: ['Consumers', '消费者'],
-    noConsumers: ['No consumers yet.', '还没有程序在事件流中登记位置。'],
+    noConsumers: ['No consumers yet.', '还没有消费者。'],
     name: ['Name', '名称'],
-    owner: ['Belongs to', '属于'],
-    lag: ['Behind', '进度'],
+    createdBy: ['Created by', '创建者'],
+    lag: ['Lag', '积压'],
     behind: (count: number, atLeast: boolean) => [
-      `${atLeast ? 'at least ' : ''}${plural(count, 'event', 'events')}`,
-      `落后${atLeast ? '至少' : ''} ${number(count)} 个事件`,
+      `${atLeast ? 'at least ' : ''}${pluralize(count, 'event', 'events')}`,
+      `落后${atLeast ? '至少' : ''} ${formatNumber(count)} 个事件`,
     ],
     upToDate: ['Up to date', '已是最新'],
-    change: ['Change', '更改'],
-    seek: ['Move', '移动'],
+    actions: ['Actions', '操作'],
+    seek: ['Set position', '设置位置'],
     seekTo: ['Continue from', '从何处继续'],
     seekDetail: ['start, now, a cursor, or a time', 'start、now、游标或时间'],
     delete: ['Delete', '删除'],
     deleteDetail: (name: string) => [
-      `Delete ${name}? A program that uses it gets an error, and must register again.`,
+      `Delete ${name}? Any program that uses this consumer will get an error and must register again.`,
       `删除 ${name}？使用它的程序会收到错误，需要重新登记。`,
     ],
     snippets: ['Read the feed from a program', '用程序读取'],
-    snippetsDetail: ['Uses the filter above, and the key in the variable API_KEY.', '使用此处设置的筛选条件。密钥放在变量 API_KEY 中。'],
+    snippetsDetail: [
+      'These examples use the filters above and read the API key from the API_KEY environment variable.',
+      '这些示例使用上方的筛选条件，并从环境变量 API_KEY 读取 API 密钥。',
+    ],
   },
   audit: {
-    record: ['The record', '账本'],
-    takeAway: ['To take away', '可带走'],
+    integrity: ['Ledger integrity', '账本完整性'],
+    download: ['Download', '下载'],
     key: ['Public key', '公钥'],
     checkpoint: ['Checkpoint', '检查点'],
     verifier: ['Offline verifier', '离线验证程序'],
     noCheckpoint: [
-      'No checkpoint has been signed yet. The first comes within a minute of the first event.',
+      'No checkpoint has been signed yet. The first one is signed within a minute of the first event.',
       '还没有签名的检查点。第一个事件之后一分钟内会有第一个检查点。',
     ],
-    signed: (size: number, at: string) => [`${plural(size, 'event', 'events')}, signed on ${at}`, `${number(size)} 个事件，签名于 ${at}`],
-    consistent: (signed: string, kept: string) => [
-      `${signed}, consistent with your checkpoint of ${kept}.`,
-      `${signed}，与您 ${kept} 的检查点一致。`,
+    latestCheckpoint: (size: number, at: string) => [
+      `The latest checkpoint covers ${pluralize(size, 'event', 'events')} and was signed on ${at}`,
+      `最新检查点包含 ${formatNumber(size)} 个事件，签名于 ${at}`,
     ],
-    first: (signed: string) => [
-      `${signed}. This browser keeps the checkpoint, and compares the next one with it.`,
-      `${signed}。浏览器已保存该检查点，下次会与新的检查点比对。`,
+    consistent: (summary: string, savedAt: string) => [
+      `${summary}. It is consistent with the checkpoint from ${savedAt} that this browser saved.`,
+      `${summary}，与本浏览器保存的 ${savedAt} 的检查点一致。`,
     ],
-    altered: ['The record was altered since your last visit', '自您上次访问以来，账本被改动过'],
-    unsigned: ['The last checkpoint is not signed by the key that this browser trusts', '最近的检查点不是由本浏览器信任的密钥签名的'],
+    firstVisit: (summary: string) => [
+      `${summary}. This browser has saved it and will compare it with the next one.`,
+      `${summary}。浏览器已保存该检查点，下次会与新的检查点比对。`,
+    ],
+    altered: ['The ledger has been altered since your last visit', '自您上次访问以来，账本被改动过'],
+    unsigned: ['The latest checkpoint is not signed by the key that this browser trusts', '最近的检查点不是由本浏览器信任的密钥签名的'],
     alteredDetail: [
-      'The record does not continue the checkpoint that this browser kept. A backup may have been restored, or the record was changed. Keep this page open, and compare it with a checkpoint that someone else holds.',
-      '本浏览器保存的内容与服务现在显示的内容不能衔接。可能恢复过备份，也可能有人改动了过去。请不要关闭此页面，并与他人持有的检查点比对。',
+      'The ledger is not consistent with the checkpoint that this browser saved. Either a backup was restored or the ledger was modified. Keep this page open, and compare it with a checkpoint that someone else has saved.',
+      '账本与本浏览器保存的检查点不一致。可能恢复过备份，也可能账本被改动过。请不要关闭此页面，并与他人保存的检查点比对。',
     ],
-    whoOwned: ['Who owned it?', '当时房主是谁？'],
+    ownerLookup: ['Find a room’s owner', '查询房主'],
     dateAndTime: ['Date and time', '日期和时间'],
     find: ['Find', '查询'],
-    inZone: (zone: string) => [`in ${zone}`, `时区：${zone}`],
-    wholeRoom: ['Everything about this room', '该房间的全部内容'],
-    print: ['Printable report', '可打印的报告'],
-    proof: ['Export with proof', '带证明的导出'],
-    otherKey: ['Public key (default: that of this ledger)', '公钥（不填则为本账本的公钥）'],
+    timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
+    viewRoom: ['View room details', '查看房间详情'],
+    printableReport: ['Printable report', '可打印的报告'],
+    exportWithProof: ['Export with proof', '带证明的导出'],
+    publicKey: ['Public key (default: this ledger’s key)', '公钥（不填则为本账本的公钥）'],
     event: ['Event', '事件'],
     eventNumber: (count: number) => [`Event ${count}`, `事件 ${count}`],
     anomalies: ['Anomalies', '异常'],
-    noAnomalies: ['Nothing in the record waits for an explanation.', '账本中没有需要解释的内容。'],
-    noMatch: ['No anomaly matches these filters.', '没有符合筛选条件的异常。'],
+    noAnomalies: ['No anomalies need review.', '没有需要审核的异常。'],
+    noMatch: ['No anomalies match these filters.', '没有符合筛选条件的异常。'],
     kind: ['Kind', '类型'],
-    knownSince: ['Known since', '得知时间'],
-    reviewed: { false: ['Nobody yet', '尚未查看'], true: ['Somebody', '已查看'] },
-    reviews: ['Looked at by', '查看记录'],
-    choose: ['Select', '选择'],
-    chooseAll: (count: number) => [`All ${number(count)}`, `全部 ${number(count)} 个`],
-    note: ['What you found', '您的发现'],
-    keep: (count: number) => [
-      count > 1 ? `Keep the note for ${number(count)}` : 'Keep the note',
-      count > 1 ? `为 ${number(count)} 个保存说明` : '保存说明',
+    detected: ['Detected', '发现时间'],
+    reviewed: { false: ['Not reviewed', '未审核'], true: ['Reviewed', '已审核'] },
+    reviewStatus: ['Review status', '审核状态'],
+    reviews: ['Reviews', '审核记录'],
+    select: ['Select', '选择'],
+    selectAll: (count: number) => [`Select all ${formatNumber(count)}`, `全选（${formatNumber(count)} 个）`],
+    note: ['Review note', '审核说明'],
+    saveNote: (count: number) => [
+      count > 1 ? `Save note for ${formatNumber(count)} anomalies` : 'Save note',
+      count > 1 ? `为 ${formatNumber(count)} 个异常保存说明` : '保存说明',
     ],
-    open: (count: number) => [`${plural(count, 'anomaly', 'anomalies')} without a note`, `${number(count)} 个异常没有说明`],
+    unreviewedCount: (count: number) => [`${pluralize(count, 'anomaly', 'anomalies')} to review`, `${formatNumber(count)} 个异常待审核`],
     accessLog: ['Access log', '访问日志'],
     accessLogDetail: [
-      'Who read the audit pages, and who acted as an administrator. This visit is recorded too.',
+      'Shows who read audit data and who acted as an administrator. Viewing this log is also recorded.',
       '谁查阅过审计内容、谁以管理员身份操作过。您的查阅也会被记录。',
     ],
     show: ['Show', '显示'],
-    call: ['Call', '调用'],
-    refusedAccess: ['refused', '被拒绝'],
+    request: ['Request', '请求'],
+    denied: ['denied', '被拒绝'],
   },
   anomalies: {
     'owner-change-unreported': {
-      title: ['Unreported change of owner', '未上报的房主变更'],
+      title: ['Unreported owner change', '未上报的房主变更'],
       detail: [
-        'A check with the vendor found another owner. No callback reported the change, and nobody asked for it here.',
-        '向服务商查询时发现房主已变。没有回调报告此变更，此处也无人请求过。',
+        'A check with the vendor found a different owner. No callback reported the change, and it was not requested through this service.',
+        '向服务商核对时发现房主已变。没有回调报告此变更，也无人通过本服务请求过。',
       ],
     },
     'owner-gap': {
-      title: ['Owner missing', '缺少房主'],
-      detail: ['The vendor named a previous owner that it had never reported.', '服务商提到的房主，其开始时间从未上报。'],
+      title: ['Gap in the owner trail', '房主记录有缺口'],
+      detail: ['The vendor named a previous owner that it had never reported.', '服务商提到了一位此前从未上报的前任房主。'],
     },
     'late-callback': {
       title: ['Late callback', '回调迟到'],
       detail: ['A callback arrived long after the change that it reports.', '回调在所报告的事情发生很久之后才到达。'],
     },
     'changed-after-destroy': {
-      title: ['Changed after its end', '解散后仍有变化'],
-      detail: ['Something happened to a room that had ended.', '房间解散之后又发生了事情。'],
+      title: ['Changed after destruction', '解散后仍有变化'],
+      detail: ['The vendor reported a change to a room that had already been destroyed.', '服务商上报了已解散房间的变更。'],
     },
     'confirmed-by-reconciliation': {
       title: ['Confirmed without a callback', '没有回调即确认'],
       detail: [
-        'A check with the vendor showed that a command was carried out. No callback reported it.',
+        'A check with the vendor showed that a command was applied, but no callback reported it.',
         '向服务商查询得知命令已执行，但没有收到回调。',
       ],
     },
     'operator-new-to-room': {
-      title: ['New to the room', '首次在此房间操作'],
-      detail: ['An account or a key acted in this room for the first time.', '某个账号或密钥第一次在此房间操作。'],
+      title: ['New actor in the room', '首次在此房间操作'],
+      detail: ['An account or API key acted in this room for the first time.', '某个账号或密钥第一次在此房间操作。'],
     },
     'accepted-but-not-done': {
-      title: ['Accepted, not done', '已接受但未执行'],
-      detail: ['The vendor said OK and did not do it.', '服务商答复了 OK，但没有执行。'],
+      title: ['Accepted but not applied', '已接受但未执行'],
+      detail: ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],
     },
     'implausible-time': {
-      title: ['Impossible time', '不可能的时间'],
-      detail: ['The vendor gave a time that cannot be true.', '服务商给出的时间不可能是真的。'],
+      title: ['Implausible timestamp', '时间戳不合理'],
+      detail: ['The vendor sent a timestamp that cannot be correct.', '服务商发送的时间戳不可能正确。'],
     },
     'events-missing': {
-      title: ['Events missing', '缺少事件'],
-      detail: ['The beginning of the record was removed at the event store.', '记录的开头部分已在事件存储中被删除。'],
+      title: ['Missing events', '缺少事件'],
+      detail: ['The room’s earliest events were deleted from the event store.', '该房间最早的事件已从事件存储中删除。'],
     },
   },
   account: {
     title: (account: string) => [`Account ${account}`, `账号 ${account}`],
     broadcasts: ['All broadcasts', '全部直播场次'],
-    rooms: ['Rooms it owned', '曾拥有的房间'],
-    ownedNow: ['Owns now', '现在拥有'],
-    ownsNone: ['This account owns no room now.', '此账号现在没有房间。'],
-    chooseAll: ['Choose all', '全选'],
-    choose: (roomId: string) => [`Choose ${roomId}`, `选择 ${roomId}`],
-    give: (rooms: number) => [
-      rooms === 0 ? 'Give rooms to another owner' : `Give ${plural(rooms, 'room', 'rooms')} to another owner`,
-      rooms === 0 ? '把房间交给其他房主' : `把 ${number(rooms)} 个房间交给其他房主`,
+    ownedInPeriod: ['Rooms owned in this period', '此时段拥有的房间'],
+    ownedNow: ['Rooms owned now', '现在拥有的房间'],
+    ownerSince: ['Became owner', '成为房主的时间'],
+    ownsNone: ['This account does not currently own any rooms.', '此账号现在没有房间。'],
+    selectAll: ['Select all', '全选'],
+    select: (roomId: string) => [`Select ${roomId}`, `选择 ${roomId}`],
+    transfer: (rooms: number) => [
+      rooms === 0 ? 'Transfer rooms' : `Transfer ${pluralize(rooms, 'room', 'rooms')}`,
+      rooms === 0 ? '转让房间' : `转让 ${formatNumber(rooms)} 个房间`,
     ],
     summary: ['Summary', '概况'],
     from: ['From', '从'],
-    to: ['Until', '到'],
+    to: ['To', '到'],
     lastWeek: ['Last week', '上周'],
-    events: ['Events that name it', '提到此账号的事件'],
-    noEvents: ['No event names this account.', '没有事件提到此账号。'],
-    first: (count: number) => [`The first ${count}. An export has them all.`, `仅显示前 ${number(count)} 个，导出文件中有全部。`],
+    events: ['Events that mention this account', '提到此账号的事件'],
+    noEvents: ['No events mention this account.', '没有事件提到此账号。'],
+    truncated: (count: number) => [
+      `Showing the first ${count} events. Download an export to get all of them.`,
+      `仅显示前 ${formatNumber(count)} 个，导出文件中有全部。`,
+    ],
     export: (format: string) => [`Export as ${format}`, `导出为 ${format}`],
-    erasing: {
+    erasure: {
       title: ['Erase this account', '抹除此账号'],
-      would: (events: number, rooms: number) => [
-        `${plural(events, 'event names', 'events name')} it, in ${plural(rooms, 'room', 'rooms')}. There is no way back.`,
-        `${number(rooms)} 个房间中有 ${number(events)} 个事件提到它。抹除后无法恢复。`,
+      preview: (events: number, rooms: number) => [
+        `This account appears in ${pluralize(events, 'event', 'events')} in ${pluralize(rooms, 'room', 'rooms')}. Erasing it cannot be undone.`,
+        `${formatNumber(rooms)} 个房间中有 ${formatNumber(events)} 个事件提到它。抹除后无法恢复。`,
       ],
-      done: ['Erased: erased:N stands in its place everywhere.', '已抹除：所有记录中都以 erased:N 代替。'],
-      reason: ['Why? It is kept for good: without the account, please.', '原因（永久保存，请勿写出账号）'],
+      done: ['Account erased. A pseudonym now appears in its place.', '账号已抹除，现以化名代替。'],
+      reason: ['Reason (stored permanently; do not include the account name)', '原因（永久保存，请勿写出账号）'],
     },
   },
   health: {
-    works: ['Working', '运行正常'],
-    fails: ['Not working', '无法工作'],
-    but: ['; ', '；'],
-    /** Each goes on after the word above. */
+    working: ['Working', '运行正常'],
+    notWorking: ['Not working', '无法工作'],
+    warningSeparator: [', but ', '，但'],
+    fatalSeparator: [': ', '：'],
+    /** Each problem is a clause that follows the overall status, as in "Working, but callbacks are missing". */
     problems: {
-      store: ['the store cannot be read or written', '存储无法读写'],
+      store: ['the event store cannot be read or written', '存储无法读写'],
       stopped: (name: string, reason: string) => [`${name} has stopped: ${reason}`, `${name} 已停止：${reason}`],
       vendor: (cause?: string) => [
-        `the vendor does not answer${cause ? ` (${cause})` : ''}`,
-        `服务商没有答复${cause ? `（${cause}）` : ''}`,
+        `the vendor is not responding${cause ? ` (${cause})` : ''}`,
+        `服务商没有响应${cause ? `（${cause}）` : ''}`,
       ],
-      drift: ['missing rooms need your decision', '有房间消失，需要您决定'],
+      drift: ['some rooms are missing at the vendor and need your decision', '有房间消失，需要您决定'],
       callbacks: ['callbacks are missing', '缺少回调'],
       webhook: (name: string, since: string | null) => [
-        `webhook ${name} fails${since ? ` since ${since}` : ''}`,
+        since ? `webhook ${name} has been failing since ${since}` : `webhook ${name} is failing`,
         `Webhook ${name} ${since ? `自 ${since} 起` : ''}投递失败`,
       ],
       forwards: (count: number) => [
-        `${plural(count, 'backend does', 'backends do')} not take callbacks`,
-        `${number(count)} 个后端没有接收回调`,
+        `${pluralize(count, 'backend is', 'backends are')} not accepting forwarded callbacks`,
+        `${formatNumber(count)} 个后端没有接收转发的回调`,
       ],
-      checkpoint: (reason: string) => [`checkpoints are not signed: ${reason}`, `检查点没有签名：${reason}`],
-      sink: (reason: string) => [`checkpoints are not copied: ${reason}`, `检查点没有复制：${reason}`],
+      checkpoint: (reason: string) => [`checkpoints are not being signed: ${reason}`, `检查点没有签名：${reason}`],
+      sink: (reason: string) => [`checkpoints are not being copied: ${reason}`, `检查点没有复制：${reason}`],
       index: ['the search index is behind', '搜索索引落后'],
-      consumer: ['a consumer of the feed is behind', '事件流的一个消费者落后'],
+      consumer: ['a feed consumer is behind', '事件流的一个消费者落后'],
     },
-    parts: ['Parts of the service', '服务的各个部分'],
-    store: ['Store', '存储'],
+    components: ['Components', '组件'],
+    store: ['Event store', '事件存储'],
     megabytes: (size: number) => [
       `${size.toLocaleString('en', { maximumSignificantDigits: 2 })} MB`,
       `${size.toLocaleString('zh-CN', { maximumSignificantDigits: 2 })} MB`,
     ],
-    rebuilding: ['Being rebuilt', '正在重建'],
-    behind: (lag: number) => [`${lag.toLocaleString('en')} behind`, `落后 ${number(lag)}`],
-    directory: ['Search index', '搜索索引'],
-    tree: ['Merkle tree', 'Merkle 树'],
+    rebuilding: ['Rebuilding', '正在重建'],
+    behind: (lag: number) => [`${lag.toLocaleString('en')} behind`, `落后 ${formatNumber(lag)}`],
+    searchIndex: ['Search index', '搜索索引'],
+    merkleTree: ['Merkle tree', 'Merkle 树'],
     vendor: ['Vendor', '服务商'],
-    calls: (inFlight: number, queued: number) => [
-      `${plural(inFlight, 'call', 'calls')} in flight, ${queued} waiting`,
-      `${number(inFlight)} 个调用进行中，${number(queued)} 个等待`,
+    vendorRequests: (inFlight: number, queued: number) => [
+      `${pluralize(inFlight, 'request', 'requests')} in flight, ${queued} queued`,
+      `${formatNumber(inFlight)} 个请求进行中，${formatNumber(queued)} 个排队`,
     ],
-    drift: ['Comparison with the vendor', '与服务商比对'],
-    drifts: {
-      running: ['Runs', '进行中'],
-      held: ['Held, needs a decision', '已暂停，需要决定'],
+    drift: ['Drift scan', '差异扫描'],
+    driftStates: {
+      running: ['Running', '运行中'],
+      held: ['Paused, action required', '已暂停，需要处理'],
       accepted: ['Recording missing rooms', '正在记录消失的房间'],
     },
     checkpoint: ['Last checkpoint', '最近的检查点'],
-    signed: (size: number) => [plural(size, 'event', 'events'), `${number(size)} 个事件`],
-    none: ['None yet', '还没有'],
-    sink: ['Copies of checkpoints', '检查点副本'],
-    copied: ['Last copied', '最近复制'],
-    notSet: ['Not set', '未设置'],
-    consumers: ['Consumers of the feed', '事件流的消费者'],
-    count: (count: number) => [plural(count, 'consumer', 'consumers'), `${number(count)} 个消费者`],
+    eventCount: (size: number) => [pluralize(size, 'event', 'events'), `${formatNumber(size)} 个事件`],
+    noneYet: ['None yet', '还没有'],
+    sink: ['Checkpoint copies', '检查点副本'],
+    lastCopied: ['Last copied', '最近复制'],
+    notConfigured: ['Not configured', '未配置'],
+    consumers: ['Feed consumers', '事件流的消费者'],
+    consumerCount: (count: number) => [pluralize(count, 'consumer', 'consumers'), `${formatNumber(count)} 个消费者`],
     webhooks: ({ active, failing, paused, failed }: Readonly<Record<'active' | 'failing' | 'paused' | 'failed', number>>) => [
       [`${active} active`, failing && `${failing} failing`, paused && `${paused} paused`, failed && `${failed} failed`]
         .filter(Boolean)
         .join(', '),
-      [`${active} 个运行中`, failing && `${failing} 个未被接收`, paused && `${paused} 个已暂停`, failed && `${failed} 个已失败`]
+      [`${active} 个运行中`, failing && `${failing} 个投递失败`, paused && `${paused} 个已暂停`, failed && `${failed} 个已失败`]
         .filter(Boolean)
         .join('，'),
     ],
     unreported: (changes: number) => [
-      `${plural(changes, 'change', 'changes')} found at the vendor in the last hour that no callback reported.`,
-      `最近一小时内，向服务商查询时发现 ${number(changes)} 处变化没有回调报告。`,
+      `In the last hour, checks with the vendor found ${pluralize(changes, 'change', 'changes')} that no callback reported.`,
+      `最近一小时内，向服务商查询时发现 ${formatNumber(changes)} 处变化没有回调报告。`,
     ],
     version: ['Version', '版本'],
     startedAt: (node: string) => [`Node ${node}, running since`, `Node ${node}，启动于：`],
-    question: (count: number) => [`Are these ${plural(count, 'room', 'rooms')} gone?`, `这 ${number(count)} 个房间已经不存在了吗？`],
-    missing: (missing: number, looked: number) => [
-      `The vendor does not show ${plural(missing, 'room', 'rooms')} of ${looked} looked at within an hour. That may be an outage, so nothing is recorded until you decide.`,
-      `一小时内查询的 ${number(looked)} 个房间中，有 ${number(missing)} 个在服务商处没有显示。这可能是故障，所以在您决定之前不会记录。`,
+    missingRoomsTitle: (count: number) => [
+      count === 1 ? 'Was this room destroyed?' : `Were these ${formatNumber(count)} rooms destroyed?`,
+      `这 ${formatNumber(count)} 个房间已经解散了吗？`,
     ],
-    moreRooms: (count: number) => [`${plural(count, 'more room', 'more rooms')}`, `另外 ${number(count)} 个房间`],
+    missingRoomsDetail: (missing: number, checked: number) => [
+      `The vendor could not find ${formatNumber(missing)} of the ${pluralize(checked, 'room', 'rooms')} checked within an hour. This may be an outage, so nothing will be recorded until you decide.`,
+      `一小时内查询的 ${formatNumber(checked)} 个房间中，有 ${formatNumber(missing)} 个在服务商处没有显示。这可能是故障，所以在您决定之前不会记录。`,
+    ],
+    moreRooms: (count: number) => [`${pluralize(count, 'more room', 'more rooms')}`, `另外 ${formatNumber(count)} 个房间`],
     decisions: {
       accept: (count: number) => [
-        `They are gone: record it (${plural(count, 'room', 'rooms')})`,
-        `确实不存在了：记录下来（${number(count)} 个房间）`,
+        `Yes, record ${pluralize(count, 'room', 'rooms')} as destroyed`,
+        `是，将 ${formatNumber(count)} 个房间记录为已解散`,
       ],
-      discard: ['They exist: go on as before', '仍然存在：照常继续'],
+      discard: ['No, keep them active', '否，保持进行中'],
     },
-    recorded: (done: number, count: number) => [
-      `${done.toLocaleString('en')} of ${plural(count, 'room', 'rooms')} recorded as gone`,
-      `${number(count)} 个房间中，已记录 ${number(done)} 个`,
+    recordingProgress: (done: number, count: number) => [
+      `${done.toLocaleString('en')} of ${pluralize(count, 'room', 'rooms')} recorded as destroyed`,
+      `${formatNumber(count)} 个房间中，已记录 ${formatNumber(done)} 个`,
     ],
   },
   production: {
-    title: ['Ready for production?', '可以投入生产了吗？'],
-    left: (count: number) => [
-      count === 0 ? 'Nothing is left to do' : `${number(count)} to do`,
-      count === 0 ? '没有待办事项' : `${number(count)} 项待办`,
+    title: ['Production checklist', '生产环境检查清单'],
+    remaining: (count: number) => [
+      count === 0 ? 'All checks passed' : `${formatNumber(count)} to do`,
+      count === 0 ? '所有检查均已通过' : `${formatNumber(count)} 项待办`,
     ],
     done: ['Done', '完成'],
-    open: ['To do', '待办'],
+    todo: ['To do', '待办'],
     checks: {
       'real-vendor': ['Connected to a real vendor', '已连接真实的服务商'],
-      'api-keys': ['Each program has a key of its own', '每个程序都有自己的密钥'],
-      'ledger-origin': ['The ledger has a name of its own', '账本有自己的名称'],
-      'checkpoint-sink': ['Checkpoints are copied elsewhere', '检查点会复制到别处'],
-      'reason-required': ['Commands need a reason', '命令必须说明原因'],
+      'api-keys': ['Each client has its own API key', '每个客户端都有自己的 API 密钥'],
+      'ledger-origin': ['The ledger has a unique name', '账本有唯一的名称'],
+      'checkpoint-sink': ['Checkpoints are copied to external storage', '检查点会复制到外部存储'],
+      'reason-required': ['Commands require a reason', '命令必须说明原因'],
       'callbacks-signed': ['Callbacks are signed', '回调带有签名'],
-      'callback-path-secret': ['The address for callbacks is secret', '回调地址是保密的'],
+      'callback-path-secret': ['The callback URL contains a secret', '回调 URL 包含密钥'],
       'callback-senders': ['Callbacks are accepted only from the vendor', '只接受服务商发来的回调'],
       'public-url-https': ['Served over HTTPS', '通过 HTTPS 访问'],
-      'trusted-proxies': ['Proxies are known', '已知代理服务器'],
+      'trusted-proxies': ['Trusted proxies are configured', '已配置可信代理'],
       'metrics-closed': ['Metrics are not public', '指标不对所有人开放'],
-      'store-password': ['The store has a password of its own', '存储使用自己的密码'],
-      'store-tls': ['The store is connected over TLS', '通过 TLS 访问存储'],
-      'signing-key-apart': ['The signing key is stored apart from the data', '签名密钥与数据分开存放'],
+      'store-password': ['The event store’s default password has been changed', '已更改事件存储的默认密码'],
+      'store-tls': ['The event store connection uses TLS', '通过 TLS 连接事件存储'],
+      'signing-key-apart': ['The signing key is stored separately from the data', '签名密钥与数据分开存放'],
     } as Readonly<Record<string, readonly string[]>>,
-    /** The service says them in English. */
+    /** Chinese translations only, because the service provides the English text. */
     details: {
       'real-vendor': [undefined, 'LIVE_BASE_URL 没有指向服务商：由沙箱代替，其中的房间均为虚构。'],
       'api-keys': [undefined, '没有设置 API_KEYS_FILE：没有程序拥有自己的密钥。'],
@@ -779,49 +819,52 @@ const both = {
   },
   keys: {
     list: ['API keys', 'API 密钥'],
-    none: ['No API keys. Company accounts can still sign in, if OIDC is set up.', '没有设置密钥。如果已配置，公司账号仍可登录。'],
-    id: ['Name of the key', '密钥名称'],
+    empty: [
+      'No API keys are configured. If OIDC is set up, users can still sign in with a company account.',
+      '没有设置密钥。如果已配置，公司账号仍可登录。',
+    ],
+    id: ['Key name', '密钥名称'],
     scopes: ['Scopes', '权限'],
-    mayActFor: ['May act for others', '可代表他人'],
-    mayActForDetail: ['names the person behind a request (On-Behalf-Of)', '可以注明调用背后的人（On-Behalf-Of）'],
+    mayActFor: ['Can act on behalf of others', '可代表他人'],
+    mayActForDetail: ['can identify the person behind a request with On-Behalf-Of', '可以注明调用背后的人（On-Behalf-Of）'],
     lastUsed: ['Last used', '最近使用'],
-    make: ['Make a key', '生成密钥'],
-    makeDetail: [
-      'The secret is created in this browser. Give it to the program. The service needs only its hash: add the line to API_KEYS_FILE and send SIGHUP to the service.',
+    generate: ['Generate a key', '生成密钥'],
+    generateDetail: [
+      'The secret is generated in your browser. Give it to the client that will use it. The service needs only the hash: add the generated line to API_KEYS_FILE, then send SIGHUP to the service.',
       '密钥在本浏览器中生成，交给程序使用。服务只得到其哈希值：请把这一行加入 API_KEYS_FILE，并向服务发送 SIGHUP 信号。',
     ],
     scopeDetails: {
       'rooms:read': ['rooms, histories, operations', '房间、历史、操作'],
-      'rooms:command': ['create, change and destroy rooms', '创建、更改和解散房间'],
+      'rooms:command': ['create, edit, and destroy rooms', '创建、更改和解散房间'],
       'events:read': ['the feed, webhooks', '事件流、Webhook'],
       'audit:read': ['exports, proofs, the access log', '导出、证明、访问日志'],
       admin: ['callbacks, health, keys', '回调、运行状况、密钥'],
     },
-    secret: ['Secret, shown once', '密钥，仅显示一次'],
-    entry: ['Line for API_KEYS_FILE', '加入 API_KEYS_FILE 的一行'],
-    check: ['Why is a credential refused?', '凭证为什么被拒绝？'],
-    checkIt: ['Check', '检查'],
+    secret: ['Secret (shown only once)', '密钥（仅显示一次）'],
+    entry: ['Line to add to API_KEYS_FILE', '加入 API_KEYS_FILE 的一行'],
+    testTitle: ['Test a credential', '测试凭证'],
+    test: ['Test', '测试'],
     token: ['API key or token', 'API 密钥或令牌'],
-    valid: ['It is valid, and may read rooms', '有效，可以读取房间'],
-    limited: ['It is valid, but may not read rooms', '有效，但不能读取房间'],
+    valid: ['The credential is valid and can read rooms', '凭证有效，可以读取房间'],
+    validWithoutRoomAccess: ['The credential is valid but cannot read rooms', '凭证有效，但不能读取房间'],
   },
 }
 
-/** The words in one language: the first or the second of each two. */
-type In<Texts> = Texts extends readonly (infer One)[]
-  ? One
-  : Texts extends (...values: infer Values) => readonly (infer One)[]
-    ? (...values: Values) => One
-    : { readonly [Name in keyof Texts]: In<Texts[Name]> }
+/** The type of the texts in one language, with each pair reduced to a single value. */
+type Localized<Texts> = Texts extends readonly (infer Value)[]
+  ? Value
+  : Texts extends (...values: infer Values) => readonly (infer Value)[]
+    ? (...values: Values) => Value
+    : { readonly [Name in keyof Texts]: Localized<Texts[Name]> }
 
-const inLanguage = <Texts>(all: Texts, index: 0 | 1): In<Texts> => {
+const localize = <Texts>(all: Texts, index: 0 | 1): Localized<Texts> => {
   if (Array.isArray(all)) {
     return all[index]
   }
   if (typeof all === 'function') {
-    return ((...values: unknown[]) => all(...values)[index]) as In<Texts>
+    return ((...values: unknown[]) => all(...values)[index]) as Localized<Texts>
   }
-  return Object.fromEntries(Object.entries(all as object).map(([name, some]) => [name, inLanguage(some, index)])) as In<Texts>
+  return Object.fromEntries(Object.entries(all as object).map(([name, value]) => [name, localize(value, index)])) as Localized<Texts>
 }
 
-export const texts = { en: inLanguage(both, 0), zh: inLanguage(both, 1) }
+export const texts = { en: localize(translations, 0), zh: localize(translations, 1) }

@@ -1,25 +1,25 @@
-/** Words of the console that the page for verifying without it has too. */
-export const verifying = {
+/** The texts that the console shares with the offline verifier page. */
+export const verifierTexts = {
   en: {
     verify: 'Verify an export',
-    verifyDetail: 'The file is checked in this browser and sent nowhere.',
+    verifyDetail: 'The file is verified in your browser and is not uploaded.',
     exportToVerify: 'Export to verify',
-    ledgerKey: 'Public key of the ledger (PEM or verifier string)',
+    ledgerKey: 'Ledger public key (PEM or verifier string)',
     options: 'Options',
-    olderCheckpoint: 'Older checkpoint that it must continue',
-    rotations: 'If the key was replaced: the answer of GET /v1/audit/public-keys',
-    allowUnsealed: 'Accept a file without its seal',
+    olderCheckpoint: 'Earlier checkpoint that the export must be consistent with',
+    rotations: 'If the key was rotated, the response of GET /v1/audit/public-keys',
+    allowUnsealed: 'Accept an export that has no seal',
     verifying: 'Verifying',
     notVerified: 'Not verified',
   },
   zh: {
     verify: '验证导出文件',
-    verifyDetail: '文件只在本浏览器中检查，不会发送到任何地方。',
+    verifyDetail: '文件仅在您的浏览器中验证，不会上传。',
     exportToVerify: '要验证的导出文件',
     ledgerKey: '账本的公钥（PEM 或校验串）',
     options: '选项',
-    olderCheckpoint: '导出应当延续的旧检查点',
-    rotations: '如果密钥已更换：GET /v1/audit/public-keys 返回的内容',
+    olderCheckpoint: '导出文件须与之一致的旧检查点',
+    rotations: '如果密钥已轮换，请填入 GET /v1/audit/public-keys 的响应',
     allowUnsealed: '接受没有封签的文件',
     verifying: '正在验证',
     notVerified: '未通过验证',

@@ -1,25 +1,28 @@
 import type { VerifierMessage, ExportVerdict } from '#audit/export/verify'
 
-export interface Trusted {
-  /** Public keys of the ledger, each as a verifier string or PEM. One that is valid is enough. */
+export interface TrustOptions {
+  /** The ledger's public keys, each as a verifier string or PEM. One valid key is enough. */
   readonly keys: readonly string[]
-  /** An older checkpoint (signed note), of which the export must be the continuation. */
+  /** An earlier checkpoint (a signed note) that the export must be consistent with. */
   readonly checkpoint?: string | undefined
-  /** What `GET /v1/audit/public-keys` answered: leads from an old key to the one of today. */
+  /** The response of `GET /v1/audit/public-keys`, which links an old key to the current one. */
   readonly rotations?: string | undefined
-  /** Accepts an export whose seal is missing, with a warning. Default: no. */
+  /** Whether to accept an export that has no seal, with a warning. Defaults to false. */
   readonly allowUnsealed?: boolean | undefined
 }
 
-/** `verified` and `not-verified` come with the verdict; with the others nothing was verified, and the only sentence says why. */
+/**
+ * The result of verifying a file. `verified` and `not-verified` include the verdict. In the other cases, verification could not
+ * run, and a single sentence explains why.
+ */
 export type FileVerdict =
   | { readonly is: 'verified' | 'not-verified'; readonly verdict: ExportVerdict; readonly sentences: readonly VerifierMessage[] }
   | { readonly is: 'not-an-export' | 'invalid-key' | 'invalid-rotations' | 'unreadable'; readonly sentences: readonly VerifierMessage[] }
 
-/** What the verifying thread is started with. */
-export interface Task {
+/** The message that starts the verification worker. */
+export interface VerifyRequest {
   readonly file: File
-  readonly trusted: Trusted
+  readonly trusted: TrustOptions
 }
-/** How far it is; last, the verdict. */
-export type Reply = { readonly bytesRead: number } | FileVerdict
+/** A message from the verification worker: a progress update or the final verdict. */
+export type VerifyMessage = { readonly bytesRead: number } | FileVerdict

@@ -1,34 +1,34 @@
-import { verifying } from '../texts/verifying.js'
+import { verifierTexts } from '../texts/verifying.js'
 import { checkFile } from './check-file.js'
-import { verdictInWords } from './verdict-in-words.js'
+import { formatVerdict } from './format-verdict.js'
 
-// The page that verifies an export without a service: `npm run verifier` makes one file of it. It verifies in its own thread, since
-// another would need a second file.
+// The offline verifier page, which `npm run verifier` bundles into a single HTML file. It verifies on the main thread, because a
+// worker would need a second file.
 
 const language = navigator.language.startsWith('zh') ? 'zh' : 'en'
-const texts = verifying[language]
+const texts = verifierTexts[language]
 const element = <T extends HTMLElement>(selector: string): T => document.querySelector<T>(selector)!
-const [form, progress, answer] = [element<HTMLFormElement>('form'), element<HTMLProgressElement>('progress'), element('[role=alert]')]
+const [form, progress, output] = [element<HTMLFormElement>('form'), element<HTMLProgressElement>('progress'), element('[role=alert]')]
 
 document.documentElement.lang = language
 document.title = texts.verify
 progress.ariaLabel = texts.verifying
-for (const place of document.querySelectorAll<HTMLElement>('[data-text]')) {
-  place.textContent = texts[place.dataset['text'] as keyof typeof texts]
+for (const placeholder of document.querySelectorAll<HTMLElement>('[data-text]')) {
+  placeholder.textContent = texts[placeholder.dataset['text'] as keyof typeof texts]
 }
 
-const show = (lines: readonly string[], isGood = false): void => {
-  answer.className = isGood ? 'verified' : ''
-  answer.replaceChildren(...lines.map((line) => Object.assign(document.createElement('p'), { textContent: line })))
+const show = (lines: readonly string[], isVerified = false): void => {
+  output.className = isVerified ? 'verified' : ''
+  output.replaceChildren(...lines.map((line) => Object.assign(document.createElement('p'), { textContent: line })))
 }
 
-let newest = {}
+let latestRun = {}
 // oxlint-disable-next-line typescript/no-misused-promises -- the listener catches and displays its own errors
 form.addEventListener('input', async () => {
-  const run = (newest = {})
-  const given = new FormData(form)
-  const textIn = (name: string): string | undefined => (String(given.get(name)).trim() ? String(given.get(name)) : undefined)
-  const [file, key] = [given.get('file') as File, textIn('key')]
+  const run = (latestRun = {})
+  const formData = new FormData(form)
+  const readField = (name: string): string | undefined => (String(formData.get(name)).trim() ? String(formData.get(name)) : undefined)
+  const [file, key] = [formData.get('file') as File, readField('key')]
   show([])
   progress.hidden = !file.name || key === undefined
   if (!file.name || key === undefined) {
@@ -36,26 +36,26 @@ form.addEventListener('input', async () => {
   }
   const trusted = {
     keys: [key.trim()],
-    checkpoint: textIn('checkpoint'),
-    rotations: textIn('rotations'),
-    allowUnsealed: given.has('allowUnsealed'),
+    checkpoint: readField('checkpoint'),
+    rotations: readField('rotations'),
+    allowUnsealed: formData.has('allowUnsealed'),
   }
   try {
     const verdict = await checkFile({ file, trusted }, (bytesRead) => {
-      if (run !== newest) {
-        throw new Error('something else was entered')
+      if (run !== latestRun) {
+        throw new Error('Verification was canceled because the input changed.')
       }
       progress.value = bytesRead / file.size
     })
-    if (run === newest) {
-      show(verdictInWords(verdict, language), verdict.is === 'verified')
+    if (run === latestRun) {
+      show(formatVerdict(verdict, language), verdict.is === 'verified')
     }
   } catch (error) {
-    if (run === newest) {
+    if (run === latestRun) {
       show([texts.notVerified, String(error)])
     }
   }
-  if (run === newest) {
+  if (run === latestRun) {
     progress.hidden = true
   }
 })

@@ -1,18 +1,18 @@
-import type { FileVerdict, Reply, Task, Trusted } from './file-verdict.js'
+import type { FileVerdict, VerifyMessage, VerifyRequest, TrustOptions } from './file-verdict.js'
 
-export type { FileVerdict, Trusted }
+export type { FileVerdict, TrustOptions as Trusted }
 
 /**
- * Verifies an export in a thread of its own, by the code of `room-ledger verify`. The file is read piece by piece and leaves
- * the browser at no time.
+ * Verifies an export in a web worker, using the same code as `room-ledger verify`. The file is read in chunks and never leaves
+ * the browser.
  *
- * @param onProgress told after each MB
- * @param signal ends it; the promise is then rejected with the signal's reason
- * @returns sentences in no language yet, the verdict first: `say(sentence)` gives the English, `say(sentence, chinese)` the Chinese
+ * @param onProgress Called after each megabyte.
+ * @param signal Cancels the verification. The promise then rejects with the signal's reason.
+ * @returns The verdict, with sentences that are not yet translated. Use `formatVerdict` to render them in English or Chinese.
  */
 export const verifyFile = (
   file: File,
-  trusted: Trusted,
+  trusted: TrustOptions,
   onProgress: (bytesRead: number, total: number) => void = () => {},
   signal?: AbortSignal,
 ): Promise<FileVerdict> => {
@@ -21,15 +21,15 @@ export const verifyFile = (
   const { promise, resolve, reject } = Promise.withResolvers<FileVerdict>()
   const abort = (): void => reject(signal!.reason)
   signal?.addEventListener('abort', abort)
-  worker.addEventListener('message', ({ data }: MessageEvent<Reply>) => {
+  worker.addEventListener('message', ({ data }: MessageEvent<VerifyMessage>) => {
     if ('bytesRead' in data) {
       onProgress(data.bytesRead, file.size)
     } else {
       resolve(data)
     }
   })
-  worker.addEventListener('error', ({ message }) => reject(new Error(message || 'the verifier could not be loaded')))
-  worker.postMessage({ file, trusted } satisfies Task)
+  worker.addEventListener('error', ({ message }) => reject(new Error(message || 'The verifier could not be loaded.')))
+  worker.postMessage({ file, trusted } satisfies VerifyRequest)
   return promise.finally(() => {
     signal?.removeEventListener('abort', abort)
     worker.terminate()

@@ -1,11 +1,11 @@
 import { checkFile } from './check-file.js'
-import type { Reply, Task } from './file-verdict.js'
+import type { VerifyMessage, VerifyRequest } from './file-verdict.js'
 
-// The thread that verifies: it is started with a file, and answers how far it is and, last, with the verdict.
+// The verification worker. It receives a file, posts progress updates, and finally posts the verdict.
 
-const reply = (message: Reply): void => postMessage(message)
+const reply = (message: VerifyMessage): void => postMessage(message)
 
-addEventListener('message', ({ data }: MessageEvent<Task>) => {
-  // Reaches the page as the worker's error, which a rejected promise would not.
+addEventListener('message', ({ data }: MessageEvent<VerifyRequest>) => {
+  // `reportError` fires the worker's `error` event on the page, which an unhandled rejection would not.
   checkFile(data, (bytesRead) => reply({ bytesRead })).then(reply, reportError)
 })

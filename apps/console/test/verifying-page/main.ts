@@ -2,7 +2,7 @@ import { formatVerifierMessage } from '#audit/export/verify'
 import { chineseMessages } from '../../src/verifying/chinese.js'
 import { verifyFile, type Trusted } from '../../src/verifying/verify-file.js'
 
-/** Verifies the file that was chosen, and says how long the page could not answer at the longest: ms, 0 for less than 50. */
+/** Verifies the selected file. `maxTask` is the longest time that the main thread was blocked, in milliseconds, or 0 if under 50. */
 const verifyChosen = async (trusted: Trusted, abortAt = Infinity) => {
   const file = document.querySelector('input')!.files![0]!
   const tasks: number[] = []
@@ -10,14 +10,14 @@ const verifyChosen = async (trusted: Trusted, abortAt = Infinity) => {
   observer.observe({ type: 'longtask' })
   const progress: number[] = []
   const controller = new AbortController()
-  const tell = (bytesRead: number): void => {
+  const onProgress = (bytesRead: number): void => {
     progress.push(bytesRead)
     if (bytesRead >= abortAt) {
-      controller.abort(new Error('the reader has left'))
+      controller.abort(new Error('canceled by the user'))
     }
   }
   const startedAt = performance.now()
-  const { is, sentences } = await verifyFile(file, trusted, tell, controller.signal)
+  const { is, sentences } = await verifyFile(file, trusted, onProgress, controller.signal)
   const took = performance.now() - startedAt
   const english = sentences.map((sentence) => formatVerifierMessage(sentence))
   return {

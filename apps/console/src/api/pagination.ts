@@ -1,0 +1,80 @@
+import { keepPreviousData, type InfiniteData } from '@tanstack/react-query'
+import { useCallback, useSyncExternalStore } from 'react'
+
+interface Page<Item> {
+  readonly items: readonly Item[]
+  readonly nextCursor: string | null
+}
+
+/**
+ * The maximum number of pages to refetch when the user returns to a list. Longer lists are not refetched, because each page costs
+ * a request.
+ */
+const maxRefetchedPages = 5
+const isShort = ({ state }: { readonly state: { readonly data?: unknown } }) =>
+  ((state.data as InfiniteData<unknown> | undefined)?.pages.length ?? 0) <= maxRefetchedPages
+
+/** Trims a cached list that is no longer displayed to its first `maxRefetchedPages` pages. */
+export const trimToFirstPages = <Data extends InfiniteData<unknown>>(data: Data | undefined): Data | undefined =>
+  data && { ...data, pages: data.pages.slice(0, maxRefetchedPages), pageParams: data.pageParams.slice(0, maxRefetchedPages) }
+
+/** Options for `api.useInfiniteQuery` that implement the API's cursor pagination. */
+export const paginationOptions = {
+  refetchOnWindowFocus: isShort,
+  refetchOnReconnect: isShort,
+  pageParamName: 'cursor',
+  // The first page has no cursor.
+  initialPageParam: null,
+  getNextPageParam: ({ nextCursor }: { readonly nextCursor: string | null }) => nextCursor,
+} as const
+
+/**
+ * Pagination options for a query that includes a position. The old result stays visible while the new one loads, and is evicted
+ * soon after.
+ */
+export const livePaginationOptions = { ...paginationOptions, placeholderData: keepPreviousData, gcTime: 10_000 } as const
+
+const itemsCache = new WeakMap<object, readonly unknown[]>()
+
+/** Returns the items of all loaded pages. The array keeps its identity until the data changes, so long tables avoid a new layout. */
+export const flattenPages = <Item>(data: InfiniteData<Page<Item>>): readonly Item[] => {
+  const items = (itemsCache.get(data) as readonly Item[] | undefined) ?? data.pages.flatMap(({ items }) => items)
+  itemsCache.set(data, items)
+  return items
+}
+
+/** An infinite query that uses `paginationOptions`. */
+export interface PagedQuery<Item = unknown> {
+  readonly data: InfiniteData<Page<Item>> | undefined
+  readonly error: unknown
+  readonly dataUpdatedAt: number
+  readonly refetch: () => unknown
+  readonly hasNextPage: boolean
+  readonly isFetchingNextPage: boolean
+  readonly fetchNextPage: () => Promise<PagedQuery<Item>>
+}
+
+/** Returns a callback for a table's `onEnd` that loads the next page, unless there is none or it is already loading. */
+export const useLoadMore = ({ hasNextPage, isFetchingNextPage, fetchNextPage }: Omit<PagedQuery, 'data'>): (() => void) =>
+  useCallback(() => {
+    if (hasNextPage && !isFetchingNextPage) {
+      void fetchNextPage()
+    }
+  }, [hasNextPage, isFetchingNextPage, fetchNextPage])
+
+/** Loads all remaining pages and returns every item. Returns undefined on failure, in which case the page already displays the error. */
+export const loadAllPages = async <Item>(query: PagedQuery<Item>): Promise<readonly Item[] | undefined> => {
+  let result = query
+  while (result.hasNextPage && !result.error) {
+    result = await result.fetchNextPage()
+  }
+  return result.data && !result.error ? flattenPages(result.data) : undefined
+}
+
+const subscribeToScroll = (onChange: () => void) => {
+  addEventListener('scroll', onChange, { passive: true })
+  return () => removeEventListener('scroll', onChange)
+}
+
+/** Returns whether the user has scrolled far enough down that reloading a list would shift the rows in view. */
+export const useIsScrolledDown = (): boolean => useSyncExternalStore(subscribeToScroll, () => scrollY > 2 * innerHeight)

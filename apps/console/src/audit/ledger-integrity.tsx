@@ -1,0 +1,138 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import {
+  decodeStrictBase64,
+  verifyConsistencyProof,
+  collectTrustedKeys,
+  verifyCheckpoint,
+  parseNoteVerifier,
+  type Checkpoint,
+} from '#audit/verify'
+import { servicePath, client, type Schemas } from '../api/client.js'
+import { downloadText } from '../components/download.js'
+import { Button, QueryResult, Notice, Section } from '../components/page.js'
+import { useTexts, useTimeFormat } from '../preferences/preferences.js'
+
+/** Polls only until the first checkpoint exists, because every request is recorded in the access log. */
+const pollUntilSigned = ({ state }: { readonly state: { readonly data?: IntegrityResult | undefined } }) =>
+  state.data?.status === 'none' && 10_000
+
+/** Reports whether the ledger is consistent with this browser's last visit, and offers the files needed to verify exports offline. */
+export const LedgerIntegrity = () => {
+  const texts = useTexts().audit
+  // Read the stored checkpoint before the check replaces it with a newer one.
+  const [stored] = useState(readStoredCheckpoint)
+  const check = useQuery({ queryKey: ['log'], queryFn: checkIntegrity, staleTime: Infinity, refetchInterval: pollUntilSigned })
+  const note = check.data && 'last' in check.data && check.data.last.note
+  return (
+    <Section
+      title={texts.integrity}
+      actions={
+        <>
+          <span className="quiet">{texts.download}:</span>
+          <a href={servicePath('/v1/audit/public-key?format=vkey')} download="key.txt">
+            {texts.key}
+          </a>
+          {note && <Button kind="plain" label={texts.checkpoint} onClick={() => downloadText('checkpoint.txt', 'text/plain', note)} />}
+          <a href={servicePath('/verify.html')} download="verify.html">
+            {texts.verifier}
+          </a>
+        </>
+      }
+    >
+      <QueryResult query={check}>{(verdict) => <IntegrityMessage verdict={verdict} storedAt={stored?.createdAt} />}</QueryResult>
+    </Section>
+  )
+}
+
+const IntegrityMessage = ({ verdict, storedAt: stored }: { readonly verdict: IntegrityResult; readonly storedAt: string | undefined }) => {
+  const texts = useTexts().audit
+  const formatTime = useTimeFormat()
+  if (verdict.status === 'none') {
+    return <p>{texts.noCheckpoint}</p>
+  }
+  const { size, createdAt } = verdict.last
+  const signed = texts.latestCheckpoint(size, formatTime(createdAt))
+  if (verdict.status === 'consistent') {
+    return <p className="answer">{texts.consistent(signed, formatTime(stored ?? createdAt))}</p>
+  }
+  if (verdict.status === 'first') {
+    return <p className="answer">{texts.firstVisit(signed)}</p>
+  }
+  return (
+    <Notice role="alert" title={texts[verdict.status]}>
+      {texts.alteredDetail}
+    </Notice>
+  )
+}
+
+/** The checkpoint that this browser stored on its last visit. It does not depend on what the service reports now. */
+interface StoredCheckpoint {
+  /** The verifier key that this browser has trusted since its first visit. */
+  readonly vkey: string
+  readonly note: string
+  /** The checkpoint's creation time as listed by the service, in RFC 3339 format. */
+  readonly createdAt: string
+}
+
+type IntegrityResult =
+  | { readonly status: 'none' }
+  /** `first` means that there is no stored checkpoint to compare with yet. */
+  | { readonly status: 'consistent' | 'first' | 'altered' | 'unsigned'; readonly last: Schemas['ListedCheckpoint'] }
+
+const storageKey = 'checkpoint'
+
+const readStoredCheckpoint = (): StoredCheckpoint | undefined => {
+  try {
+    return JSON.parse(localStorage.getItem(storageKey) ?? 'null') ?? undefined
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Checks that the latest checkpoint is signed by the key that this browser trusts, and that the ledger from the last visit is a
+ * prefix of the current ledger. If both hold, the latest checkpoint replaces the stored one.
+ */
+const checkIntegrity = async (): Promise<IntegrityResult> => {
+  const stored = readStoredCheckpoint()
+  const [checkpoints, keys] = await Promise.all([
+    client.GET('/v1/audit/checkpoints', { params: { query: { limit: 1 } } }),
+    client.GET('/v1/audit/public-keys'),
+  ])
+  if (checkpoints.error ?? keys.error) {
+    throw checkpoints.error ?? keys.error
+  }
+  const last = checkpoints.data?.items[0]
+  if (!last) {
+    return { status: 'none' }
+  }
+
+  const items = keys.data?.items ?? []
+  const vkey = stored?.vkey ?? items.find(({ current }) => current)?.vkey ?? ''
+  const trusted = parseNoteVerifier(vkey)
+  const statements = items.flatMap(({ statement }) => statement ?? [])
+  const verifiers = trusted.ok ? collectTrustedKeys(trusted.verifier, statements).map(({ verifier }) => verifier) : []
+  const opened = verifyCheckpoint(last.note, verifiers)
+  if (!opened.ok) {
+    return { status: 'unsigned', last }
+  }
+  const older = stored && verifyCheckpoint(stored.note, verifiers)
+  if (older && !(older.ok && (await isPrefixOf(older.checkpoint, opened.checkpoint)))) {
+    return { status: 'altered', last }
+  }
+  localStorage.setItem(storageKey, JSON.stringify({ vkey, note: last.note, createdAt: last.createdAt } satisfies StoredCheckpoint))
+  return { status: stored ? 'consistent' : 'first', last }
+}
+
+const isPrefixOf = async (from: Checkpoint, to: Checkpoint): Promise<boolean> => {
+  if (from.origin !== to.origin || from.size > to.size) {
+    return false
+  }
+  const { data, error } = await client.GET('/v1/audit/proofs/consistency', { params: { query: { from: from.size, to: to.size } } })
+  if (!data) {
+    throw error
+  }
+  const proof = data.proof.map((hash) => decodeStrictBase64(hash) ?? new Uint8Array())
+  return verifyConsistencyProof({ from: from.size, to: to.size, fromRoot: from.root, toRoot: to.root, proof })
+}

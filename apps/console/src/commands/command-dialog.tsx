@@ -1,0 +1,100 @@
+import { useRef, useState, type ReactNode } from 'react'
+import { toProblem, type Schemas } from '../api/client.js'
+import { useSession } from '../api/session.js'
+import { Dialog, Field, Form, createFieldReader, SubmitButton, type FieldReader } from '../components/form.js'
+import { Button, CodeBlock, CopyButton, ErrorNotice, Notice } from '../components/page.js'
+import { useTexts } from '../preferences/preferences.js'
+import { formatAsCurl, useSendCommands, type RoomCommand } from './command.js'
+
+interface CommandDialogProps {
+  /** The name of the action, used for both the dialog title and the submit button. */
+  readonly title: string
+  /** The room's current state. If the room changes while the dialog is open, the user must acknowledge the conflict. */
+  readonly room?: Schemas['Room'] | undefined
+  /** Builds the commands from the form. Returns undefined if the form has no changes. */
+  readonly command: (read: FieldReader, form: FormData) => RoomCommand | readonly RoomCommand[] | undefined
+  readonly isDangerous?: boolean
+  readonly reason?: string | null
+  readonly children?: ReactNode
+  readonly onClose: () => void
+  readonly onSent?: (operations: readonly Schemas['Operation'][]) => void
+}
+
+/** The dialog shared by all commands. It adds the reason and On-Behalf-Of fields, the equivalent curl command, and error handling. */
+export const CommandDialog = ({ title, room, command, isDangerous, reason, children, onClose, onSent }: CommandDialogProps) => {
+  const { commands: texts, fields, cancel } = useTexts()
+  const user = useSession().data?.user
+  const form = useRef<HTMLFormElement>(null)
+  const [revision, setRevision] = useState(room?.revision)
+  const [isUnchanged, setUnchanged] = useState(false)
+  const [curl, setCurl] = useState('')
+  const { mutate, error, isPending, reset } = useSendCommands((operations) => {
+    onClose()
+    onSent?.(operations)
+  })
+  const isConflict = toProblem(error).status === 412
+  const acknowledgeConflict = () => {
+    setRevision(room?.revision)
+    reset()
+  }
+  /** Builds the commands from the form, and shows a notice if there are none. */
+  const buildCommands = (data: FormData): readonly RoomCommand[] => {
+    const read = createFieldReader(data)
+    const commands = [command(read, data) ?? []].flat().map((built) => withReason(built, read('reason')))
+    setUnchanged(commands.length === 0)
+    return commands
+  }
+  const send = (read: FieldReader) => {
+    const commands = buildCommands(new FormData(form.current!))
+    if (commands.length > 0) {
+      mutate({ commands, revision, onBehalfOf: read('onBehalfOf') })
+    }
+  }
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <Form ref={form} onSend={send} onChange={() => setCurl('')}>
+        {children}
+        <Field label={fields.reason} name="reason" maxLength={500} defaultValue={reason ?? ''} />
+        {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" />}
+        {isUnchanged && <Notice title={texts.unchanged} role="alert" />}
+        {isConflict ? (
+          <Notice title={texts.conflict} role="alert">
+            {texts.conflictDetail(room?.owner ?? '–', room?.info.roomName ?? '–')}
+          </Notice>
+        ) : (
+          <ErrorNotice error={error} />
+        )}
+        <div className="row">
+          {/* Distinct keys stop React from reusing the button. A reused button would become a submit button mid-click and submit the form. */}
+          {isConflict ? (
+            <Button key="seen" kind="main" autoFocus label={texts.acknowledgeConflict} onClick={acknowledgeConflict} />
+          ) : (
+            <SubmitButton key="send" label={title} isDangerous={isDangerous} disabled={isPending} />
+          )}
+          <Button label={cancel} onClick={onClose} />
+          <Button
+            kind="plain"
+            label={texts.showCurl}
+            onClick={() => setCurl(buildCommands(new FormData(form.current!)).map(formatAsCurl).join('\n'))}
+          />
+        </div>
+        {curl && (
+          <>
+            <CodeBlock>{curl}</CodeBlock>
+            <CopyButton text={curl} />
+          </>
+        )}
+      </Form>
+    </Dialog>
+  )
+}
+
+const withReason = (command: RoomCommand, reason: string): RoomCommand => {
+  if (!reason) {
+    return command
+  }
+  if (command.method === 'DELETE') {
+    return { ...command, path: `${command.path}?reason=${encodeURIComponent(reason)}` }
+  }
+  return { ...command, body: { ...command.body, reason } }
+}

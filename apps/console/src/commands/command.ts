@@ -1,0 +1,111 @@
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useRef } from 'react'
+import { servicePath, serviceUrl, client, toProblem, type Problem, type Schemas } from '../api/client.js'
+
+type Operation = Schemas['Operation']
+
+/** An API request that changes a room. The console can send it or display it as a curl command. */
+export interface RoomCommand {
+  readonly method: 'POST' | 'PATCH' | 'PUT' | 'DELETE'
+  readonly path: string
+  readonly body?: object
+}
+
+/** Returns the API path of a room. Browsers normalize away the IDs `.` and `..`, even when they are percent-encoded. */
+export const roomPath = (roomId: string): string => `/v1/rooms/${encodeURIComponent(roomId)}`
+
+export const buildChangeOwnerCommand = (roomId: string, newOwner: string): RoomCommand => ({
+  method: 'PUT',
+  path: `${roomPath(roomId)}/owner`,
+  body: { newOwner } satisfies Schemas['ChangeOwnerBody'],
+})
+
+const shellQuote = (text: string) => `'${text.replaceAll("'", String.raw`'\''`)}'`
+
+/** Formats a command as a curl command line, which reads the API key from an environment variable. */
+export const formatAsCurl = ({ method, path, body }: RoomCommand): string =>
+  [
+    `curl -X ${method} ${shellQuote(serviceUrl(path))}`,
+    '-H "Authorization: Bearer $API_KEY"',
+    ...(body ? [`-H 'Content-Type: application/json'`, `-d ${shellQuote(JSON.stringify(body))}`] : []),
+  ].join(' \\\n  ')
+
+interface Submission {
+  readonly commands: readonly RoomCommand[]
+  /** The room revision that the user last saw. */
+  readonly revision?: number | undefined
+  readonly onBehalfOf?: string | undefined
+}
+
+/**
+ * Sends one command.
+ *
+ * @param idempotencyKey Requests with the same key resolve to the same operation.
+ * @throws A `Problem`, or a `TypeError` if the service is unreachable. After a `TypeError`, the request is safe to retry.
+ */
+const sendCommand = async (
+  { method, path, body }: RoomCommand,
+  { revision, onBehalfOf }: Submission,
+  idempotencyKey: string,
+): Promise<Operation> => {
+  const headers = {
+    'Idempotency-Key': idempotencyKey,
+    ...(revision !== undefined && { 'If-Match': `"${revision}"` }),
+    ...(onBehalfOf && { 'On-Behalf-Of': encodeURIComponent(onBehalfOf) }),
+    ...(body && { 'Content-Type': 'application/json' }),
+  }
+  const response = await fetch(servicePath(path), { method, headers, ...(body && { body: JSON.stringify(body) }) })
+  const result: unknown = await response.json()
+  if (!response.ok) {
+    throw result as Problem
+  }
+  return result as Operation
+}
+
+/** Fetches the operation of a command that the vendor rejected, so that one rejection does not fail a whole batch. */
+const fetchRejectedOperation = async (error: unknown): Promise<Operation> => {
+  const { operationId } = toProblem(error)
+  const { data } = operationId ? await client.GET('/v1/operations/{operationId}', { params: { path: { operationId } } }) : {}
+  if (!data) {
+    throw error
+  }
+  return data
+}
+
+/** Avoids `randomUUID`, which is unavailable on pages served over plain HTTP. */
+const createIdempotencyKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-')
+
+const startedOperationsKey = ['started operations']
+
+/** Sends commands. Resubmitting the same commands after a network failure reuses their idempotency keys, so each runs only once. */
+export const useSendCommands = (onSent: (operations: readonly Operation[]) => void) => {
+  const queryClient = useQueryClient()
+  const lastSubmission = useRef({ text: '', key: '' })
+  return useMutation<readonly Operation[], Problem | TypeError, Submission>({
+    mutationFn: (submission) => {
+      const text = JSON.stringify([submission.commands, submission.onBehalfOf])
+      if (lastSubmission.current.text !== text) {
+        lastSubmission.current = { text, key: createIdempotencyKey() }
+      }
+      const requests = submission.commands.map((command, index) =>
+        sendCommand(command, submission, `${lastSubmission.current.key}-${index}`),
+      )
+      return Promise.all(requests.length > 1 ? requests.map((request) => request.catch(fetchRejectedOperation)) : requests)
+    },
+    onSuccess: (operations) => {
+      queryClient.setQueryData<readonly Operation[]>(startedOperationsKey, (previous = []) => [...previous, ...operations])
+      onSent(operations)
+    },
+  })
+}
+
+/** Returns the room's operations that were started in this tab, so that their progress stays visible after they finish. */
+export const useStartedOperations = (roomId: string): readonly Operation[] => {
+  const { data = [] } = useQuery({
+    queryKey: startedOperationsKey,
+    queryFn: (): readonly Operation[] => [],
+    staleTime: Infinity,
+    gcTime: Infinity,
+  })
+  return data.filter((operation) => operation.roomId === roomId)
+}

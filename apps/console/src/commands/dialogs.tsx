@@ -1,0 +1,150 @@
+import { useNavigate } from '@tanstack/react-router'
+import { useState } from 'react'
+import type { Schemas } from '../api/client.js'
+import { Field, Select } from '../components/form.js'
+import { IdField } from '../components/pickers.js'
+import { useTexts } from '../preferences/preferences.js'
+import { buildChangeOwnerCommand, roomPath } from './command.js'
+import { CommandDialog } from './command-dialog.js'
+
+interface DialogProps {
+  readonly room: Schemas['Room']
+  readonly onClose: () => void
+}
+
+/** @param props.newOwner The initial value of the "New owner" field. */
+export const ChangeOwnerDialog = ({ room, newOwner, onClose }: DialogProps & { readonly newOwner?: string | undefined }) => {
+  const { commands: texts, fields, operations } = useTexts()
+  const command = (read: (name: string) => string) => buildChangeOwnerCommand(room.roomId, read('newOwner'))
+  return (
+    <CommandDialog title={operations.kinds['change-owner']} room={room} onClose={onClose} command={command}>
+      <p className="quiet">{texts.currentOwner(room.owner ?? '–')}</p>
+      <IdField suggest="accounts" label={fields.newOwner} name="newOwner" value={newOwner} required />
+    </CommandDialog>
+  )
+}
+
+export const DestroyRoomDialog = ({ room, onClose }: DialogProps) => {
+  const command = () => ({ method: 'DELETE', path: roomPath(room.roomId) }) as const
+  return (
+    <CommandDialog title={useTexts().operations.kinds['destroy-room']} room={room} isDangerous onClose={onClose} command={command}>
+      <ConfirmRoomIdField roomId={room.roomId} />
+    </CommandDialog>
+  )
+}
+
+/** Requires the user to type the room ID, because destroying a room cannot be undone. */
+export const ConfirmRoomIdField = ({ roomId }: { readonly roomId: string }) => {
+  const texts = useTexts().commands
+  const validate = (input: HTMLInputElement) => input.setCustomValidity(input.value.trim() === roomId ? '' : texts.typeToConfirm(roomId))
+  return (
+    <>
+      <p>{texts.destroyDetail}</p>
+      <Field label={texts.typeToConfirm(roomId)} name="confirm" required onInput={({ currentTarget }) => validate(currentTarget)} />
+    </>
+  )
+}
+
+export const EditRoomDialog = ({ room, onClose }: DialogProps) => {
+  // Remember the initial values, so that only the fields that the user edited are sent.
+  const [{ info }] = useState(room)
+  const command = (_: unknown, form: FormData) => {
+    const body = readChangedFields(form, info)
+    return Object.keys(body).length > 0 ? ({ method: 'PATCH', path: roomPath(room.roomId), body } as const) : undefined
+  }
+  return (
+    <CommandDialog title={useTexts().operations.kinds['update-room']} room={room} onClose={onClose} command={command}>
+      <InfoFields info={info} />
+    </CommandDialog>
+  )
+}
+
+/** Creates a room, then navigates to the room's page, which shows the command's progress. */
+export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
+  const { commands: texts, fields, operations, more } = useTexts()
+  const navigate = useNavigate()
+  return (
+    <CommandDialog
+      title={operations.kinds['create-room']}
+      onClose={onClose}
+      onSent={([operation]) => void navigate({ to: '/rooms/$roomId', params: { roomId: operation!.roomId } })}
+      command={(read, form) => {
+        const required = { roomId: read('roomId'), seatTemplate: read('seatTemplate') }
+        const body: Schemas['CreateRoomBody'] = {
+          ...required,
+          ...(read('owner') && { owner: read('owner') }),
+          ...readChangedFields(form, {}),
+        }
+        return { method: 'POST', path: '/v1/rooms', body }
+      }}
+    >
+      <Field label={fields.roomId} name="roomId" required />
+      <Field label={fields.seatTemplate} name="seatTemplate" required defaultValue="VideoDynamicGrid9Seats" />
+      <IdField suggest="accounts" label={texts.initialOwner} name="owner" />
+      <details>
+        <summary>{more}</summary>
+        <div className="stack">
+          <InfoFields info={{}} without="notice" />
+        </div>
+      </details>
+    </CommandDialog>
+  )
+}
+
+type RoomInfo = Schemas['KnownInfo']
+
+const infoFields = [
+  ['roomName', 'text'],
+  ['notice', 'text'],
+  ['maxMemberCount', 'number'],
+  ['activityStatus', 'number'],
+  ['category', 'numbers'],
+  ['coverUrl', 'text'],
+  ['isPublicVisible', 'boolean'],
+  ['isMessageDisabled', 'boolean'],
+  ['takeSeatMode', ['FreeToTake', 'ApplyToTake']],
+] as const
+
+const asText = (value: unknown): string => (value === null || value === undefined ? '' : String(value))
+
+const parseField = (kind: (typeof infoFields)[number][1], text: string): unknown => {
+  if (kind === 'number') {
+    return Number(text)
+  }
+  if (kind === 'boolean') {
+    return text === 'true'
+  }
+  return kind === 'numbers' ? (text.match(/[^\s,]+/g) ?? []).map(Number) : text
+}
+
+/** Returns the form fields whose values differ from the room's. A cleared number field counts as unchanged. */
+const readChangedFields = (form: FormData, info: RoomInfo): Schemas['UpdateRoomBody'] =>
+  Object.fromEntries(
+    infoFields.flatMap(([name, kind]) => {
+      const before = asText(info[name])
+      const text = String(form.get(name) ?? before)
+      const canBeEmpty = kind === 'text' || kind === 'numbers'
+      const isChanged = text !== before && (text !== '' || canBeEmpty)
+      return isChanged ? [[name, parseField(kind, text)]] : []
+    }),
+  )
+
+/** Renders an input for each editable room property. */
+const InfoFields = ({ info, without }: { readonly info: RoomInfo; readonly without?: string }) => {
+  const texts = useTexts()
+  return infoFields
+    .filter(([name]) => name !== without)
+    .map(([name, kind]) => {
+      const [label, value] = [texts.fields[name], asText(info[name])]
+      if (kind !== 'boolean' && typeof kind === 'string') {
+        return <Field key={name} label={label} name={name} type={kind === 'number' ? 'number' : 'text'} defaultValue={value} />
+      }
+      const options = kind === 'boolean' ? { true: texts.yes, false: texts.no } : Object.fromEntries(kind.map((option) => [option, option]))
+      return (
+        <label key={name}>
+          {label}
+          <Select name={name} defaultValue={value} options={options} emptyLabel={value === '' ? '–' : undefined} />
+        </label>
+      )
+    })
+}

@@ -1,0 +1,124 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { useEffect, useState, type ReactNode } from 'react'
+import { api, toProblem, type Schemas } from '../api/client.js'
+import { matchRoomQueries } from '../api/live-events.js'
+import { useHasScope } from '../api/session.js'
+import { Button, Lines } from '../components/page.js'
+import { Badge, fieldLabel, RoomLink, type Tone } from '../components/inline.js'
+import { useTexts } from '../preferences/preferences.js'
+import { buildChangeOwnerCommand, roomPath, useStartedOperations, type RoomCommand } from './command.js'
+import { CommandDialog } from './command-dialog.js'
+import { ConfirmRoomIdField } from './dialogs.js'
+
+type Operation = Schemas['Operation']
+
+export const toneByStatus: Readonly<Record<Operation['status'], Tone>> = {
+  requested: 'busy',
+  accepted: 'busy',
+  unresolved: 'warn',
+  confirmed: 'good',
+  rejected: 'bad',
+}
+
+interface RoomProgressProps {
+  readonly roomId: string
+  /** The room's pending operations, including those requested by other users. */
+  readonly pending: readonly { readonly operationId: string }[]
+  readonly children?: ReactNode
+}
+
+/** Shows the progress of a room's commands. The room itself does not change until the vendor confirms a command. */
+export const RoomProgress = ({ roomId, pending, children }: RoomProgressProps) => {
+  const ids = new Set([...useStartedOperations(roomId), ...pending].map(({ operationId }) => operationId))
+  return (
+    <div role="status" className="stack">
+      {[...ids].map((operationId) => (
+        <OperationProgress key={operationId} operationId={operationId} roomId={roomId} />
+      ))}
+      {children}
+    </div>
+  )
+}
+
+const isOpen = (status: Operation['status'] | undefined): boolean => status !== 'confirmed' && status !== 'rejected'
+
+/** Shows the status of one operation, and polls until it is confirmed or rejected. */
+export const OperationProgress = ({
+  operationId,
+  roomId,
+  withRoom,
+}: Pick<Operation, 'operationId' | 'roomId'> & { readonly withRoom?: boolean }) => {
+  const texts = useTexts().operations
+  const { data } = api.useQuery(
+    'get',
+    '/v1/operations/{operationId}',
+    { params: { path: { operationId } } },
+    // The event feed reports changes sooner, but users without the `events:read` scope depend on this polling.
+    { refetchInterval: ({ state }) => isOpen(state.data?.status) && toProblem(state.error).status !== 404 && 1_000 },
+  )
+  const queryClient = useQueryClient()
+  const hasEnded = data !== undefined && !isOpen(data.status)
+  useEffect(() => {
+    if (hasEnded) {
+      void queryClient.invalidateQueries({ predicate: matchRoomQueries(roomId) })
+    }
+  }, [hasEnded, queryClient, roomId])
+  if (!data) {
+    return null
+  }
+  return (
+    <p>
+      {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[data.kind]}{' '}
+      <Badge tone={toneByStatus[data.status]}>{texts.statuses[data.status]}</Badge>{' '}
+      <span className="quiet">{(data.status === 'rejected' && texts.causes[data.cause ?? '']) || texts.statusDetails[data.status]}</span>{' '}
+      <RetryButton operation={data} />
+    </p>
+  )
+}
+
+const toCommand = ({ kind, roomId, parameters }: Operation): RoomCommand => {
+  const path = roomPath(roomId)
+  if (kind === 'create-room') {
+    return { method: 'POST', path: '/v1/rooms', body: { roomId, ...parameters } }
+  }
+  if (kind === 'update-room') {
+    return { method: 'PATCH', path, body: parameters }
+  }
+  return kind === 'change-owner' ? buildChangeOwnerCommand(roomId, String(parameters['newOwner'])) : { method: 'DELETE', path }
+}
+
+/** A button that retries a rejected operation as a new operation, after showing its parameters for confirmation. */
+export const RetryButton = ({ operation }: { readonly operation: Operation }) => {
+  const { states, operations } = useTexts()
+  const canCommand = useHasScope()('rooms:command')
+  const [isOpen, setOpen] = useState(false)
+  const { kind, roomId, status, reason } = operation
+  if (!canCommand || status !== 'rejected') {
+    return null
+  }
+  const isDangerous = kind === 'destroy-room'
+  const dialog = { title: operations.kinds[kind], isDangerous, reason, onClose: () => setOpen(false), command: () => toCommand(operation) }
+  return (
+    <>
+      <Button label={states.retry} onClick={() => setOpen(true)} />
+      {isOpen && (
+        <CommandDialog {...dialog}>
+          <RoomLink roomId={roomId} />
+          <OperationParameters operation={operation} />
+          {isDangerous && <ConfirmRoomIdField roomId={roomId} />}
+        </CommandDialog>
+      )}
+    </>
+  )
+}
+
+/** Lists the parameters of an operation. */
+export const OperationParameters = ({ operation: { parameters } }: { readonly operation: Pick<Operation, 'parameters'> }) => {
+  const { fields } = useTexts()
+  return (
+    <Lines
+      className="line quiet"
+      lines={Object.entries(parameters).map(([name, value]) => `${fieldLabel(fields, name)}: ${String(value)}`)}
+    />
+  )
+}

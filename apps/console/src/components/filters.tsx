@@ -1,0 +1,103 @@
+import { useNavigate, useSearch } from '@tanstack/react-router'
+import { useEffect, useState, type ReactNode } from 'react'
+import { parseTime } from '../preferences/time-input.js'
+import { usePreferences, useTexts } from '../preferences/preferences.js'
+import { Field, Form, Select } from './form.js'
+import { Button } from './page.js'
+import { IdSuggestions } from './pickers.js'
+
+/** The parameters of a query string. Values stay strings, so an account such as `007` is never converted to a number. */
+export type SearchParams = Readonly<Record<string, string | undefined>>
+
+/**
+ * Returns a page's filters and a function that replaces them. Filters are kept in the URL so that it can be shared. Pass
+ * `addsHistoryEntry` to make the browser's Back button restore the previous filters.
+ */
+export const useFilters = (): readonly [SearchParams, (filters: SearchParams, addsHistoryEntry?: boolean) => void] => {
+  const search = useSearch({ strict: false })
+  const navigate = useNavigate()
+  return [
+    search,
+    (filters, addsHistoryEntry = false) => void navigate({ to: '.', search: filters, replace: !addsHistoryEntry, resetScroll: false }),
+  ]
+}
+
+interface FilterProps {
+  /** The name of the API's query parameter. */
+  readonly name: string
+  readonly label: ReactNode
+}
+
+interface TextFilterProps extends FilterProps {
+  /** The kind of ID to suggest while the user types. */
+  readonly suggest?: 'accounts' | 'rooms'
+  /** A `time` filter accepts a date and time in the displayed time zone, and writes it to the URL in RFC 3339 format. */
+  readonly type?: 'text' | 'search' | 'number' | 'time'
+}
+
+/** A text filter that updates the URL after the user stops typing. */
+export const TextFilter = ({ name, label, type = 'text', suggest }: TextFilterProps) => {
+  const [search, setFilters] = useFilters()
+  const { zone } = usePreferences()
+  const value = search[name] ?? ''
+  /** Converts the input to its value in the URL. An incomplete date yields no filter. */
+  const toFilterValue = (text: string): string => (type === 'time' ? (parseTime(text, zone) ?? '') : text.trim())
+  const [input, setInput] = useState(value)
+  const [lastValue, setLastValue] = useState(value)
+  if (lastValue !== value) {
+    setLastValue(value)
+    // The URL was changed from outside this field, for example by the "Clear filters" button.
+    if (toFilterValue(input) !== value) {
+      setInput(value)
+    }
+  }
+  useEffect(() => {
+    const filterValue = toFilterValue(input)
+    if (filterValue === value) {
+      return
+    }
+    const timer = setTimeout(() => setFilters({ ...search, [name]: filterValue || undefined }), 250)
+    return () => clearTimeout(timer)
+  })
+  const inputProps = type === 'time' ? { placeholder: '2026-03-26 17:29' } : { type }
+  const field = <Field label={label} value={input} onChange={({ target }) => setInput(target.value)} {...inputProps} />
+  if (!suggest) {
+    return field
+  }
+  return (
+    <div className="picker">
+      {field}
+      <IdSuggestions suggest={suggest} text={input} onChoose={setInput} />
+    </div>
+  )
+}
+
+interface SelectFilterProps extends FilterProps {
+  readonly options: Readonly<Record<string, string>>
+  /** The label of the empty option. */
+  readonly emptyLabel?: string
+}
+
+export const SelectFilter = ({ name, label, options, emptyLabel }: SelectFilterProps) => {
+  const { any } = useTexts()
+  const [search, setFilters] = useFilters()
+  const select = (value: string) => setFilters({ ...search, [name]: value || undefined })
+  return (
+    <label>
+      {label}
+      <Select options={options} emptyLabel={emptyLabel ?? any} value={search[name] ?? ''} onChange={({ target }) => select(target.value)} />
+    </label>
+  )
+}
+
+/** Lays out a page's filter fields, with a button that clears them all. */
+export const FilterBar = ({ children }: { readonly children: ReactNode }) => {
+  const { clearFilters } = useTexts()
+  const [search, setFilters] = useFilters()
+  return (
+    <Form className="fields">
+      {children}
+      {Object.keys(search).length > 0 && <Button kind="plain" label={clearFilters} onClick={() => setFilters({})} />}
+    </Form>
+  )
+}

@@ -1,0 +1,110 @@
+import { useId, useLayoutEffect, useRef, type ComponentProps, type ReactNode } from 'react'
+import { createPortal } from 'react-dom'
+import { useTexts } from '../preferences/preferences.js'
+import { Button } from './page.js'
+
+/** Returns the trimmed value of a form field. */
+export type FieldReader = (name: string) => string
+
+export const createFieldReader =
+  (form: FormData): FieldReader =>
+  (name) =>
+    String(form.get(name) ?? '').trim()
+
+interface FormProps extends Omit<ComponentProps<'form'>, 'onSubmit'> {
+  readonly onSend?: (read: FieldReader, form: HTMLFormElement) => unknown
+}
+
+/** A form that is handled in JavaScript instead of by page navigation. Omit `onSend` if the fields apply their changes immediately. */
+export const Form = ({ onSend, ...props }: FormProps) => (
+  <form
+    {...props}
+    onSubmit={(event) => {
+      event.preventDefault()
+      onSend?.(createFieldReader(new FormData(event.currentTarget)), event.currentTarget)
+    }}
+  />
+)
+
+interface FieldProps extends ComponentProps<'input'> {
+  readonly label: ReactNode
+}
+
+export const Field = ({ label, ...input }: FieldProps) => (
+  <label>
+    {label}
+    <input autoComplete="off" {...input} />
+  </label>
+)
+
+/** A checkbox followed by its label. */
+export const Checkbox = ({ label, ...input }: FieldProps) => (
+  <label className="check">
+    <input type="checkbox" {...input} /> {label}
+  </label>
+)
+
+interface SelectProps extends ComponentProps<'select'> {
+  /** Maps each option's value to its label. */
+  readonly options: Readonly<Record<string, string>>
+  /** The label of the empty option. If omitted, there is no empty option. */
+  readonly emptyLabel?: string | undefined
+}
+
+export const Select = ({ options, emptyLabel, ...select }: SelectProps) => (
+  <select {...select}>
+    {emptyLabel !== undefined && <option value="">{emptyLabel}</option>}
+    {Object.entries(options).map(([value, text]) => (
+      <option key={value} value={value}>
+        {text}
+      </option>
+    ))}
+  </select>
+)
+
+interface DialogProps {
+  readonly title: string
+  readonly onClose: () => void
+  readonly children: ReactNode
+}
+
+/**
+ * A native modal dialog, which traps the focus, closes on Escape, and restores the focus afterward. It stays open while mounted.
+ * The first field receives the focus, or the close button if there is no field. The dialog renders in a portal, so it can be
+ * opened from anywhere, including a live region.
+ */
+export const Dialog = ({ title, onClose, children }: DialogProps) => {
+  const { close } = useTexts()
+  const dialog = useRef<HTMLDialogElement>(null)
+  const id = useId()
+  // Use a layout effect. A regular effect cleans up after the dialog leaves the DOM, which is too late to restore the focus.
+  useLayoutEffect(() => {
+    const element = dialog.current
+    element?.showModal()
+    element?.querySelector('input')?.focus()
+    return () => element?.close()
+  }, [])
+  return createPortal(
+    <dialog ref={dialog} aria-labelledby={id} onCancel={onClose}>
+      <header>
+        <h2 id={id}>{title}</h2>
+        <Button kind="plain" label="×" aria-label={close} onClick={onClose} />
+      </header>
+      {children}
+    </dialog>,
+    document.body,
+  )
+}
+
+interface SubmitButtonProps extends ComponentProps<'button'> {
+  /** The name of the action that the button performs. */
+  readonly label: string
+  readonly isDangerous?: boolean | undefined
+}
+
+/** A dialog's submit button. It displays the action, and its accessible name also includes "Send" in every dialog. */
+export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps) => (
+  <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} aria-label={`${label}, ${useTexts().send}`} {...props}>
+    {label}
+  </button>
+)

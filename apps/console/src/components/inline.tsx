@@ -1,0 +1,82 @@
+import { Link } from '@tanstack/react-router'
+import type { ReactNode } from 'react'
+import { useTexts } from '../preferences/preferences.js'
+import { CopyButton } from './page.js'
+
+export type Tone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
+
+interface BadgeProps {
+  readonly tone?: Tone
+  readonly title?: string
+  readonly children: ReactNode
+}
+
+/** A colored label. The text must convey the meaning without the color. */
+export const Badge = ({ tone = 'quiet', title, children }: BadgeProps) => (
+  <span className={`badge ${tone}`} title={title}>
+    {children}
+  </span>
+)
+
+interface RoomLinkProps {
+  readonly roomId: string
+  /** The room's name, shown next to its ID. Pass null for a room that has no name. */
+  readonly name?: string | null
+  readonly life?: number
+  readonly children?: ReactNode
+}
+
+export const RoomLink = ({ roomId, name, life, children = roomId }: RoomLinkProps) => (
+  <Link to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }}>
+    {name === undefined ? children : <strong>{name || roomId}</strong>}
+    {name && <span className="quiet"> {roomId}</span>}
+  </Link>
+)
+
+export const AccountLink = ({ account }: { readonly account: string | null | undefined }) =>
+  account ? (
+    <Link to="/accounts/$account" params={{ account }}>
+      {account}
+    </Link>
+  ) : (
+    <span className="quiet">–</span>
+  )
+
+/** Returns whether a value is null, undefined, an empty string, or an empty array. */
+export const isEmptyValue = (value: unknown): boolean =>
+  value === null || value === undefined || value === '' || (Array.isArray(value) && value.length === 0)
+
+/** Formats the value of a room property for display. */
+export const FieldValue = ({ value }: { readonly value: unknown }) => {
+  const texts = useTexts()
+  if (isEmptyValue(value)) {
+    return <span className="quiet">–</span>
+  }
+  if (typeof value === 'boolean') {
+    return value ? texts.yes : texts.no
+  }
+  return Array.isArray(value) ? value.join(', ') : String(value)
+}
+
+/** Returns a field's translated label, or its API name if it has no translation. */
+export const fieldLabel = (names: Readonly<Record<string, string>>, field: string): string =>
+  Object.hasOwn(names, field) ? names[field]! : field
+
+/** A name and value for a `dl` element. Renders nothing if the value is empty. */
+export const DescriptionItem = ({ name, value }: { readonly name: string; readonly value: ReactNode }) =>
+  isEmptyValue(value) || value === false ? null : (
+    <div>
+      <dt>{name}</dt>
+      <dd>{value}</dd>
+    </div>
+  )
+
+/** Displays a secret that cannot be retrieved again, with a copy button. */
+export const SecretValue = ({ secret }: { readonly secret: string }) => (
+  <>
+    <h3>{useTexts().keys.secret}</h3>
+    <p className="row">
+      <code>{secret}</code> <CopyButton text={secret} />
+    </p>
+  </>
+)

@@ -1,0 +1,170 @@
+import { keepPreviousData } from '@tanstack/react-query'
+import { useEffect, useRef, useState, type ReactNode } from 'react'
+import { api } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { parseTime, parseTimeCandidates, formatForInput, appendUtcOffset } from '../preferences/time-input.js'
+import { usePreferences, useTexts } from '../preferences/preferences.js'
+import { Field } from './form.js'
+import { Button } from './page.js'
+
+/** Searches the ledger after the user stops typing. `isCurrent` is true once the results belong to the current text. */
+export const useDebouncedSearch = (input: string) => {
+  const text = input.trim()
+  const [q, setQuery] = useState(text)
+  useEffect(() => {
+    const timer = setTimeout(() => setQuery(text), 120)
+    return () => clearTimeout(timer)
+  }, [text])
+  const enabled = useHasScope()('rooms:read') && q !== '' && text !== ''
+  const options = { enabled, placeholderData: keepPreviousData }
+  const { data, isPlaceholderData } = api.useQuery('get', '/v1/search', { params: { query: { q } } }, options)
+  const results = enabled ? data : undefined
+  return { found: results, isCurrent: results !== undefined && q === text && !isPlaceholderData }
+}
+
+/** A document-level key handler that lets the up and down arrows move the focus through a field and its suggestions. */
+export const handlePickerArrowKeys = (event: KeyboardEvent): void => {
+  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key]
+  const picker = document.activeElement?.closest('.picker')
+  if (!step || !picker) {
+    return
+  }
+  event.preventDefault()
+  const focusable = [...picker.querySelectorAll<HTMLElement>('input, a, button')]
+  focusable[focusable.indexOf(document.activeElement as HTMLElement) + step]?.focus()
+}
+
+interface ChoiceListProps {
+  readonly label: string
+  /** Whether the label is displayed, in addition to being read by screen readers. */
+  readonly showsLabel?: boolean
+  /** The values to choose from, each with an optional description. */
+  readonly choices: readonly (readonly [text: string, detail?: string | null])[]
+  readonly onChoose: (text: string) => void
+}
+
+/** A list of choices shown below an input field. */
+const ChoiceList = ({ label, showsLabel, choices, onChoose }: ChoiceListProps) => {
+  const list = useRef<HTMLUListElement>(null)
+  const choose = (text: string) => {
+    // Choosing removes the list, so move the focus back to the field before it is lost.
+    list.current!.closest('.picker')!.querySelector('input')!.focus()
+    onChoose(text)
+  }
+  return (
+    <ul ref={list} className="found" aria-label={label}>
+      {showsLabel && (
+        <li className="quiet" aria-hidden="true">
+          {label}
+        </li>
+      )}
+      {choices.map(([text, detail]) => (
+        <li key={text}>
+          <Button
+            kind="plain"
+            label={
+              <>
+                {text} {detail && <span className="quiet">{detail}</span>}
+              </>
+            }
+            onClick={() => choose(text)}
+          />
+        </li>
+      ))}
+    </ul>
+  )
+}
+
+interface SuggestionsProps {
+  readonly suggest: 'accounts' | 'rooms'
+  readonly text: string
+  readonly onChoose: (id: string) => void
+}
+
+/** Suggests known account or room IDs. Renders nothing once the text matches one of them exactly. */
+export const IdSuggestions = ({ suggest, text, onChoose }: SuggestionsProps) => {
+  const { suggestions } = useTexts()
+  const { found: results } = useDebouncedSearch(text)
+  const accounts = results?.accounts.map(({ account }) => [account] as const)
+  const choices = suggest === 'accounts' ? accounts : results?.rooms.map(({ roomId, roomName }) => [roomId, roomName] as const)
+  if (!choices?.length || choices.some(([id]) => id === text.trim())) {
+    return null
+  }
+  return <ChoiceList label={suggestions} choices={choices} onChoose={onChoose} />
+}
+
+interface PickerProps {
+  readonly label: ReactNode
+  readonly name: string
+  readonly value?: string | undefined
+  readonly required?: boolean
+}
+
+/** An input for an account or room ID. It suggests known IDs and warns about an account that has never owned a room. */
+export const IdField = ({ suggest, value = '', ...field }: PickerProps & Pick<SuggestionsProps, 'suggest'>) => {
+  const texts = useTexts().commands
+  const [id, setId] = useState(value)
+  const { found: results, isCurrent } = useDebouncedSearch(id)
+  const isNew = suggest === 'accounts' && isCurrent && !results?.accounts.some(({ account }) => account === id.trim())
+  return (
+    <div className="picker">
+      <Field {...field} value={id} onChange={({ target }) => setId(target.value)} />
+      {isNew && <p className="unsure">{texts.neverOwned(id.trim())}</p>}
+      <IdSuggestions suggest={suggest} text={id} onChoose={setId} />
+    </div>
+  )
+}
+
+/**
+ * An input for a date and time, which can be picked from the browser's calendar, typed in the displayed time zone, or pasted in
+ * RFC 3339 format. If the time occurs twice because clocks were set back, the field asks which one the user means.
+ *
+ * @param props.value The initial value, in RFC 3339 format.
+ */
+export const TimeField = ({ value, ...field }: PickerProps) => {
+  const { zone } = usePreferences()
+  const texts = useTexts().timeInput
+  const textInput = useRef<HTMLInputElement>(null)
+  const calendarInput = useRef<HTMLInputElement>(null)
+  const [choices, setChoices] = useState<readonly (readonly [string])[]>([])
+  const validate = (text: string) => {
+    const instants = parseTimeCandidates(text, zone)
+    const isSkipped = instants.length === 0 && parseTime(text, 'utc') !== undefined
+    const unparsedMessage = isSkipped ? texts.nonexistent : texts.invalid
+    const problem = instants.length > 1 ? texts.ambiguous : unparsedMessage
+    textInput.current!.setCustomValidity(!text || instants.length === 1 ? '' : problem)
+    setChoices(instants.length > 1 ? instants.map((instant) => [appendUtcOffset(text, instant)]) : [])
+  }
+  const fill = (text: string) => {
+    textInput.current!.value = text
+    textInput.current!.focus()
+    validate(text)
+  }
+  return (
+    <div className="moment picker">
+      <Field
+        {...field}
+        ref={textInput}
+        key={`${value} ${zone}`}
+        defaultValue={value && formatForInput(value, zone).replace('T', ' ')}
+        placeholder="2026-03-26 17:29"
+        onInput={({ currentTarget }) => validate(currentTarget.value)}
+      />
+      <Button
+        kind="plain"
+        label={<span aria-hidden="true">▾</span>}
+        aria-label={texts.pick}
+        onClick={() => calendarInput.current?.showPicker()}
+      />
+      <input
+        ref={calendarInput}
+        type="datetime-local"
+        step="1"
+        tabIndex={-1}
+        aria-hidden="true"
+        onChange={({ target }) => fill(target.value.replace('T', ' '))}
+      />
+      {choices.length > 0 && <ChoiceList label={texts.ambiguous} showsLabel choices={choices} onChoose={fill} />}
+    </div>
+  )
+}

@@ -1,0 +1,179 @@
+import { useWindowVirtualizer } from '@tanstack/react-virtual'
+import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState, type ReactNode } from 'react'
+import { flattenPages, useLoadMore, type PagedQuery } from '../api/pagination.js'
+import { useTexts } from '../preferences/preferences.js'
+import { useFilters } from './filters.js'
+import { Button, QueryResult } from './page.js'
+
+export interface Column<Row> {
+  readonly title: string
+  readonly cell: (row: Row) => ReactNode
+  /** Use `when` for the width of a timestamp, `recent` for the width of a relative time, or `number` to align right. */
+  readonly className?: string
+  /** The API sort order that a click on the header applies, such as `-updatedAt`. A second click reverses it. */
+  readonly sort?: string
+}
+
+interface TableProps<Row> {
+  /** The table's accessible name. */
+  readonly label: string
+  readonly columns: readonly Column<Row>[]
+  readonly rows: readonly Row[]
+  readonly keyOf: (row: Row) => string
+  /** The text shown instead of the table if there are no rows. */
+  readonly emptyText?: string
+  /** Called when the last rows scroll into view. */
+  readonly onEnd?: (() => void) | undefined
+  /** The typical row height on a wide screen, in pixels. A row of a different height shifts the rows below it when it renders. */
+  readonly rowHeight?: number
+  /** The sort order that the API uses by default. */
+  readonly sort?: string
+  /** Returns a row's searchable text. The default is all of the row's values. */
+  readonly getSearchText?: (row: Row) => string
+  /** Whether the page has its own search box, in which case the table does not add one. */
+  readonly hasExternalSearch?: boolean
+}
+
+/** Tables with at least this many rows get a search box, because the browser's Find command sees only rendered rows. */
+const minRowsForSearch = 30
+
+/** Joins all values nested in an object or array into one string, leaving out the keys. */
+export const toSearchText = (value: unknown): string =>
+  typeof value === 'object' && value !== null ? Object.values(value).map(toSearchText).join(' ') : String(value ?? '')
+
+/** Returns the rows that contain every word of the search text. */
+const useMatchingRows = <Row,>(rows: readonly Row[], getSearchText: (row: Row) => string, text: string): readonly Row[] =>
+  useMemo(() => {
+    const words = text.toLowerCase().split(/\s+/).filter(Boolean)
+    if (words.length === 0) {
+      return rows
+    }
+    return rows.filter((row) => {
+      const rowText = getSearchText(row).toLowerCase()
+      return words.every((word) => rowText.includes(word))
+    })
+  }, [rows, getSearchText, text])
+
+/** A virtualized table that can display any number of rows. */
+export const Table = <Row,>(props: TableProps<Row>) =>
+  props.emptyText && props.rows.length === 0 ? <p className="quiet">{props.emptyText}</p> : <VirtualTable {...props} />
+
+/** A table for a paginated query. It loads the next page when the last rows scroll into view. */
+export const PagedTable = <Row,>({ query, ...table }: Omit<TableProps<Row>, 'rows' | 'onEnd'> & { readonly query: PagedQuery<Row> }) => {
+  const loadMore = useLoadMore(query)
+  return <QueryResult query={query}>{(data) => <Table {...table} rows={flattenPages(data)} onEnd={loadMore} />}</QueryResult>
+}
+
+/** Renders only the visible rows. Spacer rows above and below them take up the height of the rest. */
+const VirtualTable = <Row,>(props: TableProps<Row>) => {
+  const { label, columns, rows: allRows, keyOf, onEnd, rowHeight = 40, sort, getSearchText = toSearchText, hasExternalSearch } = props
+  const texts = useTexts()
+  const [searchText, setSearchText] = useState('')
+  const rows = useMatchingRows(allRows, getSearchText, searchText)
+  const body = useRef<HTMLTableSectionElement>(null)
+  const [scrollMargin, setScrollMargin] = useState(0)
+  useLayoutEffect(() => {
+    const measure = () => setScrollMargin(Math.round(body.current!.getBoundingClientRect().top + scrollY))
+    measure()
+    // Content above the table can grow as it loads, which moves the table.
+    const observer = new ResizeObserver(measure)
+    observer.observe(document.body)
+    return () => observer.disconnect()
+  }, [])
+  // The virtualizer lays out all rows again whenever this function changes. Without `useCallback`, that happens on every scroll
+  // event.
+  const getItemKey = useCallback((index: number) => keyOf(rows[index]!), [keyOf, rows])
+  const virtualizer = useWindowVirtualizer({
+    count: rows.length,
+    estimateSize: () => rowHeight,
+    overscan: 6,
+    scrollMargin,
+    getItemKey,
+    // Otherwise, every scroll event renders synchronously and blocks other work, however long the render takes.
+    useFlushSync: false,
+  })
+  const visibleRows = virtualizer.getVirtualItems()
+  const last = visibleRows.at(-1)
+  const isAtEnd = last !== undefined && last.index >= rows.length - 20
+  useEffect(() => {
+    if (isAtEnd) {
+      onEnd?.()
+    }
+  }, [isAtEnd, onEnd])
+
+  const table = (
+    <table aria-label={label} aria-rowcount={rows.length + 1}>
+      <thead>
+        <tr>
+          {columns.map((column) =>
+            column.sort ? (
+              <SortableHeader key={column.title} {...column} sort={column.sort} defaultSort={sort} />
+            ) : (
+              <th key={column.title} scope="col" className={column.className}>
+                {column.title}
+              </th>
+            ),
+          )}
+        </tr>
+      </thead>
+      <tbody ref={body}>
+        <SpacerRow columns={columns.length} height={(visibleRows[0]?.start ?? scrollMargin) - scrollMargin} />
+        {visibleRows.map(({ index, key }) => (
+          <tr key={key} data-index={index} aria-rowindex={index + 2} ref={virtualizer.measureElement}>
+            {columns.map(({ title, cell, className }) => (
+              <td key={title} className={className} data-title={title}>
+                {cell(rows[index]!)}
+              </td>
+            ))}
+          </tr>
+        ))}
+        <SpacerRow columns={columns.length} height={last ? virtualizer.getTotalSize() + scrollMargin - last.end : 0} />
+      </tbody>
+    </table>
+  )
+  if (hasExternalSearch || allRows.length < minRowsForSearch) {
+    return table
+  }
+  return (
+    <>
+      <p className="apart quiet">
+        <input
+          type="search"
+          aria-label={texts.searchTable(label)}
+          placeholder={texts.searchTable(label)}
+          onChange={({ target }) => setSearchText(target.value)}
+        />
+        {searchText && <span aria-live="polite">{texts.rowCount(rows.length)}</span>}
+      </p>
+      {table}
+    </>
+  )
+}
+
+interface SortableHeaderProps extends Pick<Column<never>, 'title' | 'className'> {
+  readonly sort: string
+  readonly defaultSort: string | undefined
+}
+
+const reverseSort = (sort: string): string => (sort.startsWith('-') ? sort.slice(1) : `-${sort}`)
+
+/** A column header that sorts the table. The sort order is kept in the URL. */
+const SortableHeader = ({ title, className, sort, defaultSort }: SortableHeaderProps) => {
+  const [search, setFilters] = useFilters()
+  const current = search['sort'] ?? defaultSort
+  const isSorted = current === sort || current === reverseSort(sort)
+  const direction = current?.startsWith('-') ? 'descending' : 'ascending'
+  const order = isSorted ? direction : 'none'
+  return (
+    <th scope="col" className={className} aria-sort={order}>
+      <Button kind="plain" label={title} onClick={() => setFilters({ ...search, sort: current === sort ? reverseSort(sort) : sort })} />
+    </th>
+  )
+}
+
+const SpacerRow = ({ columns, height }: { readonly columns: number; readonly height: number }) =>
+  height > 0 && (
+    <tr aria-hidden="true" className="gap">
+      <td colSpan={columns} style={{ height }} />
+    </tr>
+  )

@@ -1,0 +1,117 @@
+import { Link, useLocation, useNavigate } from '@tanstack/react-router'
+import { useEffect, useRef, useState } from 'react'
+import { client, type Schemas } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { Form } from '../components/form.js'
+import { handlePickerArrowKeys, useDebouncedSearch } from '../components/pickers.js'
+import { AccountLink, Badge, RoomLink } from '../components/inline.js'
+import { useTexts } from '../preferences/preferences.js'
+
+const isUuid = (text: string) => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text)
+const isTyping = (target: EventTarget | null) => target instanceof HTMLElement && target.matches('input, textarea, select')
+
+/** A single search box for a partial room ID, room name, or owner, and for an account, operation ID, or event ID. */
+export const GlobalSearch = () => {
+  const texts = useTexts().layout
+  const navigate = useNavigate()
+  const hasScope = useHasScope()
+  const field = useRef<HTMLInputElement>(null)
+  const { href } = useLocation()
+  // Store the URL with the text, so that the box clears after navigation.
+  const [typed, setTyped] = useState({ text: '', href })
+  const text = typed.href === href ? typed.text : ''
+  const { found: results } = useDebouncedSearch(text)
+  useEffect(() => {
+    const onKey = (event: KeyboardEvent) => {
+      handlePickerArrowKeys(event)
+      const isShortcut = event.key === '/' ? !isTyping(event.target) : event.key === 'k' && (event.ctrlKey || event.metaKey)
+      if (!isShortcut) {
+        return
+      }
+      event.preventDefault()
+      field.current?.select()
+    }
+    document.addEventListener('keydown', onKey)
+    return () => document.removeEventListener('keydown', onKey)
+  }, [])
+
+  /** Opens the page that the query identifies, or otherwise the list of matching rooms. */
+  const find = async (q: string) => {
+    if (!q) {
+      return
+    }
+    const { data } = await client.GET('/v1/search', { params: { query: { q } } })
+    const { rooms = [], accounts = [], operations = [] } = data ?? {}
+    if (operations.length > 0) {
+      return navigate({ to: '/operations', search: { operationId: q } })
+    }
+    if (rooms[0]?.roomId === q || (rooms.length === 1 && accounts.length === 0)) {
+      return navigate({ to: '/rooms/$roomId', params: { roomId: rooms[0]!.roomId } })
+    }
+    if (accounts[0]?.account === q) {
+      return navigate({ to: '/accounts/$account', params: { account: q } })
+    }
+    if (isUuid(q) && hasScope('audit:read')) {
+      return navigate({ to: '/events/$eventId', params: { eventId: q } })
+    }
+    return navigate({ to: '/rooms', search: { q } })
+  }
+  return (
+    <search className="picker">
+      <Form onSend={() => find(text.trim())}>
+        <input
+          ref={field}
+          type="search"
+          aria-label={texts.search}
+          aria-keyshortcuts="/ Control+K"
+          placeholder={texts.searchPlaceholder}
+          autoComplete="off"
+          value={text}
+          onChange={({ target }) => setTyped({ text: target.value, href })}
+        />
+      </Form>
+      {results && <Results results={results} text={text.trim()} />}
+    </search>
+  )
+}
+
+const Results = ({ results, text }: { readonly results: Schemas['SearchAnswer']; readonly text: string }) => {
+  const { layout, rooms: texts, suggestions, operations: operationTexts, audit } = useTexts()
+  const canAudit = useHasScope()('audit:read')
+  const { rooms, accounts, operations } = results
+  const hasNoResults = rooms.length + accounts.length + operations.length === 0
+  return (
+    <ul className="found" aria-label={suggestions}>
+      {accounts.map(({ account, activeRooms }) => (
+        <li key={`account ${account}`}>
+          <AccountLink account={account} /> <span className="quiet">{layout.accountSummary(activeRooms)}</span>
+        </li>
+      ))}
+      {rooms.map(({ roomId, roomName, owner, status }) => (
+        <li key={`room ${roomId}`}>
+          <RoomLink roomId={roomId} name={roomName} /> <span className="quiet">{owner}</span>{' '}
+          {status === 'destroyed' && <Badge>{texts.statuses[status]}</Badge>}
+        </li>
+      ))}
+      {operations.map(({ operationId, roomId }) => (
+        <li key={operationId}>
+          <Link to="/operations" search={{ operationId }}>
+            {operationTexts.operation}
+          </Link>{' '}
+          <span className="quiet">{roomId}</span>
+        </li>
+      ))}
+      {hasNoResults && (
+        <li className="quiet">
+          {isUuid(text) && canAudit ? (
+            <Link to="/events/$eventId" params={{ eventId: text }}>
+              {audit.event}
+            </Link>
+          ) : (
+            layout.noResults
+          )}
+        </li>
+      )}
+    </ul>
+  )
+}

@@ -1,0 +1,56 @@
+import type { TimeZoneChoice } from './preferences.js'
+
+const dayMs = 86_400_000
+const offsetAt = (time: number): number => new Date(time).getTimezoneOffset() * 60_000
+
+/** Returns whether a date exists. `Date` alone would accept February 30 as March 2. */
+const isValidDate = (day: string): boolean => {
+  const time = new Date(`${day}T00:00Z`)
+  return !Number.isNaN(time.getTime()) && time.toISOString().startsWith(day)
+}
+
+/**
+ * Returns every instant, in RFC 3339 format, that the text can refer to. The text is either an RFC 3339 timestamp or a time
+ * without an offset (`2026-03-26 17:29`), which is read in the displayed time zone.
+ *
+ * There are two results for the hour that repeats when clocks are set back. There are none for invalid text or for the hour that
+ * is skipped when clocks are set forward.
+ */
+export const parseTimeCandidates = (text: string, zone: TimeZoneChoice): readonly string[] => {
+  const iso = text.trim().replace(' ', 'T')
+  // Require a full date, because `Date` accepts many other strings, even "5".
+  const [day] = /^\d{4}-\d\d-\d\d/.exec(iso) ?? []
+  if (!day || !isValidDate(day)) {
+    return []
+  }
+  const isDateOnly = iso === day
+  const hasZone = /(Z|[+-]\d\d:?\d\d)$/i.test(iso.slice(day.length))
+  if (isDateOnly || hasZone || zone === 'utc') {
+    const time = new Date(`${iso}${isDateOnly ? 'T00:00' : ''}${zone === 'utc' && !hasZone ? 'Z' : ''}`)
+    return Number.isNaN(time.getTime()) ? [] : [time.toISOString()]
+  }
+  const wallClock = Date.parse(`${iso}Z`)
+  const offsets = Number.isNaN(wallClock) ? [] : [...new Set([offsetAt(wallClock - dayMs), offsetAt(wallClock + dayMs)])]
+  const times = offsets.map((offset) => wallClock + offset).filter((time) => time - offsetAt(time) === wallClock)
+  return times.toSorted((a, b) => a - b).map((time) => new Date(time).toISOString())
+}
+
+/** Returns the instant that the text refers to, or undefined if the text is invalid or ambiguous. See `parseTimeCandidates`. */
+export const parseTime = (text: string, zone: TimeZoneChoice): string | undefined => {
+  const [instant, ...others] = parseTimeCandidates(text, zone)
+  return others.length > 0 ? undefined : instant
+}
+
+/** Appends the local UTC offset at the given instant to a time that has none, as in `2026-10-25 02:30+01:00`. */
+export const appendUtcOffset = (text: string, instant: string): string => {
+  const minutes = -new Date(instant).getTimezoneOffset()
+  const [hours, rest] = [Math.trunc(Math.abs(minutes) / 60), Math.abs(minutes) % 60]
+  return `${text.trim()}${minutes < 0 ? '-' : '+'}${String(hours).padStart(2, '0')}:${String(rest).padStart(2, '0')}`
+}
+
+/** Formats a timestamp for a `datetime-local` input, in the displayed time zone and with millisecond precision. */
+export const formatForInput = (at: string, zone: TimeZoneChoice): string => {
+  const time = new Date(at)
+  const shifted = zone === 'utc' ? time : new Date(time.getTime() - time.getTimezoneOffset() * 60_000)
+  return shifted.toISOString().slice(0, -1)
+}

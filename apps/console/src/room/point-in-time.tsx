@@ -1,0 +1,74 @@
+import { useState } from 'react'
+import { api } from '../api/client.js'
+import { useFilters } from '../components/filters.js'
+import { Form, type FieldReader } from '../components/form.js'
+import { Button, Notice, Section } from '../components/page.js'
+import { TimeField } from '../components/pickers.js'
+import { parseTime } from '../preferences/time-input.js'
+import { usePreferences, useTexts, useTimeFormat, useZoneName } from '../preferences/preferences.js'
+import { useAsOf, type AsOf } from './shared.js'
+
+/** Sets the `at` and `knownAt` times. They are kept in the URL and apply to the whole room page. */
+export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
+  const { room: texts, timeInput } = useTexts()
+  const { zone } = usePreferences()
+  const zoneName = useZoneName()
+  const asOf = useAsOf()
+  const [{ at, knownAt }, setFilters] = useFilters()
+  const show = (asOf: AsOf) => setFilters({ ...asOf }, true)
+  const hasInvalidTime = (at && !asOf.at) || (knownAt && !asOf.knownAt)
+  const send = (read: FieldReader) => show({ at: parseTime(read('at'), zone), knownAt: parseTime(read('knownAt'), zone) })
+  const isNow = !asOf.at && !asOf.knownAt
+  return (
+    <Section title={texts.pointInTime} actions={!isNow && <Button kind="plain" label={texts.backToNow} onClick={() => show({})} />}>
+      <Form className="fields" onSend={send}>
+        <TimeField label={texts.at} name="at" value={asOf.at} />
+        <TimeField label={texts.knownAt} name="knownAt" value={asOf.knownAt} />
+        <button type="submit">{texts.show}</button>
+        <span className="quiet">{texts.timeZoneHint(zoneName)}</span>
+      </Form>
+      {hasInvalidTime && <Notice role="alert" title={timeInput.invalid} />}
+      <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
+    </Section>
+  )
+}
+
+interface SliderProps {
+  readonly roomId: string
+  readonly at: string | undefined
+  readonly onChange: (at: string) => void
+}
+
+const Slider = ({ roomId, at, onChange }: SliderProps) => {
+  const texts = useTexts().room
+  const formatTime = useTimeFormat()
+  const [dragValue, setDragValue] = useState<number>()
+  const { data } = api.useQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query: { order: 'asc', limit: 1 } } })
+  const [now] = useState(Date.now)
+  const start = data?.items[0] && Date.parse(data.items[0].occurredAt)
+  if (start === undefined || start >= now) {
+    return null
+  }
+  const value = dragValue ?? (at ? Date.parse(at) : now)
+  const commit = () => {
+    if (dragValue !== undefined) {
+      onChange(new Date(dragValue).toISOString())
+    }
+    setDragValue(undefined)
+  }
+  return (
+    <input
+      type="range"
+      aria-label={texts.slider}
+      aria-valuetext={formatTime(new Date(value).toISOString())}
+      min={start}
+      max={now}
+      step={Math.max(1, Math.round((now - start) / 1_000))}
+      value={value}
+      onChange={({ target }) => setDragValue(Number(target.value))}
+      onPointerUp={commit}
+      onKeyUp={commit}
+      onBlur={commit}
+    />
+  )
+}

@@ -1,0 +1,124 @@
+import { useState } from 'react'
+import { ChangeOwnerDialog } from '../commands/dialogs.js'
+import type { Schemas } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { Button, CopyButton, Section } from '../components/page.js'
+import { AccountLink, Badge, fieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
+import { Time, useTexts, useTimeFormat } from '../preferences/preferences.js'
+import { TimeOrRange, useAsOf } from './shared.js'
+import { selectOwners, useOwners } from './owner-trail.js'
+
+interface RoomSummaryProps {
+  readonly room: Schemas['Room']
+  readonly isNow: boolean
+}
+
+/** Shows a room's state and any uncertainty about it. */
+export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
+  const { room: texts, rooms, fields } = useTexts()
+  const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
+  const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [fieldLabel(fields, name), value] as const)
+  const details = [...withLabels(info), ...Object.entries(metadata), ...withLabels(statistics ?? {})].filter(
+    ([, value]) => !isEmptyValue(value),
+  )
+  return (
+    <Section
+      title={isNow ? texts.currentState : texts.pastState}
+      actions={
+        <>
+          <code className="id">{room.roomId}</code>
+          <CopyButton text={room.roomId} />
+          {status && <Badge tone={status === 'active' ? 'good' : 'quiet'}>{rooms.statuses[status]}</Badge>}
+        </>
+      }
+    >
+      <OwnerHeadline room={room} isNow={isNow} />
+      <UncertaintyNotes room={room} isNow={isNow} />
+      <details>
+        <summary>{texts.details}</summary>
+        <dl className="pairs">
+          <DescriptionItem
+            name={fields.admins}
+            value={admins.map((account) => (
+              <AccountLink key={account} account={account} />
+            ))}
+          />
+          <DescriptionItem name={rooms.created} value={<Time at={createdAt} />} />
+          <DescriptionItem name={rooms.updated} value={<Time at={updatedAt} />} />
+          <DescriptionItem name={texts.destroyed} value={destroyedAt && <Time at={destroyedAt} />} />
+          <DescriptionItem name={texts.cause} value={destroyCause} />
+          {/* The key includes the index, because a metadata key can match a field name. */}
+          {details.map(([name, value], index) => (
+            <DescriptionItem key={`${index} ${name}`} name={name} value={<FieldValue value={value} />} />
+          ))}
+        </dl>
+      </details>
+    </Section>
+  )
+}
+
+/** States who the owner is or was and since when, and offers to transfer the room back to the previous owner. */
+const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
+  const { room: texts, commands } = useTexts()
+  const formatTime = useTimeFormat()
+  const canCommand = useHasScope()('rooms:command')
+  const [isTransferringBack, setTransferringBack] = useState(false)
+  const { at, knownAt } = useAsOf()
+  const { data } = useOwners(room)
+  const { roomId, life, owner, status, destroyedAt, uncertain } = room
+  const owners = data ? selectOwners(data, life, at) : []
+  const index = owners.findLastIndex(({ to }) => to === owner)
+  const current = owners[index]
+  const previousOwner = owners[index - 1]?.to
+  const when = [at && texts.atTime(formatTime(at)), knownAt && texts.asKnownAt(formatTime(knownAt))].filter(Boolean).join(', ')
+  const ownerUncertainty = uncertain?.find(({ field }) => field === 'owner')
+  const knownOwners = owner ? [owner] : []
+  const accounts = ownerUncertainty ? ownerUncertainty.candidates.map(String) : knownOwners
+  const links = accounts.map((account) => <AccountLink key={account} account={account} />)
+  const isDestroyed = status === 'destroyed'
+  const since = isDestroyed ? (
+    <Time at={destroyedAt} isRelative={isNow} />
+  ) : (
+    current && <TimeOrRange at={current.since} within={current.sinceWithin} isRelative={isNow} />
+  )
+  return (
+    <div className="lead">
+      <p>{texts.ownerSentence(when, links, isDestroyed)}</p>
+      {since && (
+        <span>
+          {isDestroyed ? texts.destroyedPrefix : texts.becameOwnerPrefix} {since}
+        </span>
+      )}
+      {isNow && canCommand && status === 'active' && previousOwner && previousOwner !== owner && (
+        <Button label={commands.transferBack(previousOwner)} onClick={() => setTransferringBack(true)} />
+      )}
+      {isTransferringBack && (
+        <ChangeOwnerDialog key={roomId} room={room} newOwner={previousOwner} onClose={() => setTransferringBack(false)} />
+      )}
+    </div>
+  )
+}
+
+/** Lists a room's uncertain fields. If the current state has none, shows when the vendor last reported on the room. */
+const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
+  const { room: texts, rooms, fields } = useTexts()
+  const formatTime = useTimeFormat()
+  const { uncertain = [], vendorHeardAt, pendingOperations } = room
+  return (
+    <ul className="stack">
+      {uncertain.map(({ field, candidates, after, by }) => (
+        <li key={field}>
+          <Badge tone="warn">{rooms.flags.uncertain}</Badge>{' '}
+          {texts.uncertain(
+            fieldLabel(fields, field),
+            candidates.map((value) => rooms.statuses[value as 'active'] ?? String(value ?? '–')),
+            after && formatTime(after),
+            formatTime(by),
+          )}
+        </li>
+      ))}
+      {uncertain.length === 0 && isNow && <li>{texts.lastReported(formatTime(vendorHeardAt))}</li>}
+      {isNow && pendingOperations.length > 0 && <li>{texts.mayChange}</li>}
+    </ul>
+  )
+}

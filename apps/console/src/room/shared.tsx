@@ -1,0 +1,82 @@
+import type { Schemas } from '../api/client.js'
+import type { paths } from '../api/schema.js'
+import { useFilters } from '../components/filters.js'
+import { AccountLink } from '../components/inline.js'
+import { parseTime } from '../preferences/time-input.js'
+import { Time, usePreferences, useTexts, useTimeFormat } from '../preferences/preferences.js'
+
+export type HistoryEntry = paths['/v1/rooms/{roomId}/history']['get']['responses'][200]['content']['application/json']['items'][number]
+
+interface TimeOrRangeProps {
+  readonly at: string | null
+  readonly within?: Schemas['Within'] | undefined
+  /** The label for an end time that has not been reached yet. */
+  readonly openLabel?: string
+  /** Passed through to `Time`. */
+  readonly isRelative?: boolean
+}
+
+/** Displays an exact time, or the range in which the time lies. */
+export const TimeOrRange = ({ at, within, openLabel, isRelative = false }: TimeOrRangeProps) => {
+  const texts = useTexts().trail
+  const formatTime = useTimeFormat()
+  if (at) {
+    return <Time at={at} isRelative={isRelative} />
+  }
+  if (within) {
+    return <span className="unsure">{texts.timeRange(within.after && formatTime(within.after), formatTime(within.by))}</span>
+  }
+  return <span className="quiet">{openLabel ?? texts.unknownTime}</span>
+}
+
+/** Returns whether an event was recorded more than two seconds after it occurred. */
+export const wasRecordedLate = (occurredAt: string | null, recordedAt: string): boolean =>
+  occurredAt !== null && Date.parse(recordedAt) - Date.parse(occurredAt) > 2_000
+
+interface ActorLabelProps {
+  readonly actor: Schemas['Actor']
+  readonly requestedBy?: Schemas['Requester']
+  readonly reason?: string
+  readonly attribution?: 'unique' | 'ambiguous'
+}
+
+/** Shows who made a change. For a command sent through this service, it shows the requester, on whose behalf, and the reason. */
+export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLabelProps) => {
+  const texts = useTexts().actor
+  return (
+    <>
+      {requestedBy ? (
+        <span className="line">
+          {texts.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}
+          {attribution === 'ambiguous' && ` ${texts.ambiguous}`}
+        </span>
+      ) : actor.kind === 'account' ? (
+        <AccountLink account={actor.id} />
+      ) : (
+        <span className="line">{actor.kind === 'system' ? texts.system : texts.apiClient(actor.id)}</span>
+      )}
+      {reason && <q className="line">{reason}</q>}
+    </>
+  )
+}
+
+/** The point in time at which a room is viewed: its state `at` a time, using the events recorded by `knownAt`. Both default to now. */
+export interface AsOf {
+  readonly at?: string | undefined
+  readonly knownAt?: string | undefined
+}
+
+/** Reads `at` and `knownAt` from the URL. An invalid time in a hand-edited URL is ignored here and reported by `PointInTimeForm`. */
+export const useAsOf = (): AsOf => {
+  const { zone } = usePreferences()
+  const [{ at: atText = '', knownAt: knownAtText = '' }] = useFilters()
+  const [at, knownAt] = [parseTime(atText, zone), parseTime(knownAtText, zone)]
+  return { ...(at && { at }), ...(knownAt && { knownAt }) }
+}
+
+/** Props shared by the sections of the room page. */
+export interface RoomSectionProps {
+  readonly roomId: string
+  /** The position of the displayed room state. Each section fetches data that is at least this recent. */
+  readonly position: string
+}
